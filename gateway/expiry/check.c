@@ -135,7 +135,8 @@ static enum expiry_outcome extend_automatically(struct check *check)
     for (uint64_t number = 1; verify_unchanged(check, &outcome) && number <= limit; number++) {
         hf_results *results = send_extension(check, number);
         hf_verdict verdict = results->verdict;
-        bool is_used_up = verdict == HF_IDEMPOTENCY_MISMATCH || results->items[0].replayed;
+        bool is_used_up = verdict == HF_IDEMPOTENCY_MISMATCH ||
+                          (results->count > 0 && results->items[0].replayed);
         hf_free(results);
         if (is_temporary(verdict)) {
             return OUTCOME_INTERRUPTED;

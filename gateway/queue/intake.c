@@ -26,6 +26,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "batch_failure.h"
 #include "daemon/log.h"
 #include "outgoing.h"
 #include "worker.h"
@@ -188,7 +189,7 @@ static bool all_have_verdicts(const hf_results *results)
             return false;
         }
     }
-    return true;
+    return results->count > 0;
 }
 
 static bool publish_results(struct intake *intake, size_t first, const hf_results *results,
@@ -213,7 +214,8 @@ static bool publish_results(struct intake *intake, size_t first, const hf_result
 static bool wait_for_cluster(struct intake *intake, const hf_results *results, struct error *error)
 {
     if (!intake->logged_waiting) {
-        log_warning("events wait for the cluster", LOG_TEXT("message", results->items[0].message));
+        log_warning("events wait for the cluster",
+                    LOG_TEXT("message", batch_failure_message(results)));
     }
     intake->logged_waiting = true;
     worker_pause(intake->worker, BROKER_POLL_MS);
@@ -256,7 +258,7 @@ static bool execute_range(struct intake *intake, size_t first, size_t count, str
         hf_verdict verdict = hf_execute_requests(intake->worker->client, &intake->requests[first],
                                                  count, &options, &results);
         if (verdict == HF_INVALID_ARGUMENT) {
-            ok = execute_halves(intake, first, count, results->items[0].message, error);
+            ok = execute_halves(intake, first, count, batch_failure_message(results), error);
             is_done = true;
         } else if (all_have_verdicts(results)) {
             log_cluster_recovered(intake);

@@ -17,6 +17,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "batch_failure.h"
 #include "inventory_service.h"
 #include "shop_values.h"
 
@@ -139,7 +140,7 @@ static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in
         hf_execute_atomic(job_client(job), requests, 3, request_id, key != NULL ? HF_UNDATED : 0,
                           job_options(job), &results);
     if (verdict != HF_OK && verdict != HF_ALREADY_EXISTS) {
-        job_refuse(job, verdict, results->items[0].message);
+        job_refuse(job, verdict, batch_failure_message(results));
     }
     hf_free(results);
     return verdict;

@@ -7,6 +7,7 @@
 
 #include "shelf_service.h"
 
+#include "batch_failure.h"
 #include "services.h"
 #include "shop_stocks.h"
 
@@ -189,6 +190,11 @@ static void create(struct job *job, const void *input)
     int64_t requested_at_ms = key != NULL ? HF_UNDATED : 0;
     hf_verdict verdict = hf_execute_atomic(job_client(job), requests, 2, key, requested_at_ms,
                                            job_options(job), &results);
+    if (results->count == 0) {
+        job_refuse(job, verdict, batch_failure_message(results));
+        hf_free(results);
+        return;
+    }
     /* If the batch failed, report the command that caused the failure. The other command has the
      * verdict HF_BATCH_REFUSED. */
     const hf_result *refused = &results->items[0];

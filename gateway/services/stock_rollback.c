@@ -16,6 +16,7 @@
 #include <string.h>
 
 #include "base/hash.h"
+#include "batch_failure.h"
 #include "shop_values.h"
 #include "stock_service.h"
 
@@ -172,7 +173,7 @@ static bool return_lines(struct rollback *rollback, const hf_line *lines, const 
         }
     }
     if (verdict < 0) {
-        job_refuse_result(job, &results->items[0]);
+        job_refuse(job, verdict, batch_failure_message(results));
     }
     hf_free(results);
     return verdict >= 0;

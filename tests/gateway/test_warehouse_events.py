@@ -81,6 +81,19 @@ class WarehouseEvents(gateways.TestCase):
         change(100)
         self.addCleanup(change, 0)
 
+    def test_events_with_too_many_lines_for_one_call_are_divided(self) -> None:
+        self.ledger.SetStock(set_stock(self.sku, 12_001))
+        expected = len(self.published("holdfast-answers")) + 3
+        lines = [{"sku": self.sku, "quantity": 1}] * 4000
+        broker = self.names.brokers[0]
+        with broker.lock:  # one pull delivers all three events
+            pulls, broker.pulls = broker.pulls, []
+            for number in range(3):
+                broker.pulls = pulls if number == 2 else []
+                broker.put(TOPIC, {"event": "TillSale", "order_id": f"{self.order}-{number}", "items": lines})
+        wait_until(lambda: len(self.published("holdfast-answers")) == expected, f"no results: {self.gateway.log_path}")
+        self.expect(on_hand=1)
+
     def test_a_forced_sale_is_recorded_and_published_as_forced(self) -> None:
         self.ledger.SetStock(set_stock(self.sku, 1))
         self.send("OrderCreated", "StockDeductFailed", order_id="unforced", quantity=3)

@@ -114,7 +114,8 @@ HF_API const hf_count_totals *hf_result_count(const hf_result *result);
  * `result` must come from hf_call or hf_call_request. */
 HF_API uint64_t hf_result_adjustment(const hf_result *result);
 
-/* The results of a batch. */
+/* The results of a batch. `count` can be 0 if the library rejected the batch without sending it;
+ * hf_last_error then has the message. */
 typedef struct hf_results {
     hf_verdict verdict; /* HF_OK if all commands succeeded, otherwise the first failure's verdict */
     size_t count;       /* one result per command, in order */

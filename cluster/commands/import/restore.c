@@ -198,11 +198,11 @@ static hf_verdict execute(struct cli *cli, const struct buffer *commands, struct
         cli, hf_execute_atomic(cli->client, (const hf_request *)(const void *)commands->data,
                                commands->len / sizeof(hf_request), NULL, 0, NULL, &results));
     if (verdict == HF_INVALID_ARGUMENT) { /* the batch exceeds a size limit */
-        error_set(why, "%s", results->items[0].message);
+        error_set(why, "%s", results->count > 0 ? results->items[0].message : hf_last_error());
         verdict = HF_LIMIT_EXCEEDED;
     } else if (verdict < 0) {
         cli_fail(cli, exit_code_of(verdict), "%s; run the same command again to resume",
-                 results->items[0].message);
+                 results->count > 0 ? results->items[0].message : hf_last_error());
     } else if (verdict != HF_OK) {
         explain(results, why);
     }
