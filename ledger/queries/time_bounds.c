@@ -6,7 +6,7 @@
  * to keep. About 30 probes suffice for a billion entries, and another search for the same time
  * starts from the bounds that this one found.
  *
- * A search fails only on a storage error.
+ * A search fails only on a storage error or a damaged row.
  */
 #include "history.h"
 
@@ -37,8 +37,11 @@ static bool on_history_row(void *context, struct bytes key, struct bytes value)
     uint32_t sub;
     struct history_record row;
     probe->found = true;
-    probe->failed = !ledger_key_read_history(key, &level, &probe->index, &sub) ||
-                    !stored_history_decode(&probe->ledger->times, value, &row, probe->error);
+    if (!ledger_key_read_history(key, &level, &probe->index, &sub)) {
+        probe->failed = true;
+        return ledger_contradiction(probe->error, "invalid history key");
+    }
+    probe->failed = !stored_history_decode(&probe->ledger->times, value, &row, probe->error);
     probe->time_ms = probe->failed ? 0 : row.time_ms;
     return false;
 }

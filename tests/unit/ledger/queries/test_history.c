@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
+#include "queries/history.h"
 
 #define HOUR_MS INT64_C(3600000)
 
@@ -648,6 +649,26 @@ static void an_entry_tells_what_it_has_moved(void **state)
     fixture_close(&fixture);
 }
 
+static void a_search_by_time_reports_an_invalid_key(void **state)
+{
+    struct fixture fixture;
+    struct error error = {0};
+    struct ledger_key key;
+    const struct stock_key level = {TEXT("B"), 1};
+    (void)state;
+    fixture_open(&fixture);
+    fixture_run(&fixture, "set A 9 => OK 9/0 v1\n");
+    ledger_key_history(&key, level, fixture.index, 1u << 8);
+    struct bytes truncated = ledger_key_bytes(&key);
+    truncated.len--;
+    const struct ledger_store store = fixture.ledger->store;
+    assert_true(store.ops->put(store.store, LEDGER_KIND_HISTORY, truncated, TEXT("row"), &error));
+    struct time_bounds bounds = ledger_time_bounds(fixture.ledger, 1);
+    assert_false(ledger_narrow_by_stock(fixture.ledger, level, &bounds, &error));
+    assert_non_null(strstr(error.text, "invalid history key"));
+    fixture_abandon(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -659,6 +680,7 @@ int main(void)
         cmocka_unit_test(changes_that_have_ended_are_told),
         cmocka_unit_test(cursors_of_other_lists_are_refused),
         cmocka_unit_test(every_failure_of_the_store_is_told),
+        cmocka_unit_test(a_search_by_time_reports_an_invalid_key),
         cmocka_unit_test(sums_by_stock_and_kind),
         cmocka_unit_test(sums_of_what_orders_wait_for),
         cmocka_unit_test(huge_sums_stay_at_their_end),
