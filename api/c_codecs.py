@@ -182,6 +182,8 @@ def encode_member(member: Member, is_required: bool) -> Iterator[str]:
         cast = "(const uint32_t *)" if kind == "u32" else ""
         arguments = f'{number}, "{member.name}", {cast}{value}, request->{member.count}, error'
         yield f"if (!put_{kind}_list(message, {arguments})) return false;"
+    elif member.time and member.has_flag:
+        yield f"if (request->has_{member.name}) put_time(message, {number}, {value});"
     elif member.time:  # a required time may be 0
         yield ("" if is_required else f"if ({value} != 0) ") + f"put_time(message, {number}, {value});"
     elif member.is_text:
@@ -229,7 +231,8 @@ def request_row(member: Member) -> str:
     if member.is_list:
         return f'{member.name}, "{member.field.name}", "", VALUE_LIST, {member.count}'
     if member.has_flag:
-        return f'has_{member.name}, "{member.field.name}", "", VALUE_OPTIONAL, has_{member.name}'
+        kind = "OPTIONAL_TIME" if member.time else "OPTIONAL"
+        return f'has_{member.name}, "{member.field.name}", "", VALUE_{kind}, has_{member.name}'
     text = "ANY_TEXT" if member.is_optional else "TEXT"
     kind = text if member.is_text else "DURATION" if member.time else VALUE_TYPES.get(member.element_type, "U32")
     return f'{member.name}, "{member.field.name}", "", VALUE_{kind}, {member.name}'

@@ -32,9 +32,10 @@ enum value_type {
     VALUE_U32,
     VALUE_U64,
     VALUE_I64,
-    VALUE_OPTIONAL, /* a has_* flag; optional_value returns the value */
-    VALUE_ENUM_2,   /* bool, sent as 2 if true; the protobuf field is an enum */
-    VALUE_SOURCES,  /* const uint32_t *, with source_count */
+    VALUE_OPTIONAL,      /* a has_* flag; optional_value returns the value */
+    VALUE_OPTIONAL_TIME, /* the same, for a Duration or Timestamp in milliseconds */
+    VALUE_ENUM_2,        /* bool, sent as 2 if true; the protobuf field is an enum */
+    VALUE_SOURCES,       /* const uint32_t *, with source_count */
     /* hf_setting_value array, with setting_count; each element names the protobuf field that it
      * sets */
     VALUE_SETTINGS,
@@ -235,21 +236,22 @@ static const void *value_of(const hf_request *request, size_t field)
 }
 
 /* For each type, tests whether a field is set. */
-#define IS_VALUE_TEXT(value)     ((value) != NULL)
-#define IS_VALUE_ANY_TEXT(value) ((value) != NULL)
-#define IS_VALUE_LINES(value)    (request->command.line_count > 0)
-#define IS_VALUE_DURATION(value) ((value) != 0)
-#define IS_VALUE_FLAG(value)     (value)
-#define IS_VALUE_U32(value)      ((value) != 0)
-#define IS_VALUE_U64(value)      ((value) != 0)
-#define IS_VALUE_I64(value)      ((value) != 0)
-#define IS_VALUE_OPTIONAL(value) (value)
-#define IS_VALUE_ENUM_2(value)   (value)
-#define IS_VALUE_SOURCES(value)  (request->source_count > 0)
-#define IS_VALUE_SETTINGS(value) (request->setting_count > 0)
-#define IS_VALUE_GRANTS(value)   (request->grant_count > 0)
-#define IS_VALUE_LIMITS(value)   (request->limit_count > 0)
-#define IS_VALUE_LIST(value)     ((value) > 0)
+#define IS_VALUE_TEXT(value)          ((value) != NULL)
+#define IS_VALUE_ANY_TEXT(value)      ((value) != NULL)
+#define IS_VALUE_LINES(value)         (request->command.line_count > 0)
+#define IS_VALUE_DURATION(value)      ((value) != 0)
+#define IS_VALUE_FLAG(value)          (value)
+#define IS_VALUE_U32(value)           ((value) != 0)
+#define IS_VALUE_U64(value)           ((value) != 0)
+#define IS_VALUE_I64(value)           ((value) != 0)
+#define IS_VALUE_OPTIONAL(value)      (value)
+#define IS_VALUE_OPTIONAL_TIME(value) (value)
+#define IS_VALUE_ENUM_2(value)        (value)
+#define IS_VALUE_SOURCES(value)       (request->source_count > 0)
+#define IS_VALUE_SETTINGS(value)      (request->setting_count > 0)
+#define IS_VALUE_GRANTS(value)        (request->grant_count > 0)
+#define IS_VALUE_LIMITS(value)        (request->limit_count > 0)
+#define IS_VALUE_LIST(value)          ((value) > 0)
 
 /* Returns the fields that are set in the request. For speed, the macro expands to one inline test
  * per field instead of a loop over the table. For example:
@@ -583,6 +585,9 @@ static void put_field(struct message *message, uint32_t number, const hf_request
         return;
     case VALUE_LIMITS:
         put_limits(message, number, request);
+        return;
+    case VALUE_OPTIONAL_TIME:
+        put_time(message, number, (int64_t)optional_value(request, field));
         return;
     case VALUE_OPTIONAL: /* written even if the value is 0 */
         put_head(message, number, WIRE_VARINT, optional_value(request, field));

@@ -12,6 +12,7 @@ sys.dont_write_bytecode = True
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "api"))
 
 import c_client  # noqa: E402
+import c_codecs  # noqa: E402
 import descriptors  # noqa: E402
 import methods  # noqa: E402
 from c_types import HEADERS, Messages, struct_members  # noqa: E402
@@ -49,6 +50,17 @@ class Headers(unittest.TestCase):
         self.insert_first("SetStockRequest", name="shelf", type=Field.TYPE_UINT32, oneof_index=0)
         old, new = self.members("requests.h", "hf_request")
         self.assertEqual(new, [*old, ("has_shelf", "bool"), ("shelf", "uint32_t")])
+
+    def test_a_duration_in_a_oneof_is_encoded_as_a_message_even_if_it_is_zero(self):
+        duration = {"type": Field.TYPE_MESSAGE, "type_name": ".google.protobuf.Duration"}
+        self.insert_first("SetStockRequest", name="grace", oneof_index=0, **duration)
+        members = Messages(self.api, self.methods).request_members().values()
+        (member,) = (member for member, _ in members if member.name == "grace_ms")
+        self.assertIn("VALUE_OPTIONAL_TIME,", c_codecs.request_row(member))
+        self.assertEqual(
+            list(c_codecs.encode_member(member, is_required=False)),
+            ["if (request->has_grace_ms) put_time(message, 99, request->grace_ms);"],
+        )
 
     def test_a_field_that_another_command_has_shares_its_member(self):
         self.insert_first("CancelRequest", name="force", type=Field.TYPE_BOOL)
