@@ -113,6 +113,7 @@ class Orders(ClusterCase):
         for line, word in (("stock adjust cli-bad", "+N|-N"), ("stock get cli-bad", "cannot be used in a batch"), ("playground", "cannot be used in a batch"),
                            ("stock adjsut cli-bad 1", "unknown command"), ("stock set 'cli-bad 1", "quote"), ("[1]", "not a string"), (f"{good} -o json", "--output"),
                            ("stock set cli-bad 1 --help", "--help"), ("transfer ship t cli-bad=1 --to 1", "to itself"),
+                           ("count submit c --file counted.csv", "--file cannot be used in a batch"),
                            ("count post c", "--incomplete"), ("count submit c cli-bad=1 --counted-at 0:00", "must include seconds"), ("order reserve o cli-bad=x", "cli-bad")):  # fmt: skip
             told = self.batch(good, line, good, status=USAGE).stderr
             self.assertRegex(told, r"(?m)^holdfast batch: standard input:2: .*" + re.escape(word), line)

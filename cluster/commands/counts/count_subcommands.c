@@ -187,6 +187,12 @@ static void submit(struct cli *cli)
 
 static void run_submit(struct cli *cli)
 {
+    if (path != NULL && cli->collector != NULL) {
+        cli_fail(cli, EXIT_CODE_USAGE,
+                 "--file cannot be used in a batch, because a file is sent in separate parts; list "
+                 "the quantities as SKU=N");
+        return;
+    }
     /* Set up the input even without a file, because its options --zone and --dates also apply to
      * --counted-at. */
     if (table_input_begin(&input, cli, path != NULL ? path : "")) {
