@@ -143,7 +143,10 @@ bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
 {
     /* The path is untrusted, so it is truncated and unprintable bytes are replaced. */
     const char *path = header_list_find(&call->headers.list, ":path");
-    size_t len = path != NULL ? strcspn(path, "?") : 0;
+    if (path == NULL) { /* the request has no path, or parse_path did not store it */
+        path = call->target != NULL ? call->target->path : "";
+    }
+    size_t len = strcspn(path, "?");
     int shown_len = len < MAX_SHOWN_PATH_BYTES ? (int)len : MAX_SHOWN_PATH_BYTES;
     const char *hint = call->registry->unknown_method_hint;
     call_refuse(why, RPC_UNIMPLEMENTED, "unknown method %.*s%s%s", shown_len, path,
