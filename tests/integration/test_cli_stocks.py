@@ -112,6 +112,7 @@ class Stocks(ClusterCase):
             for _ in range(2):  # the same import again does not ask for it once more
                 told = self.holdfast("import", path, status=REFUSED, environment={"HOLDFAST_ACTOR": "tom"})
                 self.assertIn("is pending approval", told.stdout + told.stderr)
+                self.assertRegex(told.stdout, r"(?s)refused +0\n.*pending_approval +1\n")
                 (waiting,) = self.json_lines("stock", "waiting")
                 self.assertEqual((waiting["sku"], waiting["change"]), ("cli-many", 500))
             self.holdfast("stock", "approve", waiting["adjustment"], "--actor", "mia")

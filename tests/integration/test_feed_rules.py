@@ -344,7 +344,7 @@ class Approvals(UndoCase):
         self.limit()
         oldest = self.moment()
         for _ in range(3):
-            self.assertEqual(self.apply(text_of({"A": 0}), status=REFUSED), {"refused": 1})
+            self.assertEqual(self.apply(text_of({"A": 0}), status=REFUSED), {"refused": 1, "pending_approval": 1})
         self.assertEqual(self.figures(text_of({"A": 1}), "--as-of", oldest, "--dry-run"), {"undetermined": 1})
         self.assertIn(
             "newer observation of the stock level is waiting", self.load(text_of({"A": 1}), "--as-of", oldest)
@@ -359,7 +359,7 @@ class Approvals(UndoCase):
         self.apply(text_of({"SHORT": -90}), "--net-of", "confirmed")
         feed = text_of({"A": 100, "B": 101, "NEW": 101, "SHORT": 20})
         self.limit()
-        self.assertEqual(self.apply(feed, status=REFUSED), {"changed": 1, "refused": 3})
+        self.assertEqual(self.apply(feed, status=REFUSED), {"changed": 1, "refused": 3, "pending_approval": 3})
         self.limit("no")
         self.assertEqual(self.agreed(feed, "--overwrite", status=REFUSED), {"unchanged": 1, "changed": 1, "refused": 2})
 

@@ -151,6 +151,8 @@ class Feeds(FeedCase):
             )
             self.assertEqual(run.returncode, REFUSED)
             self.assertIn("is pending approval", run.stderr)
+            self.assertRegex(run.stdout, r"(?s)refused +0\n.*pending_approval +1\n")
+            self.assertNotIn("refused", run.stderr)
         self.assertEqual(len(self.json_lines("stock", "waiting")), 1)
 
 

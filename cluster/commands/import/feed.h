@@ -17,7 +17,7 @@ enum __attribute__((packed)) feed_outcome {
     FEED_UNCHANGED,
     FEED_STALE,
     FEED_UNDETERMINED, /* a dry run cannot predict the outcome */
-    FEED_REFUSED,
+    FEED_REFUSED,      /* or awaiting approval */
     FEED_OUTCOMES
 };
 
@@ -29,6 +29,7 @@ struct feed {
     enum feed_outcome *outcomes; /* one for each row */
     size_t first_unsent;         /* the first row that send_rows has not finished */
     int64_t removed_marks;
+    uint64_t awaiting_approval; /* the part of `refused` that is pending approval */
     struct line_errors refused;
     struct line_errors notes;
 };

@@ -109,6 +109,9 @@ void import_refuse_file(const struct import *import, const struct line_errors *l
 /* Reports the rows that the ledger refused, or would refuse in a dry run, and sets the exit code.
  * Does nothing if there are none. */
 void import_report_refused(const struct import *import, const struct line_errors *line_errors);
+/* The same, if `awaiting_approval` of those rows are pending approval instead. */
+void import_report_unapplied(const struct import *import, const struct line_errors *line_errors,
+                             uint64_t awaiting_approval);
 
 /* Prints the detected layout, the column mapping, and the columns that are not read. `more` is
  * appended to the first line, unless it is NULL. */

@@ -135,6 +135,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         }
     } else if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         *outcome = FEED_REFUSED;
+        feed->awaiting_approval++;
         FEED_NOTE(feed, refused, attempt.item, "is pending approval: %s", result->message);
     } else if (is_replayed_refusal(attempt, result)) {
         return false;
@@ -244,13 +245,15 @@ static void print_summary(const struct feed *feed, size_t lines, double seconds)
         {"unchanged", (double)counts[FEED_UNCHANGED], 0},
         {"zeroed", (double)counts[FEED_ZEROED], 0},
         {"stale", (double)counts[FEED_STALE], 0},
-        {"refused", (double)counts[FEED_REFUSED], 0},
+        {"refused",
+         import_refused_figure(feed->import, counts[FEED_REFUSED], feed->awaiting_approval), 0},
         {"left_out", (double)feed->list->left_out, 0},
         {"undetermined", (double)counts[FEED_UNDETERMINED], 0}, /* only in a dry run */
     };
     size_t count = sizeof statistics / sizeof *statistics - (feed->import->dry_run ? 0 : 1);
-    import_print_summary(feed->import, statistics, count,
-                         (struct import_totals){feed->removed_marks, seconds, feed->id});
+    import_print_summary(
+        feed->import, statistics, count,
+        (struct import_totals){feed->removed_marks, seconds, feed->id, feed->awaiting_approval});
 }
 
 static const char *advice_on_removed_marks(const struct feed *feed)
@@ -321,7 +324,7 @@ void import_feed(const struct import *import, struct stock_list *list)
         warn_if_unapplied(&feed, lines);
     }
     warn_of_removed_marks(import, feed.removed_marks, advice_on_removed_marks(&feed));
-    import_report_refused(import, &feed.refused);
+    import_report_unapplied(import, &feed.refused, feed.awaiting_approval);
     if (is_done && zeroing_option != NULL && !zeroes_missing) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "%s was not applied, because line %" PRIu64

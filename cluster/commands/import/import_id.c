@@ -20,13 +20,23 @@ void import_id_make(const struct import *import, struct hash128 content, char id
     snprintf(id, IMPORT_ID_BYTES, "%016" PRIx64, hash.low);
 }
 
+double import_refused_figure(const struct import *import, uint64_t unapplied,
+                             uint64_t awaiting_approval)
+{
+    return (double)(unapplied - (import->cli->output == OUTPUT_TABLE ? awaiting_approval : 0));
+}
+
 void import_print_summary(const struct import *import, const struct statistic *counts, size_t count,
                           struct import_totals totals)
 {
-    /* The two extra entries are for removed_marks and seconds. */
-    struct statistic statistics[IMPORT_COUNTS_MAX + 2];
+    /* The extra entries are for pending_approval, removed_marks and seconds. */
+    struct statistic statistics[IMPORT_COUNTS_MAX + 3];
     assert(count <= IMPORT_COUNTS_MAX);
     memcpy(statistics, counts, count * sizeof *counts);
+    if (totals.awaiting_approval > 0) {
+        statistics[count++] =
+            (struct statistic){"pending_approval", (double)totals.awaiting_approval, 0};
+    }
     if (totals.removed_marks > 0) {
         statistics[count++] = (struct statistic){"removed_marks", (double)totals.removed_marks, 0};
     }

@@ -21,7 +21,13 @@ struct import_totals {
     int64_t removed_marks; /* omitted if 0 */
     double seconds;
     const char *id; /* may be NULL */
+    uint64_t awaiting_approval;
 };
+
+/* Returns the summary's figure `refused`. In JSON it includes the rows that await approval, because
+ * scripts rely on it to detect an incomplete import. */
+double import_refused_figure(const struct import *import, uint64_t unapplied,
+                             uint64_t awaiting_approval);
 
 /* Prints the summary: up to IMPORT_COUNTS_MAX counts, and then the totals. A dry run prints neither
  * the duration nor the id. */

@@ -43,6 +43,7 @@ struct stocks_import {
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
+    uint64_t awaiting_approval; /* the part of `refused` that is pending approval */
     struct line_errors refused;
     /* Notes on predicted changes, and on changes since an earlier run. */
     struct line_errors changes;
@@ -297,6 +298,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         return handle_applied(run, attempt, result);
     }
     if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
+        run->awaiting_approval++;
         NOTE(run, &run->refused, attempt.item, "is pending approval: %s", result->message);
         return true;
     }
@@ -364,6 +366,7 @@ static void predict_new_level(struct stocks_import *run, size_t item)
     if (must_exist(run, item)) {
         refuse_version_mismatch(run, item, NULL);
     } else if (level.verdict != HF_OK) {
+        run->awaiting_approval += level.verdict == HF_AWAITS_APPROVAL;
         note_predicted_limit(LEVEL(run, &run->refused, item), &run->rules, &level);
     } else {
         run->created++;
@@ -396,6 +399,7 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
     } else if (level.verdict == HF_BELOW_RESERVED) {
         refuse_below_reserved(run, item, stock);
     } else if (level.verdict != HF_OK) {
+        run->awaiting_approval += level.verdict == HF_AWAITS_APPROVAL;
         note_predicted_limit(LEVEL(run, &run->refused, item), &run->rules, &level);
     } else {
         predict_change(run, item, message, &level);
@@ -578,11 +582,13 @@ static void print_summary(const struct stocks_import *run, double seconds)
         {"created", (double)run->created, 0},
         {"changed", (double)run->changed, 0},
         {"unchanged", (double)run->unchanged, 0},
-        {"refused", (double)run->refused.count, 0},
+        {"refused", import_refused_figure(run->import, run->refused.count, run->awaiting_approval),
+         0},
         {"left_out", (double)run->list.left_out, 0},
     };
-    import_print_summary(run->import, statistics, sizeof statistics / sizeof *statistics,
-                         (struct import_totals){run->removed_marks, seconds, run->id});
+    import_print_summary(
+        run->import, statistics, sizeof statistics / sizeof *statistics,
+        (struct import_totals){run->removed_marks, seconds, run->id, run->awaiting_approval});
 }
 
 void import_stocks(const struct import *import, struct table_file *file)
@@ -611,7 +617,7 @@ void import_stocks(const struct import *import, struct table_file *file)
     line_errors_print(import->cli, &run.changes);
     warn_of_removed_marks(import, run.removed_marks,
                           "if these units still exist, correct the quantity and mark them again");
-    import_report_refused(import, &run.refused);
+    import_report_unapplied(import, &run.refused, run.awaiting_approval);
     line_errors_free(&run.changes);
     line_errors_free(&run.refused);
     free(run.outcomes);

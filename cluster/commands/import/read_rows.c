@@ -454,21 +454,34 @@ void import_refuse_file(const struct import *import, const struct line_errors *l
              readable_plural(line_errors->count, "line", "lines"));
 }
 
-void import_report_refused(const struct import *import, const struct line_errors *line_errors)
+void import_report_unapplied(const struct import *import, const struct line_errors *line_errors,
+                             uint64_t awaiting_approval)
 {
     struct cli *cli = import->cli;
-    enum exit_code before = cli->exit_code;
+    enum exit_code code = cli->exit_code != EXIT_CODE_DONE ? cli->exit_code : EXIT_CODE_REFUSED;
     char count[READABLE_BYTES];
     if (line_errors->count == 0) {
         return;
     }
     stdout_flush();
     line_errors_print(cli, line_errors);
-    cli_fail(
-        cli, before != EXIT_CODE_DONE ? before : EXIT_CODE_REFUSED,
-        import->dry_run
-            ? "%s would be refused"
-            : "%s refused; lines that await approval need not be imported again; fix any other "
-              "errors and import the same file again (imported lines are not applied twice)",
-        readable_number((int64_t)line_errors->count, count));
+    if (awaiting_approval > 0) {
+        cli_fail(cli, code,
+                 import->dry_run ? "%s would wait for approval"
+                                 : "%s pending approval, which need not be imported again; to list "
+                                   "them, run: holdfast stock waiting",
+                 readable_number((int64_t)awaiting_approval, count));
+    }
+    if (line_errors->count > awaiting_approval) {
+        cli_fail(cli, code,
+                 import->dry_run ? "%s would be refused"
+                                 : "%s refused; fix the errors and import the same file again "
+                                   "(imported lines are not applied twice)",
+                 readable_number((int64_t)(line_errors->count - awaiting_approval), count));
+    }
+}
+
+void import_report_refused(const struct import *import, const struct line_errors *line_errors)
+{
+    import_report_unapplied(import, line_errors, 0);
 }

@@ -41,6 +41,7 @@ static enum feed_outcome predict_limit(struct prediction *run, size_t item,
         return FEED_UNDETERMINED;
     }
     note_predicted_limit(FEED_LEVEL(feed, refused, item), &feed->rules, level);
+    feed->awaiting_approval += level->verdict == HF_AWAITS_APPROVAL;
     return FEED_REFUSED;
 }
 
