@@ -132,7 +132,6 @@ ledger_sources = files(
   'reports/ranking.c',
   'reports/report.c',
   'reports/result.c',
-  'reports/scan_arrivals.c',
   'reports/scan_counts.c',
   'reports/scan_levels.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,

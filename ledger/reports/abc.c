@@ -9,33 +9,62 @@
 
 static const double percent_before_next_class[REPORT_CLASSES - 1] = {80, 95};
 
-void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold)
-{
-    abc->skus++;
-    if (net_sold > 0 && !scan->failed &&
-        report_scan_reserve(scan, sizeof net_sold, "SKUs with sales")) {
-        abc->selling_skus++;
-        buffer_append(&abc->sales, &net_sold, sizeof net_sold);
-    }
-}
+enum { MIN_UNMERGED_BYTES = 1024 };
+
+struct sales_bucket {
+    int64_t net_sold; /* by each of the SKUs */
+    uint64_t skus;
+};
 
 static int compare_descending(const void *a, const void *b)
 {
-    int64_t first = *(const int64_t *)a;
-    int64_t second = *(const int64_t *)b;
+    int64_t first = ((const struct sales_bucket *)a)->net_sold;
+    int64_t second = ((const struct sales_bucket *)b)->net_sold;
     return (first < second) - (first > second);
 }
 
-void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
+/* Sorts the buckets, merges those with equal sales, and returns how many remain. */
+static uint32_t merge_buckets(struct abc *abc)
 {
-    int64_t *sales = (void *)abc->sales.data;
-    size_t count = (size_t)abc->selling_skus;
-    double total = 0;
+    struct sales_bucket *sales = (void *)abc->sales.data;
+    size_t count = abc->sales.len / sizeof *sales;
+    uint32_t kept = 0;
     if (count > 0) {
         qsort(sales, count, sizeof *sales, compare_descending);
     }
     for (size_t i = 0; i < count; i++) {
-        total += (double)sales[i];
+        if (kept > 0 && sales[kept - 1].net_sold == sales[i].net_sold) {
+            sales[kept - 1].skus += sales[i].skus;
+        } else {
+            sales[kept++] = sales[i];
+        }
+    }
+    abc->sales.len = kept * sizeof *sales;
+    abc->merged_bytes = abc->sales.len;
+    return kept;
+}
+
+void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold)
+{
+    abc->skus++;
+    if (net_sold <= 0 || scan->failed) {
+        return;
+    }
+    const struct sales_bucket bucket = {net_sold, 1};
+    abc->selling_skus++;
+    buffer_append(&abc->sales, &bucket, sizeof bucket);
+    if (abc->sales.len >= 2 * abc->merged_bytes + MIN_UNMERGED_BYTES) {
+        report_scan_limit(scan, merge_buckets(abc), "different sales totals");
+    }
+}
+
+void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
+{
+    size_t count = merge_buckets(abc);
+    const struct sales_bucket *sales = (void *)abc->sales.data;
+    double total = 0;
+    for (size_t i = 0; i < count; i++) {
+        total += (double)sales[i].net_sold * (double)sales[i].skus;
     }
     /* Find the lowest sales in class A (k = 0) and in class B (k = 1). Start at the best seller,
      * and add up the sales in `before`. The class ends once that sum reaches the class's
@@ -44,17 +73,19 @@ void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
         double before = 0;
         abc->minimum[k] = INT64_MAX;
         for (size_t i = 0; i < count && 100 * before < percent_before_next_class[k] * total; i++) {
-            abc->minimum[k] = sales[i];
-            before += (double)sales[i];
+            abc->minimum[k] = sales[i].net_sold;
+            before += (double)sales[i].net_sold * (double)sales[i].skus;
         }
     }
     abc->is_classified = true;
     /* SKUs without net sales are in class C. */
     classes[REPORT_CLASSES - 1].skus = abc->skus - abc->selling_skus;
     for (size_t i = 0; i < count; i++) {
-        struct report_class *sum = &classes[abc_class_of(abc, sales[i]) - 'A'];
-        sum->skus++;
-        report_add(&sum->net_sold, sales[i]);
+        struct report_class *sum = &classes[abc_class_of(abc, sales[i].net_sold) - 'A'];
+        int64_t units;
+        bool overflows = __builtin_mul_overflow(sales[i].net_sold, sales[i].skus, &units);
+        sum->skus += sales[i].skus;
+        report_add(&sum->net_sold, overflows ? INT64_MAX : units);
     }
     buffer_free(&abc->sales);
 }

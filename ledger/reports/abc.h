@@ -10,12 +10,13 @@
 struct abc {
     uint64_t skus;
     uint64_t selling_skus;
-    struct buffer sales; /* int64_t net sales per selling SKU, until abc_classify */
+    struct buffer sales; /* a histogram of the net sales, until abc_classify */
+    size_t merged_bytes; /* the size of `sales` when its equal values were last merged */
     bool is_classified;
     int64_t minimum[REPORT_CLASSES - 1]; /* the lowest net sales in class A, and in class B */
 };
 
-/* Fails the scan if its memory is used up. */
+/* Fails the scan if the SKUs have too many different sales totals. */
 void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold);
 /* Computes the class boundaries and totals, after the last abc_add. */
 void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES]);

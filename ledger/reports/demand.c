@@ -17,6 +17,9 @@
 
 enum { WEEK_DAYS = 7 };
 
+/* The hashes of order ids are below this value. */
+#define ORDER_HASH_END UINT64_MAX
+
 struct demand_day {
     int64_t units;
     bool had_stock;
@@ -59,15 +62,20 @@ void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms)
     };
 }
 
-void demand_begin(struct demand *demand)
+void demand_begin(struct demand *demand, uint32_t max_steps)
 {
     /* If the previous stock level had no steps, `days` is still all zero. */
-    if (demand->step_count > 0) {
+    if (demand->has_steps) {
         memset(demand->days, 0, (demand->day_count + 1) * sizeof *demand->days);
     }
     demand->week_count = 0;
     demand->first_ms = demand->until_ms;
     demand->step_count = 0;
+    demand->max_steps = max_steps;
+    demand->position = 0;
+    demand->first_order = 0;
+    demand->end_order = ORDER_HASH_END;
+    demand->has_steps = false;
     demand->has_backorders = false;
     demand->has_returns = false;
 }
@@ -92,6 +100,46 @@ static struct order_step step_of(const struct demand *demand, const struct histo
     return (struct order_step){.kind = STEP_NONE};
 }
 
+static int compare_steps(const void *a, const void *b)
+{
+    const struct order_step *first = a;
+    const struct order_step *second = b;
+    if (first->order != second->order) {
+        return first->order < second->order ? -1 : 1;
+    }
+    return (first->position > second->position) - (first->position < second->position);
+}
+
+/* Frees a quarter of the array, by leaving the orders with the highest hashes to the next pass. */
+static void shorten_pass(struct demand *demand)
+{
+    const struct order_step *steps = demand->steps;
+    uint32_t kept = demand->step_count * 3 / 4;
+    qsort(demand->steps, demand->step_count, sizeof *steps, compare_steps);
+    while (kept > 0 && steps[kept - 1].order == steps[kept].order) {
+        kept--;
+    }
+    if (kept == 0) { /* one order has most of the steps, and cannot be divided */
+        demand->max_steps *= 2;
+    } else {
+        demand->end_order = steps[kept].order;
+        demand->step_count = kept;
+    }
+}
+
+static void keep_step(struct demand *demand, struct order_step step)
+{
+    if (step.order < demand->first_order || step.order >= demand->end_order) {
+        return;
+    }
+    demand->steps = array_grow(demand->steps, &demand->step_capacity, demand->step_count + 1,
+                               sizeof *demand->steps);
+    demand->steps[demand->step_count++] = step;
+    if (demand->step_count == demand->max_steps) {
+        shorten_pass(demand);
+    }
+}
+
 void demand_add_row(struct demand *demand, const struct history_record *row)
 {
     struct order_step step = step_of(demand, row);
@@ -99,12 +147,11 @@ void demand_add_row(struct demand *demand, const struct history_record *row)
     if (step.kind == STEP_NONE || time_ms >= demand->until_ms) {
         return;
     }
-    step.order = hash128_of(row->order_id).low;
-    step.position = demand->step_count;
+    step.order = hash128_of(row->order_id).low % ORDER_HASH_END;
+    step.position = demand->position++;
     step.day = (uint16_t)day_of(demand, time_ms);
-    demand->steps = array_grow(demand->steps, &demand->step_capacity, demand->step_count + 1,
-                               sizeof *demand->steps);
-    demand->steps[demand->step_count++] = step;
+    keep_step(demand, step);
+    demand->has_steps = true;
     demand->has_backorders = demand->has_backorders || step.kind == STEP_BACKORDER;
     demand->has_returns = demand->has_returns || step.kind == STEP_RETURN;
     if ((step.kind == STEP_BACKORDER || step.kind == STEP_SALE) && time_ms >= demand->since_ms) {
@@ -115,7 +162,7 @@ void demand_add_row(struct demand *demand, const struct history_record *row)
 void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms)
 {
     assert(demand->since_ms <= since_ms && since_ms < until_ms);
-    if (demand->step_count == 0) {
+    if (!demand->has_steps) {
         return;
     }
     demand->first_ms = smaller(demand->first_ms, since_ms);
@@ -125,16 +172,6 @@ void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t un
 }
 
 /* ---- orders ---- */
-
-static int compare_steps(const void *a, const void *b)
-{
-    const struct order_step *first = a;
-    const struct order_step *second = b;
-    if (first->order != second->order) {
-        return first->order < second->order ? -1 : 1;
-    }
-    return (first->position > second->position) - (first->position < second->position);
-}
 
 /* Subtracts up to `units` from *balance, and returns how many it subtracted. */
 static int64_t take(int64_t *balance, int64_t units)
@@ -193,6 +230,16 @@ static void add_orders(struct demand *demand)
     }
 }
 
+bool demand_next_pass(struct demand *demand)
+{
+    add_orders(demand);
+    demand->step_count = 0;
+    demand->position = 0;
+    demand->first_order = demand->end_order;
+    demand->end_order = ORDER_HASH_END;
+    return demand->first_order < ORDER_HASH_END;
+}
+
 /* ---- weeks ---- */
 
 void demand_finish(struct demand *demand, int64_t since_ms)
@@ -202,10 +249,9 @@ void demand_finish(struct demand *demand, int64_t since_ms)
      * and the six days before it selling days. implied_end is the first day index beyond them. */
     uint32_t implied_end = 0;
     bool has_demand = false;
-    if (demand->step_count == 0 || since_ms >= demand->until_ms) {
+    if (!demand->has_steps || since_ms >= demand->until_ms) {
         return;
     }
-    add_orders(demand);
     memset(demand->weeks, 0, (demand->day_count / WEEK_DAYS + 1) * sizeof *demand->weeks);
     for (uint32_t i = 0, oldest = day_of(demand, since_ms); i <= oldest; i++) {
         const struct demand_day *day = &demand->days[i];

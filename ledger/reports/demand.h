@@ -9,6 +9,8 @@
  * "selling days". A selling day is one on which units were available at some time. If a day without
  * stock has demand, orders were evidently being taken anyway. That day and the six days before it
  * then count as selling days too.
+ *
+ * If the orders do not fit in memory, the caller passes the same rows several times.
  */
 #ifndef LEDGER_REPORTS_DEMAND_H
 #define LEDGER_REPORTS_DEMAND_H
@@ -32,16 +34,25 @@ struct demand {
     struct order_step *steps;
     uint32_t step_count;
     uint32_t step_capacity;
+    uint32_t max_steps;
+    uint32_t position; /* the number of steps that this pass has seen */
+    /* This pass keeps the steps of the orders whose hashes are in [first_order, end_order). */
+    uint64_t first_order;
+    uint64_t end_order;
+    bool has_steps;
     bool has_backorders;
     bool has_returns;
 };
 
 void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms);
-void demand_begin(struct demand *demand);
-/* Adds a history row, in the order of booking. The caller limits the number of rows. */
+/* Only the rows of a single order can exceed max_steps. */
+void demand_begin(struct demand *demand, uint32_t max_steps);
+/* Adds a history row, in the order of booking. */
 void demand_add_row(struct demand *demand, const struct history_record *row);
 /* Adds a part of the period in which units were available. Call it after the last row. */
 void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms);
+/* Call this after the last row. Returns true if orders remain for another pass. */
+bool demand_next_pass(struct demand *demand);
 /* Computes the results for the current stock level. since_ms is when the stock level began to
  * exist, or the start of the period if that is later. */
 void demand_finish(struct demand *demand, int64_t since_ms);

@@ -18,16 +18,17 @@ static struct level_entry entry_of(struct stock_key level, int64_t value)
     return (struct level_entry){hash128_of_pair(level.sku, warehouse).low, value};
 }
 
-bool level_table_add(struct level_table *table, struct stock_key level, int64_t value,
-                     const char *what, struct report_scan *scan)
+void level_table_add(struct level_table *table, struct stock_key level, int64_t value,
+                     size_t max_bytes)
 {
-    if (!report_scan_reserve(scan, sizeof *table->entries, what)) {
-        return false;
+    /* An entry counts twice, because qsort may copy the table. */
+    if (table->count >= max_bytes / (2 * sizeof *table->entries)) {
+        table->is_incomplete = true;
+        return;
     }
     table->entries =
         array_grow(table->entries, &table->capacity, table->count + 1, sizeof *table->entries);
     table->entries[table->count++] = entry_of(level, value);
-    return true;
 }
 
 static int compare_entries(const void *a, const void *b)
@@ -61,17 +62,6 @@ static uint32_t lower_bound(const struct level_table *table, struct level_entry 
         }
     }
     return low;
-}
-
-int64_t level_table_sum(const struct level_table *table, struct stock_key level)
-{
-    const struct level_entry first = entry_of(level, INT64_MIN);
-    int64_t sum = 0;
-    for (uint32_t at = lower_bound(table, first);
-         at < table->count && table->entries[at].level == first.level; at++) {
-        report_add(&sum, table->entries[at].value);
-    }
-    return sum;
 }
 
 int64_t level_table_largest_below(const struct level_table *table, struct stock_key level,

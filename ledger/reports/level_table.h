@@ -14,15 +14,13 @@ struct level_table {
     struct level_entry *entries;
     uint32_t count;
     uint32_t capacity;
+    bool is_incomplete;
 };
 
-/* Fails the scan and returns false if its memory is used up. `what` names the entries in the
- * message. */
-bool level_table_add(struct level_table *table, struct stock_key level, int64_t value,
-                     const char *what, struct report_scan *scan);
+/* Sets is_incomplete instead, if the table would need more than max_bytes. */
+void level_table_add(struct level_table *table, struct stock_key level, int64_t value,
+                     size_t max_bytes);
 void level_table_sort(struct level_table *table);
-/* Returns the sum of the stock level's numbers. */
-int64_t level_table_sum(const struct level_table *table, struct stock_key level);
 /* Returns the stock level's largest number below `bound`, or 0 if there is none. */
 int64_t level_table_largest_below(const struct level_table *table, struct stock_key level,
                                   int64_t bound);

@@ -14,15 +14,29 @@
 
 enum { BEFORE_ALL_MS = 0 };
 
-void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock)
+static void begin_pass(struct occurrence *occurrence, int64_t since_ms)
 {
-    occurrence->first_ms = stock->created_ms;
-    occurrence->stock = stock;
+    occurrence->pass_since_ms = since_ms;
+    occurrence->pass_until_ms = occurrence->until_ms;
+    occurrence->earlier = (struct level_change){0};
     occurrence->sum = (struct level_change){0};
     occurrence->count = 0;
     occurrence->observation_count = 0;
     occurrence->has_rows = false;
     occurrence->has_opening = false;
+}
+
+void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock)
+{
+    occurrence->first_ms = stock->created_ms;
+    occurrence->stock = stock;
+    begin_pass(occurrence, INT64_MIN);
+}
+
+bool occurrence_next_pass(struct occurrence *occurrence)
+{
+    begin_pass(occurrence, occurrence->pass_until_ms);
+    return occurrence->pass_since_ms < occurrence->until_ms;
 }
 
 static struct level_change change_of(const struct history_record *row)
@@ -44,6 +58,60 @@ static void add_change(struct level_change *sum, const struct level_change *chan
     report_add(&sum->unsellable, change->unsellable);
     report_add(&sum->withheld, change->withheld);
     sum->retired += change->retired;
+}
+
+/* ---- the changes of one pass ---- */
+
+static int compare_times(const void *a, const void *b)
+{
+    int64_t first = ((const struct level_change *)a)->time_ms;
+    int64_t second = ((const struct level_change *)b)->time_ms;
+    return (first > second) - (first < second);
+}
+
+static void sort_changes(struct occurrence *occurrence)
+{
+    for (uint32_t i = 1; i < occurrence->count; i++) {
+        if (occurrence->changes[i].time_ms < occurrence->changes[i - 1].time_ms) {
+            qsort(occurrence->changes, occurrence->count, sizeof *occurrence->changes,
+                  compare_times);
+            return;
+        }
+    }
+}
+
+/* Frees a quarter of the array. Merges simultaneous changes, and leaves the latest ones to the next
+ * pass. */
+static void shorten_pass(struct occurrence *occurrence)
+{
+    struct level_change *changes = occurrence->changes;
+    uint32_t kept = 1;
+    sort_changes(occurrence);
+    for (uint32_t i = 1; i < occurrence->count; i++) {
+        if (changes[i].time_ms == changes[kept - 1].time_ms) {
+            add_change(&changes[kept - 1], &changes[i]);
+        } else if (kept < occurrence->max_changes * 3 / 4) {
+            changes[kept++] = changes[i];
+        } else {
+            occurrence->pass_until_ms = changes[i].time_ms;
+            break;
+        }
+    }
+    occurrence->count = kept;
+}
+
+static void keep_change(struct occurrence *occurrence, const struct level_change *change)
+{
+    if (change->time_ms < occurrence->pass_since_ms) {
+        add_change(&occurrence->earlier, change);
+    } else if (change->time_ms < occurrence->pass_until_ms) {
+        occurrence->changes = array_grow(occurrence->changes, &occurrence->capacity,
+                                         occurrence->count + 1, sizeof *occurrence->changes);
+        occurrence->changes[occurrence->count++] = *change;
+        if (occurrence->count == occurrence->max_changes) {
+            shorten_pass(occurrence);
+        }
+    }
 }
 
 /* ---- when a row takes effect ---- */
@@ -117,31 +185,11 @@ void occurrence_add(struct occurrence *occurrence, const struct history_record *
     occurrence->first_ms = smaller(occurrence->first_ms, history_occurred_ms(row));
     if ((change.on_hand | change.unsellable | change.withheld | change.retired) != 0) {
         add_change(&occurrence->sum, &change);
-        occurrence->changes = array_grow(occurrence->changes, &occurrence->capacity,
-                                         occurrence->count + 1, sizeof *occurrence->changes);
-        occurrence->changes[occurrence->count++] = change;
+        keep_change(occurrence, &change);
     }
 }
 
 /* ---- the replay ---- */
-
-static int compare_times(const void *a, const void *b)
-{
-    int64_t first = ((const struct level_change *)a)->time_ms;
-    int64_t second = ((const struct level_change *)b)->time_ms;
-    return (first > second) - (first < second);
-}
-
-static void sort_changes(struct occurrence *occurrence)
-{
-    for (uint32_t i = 1; i < occurrence->count; i++) {
-        if (occurrence->changes[i].time_ms < occurrence->changes[i - 1].time_ms) {
-            qsort(occurrence->changes, occurrence->count, sizeof *occurrence->changes,
-                  compare_times);
-            return;
-        }
-    }
-}
 
 /* Clamps the sums, which can be negative if an earlier change has not been reported yet. */
 static struct level_state state_of(const struct level_change *sum)
@@ -153,8 +201,8 @@ static struct level_state state_of(const struct level_change *sum)
     return state;
 }
 
-struct level_state occurrence_replay(struct occurrence *occurrence, int64_t until_ms,
-                                     interval_visit *visit, void *context)
+struct level_state occurrence_replay(struct occurrence *occurrence, interval_visit *visit,
+                                     void *context)
 {
     const struct stock_record *stock = occurrence->stock;
     const struct level_change *rows = &occurrence->sum;
@@ -165,8 +213,9 @@ struct level_state occurrence_replay(struct occurrence *occurrence, int64_t unti
         .withheld = stock->reserved + stock->backordered + stock->safety_stock - rows->withheld,
         .retired = stock->retired - rows->retired,
     };
+    add_change(&sum, &occurrence->earlier);
     sort_changes(occurrence);
-    for (uint32_t i = 0; i < occurrence->count && occurrence->changes[i].time_ms < until_ms; i++) {
+    for (uint32_t i = 0; i < occurrence->count; i++) {
         visit(context, occurrence->changes[i].time_ms, state_of(&sum));
         add_change(&sum, &occurrence->changes[i]);
     }

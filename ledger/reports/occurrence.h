@@ -10,6 +10,9 @@
  *
  * Movements may be dated before the SetStock that created the stock level. The opening quantity is
  * then chosen so that those movements lead to the quantity that was set.
+ *
+ * If the changes do not fit in memory, the caller passes the same rows several times. Each pass
+ * replays the earliest changes that remain.
  */
 #ifndef LEDGER_REPORTS_OCCURRENCE_H
 #define LEDGER_REPORTS_OCCURRENCE_H
@@ -34,12 +37,18 @@ struct level_change {
     int64_t retired;
 };
 
-/* Initialize it to zero. It can be reused for many stock levels. */
+/* Set the first two members, and the rest to zero. It can be reused for many stock levels. */
 struct occurrence {
-    int64_t first_ms; /* the creation of the stock level, or the earliest time of its rows */
+    int64_t until_ms;     /* the replay ends here */
+    uint32_t max_changes; /* in memory; at least 2 */
+    int64_t first_ms;     /* the creation of the stock level, or the earliest time of its rows */
     /* private */
     const struct stock_record *stock;
     struct level_change sum; /* of all rows so far */
+    /* This pass keeps the changes in [pass_since_ms, pass_until_ms), and sums the earlier ones. */
+    int64_t pass_since_ms;
+    int64_t pass_until_ms;
+    struct level_change earlier;
     struct level_change *changes;
     uint32_t count;
     uint32_t capacity;
@@ -65,9 +74,11 @@ void occurrence_skip(struct occurrence *occurrence, const struct history_record 
 
 /* Receives the state that the stock level had until end_ms. */
 typedef void interval_visit(void *context, int64_t end_ms, struct level_state state);
-/* Visits the state before each change that occurred before until_ms, and returns the last state. */
-struct level_state occurrence_replay(struct occurrence *occurrence, int64_t until_ms,
-                                     interval_visit *visit, void *context);
+/* Visits the state before each change of this pass, and returns the last state. */
+struct level_state occurrence_replay(struct occurrence *occurrence, interval_visit *visit,
+                                     void *context);
+/* Call this after the replay. Returns true if changes remain for another pass. */
+bool occurrence_next_pass(struct occurrence *occurrence);
 void occurrence_free(struct occurrence *occurrence);
 
 #endif

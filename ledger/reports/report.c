@@ -6,7 +6,6 @@
 
 #include "reports/abc.h"
 #include "reports/forecast.h"
-#include "reports/level_table.h"
 #include "reports/result.h"
 #include "reports/scan.h"
 
@@ -21,7 +20,6 @@ struct builder {
     struct ranking low_stock;
     struct reorder_rule rule;
     struct demand demand;
-    struct level_table incoming_due;
     struct buffer sku; /* the SKU whose stock levels are being summed */
     struct report_figures sku_figures;
 };
@@ -123,10 +121,7 @@ static void advise(const struct builder *builder, struct scanned *level)
     if (level->stock->retired || level->since_ms >= builder->scan.until_ms) {
         return;
     }
-    if (level->stock->incoming > 0) {
-        level->figures.incoming_due = level_table_sum(
-            &builder->incoming_due, (struct stock_key){level->id, level->warehouse});
-    }
+    level->figures.incoming_due = level->incoming_due;
     reorder_advise(&builder->rule, level->stock, &builder->demand, &level->figures);
 }
 
@@ -237,8 +232,8 @@ static bool resolve_period(struct builder *builder)
 
 /* Limits the scan to the part of the period that has not been purged, so that averages and rates
  * are correct for that part. Also sets up the demand or the daily totals, if the report needs
- * them. Returns false on error. */
-static bool prepare_scan(struct builder *builder)
+ * them. */
+static void prepare_scan(struct builder *builder)
 {
     const struct report_request *request = builder->request;
     struct report *report = builder->report;
@@ -260,17 +255,14 @@ static bool prepare_scan(struct builder *builder)
         builder->rule = reorder_rule_of(request);
         demand_init(&builder->demand, scan->since_ms, scan->until_ms);
         scan->demand = &builder->demand;
-        return report_scan_arrivals(scan, request->now_ms + builder->rule.lead_ms,
-                                    &builder->incoming_due);
-    }
-    if (request->kind != REPORT_ACCURACY) {
+        scan->due_ms = request->now_ms + builder->rule.lead_ms;
+    } else if (request->kind != REPORT_ACCURACY) {
         report->day_count =
             (uint32_t)((report->until_ms - report->since_ms + SETTING_DAY_MS - 1) / SETTING_DAY_MS);
         report->days = memory_zalloc(report->day_count * sizeof *report->days);
         scan->days = report->days;
         scan->days_since_ms = report->since_ms;
     }
-    return true;
 }
 
 /* ---- the interface ---- */
@@ -293,15 +285,18 @@ struct report_result *report_compute(struct ledger *ledger, const struct report_
                  .sku_prefix = request->sku_prefix,
                  .by_occurred = report->by_occurred,
                  .booked_until_ms = report->by_occurred ? request->now_ms + 1 : 0,
-                 .spare_bytes = has_work_limit ? request->work_bytes : MAX_WORK_BYTES,
+                 .work_bytes = has_work_limit ? request->work_bytes : MAX_WORK_BYTES,
                  .visit = visit,
                  .context = &builder,
                  .yield_hook = yield_hook,
                  .error = error},
         .low_stock.min_rows = LOW_STOCK_ROWS,
     };
-    bool ok = resolve_period(&builder) && prepare_scan(&builder) && scan_rows(&builder) &&
-              (request->kind != REPORT_ABC || classify(&builder));
+    bool ok = resolve_period(&builder);
+    if (ok) {
+        prepare_scan(&builder);
+        ok = scan_rows(&builder) && (request->kind != REPORT_ABC || classify(&builder));
+    }
     if (ok) {
         result->booked_until_ms = builder.scan.booked_until_ms;
         ranking_finish(&result->rows);
@@ -313,7 +308,6 @@ struct report_result *report_compute(struct ledger *ledger, const struct report_
     }
     ranking_clear(&builder.low_stock);
     demand_free(&builder.demand);
-    level_table_free(&builder.incoming_due);
     buffer_free(&builder.sku);
     return result;
 }

@@ -1,6 +1,6 @@
 /*
- * scan.h - the scans that supply the data for reports: of stock levels with their history, of
- * counts, and of expected arrivals. Private to reports/.
+ * scan.h - the scans that supply the data for reports: of stock levels with their history, and
+ * of counts. Private to reports/.
  */
 #ifndef LEDGER_REPORTS_SCAN_H
 #define LEDGER_REPORTS_SCAN_H
@@ -8,7 +8,11 @@
 #include "ledger/report.h"
 
 struct demand;
-struct level_table;
+
+/* A scan that runs out of working memory makes several passes. This limit applies to the records
+ * that cannot be divided among passes: the different sales totals of SKUs, a stock level's
+ * observations, and the rows of one order in one stock level. */
+#define REPORT_MAX_RECORDS 4000000
 
 /* The result for one stock level or count. */
 struct scanned {
@@ -18,6 +22,7 @@ struct scanned {
     /* Set only for a stock level. */
     const struct stock_record *stock;
     int64_t since_ms; /* when it began to exist, or the start of the period if that is later */
+    int64_t incoming_due;
 };
 
 struct report_scan {
@@ -36,13 +41,14 @@ struct report_scan {
     struct report_day *days;
     int64_t days_since_ms;
     struct demand *demand;
+    int64_t due_ms; /* unless 0, arrivals that are expected by this time count as incoming_due */
     /* Called for each result. It must not call the ledger. */
     void (*visit)(void *context, struct scanned *scanned);
     void *context;
     const struct ledger_yield_hook *yield_hook;
     struct error *error;
-    size_t spare_bytes; /* the unused part of the request's work_bytes */
-    uint64_t records;   /* records read so far */
+    size_t work_bytes; /* see struct report_request */
+    uint64_t records;  /* records read so far */
     bool failed;
 };
 
@@ -51,9 +57,6 @@ bool report_scan_levels(struct report_scan *scan);
 /* Visits each count with at least one posted line that was counted in the period. Returns false on
  * error. */
 bool report_scan_counts(struct report_scan *scan);
-/* Collects the sellable units in transit that are expected by due_ms, for each destination. Returns
- * false on error. */
-bool report_scan_arrivals(struct report_scan *scan, int64_t due_ms, struct level_table *due);
 
 /* Adds `value` to *sum. An overflow saturates at plus or minus INT64_MAX, so the sum can be
  * negated. */
@@ -71,21 +74,15 @@ static inline bool report_scan_check(struct report_scan *scan, bool succeeded)
     return succeeded;
 }
 
-#define REPORT_MEMORY_ADVICE                                                                       \
-    "narrow it with a SKU prefix, a warehouse or a later start, or raise the node's memory option"
-
-/* Accounts for one more record of `size` bytes in a list. It counts twice, because qsort may copy
- * the list. If the memory is used up, fails the scan with a message that names the records. */
-static inline bool report_scan_reserve(struct report_scan *scan, size_t size, const char *records)
+/* Fails the scan if `count` exceeds REPORT_MAX_RECORDS, with a message that names the records. */
+static inline void report_scan_limit(struct report_scan *scan, uint32_t count, const char *records)
 {
-    if (2 * size > scan->spare_bytes) {
-        return report_scan_check(
-            scan, error_refuse(scan->error, ERROR_ARGUMENT,
-                               "the report has too many %s to fit in memory; " REPORT_MEMORY_ADVICE,
-                               records));
+    if (count > REPORT_MAX_RECORDS) {
+        report_scan_check(scan, error_refuse(scan->error, ERROR_ARGUMENT,
+                                             "the report has more than %d %s; narrow it with a SKU "
+                                             "prefix, a warehouse or a later start",
+                                             REPORT_MAX_RECORDS, records));
     }
-    scan->spare_bytes -= 2 * size;
-    return true;
 }
 
 /* Counts a record, and periodically calls the `yield_hook` callback. Returns false if the report

@@ -21,8 +21,10 @@ struct posted_line {
  * call the store, so the lines are copied in batches and processed between scans. */
 struct count_walk {
     struct report_scan *scan;
-    int64_t since_ms; /* these two select lines by the time at which they were counted */
+    uint32_t warehouse; /* 0 for all warehouses */
+    int64_t since_ms;   /* these two select lines by the time at which they were counted */
     int64_t until_ms;
+    struct bytes only_sku; /* if not empty, only the lines of this SKU are read */
     struct buffer cursor;
     struct ledger_key id;      /* the key of the current count */
     struct count_record count; /* only its numbers are valid, not its texts */
@@ -37,6 +39,7 @@ struct count_walk {
 static struct count_walk begin_walk(struct report_scan *scan, int64_t since_ms, int64_t until_ms)
 {
     return (struct count_walk){.scan = scan,
+                               .warehouse = scan->warehouse,
                                .since_ms = since_ms,
                                .until_ms = until_ms,
                                .lines = memory_alloc(BATCH_LINES * sizeof(struct posted_line))};
@@ -55,7 +58,7 @@ static bool find_count(void *context, struct bytes count_id, const struct count_
     struct count_walk *walk = context;
     struct report_scan *scan = walk->scan;
     walk->found = count->totals.posted > 0 &&
-                  (scan->warehouse == 0 || count->warehouse == scan->warehouse) &&
+                  (walk->warehouse == 0 || count->warehouse == walk->warehouse) &&
                   (count->closed_ms == 0 || count->closed_ms >= walk->since_ms);
     if (walk->found) {
         struct ledger_key first;
@@ -63,7 +66,7 @@ static bool find_count(void *context, struct bytes count_id, const struct count_
         ledger_key_count(&walk->id, count_id);
         buffer_clear(&walk->cursor);
         buffer_append_bytes(&walk->cursor, cursor);
-        ledger_key_count_line(&first, count, bytes_of(NULL, 0));
+        ledger_key_count_line(&first, count, walk->only_sku);
         buffer_clear(&walk->from);
         buffer_append_bytes(&walk->from, ledger_key_bytes(&first));
     }
@@ -93,6 +96,9 @@ static bool copy_line(void *context, struct bytes key, struct bytes value)
     }
     if (!ledger_key_read_count_line(key, &sku) || sku.len > LIMIT_ID_BYTES) {
         return report_scan_check(scan, ledger_contradiction(scan->error, "invalid count line key"));
+    }
+    if (walk->only_sku.len > 0 && !bytes_equal(sku, walk->only_sku)) {
+        return false;
     }
     if (!report_scan_check(
             scan, stored_count_line_decode(&scan->ledger->times, value, &line, scan->error))) {
@@ -138,16 +144,40 @@ static struct stock_key level_of(const struct count_walk *walk, const struct pos
 static void load_count_times(struct report_scan *scan, struct level_table *times)
 {
     struct count_walk walk = begin_walk(scan, 0, scan->until_ms);
-    while (next_count(&walk)) {
+    while (!times->is_incomplete && next_count(&walk)) {
         while (next_lines(&walk)) {
             for (uint32_t i = 0; i < walk.line_count && !scan->failed; i++) {
                 level_table_add(times, level_of(&walk, &walk.lines[i]),
-                                walk.lines[i].line.counted_ms, "lines of counts", scan);
+                                walk.lines[i].line.counted_ms, scan->work_bytes);
             }
         }
     }
     level_table_sort(times);
     end_walk(&walk);
+}
+
+/* Returns when the stock level was last counted before the query's count, or 0. If the times of all
+ * lines do not fit in memory, it looks the SKU up in each count of its warehouse. */
+static int64_t previous_count_ms(struct report_scan *scan, struct level_table *times,
+                                 const struct late_query *query)
+{
+    if (times->count == 0 && !times->is_incomplete) {
+        load_count_times(scan, times);
+    }
+    if (!times->is_incomplete) {
+        return level_table_largest_below(times, query->level, query->counted_ms);
+    }
+    int64_t previous_ms = 0;
+    struct count_walk walk = begin_walk(scan, 0, query->counted_ms);
+    walk.warehouse = query->level.warehouse;
+    walk.only_sku = query->level.sku;
+    while (next_count(&walk)) {
+        if (next_lines(&walk) && walk.line_count > 0) {
+            previous_ms = larger(previous_ms, walk.lines[0].line.counted_ms);
+        }
+    }
+    end_walk(&walk);
+    return previous_ms;
 }
 
 /* Returns the quantity that the count should have found: the expected quantity, plus the movements
@@ -170,14 +200,10 @@ static int64_t expected_units(const struct count_walk *walk, const struct posted
     if (late.earliest_ms == 0) {
         return expected;
     }
-    if (count_times->count == 0) {
-        load_count_times(walk->scan, count_times);
-    }
     /* A late movement affects only the first count or SetStock after it. Set after_ms to the
      * time of the count or SetStock that preceded this count. If any late movement occurred at
      * or before after_ms, repeat the search, which now ignores those movements. */
-    query.after_ms = larger(late.observed_ms,
-                            level_table_largest_below(count_times, query.level, query.counted_ms));
+    query.after_ms = larger(late.observed_ms, previous_count_ms(walk->scan, count_times, &query));
     if (late.earliest_ms <= query.after_ms && !walk->scan->failed) {
         late = report_find_late_movements(walk->scan, &query);
     }

@@ -12,11 +12,13 @@
  *
  * With by_occurred, a row counts at the time when its change occurred, so a row that was booked
  * later may still belong to the period. The scan then reads each level's history to its end, and
- * takes the intervals from a replay (occurrence.h).
+ * takes the intervals from a replay (occurrence.h). A history that does not fit in memory is read
+ * in several passes.
  */
 #include <stdlib.h>
 
 #include "commands/admin/warehouse.h"
+#include "commands/stock/signed_stock.h"
 #include "queries/history.h"
 #include "reports/demand.h"
 #include "reports/occurrence.h"
@@ -39,6 +41,7 @@ struct batch_level {
     struct bytes sku; /* points into `key` */
     uint32_t warehouse;
     uint64_t unselected_before; /* levels of other warehouses since the previous selected level */
+    int64_t incoming_due;
     struct stock_record stock;
 };
 
@@ -50,7 +53,8 @@ struct level_scan {
     uint32_t count;
     uint32_t at;            /* the level whose history is being read */
     uint32_t skipped;       /* consecutive rows that were not needed */
-    bool wants_seek;        /* the scan of the history stopped in order to skip rows */
+    bool wants_seek;        /* the scan of the history stopped to skip or reread rows */
+    bool is_rereading;      /* this is not the first pass over the history of levels[at] */
     uint64_t unselected;    /* consecutive levels of other warehouses */
     struct scanned current; /* the result for levels[at] */
     int64_t covered_ms;     /* the end of that level's last closed interval */
@@ -70,12 +74,15 @@ static void begin_level(struct level_scan *walk)
 {
     const struct batch_level *level = &walk->levels[walk->at];
     walk->unit_ms = 0;
-    walk->current =
-        (struct scanned){.id = level->sku, .warehouse = level->warehouse, .stock = &level->stock};
+    walk->is_rereading = false;
+    walk->current = (struct scanned){.id = level->sku,
+                                     .warehouse = level->warehouse,
+                                     .stock = &level->stock,
+                                     .incoming_due = level->incoming_due};
     set_level_start(walk, level->stock.created_ms);
     occurrence_begin(&walk->occurrence, &level->stock);
     if (walk->scan->demand != NULL) {
-        demand_begin(walk->scan->demand);
+        demand_begin(walk->scan->demand, walk->occurrence.max_changes);
     }
 }
 
@@ -170,13 +177,29 @@ static void end_level(struct level_scan *walk, struct level_state last)
     }
 }
 
+/* Replays the rows that were read. Then ends the level, or sets wants_seek for another pass. */
+static void end_pass(struct level_scan *walk)
+{
+    struct demand *demand = walk->scan->demand;
+    if (!walk->is_rereading) {
+        set_level_start(walk, walk->occurrence.first_ms);
+    }
+    struct level_state last = occurrence_replay(&walk->occurrence, close_interval, walk);
+    bool has_more_changes = occurrence_next_pass(&walk->occurrence);
+    bool has_more_orders = demand != NULL && demand_next_pass(demand);
+    if (has_more_changes || has_more_orders) {
+        walk->is_rereading = true;
+        walk->wants_seek = true;
+    } else {
+        end_level(walk, last);
+    }
+}
+
 static void end_level_without_later_rows(struct level_scan *walk)
 {
     const struct stock_record *stock = walk->current.stock;
     if (walk->scan->by_occurred) {
-        set_level_start(walk, walk->occurrence.first_ms);
-        end_level(walk,
-                  occurrence_replay(&walk->occurrence, walk->scan->until_ms, close_interval, walk));
+        end_pass(walk);
     } else {
         end_level(walk, (struct level_state){stock->on_hand, stock_sellable(stock),
                                              stock_available_if_enabled(stock)});
@@ -203,19 +226,13 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
         return;
     }
     occurrence_add(&walk->occurrence, row);
-    if (walk->occurrence.count > scan->spare_bytes / BYTES_PER_CHANGE) {
-        report_scan_check(scan,
-                          error_refuse(scan->error, ERROR_ARGUMENT,
-                                       "the report has too many changes of " STOCK_KEY_FORMAT
-                                       " to fit in memory; " REPORT_MEMORY_ADVICE,
-                                       STOCK_KEY_ARGUMENTS(STOCK_KEY_OF(&walk->levels[walk->at]))));
-        return;
-    }
-    if (time_ms >= scan->since_ms && time_ms < scan->until_ms) {
+    report_scan_limit(scan, walk->occurrence.observation_count, "observations of one stock level");
+    if (!walk->is_rereading && time_ms >= scan->since_ms && time_ms < scan->until_ms) {
         add_row(walk, row, time_ms);
     }
     if (scan->demand != NULL) {
         demand_add_row(scan->demand, row);
+        report_scan_limit(scan, scan->demand->step_count, "history rows of one order");
     }
 }
 
@@ -245,14 +262,14 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     /* Finish the levels that sort before this row. Afterwards `order` is 0 if the row belongs to
      * the current level, and positive if it belongs to an earlier level that is not needed. */
     int order = 0;
-    while (walk->at < walk->count) {
+    while (walk->at < walk->count && !walk->wants_seek) {
         order = bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key);
         if (order >= 0) {
             break;
         }
         end_level_without_later_rows(walk);
     }
-    if (walk->at == walk->count || !report_scan_step(scan)) {
+    if (walk->at == walk->count || walk->wants_seek || !report_scan_step(scan)) {
         return false;
     }
     if (order > 0 || index < walk->first_index) {
@@ -295,6 +312,51 @@ static void read_history(struct level_scan *walk)
     }
 }
 
+/* ---- the expected arrivals of a batch ---- */
+
+/* The units are all sellable, because a transfer of unsellable units has no expected time. */
+static bool visit_arrival(void *context, struct bytes key, struct bytes value)
+{
+    struct level_scan *walk = context;
+    struct report_scan *scan = walk->scan;
+    struct stock_key destination;
+    int64_t expected_ms;
+    int64_t units;
+    if (!ledger_key_read_arrivals(key, &destination, &expected_ms)) {
+        return report_scan_check(scan, ledger_contradiction(scan->error, "invalid arrivals key"));
+    }
+    if (!report_scan_check(scan, arrivals_record_decode(value, &units, scan->error))) {
+        return false;
+    }
+    struct bytes level_key = bytes_of(key.data, key.len - sizeof expected_ms);
+    while (walk->at + 1 < walk->count &&
+           bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key) < 0) {
+        walk->at++;
+    }
+    struct batch_level *level = &walk->levels[walk->at];
+    if (expected_ms != 0 && expected_ms <= scan->due_ms &&
+        bytes_equal(ledger_key_bytes(&level->key), level_key)) {
+        report_add(&level->incoming_due, units);
+    }
+    return report_scan_step(scan);
+}
+
+static void read_arrivals(struct level_scan *walk)
+{
+    struct report_scan *scan = walk->scan;
+    const struct ledger_store *store = &scan->ledger->store;
+    struct ledger_key from;
+    struct ledger_key to;
+    ledger_key_arrivals(&from, STOCK_KEY_OF(&walk->levels[0]), 0);
+    ledger_key_arrivals(&to, STOCK_KEY_OF(&walk->levels[walk->count - 1]), INT64_MAX);
+    walk->at = 0;
+    report_scan_check(scan,
+                      store->ops->scan(store->store, LEDGER_KIND_ARRIVALS, ledger_key_bytes(&from),
+                                       ledger_key_bytes(&to), visit_arrival, walk, scan->error));
+}
+
+/* ---- batches ---- */
+
 static void scan_batch(struct level_scan *walk)
 {
     struct report_scan *scan = walk->scan;
@@ -303,19 +365,20 @@ static void scan_batch(struct level_scan *walk)
         walk->levels[i].stock.disabled = ledger_is_disabled(ledger, walk->levels[i].warehouse);
     }
     report_scan_check(scan, ledger_take_error(ledger, scan->error));
+    if (scan->due_ms != 0 && !scan->failed) {
+        read_arrivals(walk);
+    }
     walk->at = 0;
     begin_level(walk);
     while (!scan->failed && walk->at < walk->count) {
         /* If the level last changed before the period, its history is not needed. */
-        if (walk->current.stock->updated_ms < scan->since_ms) {
+        if (walk->current.stock->updated_ms < scan->since_ms && !walk->is_rereading) {
             end_level_without_later_rows(walk);
         } else {
             read_history(walk);
         }
     }
 }
-
-/* ---- batches ---- */
 
 static bool copy_level(void *context, struct bytes key, struct bytes value)
 {
@@ -337,6 +400,7 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
         return true;
     }
     level->unselected_before = walk->unselected;
+    level->incoming_due = 0;
     walk->unselected = 0;
     /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
@@ -361,6 +425,9 @@ bool report_scan_levels(struct report_scan *scan)
                               .first_ms = first_ms,
                               .first_index = bounds.before + 1,
                               .levels = memory_alloc(BATCH_LEVELS * sizeof *walk.levels)};
+    walk.occurrence.until_ms = scan->until_ms;
+    walk.occurrence.max_changes =
+        (uint32_t)clamp((int64_t)(scan->work_bytes / BYTES_PER_CHANGE), 2, REPORT_MAX_RECORDS);
     struct buffer from = {0};
     buffer_append_bytes(&from, scan->sku_prefix);
     do {

@@ -7,6 +7,7 @@ import collections
 import dataclasses
 import heapq
 import json
+import os
 import random
 import subprocess
 
@@ -22,6 +23,8 @@ class Ledger:
     def __init__(self, program, *arguments):
         self.process = subprocess.Popen([program, *arguments], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
         self.pending = []
+        if work_bytes := os.environ.get("REPORT_WORK_BYTES"):
+            self.send(f"memory 0 0 {work_bytes}")
 
     def send(self, step):
         self.pending.append(step)

@@ -137,19 +137,20 @@ class Pages(Case):
         self.open("released")
         self.assertEqual(self.page(1)["nextPageToken"], without_index)
 
-    def test_a_report_that_exceeds_its_working_memory_is_refused(self) -> None:
-        self.limit(work=16 * SKUS)
-        self.page(1, "ABC")
-        self.limit(work=16 * SKUS - 1)
-        self.assertIn("too many SKUs with sales", self.page(kind="ABC")["error"])
-        self.page(1, "REORDER")
-        for number in range(20):
-            self.ledger.send(f"sell hot{number} S0=1")
-        self.assertIn("too many changes of S0@1", self.page(kind="REORDER")["error"])
+    def test_the_working_memory_does_not_change_a_report(self) -> None:
+        self.ledger.send("set S0 1000")
+        for number in range(200):
+            self.at(number // 3 * 600 * MINUTE)
+            self.ledger.send(f"sell hot{number} S0={1 + number % 4}")
         for number in range(0, SKUS, 2):
             self.ledger.send(f"ship t{number} S{number}=1 to=3 expected=1h")
-        self.assertIn("too many expected arrivals", self.page(kind="REORDER")["error"])
-        self.page(1)
+        for kind in ("ABC", "REORDER"):
+            self.limit()
+            expected = self.page(1, kind, maxRows=500)
+            self.assertGreaterEqual(len(expected["rows"]), SKUS)
+            for work in (1, 500, 5000):
+                self.limit(work=work)
+                self.assertEqual(self.page(1, kind, maxRows=500), expected)
 
 
 class Summaries(Case):

@@ -53,9 +53,9 @@ struct report_request {
     uint64_t log_index; /* of the snapshot; identifies the result in cursors */
     /* Memory for the result's rows. The result always has at least the requested page. */
     size_t row_bytes;
-    /* Memory for the records that a scan must remember: the sales of each SKU (ABC), expected
-     * arrivals, lines of counts, and the changes of one stock level (by_occurred). A report that
-     * needs more is refused. 0 means the maximum, 1 GiB. */
+    /* Memory for the records that a scan must remember: lines of counts, or the changes of one
+     * stock level (by_occurred). A report that needs more reads them in several passes. 0 means the
+     * maximum, 1 GiB. */
     size_t work_bytes;
 };
 
