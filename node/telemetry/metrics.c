@@ -206,6 +206,12 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
     const struct state_db *db = core->applier.state.state;
     metric_gauge(text, "holdfast_state_bytes", "Size of the state database on disk.",
                  db != NULL ? state_db_file_bytes(db) : 0);
+    metric_gauge(text, "holdfast_state_compaction_pending_bytes",
+                 "Estimated bytes that compaction must rewrite to catch up.",
+                 db != NULL ? state_db_compaction_pending_bytes(db) : 0);
+    metric_gauge(text, "holdfast_state_level0_bytes",
+                 "Size of the state's newest files, which are not compacted yet.",
+                 db != NULL ? state_db_level0_bytes(db) : 0);
     metric_begin(text, METRIC_COUNTER, "holdfast_state_slowed_seconds_total",
                  "Time for which writes were throttled so that compaction can keep up.");
     metric_ms(text, db != NULL ? (int64_t)(state_db_slowed_us(db) / 1000) : 0);

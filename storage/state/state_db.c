@@ -332,6 +332,27 @@ uint64_t state_db_file_bytes(const struct state_db *db)
     return bytes;
 }
 
+uint64_t state_db_level0_bytes(const struct state_db *db)
+{
+    uint64_t bytes = 0;
+    const rocksdb_livefiles_t *files = rocksdb_livefiles(db->db);
+    for (int i = 0; i < rocksdb_livefiles_count(files); i++) {
+        if (rocksdb_livefiles_level(files, i) == 0) {
+            bytes += rocksdb_livefiles_size(files, i);
+        }
+    }
+    rocksdb_livefiles_destroy(files);
+    return bytes;
+}
+
+uint64_t state_db_compaction_pending_bytes(const struct state_db *db)
+{
+    uint64_t bytes = 0;
+    /* This property always exists. */
+    (void)rocksdb_property_int(db->db, "rocksdb.estimate-pending-compaction-bytes", &bytes);
+    return bytes;
+}
+
 const char *state_db_path(const struct state_db *db)
 {
     return db->path;

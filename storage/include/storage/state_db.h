@@ -76,6 +76,10 @@ uint64_t state_db_applied_index(const struct state_db *db);
 /* Returns the total size of the table files, including those that only views and checkpoints still
  * need. */
 uint64_t state_db_file_bytes(const struct state_db *db);
+/* Returns the size of the files that have been flushed to level 0, and not compacted yet. */
+uint64_t state_db_level0_bytes(const struct state_db *db);
+/* Returns RocksDB's estimate of the bytes to rewrite until every level is within its size limit. */
+uint64_t state_db_compaction_pending_bytes(const struct state_db *db);
 /* Returns the database's directory. The string is valid until the database is closed. */
 const char *state_db_path(const struct state_db *db);
 /* Visits each table file of the current state, with its number and its highest sequence number. May

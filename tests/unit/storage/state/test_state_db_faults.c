@@ -259,6 +259,8 @@ static void test_a_slow_compaction_slows_commits(void **state)
         assert_true(++index < 5 * COMMITS_MOST);
         assert_true(commit_one(db, index));
     }
+    assert_true(state_db_level0_bytes(db) > 0);
+    assert_true(state_db_compaction_pending_bytes(db) > 0);
     assert_true(index > COMMITS_BEFORE); /* not while there are few files */
     set_fault("");
     assert_true(state_db_close(db, &error));
