@@ -9,3 +9,4 @@ door_cost = executable('door_cost', 'door_cost.c', dependencies: [gateway_dep, p
 executable('gateway_cost', 'gateway_cost.c', dependencies: [rpc_dep, proto_dep, gateway_proto_dep, uv])
 state_growth = executable('state_growth', 'state_growth.c', dependencies: node_dep)
 subdir('peers')
+subdir('scale')

@@ -33,11 +33,13 @@ class Checkout:
     seconds: int
     ttl_seconds: int
     retention_seconds: int = 0  # of orders and history; 0: forever
+    reads: int = 0  # of random stock levels, before each checkout; PostgreSQL only
+    min_warm_up_seconds: int = 0
 
     @property
     def warm_up_seconds(self) -> int:
         """After this time, holds expire and orders are purged as fast as they are created."""
-        return max(self.ttl_seconds, self.retention_seconds)
+        return max(self.ttl_seconds, self.retention_seconds, self.min_warm_up_seconds)
 
     def __str__(self) -> str:
         return f"checkout, {self.skus:,} SKUs" + (", purging" if self.retention_seconds else "")

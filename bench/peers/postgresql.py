@@ -46,6 +46,10 @@ select reserve(:id::bigint + number, sku, 1) from
 }
 
 CHECKOUT_SCHEMA = pathlib.Path(__file__).with_name("checkout.sql")
+STOCK_READ = """
+\\set a random(1, {skus})
+select on_hand, reserved from stock where sku = 'bench-' || lpad(:a, 7, '0');
+"""
 CHECKOUT = """
 \\set a random(1, {skus})
 \\set b random(1, {skus})
@@ -96,6 +100,10 @@ class PostgreSQL(Peer):
         self._start(place, clients)
         place.run(self._sql, SCHEMA)
 
+    def query(self, sql: str) -> str:
+        """Returns a line for each row, with | between the values."""
+        return self._place.run([*self._sql, "--no-align", "--tuples-only"], sql)
+
     def _benchmark(self, form: Form, clients: int, seconds: int) -> Figures:
         return self._run_script(SCRIPTS[form], BATCH_ORDERS if form is Form.BATCHES else 1, clients, seconds)
 
@@ -134,7 +142,7 @@ class PostgreSQL(Peer):
         if load.retention_seconds:
             place.run([*self._sql, "-c", "create index on history (at)"])
         place.serve([*self._sql, "-c", f"call sweep('{load.retention_seconds} s')"])
-        script = CHECKOUT.format(skus=load.skus, ttl_seconds=load.ttl_seconds)
+        script = (STOCK_READ * load.reads + CHECKOUT).format(skus=load.skus, ttl_seconds=load.ttl_seconds)
         connections = min(load.clients, POOLED)
         self._run_script(script, 1, connections, load.warm_up_seconds)
         place.run([*self._sql, "-c", "analyze orders, history"])  # as autovacuum would within a minute

@@ -110,11 +110,11 @@ class Workplace:
 
     def measure(self, command: Sequence[object]) -> tuple[str, float]:
         """What a load generator has printed, and the processor seconds that it and the servers have used meanwhile."""
-        before = self._cpu_seconds()
+        before = self.cpu_seconds()
         printed = self.run(command)
-        return printed, self._cpu_seconds() - before
+        return printed, self.cpu_seconds() - before
 
-    def _cpu_seconds(self) -> float:
+    def cpu_seconds(self) -> float:
         times = os.times()
         return times.children_user + times.children_system + family_cpu_seconds({process.pid for process, _, _ in self._servers})
 

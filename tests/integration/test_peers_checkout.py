@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The checkout of bench/peers/run in its short form, with real nodes, the Go client, Redis and PostgreSQL."""
+"""bench/peers/run and bench/scale/run in their short forms, with real nodes, the Go client, Redis and PostgreSQL."""
 
 import os
 import pathlib
@@ -57,6 +57,15 @@ class Checkout(harness.TestCase):
         self.assertEqual(
             [name for name, _, _ in rows], ["Holdfast", "Holdfast, C library", "Redis", "PostgreSQL"], run.stdout
         )
+
+    def test_the_scale_benchmark_yields_its_ratios(self) -> None:
+        command = [SOURCES / "bench/scale/run", "--build", harness.BUILD, "--go-load", build_go_load(), "--short"]
+        command += ["--only", "checkout", "feeds", "reports", "--storage", "universal"]
+        run = subprocess.run(command, capture_output=True, text=True, check=False)
+        self.assertEqual(run.returncode, 0, run.stderr)
+        ratios = re.findall(r"^ratio: .* ([\d.]+)$", run.stdout, re.MULTILINE)
+        self.assertEqual([float(ratio) > 0 for ratio in ratios], [True] * 10, run.stdout)
+        self.assertIn("warning: not the standard run", run.stdout)
 
 
 if __name__ == "__main__":

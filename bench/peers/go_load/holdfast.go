@@ -40,6 +40,14 @@ func (s holdfastShop) reserve(order string, skus []string) error {
 	return granted(s.client.Reserve(context.Background(), request))
 }
 
+func (s holdfastShop) read(sku string) error {
+	reply, err := s.client.GetStock(context.Background(), &holdfastv1.GetStockRequest{Sku: sku})
+	if err == nil && reply.Stock == nil {
+		return fmt.Errorf("%s has no stock level", sku)
+	}
+	return err
+}
+
 func (s holdfastShop) deduct(order string) error {
 	return granted(s.client.Deduct(context.Background(), &holdfastv1.DeductRequest{OrderId: order, Reacquire: true}))
 }

@@ -11,6 +11,7 @@ import (
 	"os"
 	"sort"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -37,6 +38,8 @@ var (
 	duration  = flag.Duration("duration", 10*time.Second, "length of the run")
 	ttl       = flag.Duration("ttl", 20*time.Second, "duration of each hold")
 	retention = flag.Duration("retention", 0, "how long Redis keeps orders and history; 0: forever")
+	reads     = flag.Int("reads", 0, "linearizable reads of random stock levels before each order; not with -redis")
+	orders    = flag.Int64("orders", 0, "stop after this many orders; 0: no limit")
 )
 
 func randomUUID(random *rand.Rand) string {
@@ -72,12 +75,29 @@ func placeOrder(at shop, random *rand.Rand) error {
 
 type outcome struct {
 	latencies []time.Duration // of the orders that succeeded
+	reads     []time.Duration
 	errors    []error
+}
+
+var startedOrders atomic.Int64
+
+func browseAndOrder(at shop, random *rand.Rand, result *outcome) error {
+	for _, sku := range drawSKUs(random, *reads) {
+		begin := time.Now()
+		if err := at.(holdfastShop).read(sku); err != nil {
+			return err
+		}
+		result.reads = append(result.reads, time.Since(begin))
+	}
+	return placeOrder(at, random)
 }
 
 func runCaller(at shop, random *rand.Rand, end time.Time) (result outcome) {
 	for begin := time.Now(); begin.Before(end); begin = time.Now() {
-		if err := placeOrder(at, random); err != nil {
+		if *orders > 0 && startedOrders.Add(1) > *orders {
+			break
+		}
+		if err := browseAndOrder(at, random, &result); err != nil {
 			result.errors = append(result.errors, err)
 			time.Sleep(10 * time.Millisecond) // a server that is gone fails each call at once
 		} else {
@@ -100,6 +120,7 @@ func runCallers(shops []shop) (total outcome) {
 			lock.Lock()
 			defer lock.Unlock()
 			total.latencies = append(total.latencies, result.latencies...)
+			total.reads = append(total.reads, result.reads...)
 			total.errors = append(total.errors, result.errors...)
 		}(each, seeds.Int63())
 	}
@@ -116,19 +137,25 @@ func report(total outcome, elapsed time.Duration) error {
 		return fmt.Errorf("no order succeeded")
 	}
 	sort.Slice(latencies, func(i, j int) bool { return latencies[i] < latencies[j] })
-	return json.NewEncoder(os.Stdout).Encode(map[string]float64{
+	figures := map[string]float64{
 		"ops_per_s": float64(len(latencies)) / elapsed.Seconds(),
 		"p50_ms":    latencies[len(latencies)/2].Seconds() * 1000,
 		"p99_ms":    latencies[len(latencies)*99/100].Seconds() * 1000,
 		"errors":    float64(len(total.errors)),
 		"seconds":   elapsed.Seconds(),
-	})
+	}
+	if times := total.reads; len(times) > 0 {
+		sort.Slice(times, func(i, j int) bool { return times[i] < times[j] })
+		figures["read_p99_ms"] = times[len(times)*99/100].Seconds() * 1000
+	}
+	return json.NewEncoder(os.Stdout).Encode(figures)
 }
 
 func main() {
 	log.SetFlags(0)
 	flag.Parse()
-	if (*endpoints == "") == (*redis == "") || (*workload != "reserve" && *workload != "checkout") || *clients < 1 || *skuCount < 1 {
+	if (*endpoints == "") == (*redis == "") || (*workload != "reserve" && *workload != "checkout") || *clients < 1 || *skuCount < 1 ||
+		*reads < 0 || (*reads > 0 && *redis != "") {
 		flag.Usage()
 		os.Exit(2)
 	}
