@@ -36,6 +36,13 @@ OMITTED_UNLESS = {
     "HistoryRow.available_if_enabled": "value->has_available_after",
     "HistoryRow.backorder_limit": POLICY,
     **{f"HistoryRow.{name}_before": POLICY for name in ("low_stock_threshold", "safety_stock", "backorder_limit")},
+    "OrderLine.lots": "false",
+    "CountedLine.by_lot": "false",
+    "CountedLine.lots": "value->by_lot",
+    "TransferProgress.lots": "false",
+    **{f"LotUnits.{name}": "false" for name in ("sku", "warehouse", "pinned", "arrived", "marked")},
+    **{f"Stock.{name}": "value->has_lots" for name in ("blocked", "short_dated", "unassigned")},
+    **{f"Stock.{name}": "false" for name in ("has_lots", "min_shelf_life", "shipping_window", "lots_required")},
     "OrderLine.backorder_index": "false",
     "OrderLine.backorder_sub": "value->backordered > 0",
     **{

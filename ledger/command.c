@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "commands/lines.h"
 #include "ledger/allocation.h"
+#include "ledger/lot.h"
 
 /* Returns why the text is invalid, or NULL if it is valid. */
 static const char *text_fault(struct bytes text)
@@ -224,8 +225,8 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
         return check_choice(number, *(const unsigned *)value, error);
     case FIELD_TIME:
         return check_time(field->name, *(const int64_t *)value, error);
-    case FIELD_DURATION:
-        return *(const int64_t *)value >= 1 ||
+    case FIELD_DURATION: /* ledger_lots_check validates the other durations */
+        return number != LEDGER_FIELD_ttl || *(const int64_t *)value >= 1 ||
                error_set(error, "%s is %" PRId64 " ms: it must be at least 1 ms", field->name,
                          *(const int64_t *)value);
     case FIELD_LINES:
@@ -246,6 +247,7 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
     case FIELD_SETTING:
     case FIELD_SETTING_MS:
         return ledger_setting_check(field->name, *(const int64_t *)value, error);
+    case FIELD_LOTS: /* see ledger_lots_check */
     case FIELD_WAREHOUSE:
     case FIELD_NUMBER:
     case FIELD_VERSION:
@@ -262,6 +264,12 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
 static const ledger_field_set ALLOCATION_FIELDS =
     LEDGER_FIELD_SET(channel) | LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool) |
     LEDGER_FIELD_SET(near) | LEDGER_FIELD_SET(position);
+/* The fields that ledger_lots_check looks at. */
+static const ledger_field_set LOT_FIELDS =
+    LEDGER_FIELD_SET(lot) | LEDGER_FIELD_SET(lots) | LEDGER_FIELD_SET(by_lot) |
+    LEDGER_FIELD_SET(expires_after) | LEDGER_FIELD_SET(min_shelf_life) |
+    LEDGER_FIELD_SET(shipping_window) | LEDGER_FIELD_SET(lots_required);
+
 /* These fields let the ledger choose quantities or warehouses, so the stored order can differ
  * from the request. A retry can then be recognized only by its request id, which is required. */
 static const ledger_field_set CHOICES_OF_LEDGER = LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool);
@@ -288,6 +296,9 @@ static bool check_fields(const struct ledger_command *command, unsigned *since, 
         return refuse_missing(ledger_first_field(missing), error);
     }
     if ((set & ALLOCATION_FIELDS) != 0 && !ledger_allocation_check(command, error)) {
+        return false;
+    }
+    if ((set & LOT_FIELDS) != 0 && !ledger_lots_check(command, error)) {
         return false;
     }
     /* `set` has one bit for each field that is present. Each iteration clears the lowest bit. */

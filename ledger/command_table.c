@@ -46,6 +46,7 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 #define HAS_GRANTS(value)          ((value).count != 0)
 #define HAS_LIMITS(value)          ((value).count != 0)
 #define HAS_PURCHASE_LIMITS(value) ((value).len != 0)
+#define HAS_LOTS(value)            ((value).len != 0)
 #define HAS_WAREHOUSES(value)      ((value).len != 0)
 
 /* Returns the fields in `among` that are set in the command. The macros expand to one presence

@@ -191,6 +191,9 @@ static void write_value(struct buffer *out, const struct ledger_command *command
     case FIELD_WAREHOUSES:
         write_bytes16(out, *(const struct bytes *)value);
         return;
+    case FIELD_LOTS:
+        write_bytes32(out, command->lots);
+        return;
     case FIELD_WAREHOUSE:
         write_u32(out, *(const uint32_t *)value);
         return;
@@ -457,6 +460,9 @@ static void read_value(struct reader *in, struct ledger_command *command, unsign
     case FIELD_PURCHASE_LIMITS:
     case FIELD_WAREHOUSES:
         *(struct bytes *)value = read_bytes16(in);
+        return;
+    case FIELD_LOTS:
+        command->lots = read_bytes32(in);
         return;
     case FIELD_WAREHOUSE:
         *(uint32_t *)value = read_u32(in);

@@ -26,7 +26,10 @@
 #include "commands/allocation/quotas.h"
 #include "commands/batch.h"
 #include "commands/command.h"
+#include "commands/guard.h"
 #include "commands/idempotency.h"
+#include "commands/lots/lot_sweep.h"
+#include "commands/lots/named_lots.h"
 #include "commands/orders/cover.h"
 #include "commands/orders/due.h"
 #include "commands/orders/refusal.h"
@@ -97,6 +100,7 @@ static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
 {
     ledger_load_to_cover(ledger);
     ledger_load_quota_due(ledger);
+    ledger_load_lot_due(ledger);
     if (!ledger_load_times(ledger, error) || !load_clock(ledger, error) ||
         !load_digest(ledger, error) || !ledger_load_settings(ledger, error) ||
         !ledger_load_users(ledger, error) || !ledger_load_trimmed(ledger, error) ||
@@ -145,6 +149,7 @@ void ledger_close(struct ledger *ledger)
     buffer_free(&ledger->value);
     buffer_free(&ledger->changes);
     buffer_free(&ledger->due);
+    buffer_free(&ledger->reported_lots);
     buffer_free(&ledger->to_cover);
     key_cache_free(&ledger->disabled_keys);
     key_cache_free(&ledger->pending_keys);
@@ -186,6 +191,10 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 void ledger_execute_kind(struct ledger *ledger, const struct ledger_command *command,
                          struct ledger_result *result)
 {
+    if (command->lots.len != 0 &&
+        command->kind != LEDGER_SET_STOCK) { /* it has no lines to match */
+        ledger_begin_named_lots(ledger, command);
+    }
     switch (command->kind) {
 #define X(number, NAME, name, ...)                                                                 \
     case LEDGER_##NAME:                                                                            \
@@ -206,10 +215,12 @@ static void dispatch(struct ledger *ledger, const struct ledger_command *command
         return;
     }
     ledger->result = result;
-    if (ledger_may_exceed_limits(ledger, command)) {
-        ledger_execute_within_limits(ledger, command, result);
-    } else {
-        ledger_execute_kind(ledger, command, result);
+    if (ledger_may_exceed_limits(ledger, command) || command->expires_after.len != 0) {
+        ledger_begin_guard(ledger);
+    }
+    ledger_execute_kind(ledger, command, result);
+    if (ledger->guard.is_active) {
+        ledger_end_guard(ledger, command, result);
     }
     ledger->result = NULL;
 }
@@ -398,7 +409,11 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
     ledger->state.moves = (struct ledger_moves){0};
     ledger->clock.last_index = index;
     record_cache_clear(&ledger->cache);
+    int64_t rewound_ms = ledger->times.rewound_ms;
     ledger_advance_time(ledger, &reader.header);
+    if (ledger->times.rewound_ms != rewound_ms) { /* lots may no longer be expired */
+        ledger_schedule_lot_refresh(ledger, bytes_of(NULL, 0));
+    }
     sweep(ledger, &reader, entry.len);
     if (!ledger_failed(ledger) && apply_commands(ledger, &reader, visit, context, &ledger->error) &&
         ledger->has_to_cover) {

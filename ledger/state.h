@@ -74,6 +74,14 @@ struct limit_excess {
     struct ledger_key level; /* a STOCK key, which outlives the rollback of the command */
 };
 
+/* See commands/guard.h. */
+struct command_guard {
+    bool is_active;
+    struct ledger_failed_line refusal; /* its reason is unspecified unless a rule has failed */
+    uint8_t sku[LIMIT_ID_BYTES];       /* storage for refusal.sku, which outlives the rollback */
+    char message[640];
+};
+
 struct ledger {
     struct ledger_store store;
     struct error error; /* the first storage error; empty if there is none */
@@ -81,6 +89,8 @@ struct ledger {
     struct undo_log undo;
     bool is_in_batch;
     struct limit_excess excess;
+    struct command_guard guard;
+    struct named_lot *named_lots; /* of the current command (commands/lots/named_lots.h) */
     struct ledger_result *result; /* the current command's result; postings add warnings to it */
     struct record_cache cache;
     bool has_looked_for_shared_ids; /* commands/shared_ids.h */
@@ -106,6 +116,8 @@ struct ledger {
     int64_t first_quota_ms;
     /* An upper bound on the time of the last start or end of a quota that has been applied. */
     int64_t last_quota_ms;
+    /* A lower bound on the time of the first LOT_DUE row (commands/lots/lot_sweep.h). */
+    int64_t first_lot_ms;
     /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
      * none. It is exact between entries, but only a lower bound while first_confirmed_changed is
      * set. */
@@ -167,10 +179,11 @@ struct ledger {
     struct ledger_command_lines placed;  /* lines with their assigned warehouses */
     struct ledger_command_lines waiting; /* backordered lines for a result */
     struct failed_lines failed;
-    struct results batch; /* results of a batch's commands */
-    struct buffer value;  /* a record being encoded */
-    char message[640];    /* a result's message; fits two text fields of a command */
-    struct buffer due;    /* keys of rows that are due */
+    struct buffer reported_lots; /* the lots of a result */
+    struct results batch;        /* results of a batch's commands */
+    struct buffer value;         /* a record being encoded */
+    char message[640];           /* a result's message; fits two text fields of a command */
+    struct buffer due;           /* keys of rows that are due */
     struct order_lines
         decoded_order_lines; /* this and the next hold the last decoded record's lines */
     struct transfer_lines decoded_transfer_lines;

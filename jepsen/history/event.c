@@ -89,6 +89,10 @@ const char *event_verdict_name(int verdict)
         [HF_TIME_OUT_OF_RANGE] = "time-out-of-range",
         [HF_IMPORT_UNDONE] = "import-undone",
         [HF_IMPORT_NOT_FOUND] = "import-not-found",
+        [HF_LOT_NOT_FOUND] = "lot-not-found",
+        [HF_LOT_BLOCKED] = "lot-blocked",
+        [HF_LOT_REQUIRED] = "lot-required",
+        [HF_LOT_CONFLICT] = "lot-conflict",
     };
     return verdict < 0 ? "unrecognised" : NAME(names, verdict);
 }

@@ -110,8 +110,8 @@ static bool read_verdict(struct reading *reading, uint32_t map, const char *key,
 {
     uint32_t node = edn_get(reading->edn, map, key);
     return node == EDN_NONE ||
-           /* HF_IMPORT_NOT_FOUND is the highest verdict. */
-           reading_keyword(reading, node, key, HF_IMPORT_NOT_FOUND + 1, verdict_name, verdict);
+           /* HF_LOT_CONFLICT is the highest verdict. */
+           reading_keyword(reading, node, key, HF_LOT_CONFLICT + 1, verdict_name, verdict);
 }
 
 static bool read_failed(struct reading *reading, uint32_t value)

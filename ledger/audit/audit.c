@@ -356,6 +356,7 @@ static void check_sums(struct audit_run *run)
     const struct ledger_audit *audit = run->audit;
     audit_balances(run);
     audit_user_sums(run);
+    audit_lot_sums(run);
     audit_quota_sums(run);
     audit_summary_sums(run);
     if (run->expiry_rows != run->records_to_expire) {
@@ -426,6 +427,10 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_QUOTAS, audit_quotas, error) &&
            check_kind(run, LEDGER_KIND_QUOTA_DUE, audit_quota_due, error) &&
            check_kind(run, LEDGER_KIND_PURCHASE_COUNTER, audit_purchase_counter, error) &&
+           check_kind(run, LEDGER_KIND_LOT, audit_lot, error) &&
+           check_kind(run, LEDGER_KIND_LOT_TABLE, audit_lot_table, error) &&
+           check_kind(run, LEDGER_KIND_EMPTY_LOT, audit_empty_lot, error) &&
+           check_kind(run, LEDGER_KIND_LOT_DUE, audit_lot_due, error) &&
            check_kind(run, LEDGER_KIND_POOL, audit_pool, error) &&
            check_kind(run, LEDGER_KIND_ITEM, check_item, error) &&
            check_kind(run, LEDGER_KIND_ITEM_INDEX, check_item_row, error) &&

@@ -168,6 +168,7 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
         audit_violation(run, "order %.*s: %s", (int)id.len, (const char *)id.data, why.text);
         return true;
     }
+    audit_order_lots(run, id, &order);
     bool open = check_order_lines(run, id, &order) > 0;
     /* An order with open lines is active, and has neither a closing time nor a purge time. An
      * order without open lines is not active, and has both times. */

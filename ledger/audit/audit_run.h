@@ -140,6 +140,13 @@ struct audit_run {
     uint64_t purge_rows;
     uint64_t records_to_expire;
     uint64_t records_to_purge;
+    struct {
+        uint64_t levels_with_units; /* stock levels that have units in lots */
+        uint64_t tables_with_units;
+        uint64_t tables_due;
+        uint64_t due_rows;
+        uint64_t pin_checksum; /* orders add their pins, and tables subtract theirs */
+    } lots;
 };
 
 /* Counts a violation, and stores its message unless the list of messages is full. */
@@ -228,5 +235,17 @@ void audit_user_sums(struct audit_run *run);
 void audit_quota_sums(struct audit_run *run);
 /* Compares the current stock level with its history, after all its rows have been read. */
 void audit_end_stock(struct audit_run *run);
+
+/* ---- audit_lots.c ---- */
+
+bool audit_lot(struct audit_run *run, struct bytes key, struct bytes value, struct error *error);
+bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value,
+                     struct error *error);
+bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value,
+                     struct error *error);
+bool audit_lot_due(struct audit_run *run, struct bytes key, struct bytes value,
+                   struct error *error);
+void audit_order_lots(struct audit_run *run, struct bytes id, const struct order_record *order);
+void audit_lot_sums(struct audit_run *run);
 
 #endif

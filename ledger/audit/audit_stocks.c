@@ -5,6 +5,7 @@
 
 #include "commands/admin/history_upkeep.h"
 #include "commands/orders/cover.h"
+#include "numbers.h"
 #include "queries/changes.h"
 
 /* ---- the change feed ---- */
@@ -150,6 +151,7 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
     if ((stock->quota_count | stock->quota_remaining) != 0) {
         run->levels_with_quotas++;
     }
+    run->lots.levels_with_units += (stock->in_lots | stock->blocked | stock->short_dated) != 0;
     if (stock->counted_version > stock->version) {
         audit_violation(
             run, "stock " STOCK_KEY_FORMAT ": version %" PRIu64 ", counted at version %" PRIu64,
@@ -191,21 +193,22 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
  *
  * The limit, total->overcommitted, is that amount at the start of the log entry. The previous
  * row cannot serve as the limit, because one command may release units and hold them again. Only
- * these rows may raise the limit: corrections, marks, write-offs, forced commands, and holds
- * that are booked late. */
+ * these rows may raise the limit: corrections, marks, write-offs, forced commands, rows that block
+ * units, and holds that are booked late. */
 static void check_overcommitted(struct audit_run *run, struct level_totals *total,
                                 struct stock_key level, uint64_t index,
                                 const struct history_record *row)
 {
     const struct stock_quantities before = history_before(row);
     const struct stock_quantities after = history_after(row);
-    int64_t missing = after.reserved - STOCK_SELLABLE(&after);
+    int64_t missing = after.reserved - larger(STOCK_SELLABLE(&after) - row->blocked_after, 0);
     if (total->index != index) {
         total->index = index;
-        total->overcommitted = before.reserved - STOCK_SELLABLE(&before);
+        total->overcommitted =
+            before.reserved - larger(STOCK_SELLABLE(&before) - row->blocked_before, 0);
     }
     if (history_op_is_correction(row->op) || row->op == HISTORY_MARK ||
-        row->op == HISTORY_WRITE_OFF || row->forced ||
+        row->op == HISTORY_WRITE_OFF || row->forced || row->blocked_after > row->blocked_before ||
         (row->op == HISTORY_RESERVE && row->occurred_ms != 0)) {
         if (missing > total->overcommitted) {
             total->overcommitted = missing;
@@ -308,9 +311,12 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
     check_availability(run, total, level, row, index);
     if (!history_op_moves_units(row->op) && row->op != HISTORY_CREATE) {
         check_non_moving_row(run, total, level, index, row, moved);
+        if (row->op == HISTORY_LOT) {
+            check_overcommitted(run, total, level, index, row);
+        }
         return;
     }
-    if (!is_first && !moved) {
+    if (!is_first && !moved && row->lots.len == 0) {
         audit_violation(
             run, "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64 " changes nothing",
             STOCK_KEY_ARGUMENTS(level), index);

@@ -9,8 +9,8 @@
  * 2. `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
  * that `check` established.
  *
- * One kind of refusal comes later: the limits on a command's effect (stock/limits.h) are tested
- * after `apply`. If the command exceeds one, its changes are rolled back.
+ * Two kinds of refusal can come later: the limits on a command's effect, and the rules for lots.
+ * They are tested during `apply`. If one fails, the command's changes are rolled back (guard.h).
  *
  * Neither step handles storage errors. The ledger remembers the first error, and fails the whole
  * entry (state.h).

@@ -72,6 +72,12 @@ enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set 
             result->message = "not enough stock is available: quotas or a cap limit what this "
                               "request can take; to see them, run: holdfast quota list";
         }
+        if (line->reason == LEDGER_INSUFFICIENT_STOCK && line->stock != NULL &&
+            result->message == NULL &&
+            (line->stock->record.blocked != 0 || line->stock->record.short_dated != 0)) {
+            result->message = "not enough stock is available: some lots are recalled, expired or "
+                              "close to expiry; to see them, run: holdfast lot list";
+        }
     }
     assert(result->failed_line_count == count);
     return result->failed_lines[0].reason;

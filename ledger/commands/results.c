@@ -82,6 +82,9 @@ void results_add(void *context, uint32_t position, const struct ledger_result *r
         buffer_append(&results->texts, result->message, strlen(result->message) + 1);
     }
     buffer_append_bytes(&results->texts, result->stock_sku);
+    if (result->lots.len != 0) {
+        buffer_append_bytes(&results->texts, result->lots);
+    }
     for (uint32_t i = 0; i < lines; i++) {
         results->lines[results->line_count++] = result->failed_lines[i];
         buffer_append_bytes(&results->texts, result->failed_lines[i].sku);
@@ -120,6 +123,8 @@ void results_settle(struct results *results)
         }
         item->stock_sku.data = text;
         text += item->stock_sku.len;
+        item->lots.data = text;
+        text += item->lots.len;
         item->failed_lines = line;
         for (uint32_t k = 0; k < item->failed_line_count; k++, line++) {
             line->sku.data = text;

@@ -11,6 +11,7 @@
 #include <inttypes.h>
 
 #include "commands/admin/warehouse.h"
+#include "commands/lots/level_lots.h"
 #include "commands/stock/signed_stock.h"
 #include "ledger/allocation.h"
 
@@ -137,11 +138,17 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
 
 /* Returns the quantity that would be available if all arrivals due by the requested time were on
  * hand. Like stock_available, it excludes holds, safety stock and backorders. Arrivals repay a
- * shortfall first. */
-static int64_t promisable(const struct ledger *ledger, const struct ledger_stock_place *place,
-                          int64_t by_ms)
+ * shortfall first. Lots count in the state that they will have at that time. */
+static int64_t promisable(struct ledger *ledger, struct bytes sku,
+                          const struct ledger_stock_place *place, int64_t by_ms)
 {
     struct stock_record then = place->stock;
+    if (then.has_lots != 0) {
+        struct stock_slot slot = {.key = {sku, place->warehouse}, .record = then};
+        record_cache_clear(&ledger->cache);
+        level_lots_set_totals(ledger_load_lots(ledger, &slot), larger(by_ms, ledger_now_ms(ledger)),
+                              &then);
+    }
     if (!ledger_has(ledger, FEATURE_SIGNED_STOCK) || place->arriving == 0) {
         then.on_hand += place->arriving;
         return stock_available(&then);
@@ -159,8 +166,9 @@ static int64_t promisable(const struct ledger *ledger, const struct ledger_stock
     return stock_available(&then);
 }
 
-static bool sum_places(struct ledger *ledger, uint32_t count, const struct ledger_promise_time *by,
-                       struct ledger_stock_sum *sum, struct error *error)
+static bool sum_places(struct ledger *ledger, struct bytes sku, uint32_t count,
+                       const struct ledger_promise_time *by, struct ledger_stock_sum *sum,
+                       struct error *error)
 {
     const struct ledger_arrival *arrivals = ledger->arrivals.items;
     for (uint32_t i = 0; i < count; i++) {
@@ -168,7 +176,7 @@ static bool sum_places(struct ledger *ledger, uint32_t count, const struct ledge
         place->arrivals = place->arrival_count > 0 ? arrivals : NULL;
         arrivals += place->arrival_count;
         place->disabled = place->stock.disabled = ledger_is_disabled(ledger, place->warehouse);
-        place->promisable = by != NULL ? promisable(ledger, place, by->by_ms) : 0;
+        place->promisable = by != NULL ? promisable(ledger, sku, place, by->by_ms) : 0;
         add(&sum->on_hand, place->stock.on_hand);
         add(&sum->reserved, place->stock.reserved);
         add(&sum->available, stock_available(&place->stock));
@@ -208,7 +216,7 @@ bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct
     }
     return scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
            (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
-           sum_places(ledger, query.count, by, sum, error);
+           sum_places(ledger, sku, query.count, by, sum, error);
 }
 
 bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,

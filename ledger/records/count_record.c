@@ -9,9 +9,12 @@
  *             if state is not 0: counted, expected i64, version u64, counted_ms i64, actor
  *   format 2  format 1, then from (index i64, sub u32), until i64. `expected` may be negative.
  *   format 3  format 2, then contributors
+ *   format 4  a line that was counted by lot: format 3, then the list of lots. Both lists may
+ *             be empty.
  */
 #include "ledger/record.h"
 #include "record_parts.h"
+#include "records/stock_parts.h"
 
 enum { COUNT_STRICT = 1, COUNT_WHOLE = 2, COUNT_OBSERVES = 4 };
 
@@ -72,9 +75,13 @@ enum { LINE_TO_COUNT, LINE_COUNTED, LINE_POSTED };
 
 #define OBSERVATION_FORMAT  2
 #define CONTRIBUTORS_FORMAT 3
+#define LOTS_FORMAT         4
 
 static uint8_t line_format(const struct count_line *line)
 {
+    if (line->is_by_lot) {
+        return LOTS_FORMAT;
+    }
     if (line->contributors.len != 0) {
         return CONTRIBUTORS_FORMAT;
     }
@@ -88,7 +95,7 @@ static struct bytes read_contributors(struct reader *in)
     while (reader_left(&names) > 0 && !names.failed) {
         (void)read_bytes16(&names);
     }
-    in->failed = in->failed || names.failed || contributors.len == 0;
+    in->failed = in->failed || names.failed;
     return contributors;
 }
 
@@ -107,8 +114,11 @@ void count_line_encode(struct buffer *out, const struct count_line *line)
         write_row_link(out, line->from);
         write_i64(out, line->until_ms);
     }
-    if (line->contributors.len != 0) {
+    if (line_format(line) >= CONTRIBUTORS_FORMAT) {
         write_bytes16(out, line->contributors);
+    }
+    if (line->is_by_lot) {
+        write_bytes16(out, line->lots);
     }
 }
 
@@ -116,7 +126,7 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
 {
     struct reader in = reader_of(value);
     *line = (struct count_line){0};
-    uint8_t format = read_format_up_to(&in, "count line", CONTRIBUTORS_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "count line", LOTS_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -138,8 +148,13 @@ bool count_line_decode(struct bytes value, struct count_line *line, struct error
         in.failed = in.failed || line->expected < -2 * LIMIT_EXPECTED ||
                     line->expected > 2 * LIMIT_EXPECTED;
     }
-    if (format == CONTRIBUTORS_FORMAT) {
+    if (format >= CONTRIBUTORS_FORMAT) {
         line->contributors = read_contributors(&in);
     }
+    if (format == LOTS_FORMAT) {
+        line->is_by_lot = true;
+        line->lots = read_lot_list(&in);
+    }
+    in.failed = in.failed || line_format(line) != format;
     return read_end(&in, "count line", error);
 }

@@ -13,6 +13,7 @@
  *
  * From ledger version 4 on, every row is written in format 4.
  */
+#include "ledger/lot.h"
 #include "ledger/record.h"
 #include "record_parts.h"
 #include "sparse.h"
@@ -137,11 +138,15 @@ static const struct sparse_number numbers[] = {
     {AT(previous_dated.index), 0, INT64_MAX},
     {AT(previous_dated.sub), 0, UINT32_MAX},
     {AT(confirmed_ms), 0, LIMIT_TIME_MS},
+    QUANTITY(blocked_before),
+    QUANTITY(blocked_after),
+    QUANTITY(short_dated_before),
+    QUANTITY(short_dated_after),
 };
 
 static const size_t texts[] = {
     AT(order_id),    AT(request_id), AT(actor),     AT(reason),   AT(remark),  AT(trace_id),
-    AT(approved_by), AT(asked_by),   AT(import_id), AT(metadata), AT(channel),
+    AT(approved_by), AT(asked_by),   AT(import_id), AT(metadata), AT(channel), AT(lots),
 };
 
 enum {
@@ -195,6 +200,7 @@ static void read_sparse(struct reader *in, struct history_record *row)
         *text = read_bytes16(in);
         in->failed = in->failed || text->len == 0;
     }
+    in->failed = in->failed || (row->lots.len != 0 && !lot_list_is_valid(row->lots));
 }
 
 /* ---- any format ---- */

@@ -274,7 +274,34 @@ struct ledger_key *ledger_key_quota_due(struct ledger_key *key, int64_t when_ms,
     return key;
 }
 
-bool ledger_key_read_quota_due(struct bytes key, int64_t *when_ms, struct stock_key *level)
+struct ledger_key *ledger_key_lot(struct ledger_key *key, struct bytes sku, struct bytes lot)
+{
+    add_bytes(ledger_key_sku_begin(key, LEDGER_KIND_LOT, sku), lot);
+    return key;
+}
+
+struct ledger_key *ledger_key_lot_table(struct ledger_key *key, struct stock_key level)
+{
+    ledger_key_quotas(key, level)->data[0] = LEDGER_KIND_LOT_TABLE;
+    return key;
+}
+
+struct ledger_key *ledger_key_empty_lot(struct ledger_key *key, struct stock_key level,
+                                        struct bytes lot)
+{
+    ledger_key_quotas(key, level)->data[0] = LEDGER_KIND_EMPTY_LOT;
+    add_bytes(key, lot);
+    return key;
+}
+
+struct ledger_key *ledger_key_lot_due(struct ledger_key *key, int64_t when_ms,
+                                      struct stock_key level)
+{
+    ledger_key_quota_due(key, when_ms, level)->data[0] = LEDGER_KIND_LOT_DUE;
+    return key;
+}
+
+bool ledger_key_read_level_due(struct bytes key, int64_t *when_ms, struct stock_key *level)
 {
     struct reader in = reader_of(key);
     uint64_t when = read_u64_be(&in);
@@ -448,4 +475,15 @@ bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind 
                : valid_id(*id) &&
                      (*kind == LEDGER_KIND_ORDER || *kind == LEDGER_KIND_REQUEST ||
                       *kind == LEDGER_KIND_COUNT || *kind == LEDGER_KIND_CLOSED_TRANSFER);
+}
+
+bool ledger_key_read_lot(struct bytes key, struct bytes *sku, struct bytes *lot)
+{
+    const uint8_t *nul = key.len != 0 ? memchr(key.data, 0, key.len) : NULL;
+    if (nul == NULL) {
+        return false;
+    }
+    *sku = bytes_of(key.data, (size_t)(nul - key.data));
+    *lot = bytes_of(nul + 1, key.len - sku->len - 1);
+    return valid_id(*sku) && valid_id(*lot) && lot->len <= LIMIT_LOT_BYTES;
 }

@@ -27,14 +27,16 @@
  *   BACKORDER  the HISTORY key of the row that backordered the order line.
  *              The value is a format byte and the order id.
  *   TO_COVER   the STOCK key of a level that has units to allocate to backorders (cover.c)
- *   QUOTAS     the STOCK key
- *   QUOTA_DUE  time u64 (ledger time), the STOCK key
+ *   LOT        sku NUL lot
+ *   EMPTY_LOT  the STOCK key, lot
+ *   QUOTAS, LOT_TABLE  the STOCK key
+ *   QUOTA_DUE, LOT_DUE  time u64 (ledger time), the STOCK key
  *   PURCHASE_COUNTER  end time u64, the limit's key
  *   POOL, USER name
  *   TOKEN      the token's hash, 64 hexadecimal digits
  *
- * EXPIRY, PURGE, DISABLED, TO_COVER and QUOTA_DUE records carry their information in the key. Their
- * value is `ledger_row_mark`, except for the purge rows described in purge_row.h.
+ * EXPIRY, PURGE, DISABLED, TO_COVER, QUOTA_DUE and LOT_DUE records carry their information in the
+ * key. Their value is `ledger_row_mark`, except for the purge rows described in purge_row.h.
  *
  * A key owns its bytes. Build it in its final location, because copying a key is slower than
  * building one. The arguments must not point into the key being built. Ids must have passed
@@ -49,8 +51,8 @@
 
 struct ledger_key {
     uint16_t len;
-    /* The kind byte, followed by the key. History keys are the longest. */
-    uint8_t data[1 + LIMIT_ID_BYTES + 1 + 4 + 8 + 4];
+    /* The kind byte, followed by the key. EMPTY_LOT keys are the longest. */
+    uint8_t data[1 + LIMIT_ID_BYTES + 1 + 4 + LIMIT_LOT_BYTES];
 };
 
 /* The names of META records. */
@@ -120,7 +122,15 @@ struct ledger_key *ledger_key_backorder(struct ledger_key *key, struct stock_key
 struct ledger_key *ledger_key_quotas(struct ledger_key *key, struct stock_key level);
 struct ledger_key *ledger_key_quota_due(struct ledger_key *key, int64_t when_ms,
                                         struct stock_key level);
-bool ledger_key_read_quota_due(struct bytes key, int64_t *when_ms, struct stock_key *level);
+struct ledger_key *ledger_key_lot(struct ledger_key *key, struct bytes sku, struct bytes lot);
+struct ledger_key *ledger_key_lot_table(struct ledger_key *key, struct stock_key level);
+struct ledger_key *ledger_key_empty_lot(struct ledger_key *key, struct stock_key level,
+                                        struct bytes lot);
+struct ledger_key *ledger_key_lot_due(struct ledger_key *key, int64_t when_ms,
+                                      struct stock_key level);
+bool ledger_key_read_lot(struct bytes key, struct bytes *sku, struct bytes *lot);
+/* Parses a QUOTA_DUE or LOT_DUE key. */
+bool ledger_key_read_level_due(struct bytes key, int64_t *when_ms, struct stock_key *level);
 struct ledger_key *ledger_key_purchase_counter(struct ledger_key *key, int64_t until_ms,
                                                struct bytes limit_key);
 bool ledger_key_is_purchase_counter(struct bytes key);

@@ -28,6 +28,8 @@
  *                  its units in a quota i64 and, if they are not 0, the quota's id
  *   format 3 Format 2, then confirmed i64, replaced_by. At least one of the two is set. In an
  *            open confirmed order, `expires` is ORDER_CONFIRMED_ROWS_MS + confirmed.
+ *   format 4 Format 2, then the list of lots of each line. At least one list is not empty.
+ *   format 5 Format 3, then the same lists.
  *
  *   request  hash of the fields 2 x u64, purge i64, verdict u8, order state u8, existed u8,
  *            has_stock u8, the stock level's fields if has_stock is set, failed line count u32,
@@ -60,12 +62,13 @@
 #include "stock_parts.h"
 #include "stock_record.h"
 
-#define ORDER_FORMAT     2
-#define CONFIRMED_FORMAT 3 /* an order that was confirmed or replaced */
-#define BATCH_FORMAT     3 /* the request of a refused batch */
-#define APPROVAL_FORMAT  4 /* a request that needs or needed approval */
-#define OWNED_FORMAT     5 /* the request of an authenticated user */
-#define CLOCK_FORMAT     2
+#define ORDER_FORMAT      2
+#define CONFIRMED_FORMAT  3 /* an order that was confirmed or replaced */
+#define LOT_FORMAT_OFFSET 2 /* added to format 2 or 3 if the order has lots */
+#define BATCH_FORMAT      3 /* the request of a refused batch */
+#define APPROVAL_FORMAT   4 /* a request that needs or needed approval */
+#define OWNED_FORMAT      5 /* the request of an authenticated user */
+#define CLOCK_FORMAT      2
 
 enum {
     ORDER_LINE_MIN_BYTES = 2 + 4 + 5 * 8,
@@ -178,6 +181,16 @@ static void write_terms(struct buffer *out, const struct order_record *order)
     }
 }
 
+static bool has_lots(const struct order_record *order)
+{
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        if (order->lines[i].lots.len != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void order_record_encode(struct buffer *out, const struct order_record *order)
 {
     uint8_t line_parts = optional_line_parts(order);
@@ -186,13 +199,15 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
                   (order->changed.len != 0 ? ORDER_CHANGED : 0) |
                   (has_terms(order) ? ORDER_TERMS : 0));
     bool is_third_format = order->confirmed_ms != 0 || order->replaced_by.len != 0;
+    bool with_lots = has_lots(order);
     /* Format 1 has no optional parts. Its only flag is ORDER_TOMBSTONE. */
-    bool is_first_format = !is_third_format && order->expires_ms == 0 && !has_request(order) &&
-                           parts <= ORDER_TOMBSTONE;
+    bool is_first_format = !is_third_format && !with_lots && order->expires_ms == 0 &&
+                           !has_request(order) && parts <= ORDER_TOMBSTONE;
     if (!is_first_format && order->state != ORDER_ACTIVE && order->expires_hold_ms != 0) {
         parts |= ORDER_CLOSED_AT_VERSION_1;
     }
-    write_u8(out, is_first_format ? 1 : is_third_format ? CONFIRMED_FORMAT : ORDER_FORMAT);
+    int format = is_first_format ? 1 : is_third_format ? CONFIRMED_FORMAT : ORDER_FORMAT;
+    write_u8(out, (uint8_t)(with_lots ? format + LOT_FORMAT_OFFSET : format));
     write_u8(out, (uint8_t)order->state);
     write_u8(out, parts);
     int64_t expires_ms = order->expires_ms != 0 ? order->expires_ms : order->expires_hold_ms;
@@ -234,6 +249,9 @@ void order_record_encode(struct buffer *out, const struct order_record *order)
     if ((parts & ORDER_TERMS) != 0) {
         write_terms(out, order);
     }
+    for (uint32_t i = 0; with_lots && i < order->line_count; i++) {
+        write_bytes16(out, order->lines[i].lots);
+    }
 }
 
 static void read_backordered(struct reader *in, struct order_line *line)
@@ -268,6 +286,7 @@ static void read_order_lines(struct reader *in, struct order_record *order, uint
             (parts & ORDER_LEFT_AT_CLOSING) != 0 && line->deducted != 0 ? order->closed_ms : 0;
         line->departure = (struct departure){.first_ms = left_ms, .last_ms = left_ms};
         line->draw = (struct quota_draw){0};
+        line->lots = bytes_of(NULL, 0);
         line->backordered = 0;
         if ((parts & ORDER_BACKORDERED) != 0) {
             read_backordered(in, line);
@@ -337,9 +356,13 @@ bool order_record_decode(struct bytes value, struct order_record *order,
 {
     struct reader in = reader_of(value);
     *order = (struct order_record){0};
-    uint8_t format = read_format_up_to(&in, "order", CONFIRMED_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "order", CONFIRMED_FORMAT + LOT_FORMAT_OFFSET, error);
     if (format == 0) {
         return false;
+    }
+    bool with_lots = format > CONFIRMED_FORMAT;
+    if (with_lots) {
+        format -= LOT_FORMAT_OFFSET;
     }
     order->state = (enum order_state)read_enum(&in, ORDER_ACTIVE, ORDER_EXPIRED);
     uint8_t parts = read_enum(&in, 0, format == 1 ? ORDER_TOMBSTONE : ORDER_PARTS);
@@ -374,6 +397,10 @@ bool order_record_decode(struct bytes value, struct order_record *order,
     if ((parts & ORDER_TERMS) != 0) {
         read_terms(&in, order, line_buffer->items);
     }
+    for (uint32_t i = 0; with_lots && i < order->line_count; i++) {
+        line_buffer->items[i].lots = read_lot_list(&in);
+    }
+    in.failed = in.failed || (with_lots && !has_lots(order));
     return read_end(&in, "order", error);
 }
 

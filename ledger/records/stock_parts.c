@@ -3,6 +3,7 @@
  */
 #include "stock_parts.h"
 
+#include "ledger/lot.h"
 #include "sparse.h"
 
 #define X(member, minimum, maximum) {offsetof(struct stock_observed, member), minimum, maximum},
@@ -54,4 +55,11 @@ struct departure departure_read(struct reader *in)
     in->failed =
         in->failed || departure.owed > departure.unmatched || departure.owed_last > departure.owed;
     return departure;
+}
+
+struct bytes read_lot_list(struct reader *in)
+{
+    struct bytes list = read_bytes16(in);
+    in->failed = in->failed || !lot_list_is_valid(list);
+    return list;
 }

@@ -23,7 +23,10 @@
     X(stale_ms, 0, LIMIT_TIME_MS)                                                                  \
     X(skipped_ms, 0, LIMIT_TIME_MS)                                                                \
     X(assumed_ms, 0, LIMIT_TIME_MS)                                                                \
-    X(restorable_marks, 0, LIMIT_QUANTITY) STOCK_MARKS(OBSERVED_MARK_NUMBERS, X)
+    X(restorable_marks, 0, LIMIT_QUANTITY)                                                         \
+    STOCK_MARKS(OBSERVED_MARK_NUMBERS, X)                                                          \
+    X(lots_ms, 0, LIMIT_TIME_MS)                                                                   \
+    X(lots_counted_ms, 0, LIMIT_TIME_MS) X(lossy_lot_observations, 0, LIMIT_EXPECTED)
 #define OBSERVED_MARK_NUMBERS(name, X)                                                             \
     X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \
@@ -45,5 +48,8 @@ void observed_read(struct reader *in, struct stock_observed *observed);
 
 void departure_write(struct buffer *out, const struct departure *departure);
 struct departure departure_read(struct reader *in);
+
+/* Reads and validates a list of lots (ledger/lot.h) that write_bytes16 wrote. */
+struct bytes read_lot_list(struct reader *in);
 
 #endif

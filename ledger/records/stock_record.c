@@ -27,8 +27,8 @@
 #include "sparse.h"
 #include "stock_parts.h"
 
-/* The members that format 3 adds, each with its maximum. The order is part of the format, so only
- * append. */
+/* The members that format 3 adds, each with its maximum. The order is part of the format, so append
+ * new members after LOT_NUMBERS. */
 #define STOCK_NUMBERS(X)                                                                           \
     X(confirmed, LIMIT_QUANTITY)                                                                   \
     X(damaged, LIMIT_QUANTITY)                                                                     \
@@ -46,11 +46,21 @@
     X(policy_import[POLICY_SAFETY_STOCK], INT64_MAX)                                               \
     X(policy_import[POLICY_BACKORDER_LIMIT], INT64_MAX)                                            \
     X(quota_count, LIMIT_QUOTAS)                                                                   \
-    X(quota_remaining, LIMIT_QUANTITY)
+    X(quota_remaining, LIMIT_QUANTITY)                                                             \
+    X(has_lots, 1)
+
+/* These follow STOCK_NUMBERS in the same table. They are 0 unless has_lots is set. */
+#define LOT_NUMBERS(X)                                                                             \
+    X(in_lots, LIMIT_QUANTITY)                                                                     \
+    X(blocked, LIMIT_QUANTITY)                                                                     \
+    X(short_dated, LIMIT_QUANTITY)                                                                 \
+    X(min_shelf_life_ms, LIMIT_SHELF_LIFE_MS)                                                      \
+    X(shipping_window_ms, LIMIT_SHELF_LIFE_MS)                                                     \
+    X(lots_required, 1)
 
 static const struct sparse_number numbers[] = {
 #define X(member, maximum) {offsetof(struct stock_record, member), 0, maximum},
-    STOCK_NUMBERS(X)
+    STOCK_NUMBERS(X) LOT_NUMBERS(X)
 #undef X
 };
 
@@ -157,7 +167,7 @@ void stock_fields_read(struct reader *in, uint8_t format, struct stock_record *s
     if (format == STOCK_FORMAT_OBSERVATIONS) {
         sparse_read(in, stock, numbers, SPARSE_COUNT(numbers));
         in->failed =
-            in->failed || stock_fields_format(stock) != format || stock_sellable(stock) < 0;
+            in->failed || stock_fields_format(stock) != format || STOCK_SELLABLE(stock) < 0;
     }
 }
 

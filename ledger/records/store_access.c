@@ -76,9 +76,22 @@ bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind)
     return found;
 }
 
-struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes value)
+static bool copy_key(void *context, struct bytes key, struct bytes value)
 {
-    return hash128_of_pair(bytes_of(key->data, key->len), value);
+    struct ledger_key *found = context;
+    (void)value;
+    if (key.len < sizeof found->data) {
+        ledger_key_of(found, ledger_key_kind(found), key);
+    }
+    return false;
+}
+
+bool ledger_find_first_key(struct ledger *ledger, const struct ledger_key *from, struct bytes to,
+                           struct ledger_key *found)
+{
+    ledger_key_of(found, ledger_key_kind(from), bytes_of(NULL, 0));
+    ledger_scan(ledger, ledger_key_kind(from), ledger_key_bytes(from), to, copy_key, found);
+    return ledger_key_bytes(found).len != 0;
 }
 
 /* ---- undo log ---- */

@@ -23,6 +23,10 @@ bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct byt
 /* Visits the records with from <= key < to. An empty `to` means no upper bound. */
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context);
+/* Finds the first key of the same kind with from <= key < to. An empty `to` means no upper bound.
+ */
+bool ledger_find_first_key(struct ledger *ledger, const struct ledger_key *from, struct bytes to,
+                           struct ledger_key *found);
 bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind);
 
 /* Writes a record. `before` is the hash of the record being replaced, or NULL if there is none. The
@@ -46,7 +50,10 @@ void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, st
 struct buffer *ledger_encode_buffer(struct ledger *ledger);
 
 /* Returns a record's contribution to the digest. */
-struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes value);
+static inline struct hash128 ledger_record_hash(const struct ledger_key *key, struct bytes value)
+{
+    return hash128_of_pair(bytes_of(key->data, key->len), value);
+}
 /* Returns whether a META record is included in the digest. All META records that the ledger writes
  * are included, except the digest itself. */
 bool ledger_meta_in_digest(struct bytes name);

@@ -7,6 +7,7 @@
  *   format 2  Like format 1, but `reason` is followed by closed, purge i64, and each line ends
  *             with shipped, received, lost i64. A line's quantity may be 0.
  *   format 3  Format 2, then condition u8 and each line's departure (stock_parts.h).
+ *   format 4  Format 3, then the list of lots of each line. At least one list is not empty.
  *
  *   arrivals  quantity i64
  */
@@ -19,6 +20,7 @@
 
 #define PROGRESS_FORMAT  2
 #define DEPARTURE_FORMAT 3
+#define LOTS_FORMAT      4
 
 void transfer_lines_free(struct transfer_lines *lines)
 {
@@ -28,6 +30,11 @@ void transfer_lines_free(struct transfer_lines *lines)
 
 static uint8_t format_of(const struct transfer_record *transfer)
 {
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        if (transfer->lines[i].lots.len != 0) {
+            return LOTS_FORMAT;
+        }
+    }
     /* A departure records when a line's units left the source. All lines leave together, so it is
      * enough to test the first. A delivery from outside has neither departures nor a condition, so
      * it never needs format 3. */
@@ -62,11 +69,14 @@ void transfer_record_encode(struct buffer *out, const struct transfer_record *tr
             write_i64(out, transfer->lines[i].lost);
         }
     }
-    if (format == DEPARTURE_FORMAT) {
+    if (format >= DEPARTURE_FORMAT) {
         write_u8(out, transfer->condition);
         for (uint32_t i = 0; i < transfer->line_count; i++) {
             departure_write(out, &transfer->lines[i].departure);
         }
+    }
+    for (uint32_t i = 0; format == LOTS_FORMAT && i < transfer->line_count; i++) {
+        write_bytes16(out, transfer->lines[i].lots);
     }
 }
 
@@ -85,7 +95,7 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
 {
     struct reader in = reader_of(value);
     *transfer = (struct transfer_record){0};
-    uint8_t format = read_format_up_to(&in, "transfer", DEPARTURE_FORMAT, error);
+    uint8_t format = read_format_up_to(&in, "transfer", LOTS_FORMAT, error);
     if (format == 0) {
         return false;
     }
@@ -123,9 +133,13 @@ bool transfer_record_decode(struct bytes value, struct transfer_record *transfer
     }
     transfer->lines = line_buffer->items;
     transfer->line_count = count;
-    if (format == DEPARTURE_FORMAT) {
+    if (format >= DEPARTURE_FORMAT) {
         read_departures(&in, transfer, line_buffer->items);
     }
+    for (uint32_t i = 0; i < count; i++) {
+        line_buffer->items[i].lots = format == LOTS_FORMAT ? read_lot_list(&in) : bytes_of(NULL, 0);
+    }
+    in.failed = in.failed || (format == LOTS_FORMAT && format_of(transfer) != format);
     return read_end(&in, "transfer", error);
 }
 

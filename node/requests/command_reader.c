@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/allocation.h"
+#include "ledger/lot.h"
 #include "proto_time.h"
 
 /* Maps each field of a request, in descriptor order, to its index in ledger_fields. */
@@ -29,6 +30,7 @@ struct command_reader {
     struct buffer limits;
     struct buffer purchase_limits;
     struct buffer warehouses;
+    struct buffer lots;
 };
 
 /* ---- mapping fields by name ---- */
@@ -81,6 +83,7 @@ void command_reader_free(struct command_reader *reader)
     buffer_free(&reader->limits);
     buffer_free(&reader->purchase_limits);
     buffer_free(&reader->warehouses);
+    buffer_free(&reader->lots);
     free(reader);
 }
 
@@ -97,6 +100,7 @@ struct decoding {
     const struct field_map *field_map;
     struct ledger_command *command;
     uint32_t purchase_limit_count;
+    uint32_t lot_count;
 };
 
 /* Reads one field of a Line. Here and below, the cases are the field numbers in ledger.proto. */
@@ -323,6 +327,52 @@ static bool read_purchase_limit(struct decoding *decoding, struct message_readin
     return true;
 }
 
+static bool read_lot_field(void *context, struct message_reading *reading,
+                           const ProtobufCFieldDescriptor *field, uint64_t value, struct bytes part)
+{
+    struct lot_units *named = context;
+    switch (field->id) {
+    case 1:
+        named->lot = part;
+        return true;
+    case 2:
+        named->quantity = (int64_t)value;
+        return true;
+    case 3:
+        named->sku = part;
+        return true;
+    case 4:
+        named->warehouse = (uint32_t)value;
+        return true;
+    case 5:
+        return lot_date_parse("expires", part, &named->expires, reading->error);
+    default:
+        return command_read_time(&ledger_fields[LEDGER_FIELD_expires_at], reading, field, part,
+                                 &named->expires_ms);
+    }
+}
+
+static bool read_lot(struct decoding *decoding, struct message_reading *reading,
+                     const ProtobufCFieldDescriptor *field, struct bytes part)
+{
+    struct buffer *encoded = &decoding->reader->lots;
+    struct lot_units named = {0};
+    uint32_t count = decoding->lot_count++;
+    if (count == LIMIT_COMMAND_LOTS) {
+        return error_set(reading->error, "there are more than %d lots", LIMIT_COMMAND_LOTS);
+    }
+    if (!message_read(reading, field->descriptor, part, read_lot_field, &named) ||
+        !named_lot_check(&named, reading->error)) {
+        return error_wrap(reading->error, "lots[%u]", (unsigned)count);
+    }
+    if (count == 0) {
+        buffer_clear(encoded);
+    }
+    lot_units_write(encoded, &named);
+    decoding->command->lots = buffer_bytes(encoded);
+    return true;
+}
+
 static bool add_warehouse(struct decoding *decoding, uint32_t warehouse, struct error *error)
 {
     struct buffer *encoded = &decoding->reader->warehouses;
@@ -394,6 +444,8 @@ static bool read_field(void *context, struct message_reading *reading,
         return read_limit(decoding, reading, field, part);
     case FIELD_PURCHASE_LIMITS:
         return read_purchase_limit(decoding, reading, field, part);
+    case FIELD_LOTS:
+        return read_lot(decoding, reading, field, part);
     case FIELD_WAREHOUSES:
         return add_warehouse(decoding, (uint32_t)value, reading->error);
     case FIELD_COMMANDS:

@@ -66,6 +66,7 @@ static void pending_command_free(struct pending_command *pending)
 static struct ledger_result shorten(const struct ledger_result *result)
 {
     struct ledger_result shortened = *result;
+    shortened.lots.len = 0;
     shortened.failed_line_count = result->failed_line_count > 0 ? 1 : 0;
     shortened.placed_line_count = result->placed_line_count == 1 ? 1 : 0;
     shortened.backordered_line_count = result->backordered_line_count == 1 ? 1 : 0;

@@ -5,6 +5,7 @@
 #include "reply.h"
 
 #include "ledger/allocation.h"
+#include "ledger/lot.h"
 #include "reply_parts.h"
 #include "rpc/protobuf_wire.h"
 
@@ -65,6 +66,58 @@ reply_failed_lines(struct arena *arena, const struct ledger_failed_line *lines, 
     return array;
 }
 
+Holdfast__V1__LotUnits **reply_lots(struct arena *arena, struct bytes list, size_t *count)
+{
+    struct lot_units from;
+    size_t capacity = 0;
+    *count = 0;
+    if (list.len == 0) {
+        return NULL;
+    }
+    for (struct reader in = reader_of(list); lot_units_next(&in, &from);) {
+        capacity++;
+    }
+    Holdfast__V1__LotUnits **array = must_alloc(arena, capacity * sizeof *array);
+    for (struct reader in = reader_of(list); lot_units_next(&in, &from);) {
+        Holdfast__V1__LotUnits *item = NEW_MESSAGE(arena, lot_units);
+        item->lot = copy_text(arena, from.lot);
+        item->sku = copy_text(arena, from.sku);
+        item->warehouse = (uint32_t)from.warehouse;
+        item->quantity = from.quantity;
+        item->assumed = from.is_assumed != 0;
+        item->pinned = from.pinned;
+        item->arrived = from.arrived;
+        item->marked = from.marked;
+        array[(*count)++] = item;
+    }
+    return array;
+}
+
+/* Returns NULL for 0. */
+static Google__Protobuf__Duration *duration(struct arena *arena, int64_t ms)
+{
+    if (ms == 0) {
+        return NULL;
+    }
+    Google__Protobuf__Duration *message = must_alloc(arena, sizeof *message);
+    google__protobuf__duration__init(message);
+    message->seconds = ms / 1000;
+    message->nanos = (int32_t)(ms % 1000 * 1000000);
+    return message;
+}
+
+static void add_lot_totals(struct arena *arena, Holdfast__V1__Stock *message,
+                           const struct stock_record *stock)
+{
+    message->has_lots = true;
+    message->blocked = stock->blocked;
+    message->short_dated = stock->short_dated;
+    message->unassigned = stock->on_hand - stock->in_lots;
+    message->min_shelf_life = duration(arena, stock->min_shelf_life_ms);
+    message->shipping_window = duration(arena, stock->shipping_window_ms);
+    message->lots_required = stock->lots_required != 0;
+}
+
 Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                  const struct stock_record *stock)
 {
@@ -93,6 +146,9 @@ Holdfast__V1__Stock *reply_stock(struct arena *arena, struct bytes sku, uint32_t
     message->sellable = stock_sellable(stock);
     message->available_if_enabled = stock_available_if_enabled(stock);
     message->in_quotas = stock_available_without_quotas(stock) - message->available_if_enabled;
+    if (stock->has_lots != 0) {
+        add_lot_totals(arena, message, stock);
+    }
     return message;
 }
 
@@ -162,6 +218,7 @@ static void add_transfer_line(struct arena *arena, Holdfast__V1__TransferOnItsWa
     progress->sku = copy_text(arena, from->sku);
     progress->warehouse = message->from_outside ? 0 : from->warehouse;
     add_progress(progress, from);
+    progress->lots = reply_lots(arena, from->lots, &progress->n_lots);
     message->progress[message->n_progress++] = progress;
     if (from->quantity > 0) {
         Holdfast__V1__Line *line = NEW_MESSAGE(arena, line);
@@ -299,6 +356,8 @@ Holdfast__V1__CountedLine *reply_counted(struct arena *arena, const struct ledge
         message->actor = copy_text(arena, line->actor);
         message->posted = line->is_posted;
         message->stale = counted->is_stale;
+        message->by_lot = line->is_by_lot;
+        message->lots = reply_lots(arena, line->lots, &message->n_lots);
     }
     return message;
 }
@@ -351,6 +410,7 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
         line->returned = from->returned;
         line->open = order_line_open(from);
         line->backordered = from->backordered;
+        line->lots = reply_lots(arena, from->lots, &line->n_lots);
         if (from->backordered > 0) {
             line->backorder_index = from->waits_index;
             line->backorder_sub = from->waits_sub;
@@ -365,6 +425,7 @@ Holdfast__V1__Order *reply_order(struct arena *arena, struct bytes order_id,
 static struct stock_record stock_after(const struct history_record *row)
 {
     struct stock_record stock = {.safety_stock = row->safety_stock,
+                                 .blocked = row->blocked_after,
                                  .retired = row->retired,
                                  .disabled = row->warehouse_disabled};
     stock_set_quantities(&stock, history_after(row));
@@ -408,6 +469,10 @@ static void add_availability(Holdfast__V1__HistoryRow *message, const struct his
     message->safety_stock_before = row->safety_stock_before;
     message->backorder_limit_before = row->backorder_limit_before;
     message->backorder_limit = row->backorder_limit;
+    message->blocked_change = row->blocked_after - row->blocked_before;
+    message->blocked_after = row->blocked_after;
+    message->short_dated_change = row->short_dated_after - row->short_dated_before;
+    message->short_dated_after = row->short_dated_after;
 }
 
 Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct history_record *row)
@@ -447,6 +512,7 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
     message->forced = row->forced;
     message->metadata = copy_text(arena, row->metadata);
     message->channel = copy_text(arena, row->channel);
+    message->lots = reply_lots(arena, row->lots, &message->n_lots);
     return message;
 }
 
@@ -498,6 +564,10 @@ Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, 
         .available = row->available_after,
         .available_before = row->available_after,
         .available_after = row->available_after,
+        .blocked_before = row->blocked_after,
+        .blocked_after = row->blocked_after,
+        .short_dated_before = row->short_dated_after,
+        .short_dated_after = row->short_dated_after,
     };
     history_set_quantities(&alert, history_after(row), history_after(row));
     Holdfast__V1__WatchEvent *message = reply_event(arena, sku, warehouse, &alert);

@@ -66,4 +66,7 @@ Holdfast__V1__Line **reply_lines(struct arena *arena, const struct ledger_line *
 Holdfast__V1__FailedLine **
 reply_failed_lines(struct arena *arena, const struct ledger_failed_line *lines, uint32_t count);
 
+/* Builds the items of a list of lots (ledger/lot.h), and sets *count to their number. */
+Holdfast__V1__LotUnits **reply_lots(struct arena *arena, struct bytes list, size_t *count);
+
 #endif

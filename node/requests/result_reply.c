@@ -78,6 +78,15 @@ static void put_count(struct buffer *out, uint32_t field, const struct count_tot
     wire_end_delimited(out, start_offset);
 }
 
+static void put_lots(struct buffer *out, uint32_t field, struct arena *arena, struct bytes list)
+{
+    size_t count;
+    Holdfast__V1__LotUnits **lots = reply_lots(arena, list, &count);
+    for (size_t i = 0; i < count; i++) {
+        reply_pack_field(out, field, &lots[i]->base);
+    }
+}
+
 void result_reply_pack(struct buffer *out, struct arena *arena, const struct ledger_result *result)
 {
     const char *message =
@@ -119,6 +128,9 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
     }
     if (result->removed_marks != 0) {
         put_number(out, 25, (uint64_t)result->removed_marks);
+    }
+    if (result->lots.len != 0) {
+        put_lots(out, 26, arena, result->lots);
     }
 }
 

@@ -41,9 +41,9 @@ typedef struct hf_v1_stock {
     uint32_t warehouse;
     int64_t on_hand;
     int64_t reserved;
-    /* What an order without a channel can reserve: sellable - reserved - safety_stock -
-     * backordered - in_quotas, at least 0. It is 0 if the SKU is retired or the warehouse is
-     * disabled. */
+    /* What an order without a channel can reserve: sellable - short_dated - reserved -
+     * safety_stock - backordered - in_quotas, at least 0. It is 0 if the SKU is retired or the
+     * warehouse is disabled. */
     int64_t available;
     uint64_t version; /* increases when on_hand changes */
     int64_t low_stock_threshold;
@@ -60,13 +60,23 @@ typedef struct hf_v1_stock {
     int64_t confirmed; /* the part of `reserved` that confirmed orders hold */
     int64_t damaged; /* included in `on_hand` */
     int64_t inspection; /* included in `on_hand` */
-    int64_t sellable; /* on_hand - damaged - inspection */
+    int64_t sellable; /* on_hand - damaged - inspection - blocked, at least 0 */
     int64_t available_if_enabled; /* `available`, regardless of whether the warehouse is disabled */
     /* The time of the newest observation: a SetStock, feed row or count line. Absent if there
      * was none. */
     int64_t observed_at_ms;
     int64_t shortfall; /* the units by which the quantity is below 0; arrivals repay them first */
     int64_t in_quotas; /* the units that quotas protect, which only their channels can reserve */
+    bool has_lots; /* it has had a lot or a policy for lots; if not, the fields below are 0 */
+    /* Units of lots that are recalled or past min_shelf_life, except those known to be in
+     * `damaged` or `inspection`. */
+    int64_t blocked;
+    int64_t short_dated; /* sellable units whose shipping stops within shipping_window */
+    /* on_hand minus the units in lots; if negative, the stock level needs a count by lot */
+    int64_t unassigned;
+    int64_t min_shelf_life_ms; /* these three as in SetPolicyRequest */
+    int64_t shipping_window_ms;
+    bool lots_required;
 } hf_v1_stock;
 
 typedef struct hf_v1_line {
@@ -88,6 +98,23 @@ typedef struct hf_v1_undo_totals {
     uint64_t skipped;
     bool done;
 } hf_v1_undo_totals;
+
+/* The units of one lot in a result, a history row or a line. Units that are in no listed lot are
+ * unassigned. */
+typedef struct hf_v1_lot_units {
+    const char *lot;
+    /* Results and history: the signed change of the lot. Orders and transfers: the units that
+     * left. Counts: those found. */
+    int64_t quantity;
+    const char *sku; /* these two: only in results */
+    uint32_t warehouse;
+    bool assumed; /* the ledger chose the lot for some of the units, and may be wrong */
+    int64_t pinned; /* orders, and the result of Reserve: the units held in this lot */
+    /* orders and transfers: the part of `quantity` that was returned or received */
+    int64_t arrived;
+    /* results and history: the signed change of the lot's damaged and inspection units */
+    int64_t marked;
+} hf_v1_lot_units;
 
 /* The result of a command. Commands are ordered by (log_index, log_position). */
 typedef struct hf_v1_command_result {
@@ -131,6 +158,11 @@ typedef struct hf_v1_command_result {
     /* SetStock, PostCount: the damaged and inspection marks removed because fewer units were
      * found; 0 in a replay */
     int64_t removed_marks;
+    size_t lots_count;
+    /* The lots that the command moved, corrected or pinned. Empty in a replay, cut off after 256
+     * KiB, and omitted after the first 2 MiB of a batch reply. GetOrder, GetTransfer and the
+     * history have them all. */
+    const hf_v1_lot_units *const *lots;
 } hf_v1_command_result;
 
 typedef struct hf_v1_history_row {
@@ -188,6 +220,12 @@ typedef struct hf_v1_history_row {
     bool forced; /* the command had `force`; from ledger version 5 on */
     const char *metadata; /* the command's JSON object */
     const char *channel; /* QUOTA: the channel of the quota that was put or removed */
+    size_t lots_count;
+    const hf_v1_lot_units *const *lots;
+    int64_t blocked_change; /* these four as in Stock */
+    int64_t blocked_after;
+    int64_t short_dated_change;
+    int64_t short_dated_after;
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {
@@ -204,6 +242,8 @@ typedef struct hf_v1_order_line {
      * pairs are covered first. */
     uint64_t backorder_index;
     uint32_t backorder_sub;
+    size_t lots_count;
+    const hf_v1_lot_units *const *lots; /* the lots that are pinned or were shipped */
 } hf_v1_order_line;
 
 /* A limit on the units that all orders with the same `key` and `until` may hold or buy.
@@ -511,6 +551,8 @@ typedef struct hf_v1_transfer_progress {
     int64_t received;
     int64_t lost;
     int64_t cancelled; /* returned to the source, or no longer expected */
+    size_t lots_count;
+    const hf_v1_lot_units *const *lots; /* the lots that were shipped */
 } hf_v1_transfer_progress;
 
 typedef struct hf_v1_transfer_on_its_way {
@@ -597,6 +639,9 @@ typedef struct hf_v1_counted_line {
     bool stale; /* needs a recount: the stock was corrected since, or changed in a strict count */
     int64_t on_hand; /* current */
     int64_t reserved; /* current */
+    bool by_lot;
+    size_t lots_count;
+    const hf_v1_lot_units *const *lots; /* the counted lots */
 } hf_v1_counted_line;
 
 typedef struct hf_v1_list_count_lines_response {

@@ -50,6 +50,10 @@ typedef enum hf_verdict {
     HF_TIME_OUT_OF_RANGE = 29,    /* as_of or occurred_at is in the future, or too far back */
     HF_IMPORT_UNDONE = 30,
     HF_IMPORT_NOT_FOUND = 31,
+    HF_LOT_NOT_FOUND = 32,
+    HF_LOT_BLOCKED = 33,  /* recalled, expired, or past the minimum shelf life */
+    HF_LOT_REQUIRED = 34, /* the stock level has the policy lots_required */
+    HF_LOT_CONFLICT = 35, /* the lots do not fit the lines, or a lot exists with another date */
 
     /* Errors. With all of these except HF_OUTCOME_UNKNOWN and HF_CLOSED, the command was not
      * executed. */

@@ -146,6 +146,23 @@ static inline void put_purchase_limits(struct message *message, uint32_t number,
     }
 }
 
+static inline void put_named_lots(struct message *message, uint32_t number,
+                                  const hf_named_lot *lots, size_t count)
+{
+    for (size_t i = 0; i < count && message->size <= ENCODE_MAX_BYTES; i++) {
+        size_t start_offset = begin_part(message, number);
+        put_text(message, 1, lots[i].lot);
+        put_number(message, 2, (uint64_t)lots[i].quantity);
+        put_text(message, 3, lots[i].sku);
+        put_number(message, 4, lots[i].warehouse);
+        put_text(message, 5, lots[i].expires);
+        if (lots[i].expires_at_ms != 0) {
+            put_time(message, 6, lots[i].expires_at_ms);
+        }
+        end_part(message, start_offset);
+    }
+}
+
 /* Returns true if the message is within the size limit. Otherwise clears the buffer, sets `error`
  * and returns false. */
 static inline bool message_fits(struct message *message, struct error *error)

@@ -164,15 +164,6 @@ void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct o
 
 /* ---- starts and ends ---- */
 
-static bool copy_first_key(void *context, struct bytes key, struct bytes value)
-{
-    (void)value;
-    if (key.len < sizeof((struct ledger_key *)0)->data) {
-        ledger_key_of(context, LEDGER_KIND_QUOTA_DUE, key);
-    }
-    return false;
-}
-
 /* The result of find_row: the first QUOTA_DUE row at or after a given time. `level` points into
  * `key`. */
 struct due_row {
@@ -185,12 +176,9 @@ static void find_row(struct ledger *ledger, int64_t from_ms, struct due_row *row
 {
     struct ledger_key from;
     ledger_key_due_from(&from, LEDGER_KIND_QUOTA_DUE, from_ms);
-    row->key.len = 0;
     row->time_ms = 0;
-    ledger_scan(ledger, LEDGER_KIND_QUOTA_DUE, ledger_key_bytes(&from), bytes_of(NULL, 0),
-                copy_first_key, &row->key);
-    if (row->key.len != 0 &&
-        !ledger_key_read_quota_due(ledger_key_bytes(&row->key), &row->time_ms, &row->level)) {
+    if (ledger_find_first_key(ledger, &from, bytes_of(NULL, 0), &row->key) &&
+        !ledger_key_read_level_due(ledger_key_bytes(&row->key), &row->time_ms, &row->level)) {
         ledger_inconsistent(ledger, "invalid key of a quota's start or end");
         row->time_ms = 0;
     }

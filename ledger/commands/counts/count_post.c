@@ -18,6 +18,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
+#include "commands/lots/lot_observations.h"
 #include "commands/stock/adjustments.h"
 #include "records/store_access.h"
 
@@ -127,6 +128,7 @@ static struct observation observation_of(const struct count_command *post,
         observation.difference = observation_correction(&observation, stock);
         observation.found = stock->on_hand + observation.difference;
     }
+    observation_set_lots(&observation, stock, line->is_by_lot, line->lots);
     return observation;
 }
 
@@ -140,7 +142,7 @@ static bool may_approve(const struct count_command *post, struct bytes contribut
 /* Returns true if the line's correction is large enough to need approval, and the sender may not
  * give it. The sender must differ from everyone who counted the line. */
 static bool needs_other_approver(const struct count_command *post, const struct stock_slot *level,
-                                 const struct count_line *line)
+                                 const struct count_line *line, int64_t largest_lot_change)
 {
     int64_t change = line->counted - line->expected;
     if (ledger_has(post->ledger, FEATURE_SIGNED_STOCK)) {
@@ -149,7 +151,8 @@ static bool needs_other_approver(const struct count_command *post, const struct 
         change += level->record.observed.shortfall;
     }
     if (post->ledger->state.settings.larger_adjustments_wait == 0 ||
-        !ledger_exceeds_adjustment_limit(post->ledger, change)) {
+        !ledger_exceeds_adjustment_limit(post->ledger,
+                                         larger_magnitude(change, largest_lot_change))) {
         return false;
     }
     bool is_approved = may_approve(post, line->actor);
@@ -182,11 +185,14 @@ static const char *check_line(struct count_command *post, struct summed_line *li
         observation.signed_change = observation.difference + level->record.observed.shortfall;
         stale = ledger_check_later_returns(post->ledger, level, &observation);
     }
+    if (stale == NULL && !overflows) {
+        stale = ledger_measure_lots(post->ledger, level, post->command, &observation);
+    }
     if (stale != NULL) {
         line->reason = LEDGER_COUNT_STALE;
     } else if (overflows) {
         line->reason = LEDGER_OVERFLOW;
-    } else if (needs_other_approver(post, level, &counted)) {
+    } else if (needs_other_approver(post, level, &counted, observation.largest_lot_change)) {
         line->reason = LEDGER_NOT_APPROVED;
     }
     return stale;
@@ -233,6 +239,9 @@ static void post_line(struct count_command *post, const struct summed_line *line
         return; /* posted earlier, or the store has failed since the check */
     }
     struct observation observation = observation_of(post, &posted, &level->record);
+    if (ledger_measure_lots(ledger, level, post->command, &observation) != NULL) {
+        return; /* the store has failed since the check */
+    }
     ledger_plan_observation(ledger, level, post->command, &observation);
     post->result->removed_marks =
         smaller(post->result->removed_marks + observation.removed_marks, LIMIT_QUANTITY);

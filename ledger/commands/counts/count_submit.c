@@ -16,6 +16,8 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
+#include "commands/guard.h"
+#include "commands/lots/lot_observations.h"
 #include "records/store_access.h"
 
 struct submission {
@@ -175,6 +177,9 @@ static const char *check_line(struct submission *submit, uint32_t i)
     const struct count_line stored =
         ledger_load_count_line(base->ledger, &base->count->record, line->sku)->record;
     struct count_line new_line;
+    if (stored.is_by_lot || base->command->by_lot) {
+        ledger_begin_guard(base->ledger);
+    }
     if (base->command->add && line->quantity > LIMIT_QUANTITY - stored.counted) {
         line->reason = LEDGER_OVERFLOW;
         line->available = LIMIT_QUANTITY - stored.counted;
@@ -223,6 +228,8 @@ static void submit_line(struct submission *submit, uint32_t i)
     struct count_line line;
     assert(base->lines->items[i].reason == LEDGER_VERDICT_UNSPECIFIED);
     (void)make_line(submit, i, &slot->record, &line); /* cannot fail: check_line accepted it */
+    ledger_submit_lots(base->ledger, base->command, base->lines->items[i].stock,
+                       base->command->add ? &slot->record : &(struct count_line){0}, &line);
     if (slot->record.is_counted && !base->command->add) {
         submit->replaced++;
         if (slot->record.counted_ms > line.counted_ms && submit->replaced_later.len == 0) {

@@ -28,6 +28,7 @@
 
 #include "base/planted.h"
 #include "commands/command_lines.h"
+#include "commands/lots/lot_sweep.h"
 #include "commands/orders/backorder.h"
 #include "commands/orders/order.h"
 #include "commands/stock/stock.h"
@@ -238,13 +239,24 @@ static struct order_slot *load_head_order(struct covering *covering, const struc
     return ledger_load_order(covering->ledger, order_id);
 }
 
+/* Returns false if the level's free units belong to a lot that has expired or was recalled, and
+ * that the sweep has not reached yet. */
+static bool still_has_units(struct covering *covering, struct stock_slot *stock)
+{
+    if (stock->record.has_lots != 0) {
+        ledger_refresh_lots(covering->ledger, stock, NULL);
+    }
+    covering->cost += stock->to_cover ? 0 : COVERED_LINE_COST;
+    return stock->to_cover;
+}
+
 /* Allocates free units to the line, if there are any and the line is first in its queue. */
 static void cover_line(struct covering *covering, const struct order_slot *order,
                        struct order_line *line)
 {
     const struct summed_line *level =
         line->backordered > 0 ? line_set_find(covering->levels, STOCK_KEY_OF(line)) : NULL;
-    if (level == NULL || !level->stock->to_cover) {
+    if (level == NULL || !level->stock->to_cover || !still_has_units(covering, level->stock)) {
         return;
     }
     struct stock_slot *stock = level->stock;
@@ -295,7 +307,10 @@ void ledger_cover(struct ledger *ledger)
      * to detect whether any levels remain. */
     load_marked_levels(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
     while (covering.cost < ledger->entry_lines && !ledger_failed(ledger)) {
-        const struct stock_slot *oldest = find_oldest(&covering);
+        struct stock_slot *oldest = find_oldest(&covering);
+        if (oldest != NULL && !still_has_units(&covering, oldest)) {
+            continue;
+        }
         struct order_slot *order = oldest == NULL ? NULL : load_head_order(&covering, oldest);
         if (order == NULL) {
             break;

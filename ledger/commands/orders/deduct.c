@@ -24,6 +24,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/idempotency.h"
+#include "commands/lots/named_lots.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/orders/terms.h"
@@ -80,8 +81,12 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
         }
         if (reacquires) {
             ledger_check_line_for_order(deduct, line, (struct own_units){0}, (struct own_units){0});
+            ledger_allow_named_units(deduct->ledger, line);
         } else {
             int64_t present = ledger_shippable(deduct->order, &line->stock->record);
+            if (line->stock->record.blocked != 0) { /* LOT_BLOCKED is the more useful refusal */
+                present += ledger_named_blocked_units(deduct->ledger, line->stock, line->quantity);
+            }
             ledger_check_line_available(line, smaller(order_line_held(line->selected), present));
         }
         if (line->reason == LEDGER_INSUFFICIENT_STOCK && may_be_observed(deduct, line)) {

@@ -15,6 +15,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/idempotency.h"
+#include "commands/lots/named_lots.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/orders/terms.h"
@@ -61,6 +62,7 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
                        const struct order_line *replaced)
 {
     const struct stock_record *stock = &line->stock->record;
+    ledger_allow_named_units(sale->ledger, line);
     if (replaced != NULL) {
         line->confirmed = confirmed_until_sold(sale, replaced, line->quantity);
     }

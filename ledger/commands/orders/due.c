@@ -33,6 +33,7 @@
 #include "commands/allocation/purchase_limits.h"
 #include "commands/allocation/quotas.h"
 #include "commands/counts/count.h"
+#include "commands/lots/lot_sweep.h"
 #include "commands/orders/order.h"
 #include "commands/shared_ids.h"
 #include "commands/stock/adjustments.h"
@@ -179,8 +180,9 @@ _Static_assert(LIMIT_LINES <= LIMIT_EXPIRED_LINES_PER_ENTRY, "each entry can exp
 _Static_assert((1 + LIMIT_TRIMMED_COUNT_LINES) * COUNT_LINE_BYTES < LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim a part of any count");
 /* The left side bounds the size of an order record: a SKU and 112 bytes for each line, plus
- * UINT16_MAX bytes for the rest. */
-_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 112) + UINT16_MAX < LIMIT_TRIMMED_BYTES_PER_ENTRY,
+ * its lots, and UINT16_MAX bytes for the rest. */
+_Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 112) + LIMIT_DOCUMENT_LOT_BYTES + UINT16_MAX <
+                   LIMIT_TRIMMED_BYTES_PER_ENTRY,
                "each entry can trim any order");
 
 /* ---- purging ---- */
@@ -334,6 +336,9 @@ void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_by
     if (ledger_quotas_due_ms(ledger) <= ledger_now_ms(ledger)) {
         ledger_sweep_quotas(ledger);
     }
+    if (ledger->first_lot_ms <= ledger_now_ms(ledger)) {
+        ledger_sweep_lots(ledger);
+    }
     /* Each budget is a fixed amount, plus what the entry's commands can create (see the top of
      * this file). */
     sweep_expiry(ledger, LIMIT_EXPIRED_ORDERS_PER_ENTRY + command_count,
@@ -366,6 +371,7 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
                         : ledger_time_of_retention(ledger, ledger->first_purge_ms) + 1;
     int64_t first = smaller(smaller(expiry, purge),
                             smaller(ledger->history_due_ms, ledger_quotas_due_ms(ledger)));
+    first = smaller(first, larger(ledger->first_lot_ms, ledger_now_ms(ledger)));
     /* If the last entry left backorders to cover, the next one is due immediately. */
     return ledger->has_to_cover && ledger_now_ms(ledger) < first ? ledger_now_ms(ledger) : first;
 }

@@ -19,6 +19,8 @@
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/command_lines.h"
+#include "commands/guard.h"
+#include "commands/lots/lot_list.h"
 #include "commands/stock/movement.h"
 #include "records/purge_row.h"
 #include "records/store_access.h"
@@ -38,6 +40,9 @@ static void read_order(struct ledger *ledger, const struct ledger_key *key,
     order->lines = record_cache_allocate(&ledger->cache, record->line_count * sizeof *order->lines);
     for (uint32_t i = 0; i < record->line_count; i++) {
         order->lines[i] = record->lines[i];
+        if (order->lines[i].lots.len != 0) {
+            ledger_begin_guard(ledger);
+        }
     }
     record->lines = order->lines;
 }
@@ -134,6 +139,15 @@ static void remove_purge_row(struct ledger *ledger, const struct order_slot *ord
     }
 }
 
+static void check_size_of_lots(struct ledger *ledger, const struct order_record *order)
+{
+    size_t bytes = 0;
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        bytes += lot_list_maximum_bytes(order->lines[i].lots);
+    }
+    ledger_check_document_lots(ledger, bytes);
+}
+
 /* Writes the order's record and returns its size in bytes. */
 static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
@@ -143,8 +157,12 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
      * added. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
-        ledger->state.sub != order->sub && ledger_has(ledger, FEATURE_ORDER_TIMES)) {
+        ledger->state.sub != order->sub && !order->record.tombstone &&
+        ledger_has(ledger, FEATURE_ORDER_TIMES)) {
         add_change_time(ledger, order, now_ms);
+    }
+    if (ledger->guard.is_active) {
+        check_size_of_lots(ledger, &order->record);
     }
     struct buffer *value = ledger_encode_buffer(ledger);
     assert(order->record.lines == order->lines && order->record.state != ORDER_STATE_NONE);

@@ -9,6 +9,7 @@
 #include "base/planted.h"
 #include "commands/allocation/purchase_limits.h"
 #include "commands/allocation/quotas.h"
+#include "commands/lots/pins.h"
 #include "commands/orders/backorder.h"
 #include "commands/stock/arrival.h"
 #include "commands/stock/departure.h"
@@ -116,6 +117,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                    .backordered = change->backordered,
                    .confirmed = change->confirmed + (order->record.confirmed_ms != 0 ? held : 0)},
         .document = order->id,
+        .line_lots = &line->lots,
         .command = change->command,
         .occurred_ms = change->occurred_ms,
         .more_follows = change->more_follows,
@@ -129,6 +131,9 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         return;
     }
     ledger_post(ledger, &posting);
+    if (line->lots.len != 0 && held < 0) {
+        ledger_limit_pins(ledger, line, order_line_held(line));
+    }
     if (change->deducted != 0) {
         departure_end(&line->departure, line->deducted - line->returned);
     }

@@ -20,6 +20,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/idempotency.h"
+#include "commands/lots/pins.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/orders/terms.h"
@@ -172,6 +173,9 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
         result->verdict = check(&reserve);
         if (ledger_should_apply(ledger, result)) {
             apply(&reserve, request);
+        }
+        if ((command->lots.len | command->expires_after.len) != 0 && result->verdict == LEDGER_OK) {
+            ledger_pin_lots(&reserve);
         }
         if (reserve.order->found) {
             ledger_report_hold(&reserve);

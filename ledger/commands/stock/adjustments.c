@@ -244,10 +244,10 @@ static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struc
 }
 
 /* Returns whether a later observation ends the pending adjustment. That depends on its command:
- * - SetStock and AdjustStock end. They change only the quantity, which the observation replaces.
+ * - SetStock ends. So does AdjustStock without lots, which changes only the quantity.
  * - A MarkStock without a time ends, because its write-off may not have happened yet.
- * - All other commands stay pending, because they also change marks, a transfer or an import. If
- *   approved, they are booked as late movements. */
+ * - All other commands stay pending, because they also change lots, marks, a transfer or an
+ *   import. If approved, they are booked as late movements. */
 static bool ends_with_observation(struct ledger *ledger, const struct adjustment_record *record)
 {
     struct ledger_command_lines lines = {0};
@@ -256,7 +256,7 @@ static bool ends_with_observation(struct ledger *ledger, const struct adjustment
         return true;
     }
     bool ends = ledger_adjustment_command(ledger, record, &lines, &command) &&
-                (command.kind == LEDGER_ADJUST_STOCK ||
+                ((command.kind == LEDGER_ADJUST_STOCK && command.lots.len == 0) ||
                  (command.kind == LEDGER_MARK_STOCK && record->given_ms == 0));
     ledger_command_lines_free(&lines);
     return ends;

@@ -15,6 +15,7 @@
 #include <assert.h>
 
 #include "commands/command_lines.h"
+#include "commands/lots/lot_movements.h"
 #include "commands/stock/departure.h"
 #include "commands/stock/limits.h"
 
@@ -50,6 +51,7 @@ static void post_discarded(struct ledger *ledger, struct posting posting, int64_
     posting.change = (struct stock_quantities){.on_hand = units, .damaged = units};
     ledger_apply_posting(ledger, &posting);
     posting.op = HISTORY_WRITE_OFF;
+    posting.lots = lot_list_negate(ledger, posting.lots);
     posting.change = (struct stock_quantities){.on_hand = -units, .damaged = -units};
     ledger_apply_posting(ledger, &posting);
 }
@@ -219,6 +221,7 @@ static int64_t discard_excess(struct ledger *ledger, struct arrival *arrival,
         return 0;
     }
     struct posting discarded = *posting;
+    discarded.lots = lot_list_split(ledger, &arrival->posting.lots, units - excess);
     discarded.more_follows = posting->more_follows || excess < units;
     post_discarded(ledger, discarded, excess);
     remove_unmatched(arrival->departure, excess);
@@ -264,6 +267,12 @@ void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
     int64_t units = arrival.posting.change.on_hand;
     assert(units > 0 && !quantities_have_marks(arrival.posting.change));
     set_units(&arrival, units);
+    /* ledger_post chooses the lots of other deliveries from outside. */
+    if (command->discard || arrival.departure != NULL) {
+        ledger_choose_arriving_lots(
+            ledger, &arrival.posting,
+            arrival.departure != NULL ? arrival.source : arrival.posting.stock->key, arrival.away);
+    }
     if (command->discard) {
         if (arrival.departure != NULL) {
             ledger_count_destroyed(ledger, command, arrival.departure, arrival.source, units);

@@ -173,10 +173,10 @@ static void inherit_removed_record(struct imported_level *imported,
     imported->replaced.before.skipped_ms = removed->before.basis_ms;
 }
 
-/* Returns whether the last feed row stated a mark that `observation` does not state again. The row
- * then still offsets late changes of that mark. */
-static bool keeps_stated_mark(const struct stock_record *stock, const struct imported_level *row,
-                              const struct observation *observation)
+/* Returns whether the last feed row stated a mark, or the lots, that `observation` does not state
+ * again. The row then still offsets late changes of them. */
+static bool outlasts_observation(const struct stock_record *stock, const struct imported_level *row,
+                                 const struct observation *observation)
 {
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         int64_t stated_ms = stock->observed.marks[i].stated_ms;
@@ -185,7 +185,7 @@ static bool keeps_stated_mark(const struct stock_record *stock, const struct imp
             return true;
         }
     }
-    return false;
+    return stock->observed.lots_ms != row->before.lots_ms && !observation->is_by_lot;
 }
 
 /* Removes the level record of an earlier feed row that changed nothing, when a newer observation
@@ -204,7 +204,7 @@ static void remove_unchanged_feed_record(struct ledger *ledger, const struct sto
     struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
     struct ledger_key key;
     if (!slot.found || !imported_is_unchanged_feed_row(&slot.record) ||
-        keeps_stated_mark(stock, &slot.record, observation)) {
+        outlasts_observation(stock, &slot.record, observation)) {
         return;
     }
     ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
@@ -220,7 +220,7 @@ static void note_largest_change(struct ledger *ledger, const struct stock_slot *
 {
     struct import_slot import;
     struct ledger_key key;
-    int64_t change = clamp(observation->signed_change, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+    int64_t change = clamp(observation_size(observation), -LIMIT_QUANTITY, LIMIT_QUANTITY);
     ledger_load_import(ledger, observation->import, &import);
     if (llabs(change) > llabs(import.record.largest_change) && !import.record.is_purging) {
         import.record.largest_change = change;
@@ -254,7 +254,7 @@ void ledger_note_imported_stock(struct ledger *ledger, const struct ledger_comma
     imported->as_of_ms = ledger_as_sent(ledger, command)->as_of_ms;
     imported->quantity = command->quantity;
     ledger_save_imported(ledger, observation->import, level, &slot);
-    if (observation->signed_change != 0 && ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
+    if (observation_size(observation) != 0 && ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
         note_largest_change(ledger, level, observation);
     }
 }

@@ -13,8 +13,8 @@
  * units, and each observation renews it (struct stock_allowance).
  *
  * The effect is known only once the postings are made. A command that may exceed a limit therefore
- * runs under the undo log. Its postings count their effect here, and if one exceeds a limit, the
- * command is rolled back, and then waits for approval or is refused. SetStock, AdjustStock and
+ * is guarded (commands/guard.h). Its postings count their effect here, and if one exceeds a limit,
+ * the command is rolled back, and then waits for approval or is refused. SetStock, AdjustStock and
  * PostCount know their size beforehand, and test it in their own checks.
  */
 #ifndef LEDGER_COMMANDS_STOCK_LIMITS_H
@@ -54,10 +54,9 @@ static inline bool ledger_may_exceed_limits(const struct ledger *ledger,
     }
 }
 
-/* Executes a command for which ledger_may_exceed_limits is true. Rolls the command back if it
- * exceeds a limit (limit_guard.c). */
-void ledger_execute_within_limits(struct ledger *ledger, const struct ledger_command *command,
-                                  struct ledger_result *result);
+/* Makes a command that exceeded a limit wait for approval, or refuses it (limit_excess.c). */
+void limits_wait_or_refuse(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result);
 
 /* Makes the current command fail because of `change` in the stock level. If this is called several
  * times, the largest change is reported. `allowed` is the number of units that would have been

@@ -6,6 +6,7 @@
 
 #include "commands/admin/settings.h"
 #include "commands/command.h"
+#include "commands/lots/named_lots.h"
 #include "commands/stock/arrival.h"
 #include "commands/stock/limits.h"
 
@@ -70,13 +71,19 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
         ledger_departure_is_observed(ledger, command, slot, command->quantity)) {
         return LEDGER_OK;
     }
-    if (command->quantity > units_to_take(stock, command)) {
+    int64_t units = command->quantity;
+    if (command->from_condition <= LEDGER_SELLABLE) {
+        units -= ledger_named_blocked_units(ledger, posting->stock, units);
+    }
+    if (units > units_to_take(stock, command)) {
         result->message =
-            "the stock level has fewer units in the condition that they are taken from";
+            stock->blocked != 0 && command->from_condition <= LEDGER_SELLABLE
+                ? "the stock level has fewer sellable units; to take blocked units, name their lot"
+                : "the stock level has fewer units in the condition that they are taken from";
         return LEDGER_INSUFFICIENT_STOCK;
     }
     if (command->from_condition <= LEDGER_SELLABLE && !command->force &&
-        command->quantity > stock_sellable(stock) - stock->reserved) {
+        units > larger(stock_sellable(stock) - stock->reserved, 0)) {
         result->message = "orders hold more units than would remain sellable";
         return LEDGER_BELOW_RESERVED;
     }

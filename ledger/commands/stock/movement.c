@@ -7,6 +7,7 @@
 
 #include <assert.h>
 
+#include "commands/lots/lot_movements.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/cutoffs.h"
 #include "commands/stock/limits.h"
@@ -71,6 +72,11 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     };
     struct signed_stock level = signed_stock_of(stock);
     plan.effect = signed_stock_move(&level, &plan.movement);
+    if (posting_has_lots(posting)) {
+        int64_t left_out = ledger_plan_lots(ledger, posting, &plan);
+        level.quantity += left_out;
+        plan.effect.quantity += left_out;
+    }
     /* Ledger version 4 could leave a stock level with both units on hand and a shortfall.
      * Subtracting that shortfall from on_hand now would make a departure remove more than its own
      * units. The shortfall is therefore kept until arrivals repay it. */
@@ -133,15 +139,16 @@ static struct stock_quantities start_of_row(struct stock_quantities before,
 }
 
 static void write_correction(struct ledger *ledger, struct posting correction,
-                             struct stock_quantities change, int64_t time_ms)
+                             struct stock_quantities change, struct bytes lots, int64_t time_ms)
 {
     correction.op = HISTORY_CORRECTION;
+    correction.lots = lots;
     correction.change = change;
     /* A correction always has occurred_ms, because past.c finds corrections by following the chain
      * of rows that have it. */
     correction.occurred_ms = time_ms;
     correction.confirmed_ms = 0;
-    if (!quantities_are_zero(change)) {
+    if (!quantities_are_zero(change) || lots.len != 0) {
         ledger_apply_posting(ledger, &correction);
     }
 }
@@ -156,18 +163,25 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
         quantities_subtract(plan->after, quantities_add(start, posting->change));
     int64_t time_ms = plan->movement.time_ms;
     struct posting row = *posting;
+    /* Corrections of lots go before a departure, and after an arrival. */
+    struct bytes lots_before = {NULL, 0};
+    struct bytes lots_after = {NULL, 0};
+    if (posting_has_lots(posting)) {
+        *(posting->change.on_hand < 0 ? &lots_before : &lots_after) =
+            ledger_book_lots(ledger, posting, plan);
+    }
     stock->observed = plan->observed;
 
     row.more_follows = true;
-    write_correction(ledger, row, quantities_subtract(start, before), time_ms);
-    row.more_follows = posting->more_follows || !quantities_are_zero(rest);
+    write_correction(ledger, row, quantities_subtract(start, before), lots_before, time_ms);
+    row.more_follows = posting->more_follows || !quantities_are_zero(rest) || lots_after.len != 0;
     /* A RESERVE row gets here only if it restores a hold that was released by mistake. Such a hold
      * may exceed the stock. The audit accepts that only in a row that has occurred_ms, so the time
      * is always set. */
     bool is_taken_back = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || is_taken_back ? time_ms : 0;
     ledger_apply_posting(ledger, &row);
-    write_correction(ledger, *posting, rest, time_ms);
+    write_correction(ledger, *posting, rest, lots_after, time_ms);
 
     if (plan->effect.promotes_feed) {
         ledger_supersede_pending(ledger, posting->stock, stock->observed.time_ms, false,

@@ -71,6 +71,9 @@ struct movement_plan {
     struct movement_effect effect;
     struct stock_quantities after;
     struct stock_observed observed;
+    /* The units that a late movement can reassign between its lots and `unassigned`, because that
+     * explains what an observation without lots found. */
+    int64_t reassignable;
 };
 
 /* Computes the result of the posting, which occurred at its occurred_ms or else at the command's

@@ -7,6 +7,7 @@
 #include <assert.h>
 
 #include "base/planted.h"
+#include "commands/lots/lot_observations.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/limits.h"
 #include "records/stock_parts.h"
@@ -56,9 +57,11 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     int64_t time_ms = observation->time_ms;
     int64_t correction = observation->change.on_hand;
     struct stock_observed observed = observation->observed;
+    bool overrules_lots = observation->lot_changes.len != 0 && time_ms < observed.lots_ms;
     /* Base on_hand on this observation, unless it changes nothing and on_hand is already based on a
      * newer one. That happens if a count agrees with a later feed row. */
-    if (correction != 0 || observation->signed_change != 0 || time_ms >= observed.basis_ms) {
+    if (correction != 0 || observation->signed_change != 0 || overrules_lots ||
+        time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
         observed.net_of = observation->net_of;
         observed.orders_until_ms = observation->orders_until_ms;
@@ -107,7 +110,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     assert(is_count || correction.op == HISTORY_SET);
     assert(observation->change.on_hand == observation_correction(observation, stock));
     correction.change = observation->change;
-    bool has_row = !quantities_are_zero(correction.change) || !slot->found;
+    correction.lots = observation->lot_changes;
+    bool has_row =
+        !quantities_are_zero(correction.change) || correction.lots.len != 0 || !slot->found;
     bool is_unchanged_feed_row =
         observation->is_feed && slot->found && !observation_changes(observation);
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
@@ -116,6 +121,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
     if (is_dated) {
         stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);
         correction.occurred_ms = observation->time_ms;
+    }
+    if (stock->has_lots != 0 || observation->is_by_lot) {
+        ledger_observe_lots(ledger, slot, observation);
     }
     if (has_row && is_plain(ledger, observation, &correction)) {
         stock->observed = (struct stock_observed){0};

@@ -12,6 +12,7 @@
 #include "commands/stock/past.h"
 #include "commands/stock/posting.h"
 #include "commands/stock/signed_stock.h"
+#include "numbers.h"
 
 struct observation {
     int64_t time_ms;
@@ -22,6 +23,8 @@ struct observation {
     struct row_link from;
     bool is_feed;
     int64_t import; /* the import's tag, or 0 if there is no import */
+    bool is_by_lot;
+    struct bytes lots; /* the stated lots */
     bool is_approved;
     int64_t approved_change; /* the change that the approver saw */
 
@@ -33,6 +36,9 @@ struct observation {
      * expected quantity. Many systems report 0 for a negative figure. This figure therefore does
      * not prove that the missing units have arrived. */
     bool is_inconclusive;
+    struct bytes lot_changes;
+    int64_t largest_lot_change; /* with its sign */
+    int64_t blocked_change;
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;
@@ -46,7 +52,23 @@ struct observation {
 static inline bool observation_changes(const struct observation *observation)
 {
     return !quantities_are_zero(observation->change) || observation->signed_change != 0 ||
-           observation->changes_marks;
+           observation->changes_marks || observation->lot_changes.len != 0;
+}
+
+/* Makes the observation one by lot if it states lots, or if it says `by_lot` about a stock level
+ * that has some. */
+static inline void observation_set_lots(struct observation *observation,
+                                        const struct stock_record *stock, bool by_lot,
+                                        struct bytes lots)
+{
+    observation->is_by_lot = lots.len != 0 || (by_lot && stock->has_lots != 0);
+    observation->lots = lots;
+}
+
+/* Returns the change that approvals look at: that of the quantity, or a larger one of a lot. */
+static inline int64_t observation_size(const struct observation *observation)
+{
+    return larger_magnitude(observation->signed_change, observation->largest_lot_change);
 }
 
 /* Returns whether as_of or occurred_at is too far in the future to be treated as now. If so, sets
@@ -77,7 +99,7 @@ bool observation_overflows(const struct observation *observation, const struct s
 
 /* Sets the measurement of a SetStock. Returns NULL, or a message that explains why the expected
  * quantity cannot be determined. */
-const char *ledger_measure_observation(struct ledger *ledger, const struct stock_slot *level,
+const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot *level,
                                        const struct ledger_command *command,
                                        struct observation *observation);
 /* Sets the plan of a measured observation that does not overflow. */

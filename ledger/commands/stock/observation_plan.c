@@ -8,6 +8,7 @@
  */
 #include <assert.h>
 
+#include "commands/lots/lot_observations.h"
 #include "commands/stock/limits.h"
 #include "commands/stock/net_orders.h"
 #include "commands/stock/observation.h"
@@ -32,7 +33,7 @@ static struct stated_marks stated_marks_of(const struct ledger_command *command)
 
 /* ---- the difference ---- */
 
-const char *ledger_measure_observation(struct ledger *ledger, const struct stock_slot *level,
+const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot *level,
                                        const struct ledger_command *command,
                                        struct observation *observation)
 {
@@ -65,9 +66,10 @@ const char *ledger_measure_observation(struct ledger *ledger, const struct stock
     }
     observation->found = command->quantity + left_out;
     observation->difference = observation->found - then.on_hand;
-    observation->is_inconclusive =
-        may_be_clamped && observation->difference + level->record.observed.shortfall > 0;
-    return NULL;
+    refusal = ledger_measure_lots(ledger, level, command, observation);
+    observation->is_inconclusive = refusal == NULL && may_be_clamped &&
+                                   observation->difference + level->record.observed.shortfall > 0;
+    return refusal;
 }
 
 /* ---- marks ---- */

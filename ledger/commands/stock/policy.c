@@ -53,6 +53,29 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     }
 }
 
+static void apply_lot_policies(struct ledger *ledger, const struct ledger_command *command,
+                               struct stock_slot *slot)
+{
+    struct stock_record *stock = &slot->record;
+    const struct stock_record before = *stock;
+    if (command->has_min_shelf_life) {
+        stock->min_shelf_life_ms = command->min_shelf_life_ms;
+    }
+    if (command->has_shipping_window) {
+        stock->shipping_window_ms = command->shipping_window_ms;
+    }
+    if (command->has_lots_required) {
+        stock->lots_required = command->lots_required;
+    }
+    if (stock->min_shelf_life_ms != before.min_shelf_life_ms ||
+        stock->shipping_window_ms != before.shipping_window_ms ||
+        stock->lots_required != before.lots_required) {
+        stock->has_lots = 1;
+        ledger_apply_posting(
+            ledger, &(struct posting){.stock = slot, .op = HISTORY_LOT, .command = command});
+    }
+}
+
 void ledger_execute_set_policy(struct ledger *ledger, const struct ledger_command *command,
                                struct ledger_result *result)
 {
@@ -60,6 +83,7 @@ void ledger_execute_set_policy(struct ledger *ledger, const struct ledger_comman
     result->verdict = check(ledger, command, stock, result);
     if (ledger_should_apply(ledger, result)) {
         apply(ledger, command, stock);
+        apply_lot_policies(ledger, command, stock);
         ledger_result_stock(result, command, stock);
     }
 }

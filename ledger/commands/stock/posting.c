@@ -17,6 +17,7 @@
 #include <stdlib.h>
 
 #include "base/planted.h"
+#include "commands/lots/lot_movements.h"
 #include "commands/stock/movement.h"
 #include "commands/stock/past.h"
 #include "queries/changes.h"
@@ -41,6 +42,10 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
         row->warehouse_disabled = stock->disabled;
         row->available_before = stock_available_if_enabled(stock);
         row->available_after = row->available_before;
+    }
+    if (stock->has_lots != 0) {
+        row->blocked_before = row->blocked_after = stock->blocked;
+        row->short_dated_before = row->short_dated_after = stock->short_dated;
     }
     if (history_op_is_alarm(posting->op)) {
         row->low_stock_threshold = stock->low_stock_threshold;
@@ -185,6 +190,23 @@ static void report_invalid_posting(struct ledger *ledger, const struct posting *
         posting->change.backordered);
 }
 
+/* Saves the lots, whose balances the caller has changed, and updates their totals. */
+static void update_lots(struct ledger *ledger, const struct posting *posting,
+                        struct history_record *row)
+{
+    struct stock_record *stock = &posting->stock->record;
+    if (posting_kind(posting) == POSTING_HOLD && posting->op != HISTORY_LOT) {
+        return;
+    }
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    stock->has_lots = 1;
+    ledger_save_lots(ledger, lots);
+    level_lots_set_totals(lots, ledger_now_ms(ledger), stock);
+    row->lots = posting->lots;
+    row->blocked_after = stock->blocked;
+    row->short_dated_after = stock->short_dated;
+}
+
 void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
 {
     struct stock_slot *slot = posting->stock;
@@ -214,6 +236,9 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
         stock->last_dated = ledger_next_row(ledger);
     }
     stock_set_quantities(stock, history_after(&row));
+    if (posting_has_lots(posting)) {
+        update_lots(ledger, posting, &row);
+    }
     finish_row(&row, posting);
     save_with_row(ledger, slot, &row);
     update_alerts(ledger, posting);
@@ -244,7 +269,11 @@ void ledger_post(struct ledger *ledger, const struct posting *posting)
 {
     assert(posting->stock != NULL);
     assert(history_op_moves_units(posting->op) || posting->op == HISTORY_CREATE);
-    if (!needs_movement_plan(ledger, posting)) {
+    /* A command that involves lots is always guarded, which makes the usual case a single test. */
+    if (ledger->guard.is_active && posting_kind(posting) == POSTING_MOVEMENT &&
+        (posting_has_lots(posting) || ledger_names_lots(ledger, posting->stock->key))) {
+        ledger_post_with_lots(ledger, posting);
+    } else if (!needs_movement_plan(ledger, posting)) {
         ledger_apply_posting(ledger, posting);
     } else if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
         ledger_post_movement(ledger, posting);
@@ -315,6 +344,23 @@ void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t 
     begin_row(&row, ledger, &loss);
     row.requested = units;
     save_with_row(ledger, slot, &row);
+}
+
+void ledger_record_blocked_sale(struct ledger *ledger, const struct posting *sale,
+                                struct bytes lots)
+{
+    const struct posting event = {.stock = sale->stock,
+                                  .op = HISTORY_BLOCKED_SALE,
+                                  .document = sale->document,
+                                  .command = sale->command};
+    struct history_record row;
+    struct lot_units change;
+    begin_row(&row, ledger, &event);
+    row.lots = lots;
+    for (struct reader in = reader_of(lots); lot_units_next(&in, &change);) {
+        row.requested -= change.quantity;
+    }
+    save_with_row(ledger, sale->stock, &row);
 }
 
 void ledger_record_refusal(struct ledger *ledger, struct stock_slot *slot,

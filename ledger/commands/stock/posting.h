@@ -24,6 +24,8 @@ struct posting {
     int64_t confirmed_ms; /* as in struct history_record */
     /* The record to update if units of an order or a transfer leave the stock level. */
     struct departure *departure;
+    struct bytes *line_lots; /* the lots of the order or transfer line, to be updated; or NULL */
+    struct bytes lots;       /* the change of each lot, once chosen (lots/lot_movements.h) */
     /* True if the command will post to this stock level again. Alerts wait for the last posting. */
     bool more_follows;
 };
@@ -41,6 +43,11 @@ static inline enum posting_kind posting_kind(const struct posting *posting)
     }
     return posting->change.on_hand != 0 || quantities_have_marks(posting->change) ? POSTING_MOVEMENT
                                                                                   : POSTING_HOLD;
+}
+
+static inline bool posting_has_lots(const struct posting *posting)
+{
+    return posting->stock->record.has_lots != 0 || posting->lots.len != 0;
 }
 
 /* Returns whether no quantity is negative, on_hand and reserved are within LIMIT_QUANTITY, and the
@@ -74,6 +81,9 @@ void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
  * the units were not on hand in any warehouse. */
 void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
                         const struct ledger_command *command);
+/* Records that a forced sale took these blocked lots. */
+void ledger_record_blocked_sale(struct ledger *ledger, const struct posting *sale,
+                                struct bytes lots);
 /* Records that a line of the command's order was refused for lack of stock. */
 void ledger_record_refusal(struct ledger *ledger, struct stock_slot *slot,
                            const struct ledger_command *command,

@@ -6,6 +6,8 @@
 #include <assert.h>
 
 #include "commands/admin/warehouse.h"
+#include "commands/guard.h"
+#include "commands/lots/lot_sweep.h"
 #include "commands/orders/cover.h"
 #include "records/store_access.h"
 
@@ -30,7 +32,8 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
     }
 }
 
-struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key level)
+static inline struct stock_slot *load_stock(struct ledger *ledger, struct stock_key level,
+                                            bool refreshes)
 {
     struct ledger_key key;
     ledger_key_stock(&key, level);
@@ -41,8 +44,22 @@ struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key lev
                                        level.warehouse};
         slot->record_key = entry.key;
         read_stock(ledger, &key, slot);
+        if (slot->record.has_lots != 0 && refreshes && ledger->result != NULL) {
+            ledger_begin_guard(ledger);
+            ledger_refresh_lots(ledger, slot, NULL);
+        }
     }
     return slot;
+}
+
+struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key level)
+{
+    return load_stock(ledger, level, true);
+}
+
+struct stock_slot *ledger_load_stock_as_stored(struct ledger *ledger, struct stock_key level)
+{
+    return load_stock(ledger, level, false);
 }
 
 void ledger_read_stock(struct ledger *ledger, struct stock_key level, struct stock_slot *slot)

@@ -13,8 +13,12 @@ static inline struct stock_key command_stock_key(const struct ledger_command *co
     return (struct stock_key){command->sku, ledger_warehouse(command->warehouse)};
 }
 
-/* Returns the slot in the record cache. A stock level that does not exist has a slot too. */
+/* Returns the slot in the record cache. A stock level that does not exist has a slot too.
+ * During a command, the first load also brings the level's lots up to date, which may write
+ * (lots/lot_sweep.h). */
 struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key level);
+/* Like ledger_load_stock, but never writes. */
+struct stock_slot *ledger_load_stock_as_stored(struct ledger *ledger, struct stock_key level);
 /* Reads a stock level for a query, bypassing the cache. The slot must not be saved. */
 void ledger_read_stock(struct ledger *ledger, struct stock_key level, struct stock_slot *slot);
 /* Saves a change of the stock level, without a history row. */

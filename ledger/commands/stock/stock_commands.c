@@ -14,6 +14,8 @@
 
 #include "commands/admin/settings.h"
 #include "commands/command.h"
+#include "commands/guard.h"
+#include "commands/lots/named_lots.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/cutoffs.h"
 #include "commands/stock/imports.h"
@@ -87,8 +89,10 @@ static bool is_below_reserved(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;
     const struct stock_quantities *change = &set->observation.change;
-    bool is_checked = change->on_hand != 0 || STOCK_SELLABLE(change) < 0;
-    return is_checked && stock_sellable(stock) + STOCK_SELLABLE(change) < stock->reserved &&
+    int64_t sellable_change = STOCK_SELLABLE(change) - set->observation.blocked_change;
+    bool is_checked = change->on_hand != 0 || sellable_change < 0;
+    return is_checked &&
+           larger(STOCK_SELLABLE(stock) - stock->blocked + sellable_change, 0) < stock->reserved &&
            !set->command->force && set->command->as_of_ms == 0;
 }
 
@@ -123,7 +127,7 @@ static enum ledger_verdict evaluate(struct stock_command *set,
                                     const struct approved_observation *approved)
 {
     struct ledger *ledger = set->ledger;
-    const struct stock_slot *level = set->posting.stock;
+    struct stock_slot *level = set->posting.stock;
     struct observation *observation = &set->observation;
     if (approved != NULL && approved->has_difference) {
         observation->difference = approved->difference;
@@ -152,7 +156,7 @@ static enum ledger_verdict evaluate(struct stock_command *set,
      * creates units too. With approvals off, the limit only guards against typing errors, so it
      * applies to the change of on_hand. */
     set->size =
-        ledger_limits_effects(ledger) ? observation->signed_change : observation->change.on_hand;
+        ledger_limits_effects(ledger) ? observation_size(observation) : observation->change.on_hand;
     set->result->message = ledger_check_later_returns(ledger, level, observation);
     return set->result->message == NULL ? LEDGER_OK : LEDGER_LIMIT_EXCEEDED;
 }
@@ -201,6 +205,8 @@ static void explain_observation(const struct stock_command *set)
                  " marks were removed",
                  observation->removed_marks);
         set->result->message = ledger->message;
+    } else if (set->posting.stock->record.in_lots > set->posting.stock->record.on_hand) {
+        set->result->message = "the lots add up to more than on_hand; count the stock level by lot";
     }
 }
 
@@ -217,7 +223,8 @@ static void apply_set(struct stock_command *set)
         const struct stock_record before = stock->record;
         stock->record.retired = false;
         ledger_record_edit(ledger, stock, &before, set->command,
-                           !quantities_are_zero(observation->change));
+                           !quantities_are_zero(observation->change) ||
+                               observation->lot_changes.len != 0);
     }
     ledger_observe(ledger, observation, set->posting);
     set->result->correction =
@@ -243,6 +250,11 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
     bool is_undone = ledger_import_of(ledger, command).is_undone;
     bool has_signed_stock = ledger_has(ledger, FEATURE_SIGNED_STOCK);
     set.observation = observation_of(ledger, command, approved);
+    observation_set_lots(&set.observation, &level->record, command->by_lot, command->lots);
+    if (set.observation.is_by_lot) {
+        set.observation.net_of = NET_OF_OMITTED_LOTS;
+        ledger_begin_guard(ledger);
+    }
     result->existed = command->import_id.len != 0 && level->found;
     if (has_signed_stock && !is_undone && set.observation.time_ms < ledger_now_ms(ledger)) {
         /* The + 1 selects only complete feeds that are strictly newer than this observation. */
@@ -285,7 +297,11 @@ static enum ledger_verdict check_adjust(struct stock_command *adjust)
         bool overflows = -change > LIMIT_QUANTITY - stock->observed.shortfall;
         return check_size(adjust, overflows ? LEDGER_OVERFLOW : LEDGER_OK);
     }
-    if (change < 0 && -change > stock_sellable(stock) - stock->reserved &&
+    int64_t sellable_needed =
+        change < 0
+            ? -change - ledger_named_blocked_units(adjust->ledger, adjust->posting.stock, -change)
+            : 0;
+    if (sellable_needed > larger(stock_sellable(stock) - stock->reserved, 0) &&
         !ledger_departure_is_observed(adjust->ledger, adjust->command, adjust->posting.stock,
                                       -change)) {
         return check_size(adjust, LEDGER_INSUFFICIENT_STOCK);

@@ -16,6 +16,7 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/lots/lot_observations.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/limits.h"
 #include "commands/stock/withdrawal.h"
@@ -70,7 +71,9 @@ static void count_against_limit(const struct undo *undo, const struct stock_slot
                                 const struct withdrawal *withdrawal)
 {
     if (undo->import.record.approved_undo_index == 0) {
-        limits_count_adjustment(undo->ledger, undo->command, level->key, withdrawal->signed_change);
+        limits_count_adjustment(
+            undo->ledger, undo->command, level->key,
+            larger_magnitude(withdrawal->signed_change, withdrawal->largest_lot_change));
     }
 }
 
@@ -80,6 +83,9 @@ static void restore_observation(struct undo *undo, struct stock_slot *level,
     struct stock_record *stock = &level->record;
     count_against_limit(undo, level, withdrawal);
     ledger_restore_removed_record(undo->ledger, level, withdrawal);
+    if (stock->has_lots != 0) {
+        ledger_withdraw_lots(undo->ledger, level, withdrawal);
+    }
     stock->observed = withdrawal->observed;
     stock->retired = stock->retired || withdrawal->retires;
     if (withdrawal->signed_change != 0) { /* a wrong figure must not leave an allowance behind */
@@ -113,7 +119,7 @@ static void list_correction(struct undo *undo, struct stock_key level, int64_t c
 
 /* A feed row that changed nothing may still have offset late movements and made other feed rows
  * stale. That stops mattering once on_hand is based on a newer observation, except for stated
- * marks, which outlast such an observation. */
+ * marks and lots, which outlast such an observation. */
 static bool may_still_matter(const struct stock_record *stock,
                              const struct imported_level *imported)
 {
@@ -122,7 +128,9 @@ static bool may_still_matter(const struct stock_record *stock,
             return true;
         }
     }
-    return stock_basis_ms(stock) <= imported->as_of_ms;
+    int64_t lots_ms = stock->observed.lots_ms;
+    return stock_basis_ms(stock) <= imported->as_of_ms ||
+           (lots_ms != imported->before.lots_ms && lots_ms <= imported->as_of_ms);
 }
 
 /* Counts the stock level in the totals, and lists it in the result if it needs attention. `key`
@@ -131,7 +139,7 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
                          const struct imported_level *imported, const struct withdrawal *withdrawal)
 {
     struct undo_totals *totals = &undo->import.record.undo;
-    bool corrects = !quantities_are_zero(withdrawal->change);
+    bool corrects = withdrawal_corrects(withdrawal);
     bool still_matters =
         ledger_has(undo->ledger, FEATURE_COMPLETE_UNDO) && may_still_matter(stock, imported);
     bool has_failed = withdrawal->verdict != LEDGER_OK &&
@@ -217,7 +225,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
     } else if ((imported.flags & IMPORTED_CHANGE) != 0) {
         withdrawal.is_incomplete = before.observed.stale_ms >= stock_observed_ms(&before);
     }
-    bool corrects = !quantities_are_zero(withdrawal.change);
+    bool corrects = withdrawal_corrects(&withdrawal);
     restore_policies(undo, level, &imported);
     save_edits(undo, level, &before, corrects);
     if (withdrawal.change.on_hand != 0) {
@@ -229,6 +237,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         ledger_post(ledger, &(struct posting){.stock = level,
                                               .op = HISTORY_CORRECTION,
                                               .change = withdrawal.change,
+                                              .lots = withdrawal.lot_changes,
                                               .command = undo->command,
                                               .occurred_ms = ledger_now_ms(ledger)});
     } else {
@@ -248,7 +257,7 @@ static void check_largest_change(const struct undo *undo)
         !ledger_key_read_stock(undo->import.record.largest_level, &key)) {
         return;
     }
-    const struct stock_slot *level = ledger_load_stock(ledger, key);
+    struct stock_slot *level = ledger_load_stock(ledger, key);
     const struct imported_level imported =
         ledger_load_imported(ledger, undo->import.tag, level).record;
     if ((imported.flags & IMPORTED_STOCK) != 0) {

@@ -11,6 +11,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "commands/lots/lot_observations.h"
 #include "commands/stock/cutoffs.h"
 #include "commands/stock/limits.h"
 
@@ -196,8 +197,8 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct import_slo
     return exceeds_allowance(ledger, &rows, stock->quantity) ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
 }
 
-static void plan(struct ledger *ledger, const struct import_slot *import,
-                 const struct stock_slot *level, int64_t skipped_ms, struct withdrawal *withdrawal)
+static void plan(struct ledger *ledger, const struct import_slot *import, struct stock_slot *level,
+                 int64_t skipped_ms, struct withdrawal *withdrawal)
 {
     const struct stock_record *record = &level->record;
     struct stock_quantities after = stock_quantities_of(record);
@@ -216,8 +217,11 @@ static void plan(struct ledger *ledger, const struct import_slot *import,
     struct stock_observed *observed = &withdrawal->observed;
     observed->stale_ms = larger(observed->stale_ms, record->observed.stale_ms);
     observed->skipped_ms = skipped_ms;
+    if (record->has_lots != 0) {
+        ledger_plan_lot_withdrawal(ledger, level, withdrawal);
+    }
     /* The lost feed rows agreed with the quantity, so they matter only once it changes. */
-    bool changes = withdrawal->signed_change != 0 || !quantities_are_zero(withdrawal->change);
+    bool changes = withdrawal->signed_change != 0 || withdrawal_corrects(withdrawal);
     bool passes_lost_rows = changes && skipped_ms > larger(observed->time_ms, observed->basis_ms);
     /* This import may have observed the stock level twice, with another import in between. */
     bool is_still_imported =
@@ -229,7 +233,8 @@ static void plan(struct ledger *ledger, const struct import_slot *import,
     /* Without the import, a late movement would have brought in the row of a complete feed. */
     bool lacks_cutoff_row = larger(before->time_ms, before->newest_ms) == NEVER_OBSERVED_MS &&
                             ledger_find_cutoff(ledger, level, earliest_ms, import->tag) != NULL;
-    withdrawal->is_incomplete = observed->stale_ms >= observed->time_ms || passes_lost_rows ||
+    withdrawal->is_incomplete = withdrawal->is_incomplete ||
+                                observed->stale_ms >= observed->time_ms || passes_lost_rows ||
                                 is_still_imported || has_unknown_row || lacks_cutoff_row;
 }
 
@@ -269,7 +274,7 @@ static void legacy_plan(struct ledger *ledger, const struct stock_slot *level,
 }
 
 struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, const struct import_slot *import,
-                                         const struct stock_slot *level,
+                                         struct stock_slot *level,
                                          const struct imported_level *imported)
 {
     assert((imported->flags & IMPORTED_STOCK) != 0);

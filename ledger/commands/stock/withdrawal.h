@@ -19,14 +19,22 @@ struct withdrawal {
     bool retires; /* a withdrawn observation had revived the SKU */
     struct stock_quantities change;
     int64_t signed_change;
+    struct bytes lot_changes;
+    int64_t largest_lot_change; /* with its sign */
     struct stock_observed observed;
     struct imported_level oldest; /* the level record of the oldest withdrawn observation */
 };
 
+/* Returns whether the withdrawal needs a history row. */
+static inline bool withdrawal_corrects(const struct withdrawal *withdrawal)
+{
+    return !quantities_are_zero(withdrawal->change) || withdrawal->lot_changes.len != 0;
+}
+
 /* `imported` is the level record of `import`, and has IMPORTED_STOCK. Writes
  * nothing. */
 struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, const struct import_slot *import,
-                                         const struct stock_slot *level,
+                                         struct stock_slot *level,
                                          const struct imported_level *imported);
 
 /* Loads the level record of the import with this tag. Returns true if that import was undone and

@@ -14,6 +14,8 @@
 #include "base/planted.h"
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/guard.h"
+#include "commands/lots/lot_list.h"
 #include "commands/stock/arrival.h"
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
@@ -41,6 +43,9 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
         transfer->lines = record_cache_allocate(&ledger->cache, bytes);
         for (uint32_t i = 0; i < record->line_count; i++) {
             transfer->lines[i] = record->lines[i];
+            if (transfer->lines[i].lots.len != 0) {
+                ledger_begin_guard(ledger);
+            }
         }
         record->lines = transfer->lines;
         transfer->found = true;
@@ -165,6 +170,7 @@ static void post_arrival(struct shipment *shipment, struct transfer_line *shippe
         arrival.departure = &shipped->departure;
         arrival.source = STOCK_KEY_OF(shipped);
         arrival.away = shipped->quantity;
+        arrival.posting.line_lots = &shipped->lots;
     }
     ledger_post_arrival(shipment->ledger, arrival);
 }
@@ -206,6 +212,7 @@ static void apply_ship(struct shipment *shipment)
     const struct ledger_command *command = shipment->command;
     struct transfer_slot *transfer = shipment->transfer;
     uint32_t count = shipment->lines->count;
+    size_t lot_bytes = 0;
     assert(!transfer->found && count > 0);
     transfer->lines =
         record_cache_allocate(&shipment->ledger->cache, count * sizeof *transfer->lines);
@@ -227,10 +234,13 @@ static void apply_ship(struct shipment *shipment)
                                                     .quantity = line->quantity,
                                                     .shipped = line->quantity};
         if (!command->from_outside) {
-            transfer->lines[i].departure = ledger_post_departure(shipment->ledger, command, line);
+            transfer->lines[i].departure =
+                ledger_post_departure(shipment->ledger, command, line, &transfer->lines[i].lots);
+            lot_bytes += lot_list_maximum_bytes(transfer->lines[i].lots);
         }
         change_incoming(shipment, line->sku, line->quantity);
     }
+    ledger_check_document_lots(shipment->ledger, lot_bytes);
     save_transfer(shipment->ledger, command->transfer_id, transfer);
 }
 

@@ -12,11 +12,12 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/lots/named_lots.h"
 #include "commands/stock/arrival.h"
 #include "commands/stock/departure.h"
 #include "commands/stock/movement.h"
 
-static void check_source(const struct ledger *ledger, const struct ledger_command *command,
+static void check_source(struct ledger *ledger, const struct ledger_command *command,
                          struct summed_line *line)
 {
     /* The conditions after SELLABLE are DAMAGED and INSPECTION. For those two, only the units in
@@ -28,6 +29,7 @@ static void check_source(const struct ledger *ledger, const struct ledger_comman
     }
     ledger_check_line_replacing(line, (struct own_units){0});
     line->meets_quotas = line->stock->record.quota_count != 0;
+    ledger_allow_named_units(ledger, line);
     ledger_allow_observed_departure(ledger, command, line);
 }
 
@@ -60,13 +62,14 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
 }
 
 struct departure ledger_post_departure(struct ledger *ledger, const struct ledger_command *command,
-                                       const struct summed_line *line)
+                                       const struct summed_line *line, struct bytes *lots)
 {
     struct departure departure = {0};
     struct posting posting = {.stock = line->stock,
                               .op = HISTORY_TRANSFER_OUT,
                               .change.on_hand = -line->quantity,
                               .document = command->transfer_id,
+                              .line_lots = lots,
                               .command = command};
     assert(line->reason == LEDGER_VERDICT_UNSPECIFIED);
     condition_add_units(&posting.change, command->from_condition, -line->quantity);
@@ -87,10 +90,12 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     for (uint32_t i = 0; i < lines->count; i++) {
         const struct summed_line *line = &lines->items[i];
         assert(line->warehouse != to);
-        struct departure departure = ledger_post_departure(ledger, command, line);
+        struct bytes lots = {NULL, 0};
+        struct departure departure = ledger_post_departure(ledger, command, line, &lots);
         const struct posting posting = {
             .stock = ledger_load_stock(ledger, (struct stock_key){line->sku, to}),
             .op = HISTORY_TRANSFER_IN,
+            .line_lots = &lots,
             .change.on_hand = line->quantity,
             .command = command};
         ledger_post_arrival(ledger, (struct arrival){.posting = posting,

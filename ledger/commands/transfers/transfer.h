@@ -10,9 +10,10 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
                                            struct line_set *lines, struct ledger_result *result);
 
-/* Posts the departure of a line from its source, and returns the record of that departure. */
+/* Posts the departure of a line from its source, and returns the record of that departure. Adds the
+ * lots that left to *lots. */
 struct departure ledger_post_departure(struct ledger *ledger, const struct ledger_command *command,
-                                       const struct summed_line *line);
+                                       const struct summed_line *line, struct bytes *lots);
 
 /* Changes the number of units that a stock level expects at a time (arrivals.c). */
 void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64_t expected_ms,

@@ -189,6 +189,9 @@ struct ledger_command {
     struct bytes import_id;
     /* Commands that move units */
     int64_t occurred_at_ms; /* 0 means now */
+    /* Movements, SetStock, SubmitCount, Reserve */
+    struct bytes lots; /* a list, encoded as in lot.h */
+
     /* SetUser, RemoveUser, AddToken, RemoveToken */
     struct bytes user;
     struct ledger_grants grants;

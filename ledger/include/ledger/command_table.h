@@ -104,6 +104,7 @@
     X(104, fill, CHOICE, fill)                                                                     \
     X(105, purchase_limits, PURCHASE_LIMITS, purchase_limits)                                      \
     X(106, warehouses, WAREHOUSES, warehouses)                                                     \
+    X(107, lots, LOTS, lots)                                                                       \
     /* ChangeSettings; the ranges are in settings.h */                                             \
     MAYBE(46, larger_adjustments_wait, SETTING, settings.larger_adjustments_wait)                  \
     MAYBE(47, default_ttl, SETTING_MS, settings.default_ttl)                                       \
@@ -162,7 +163,7 @@ enum ledger_field_type {
     FIELD_SWITCH,    /* optional bool, so false differs from absent */
     FIELD_CHOICE,    /* an enum; see LEDGER_CHOICES */
     FIELD_TIME,      /* int64_t, Unix milliseconds; a Timestamp in ledger.proto */
-    FIELD_DURATION,  /* int64_t, milliseconds, at least 1; a Duration */
+    FIELD_DURATION,  /* int64_t, milliseconds; a Duration */
     /* const struct ledger_line *, with the length in line_count */
     FIELD_LINES,
     FIELD_SOURCES,         /* struct ledger_sources */
@@ -171,6 +172,7 @@ enum ledger_field_type {
     FIELD_LIMITS,          /* struct ledger_limits */
     FIELD_PURCHASE_LIMITS, /* struct bytes: a list, encoded as in allocation.h */
     FIELD_WAREHOUSES,      /* struct bytes: a u32 for each warehouse */
+    FIELD_LOTS,            /* struct bytes: a list, encoded as in lot.h */
     FIELD_SETTING,         /* int64_t, within the setting's range (settings.h) */
     FIELD_SETTING_MS       /* like FIELD_SETTING, in milliseconds; a Duration */
 };

@@ -77,6 +77,7 @@ struct ledger_result {
     /* The damaged or inspection marks that a count or SetStock removed because it found too few
      * units. */
     int64_t removed_marks;
+    struct bytes lots; /* the lots that were moved, corrected or pinned (lot.h) */
 };
 
 /* Receives the result of each command, in order, and the command's position in the entry. A batch

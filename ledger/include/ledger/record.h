@@ -66,8 +66,15 @@ enum stock_mark {
 };
 
 /* Units that an observed quantity leaves out. NET_OF_BACKORDERED is set only together with
- * NET_OF_CONFIRMED. */
-enum { NET_OF_CONFIRMED = 1, NET_OF_UNSELLABLE = 2, NET_OF_BACKORDERED = 4, NET_OF_ALL = 7 };
+ * NET_OF_CONFIRMED. NET_OF_OMITTED_LOTS stands for the blocked lots that a SetStock by lot does not
+ * list. */
+enum {
+    NET_OF_CONFIRMED = 1,
+    NET_OF_UNSELLABLE = 2,
+    NET_OF_BACKORDERED = 4,
+    NET_OF_OMITTED_LOTS = 8,
+    NET_OF_ALL = 15
+};
 
 /* The bookkeeping of one mark, such as `damaged` (commands/stock/signed_stock.h). */
 struct mark_state {
@@ -109,6 +116,10 @@ struct stock_observed {
     struct mark_state marks[STOCK_MARK_COUNT];
     int64_t assumed_ms;       /* the newest observation that changed mark_state.assumed */
     int64_t restorable_marks; /* the marks that keep_missing_marks may still bring back */
+    int64_t lots_ms;          /* the newest observation by lot */
+    int64_t lots_counted_ms;  /* the newest count by lot, which also states the blocked lots */
+    /* The number of observations by lot that an undo cannot reverse exactly. */
+    int64_t lossy_lot_observations;
 };
 
 /* The data for limiting a stock level's unmatched units, which are units that moved without a
@@ -181,6 +192,15 @@ struct stock_record {
     /* The units that the channels of its active quotas have yet to take. It may exceed the stock
      * (commands/allocation/quotas.h). */
     int64_t quota_remaining;
+    /* 1 once the stock level has had a lot or a policy for lots. Until then, the six members below
+     * are 0. */
+    int64_t has_lots;
+    int64_t in_lots;     /* the sum of all lots; the rest of on_hand is unassigned */
+    int64_t blocked;     /* unmarked units of lots that must not be shipped */
+    int64_t short_dated; /* unmarked units of lots that must not back new holds */
+    int64_t min_shelf_life_ms;
+    int64_t shipping_window_ms;
+    int64_t lots_required;
     bool disabled; /* the warehouse is disabled; not stored, but set on every read */
 };
 
@@ -224,7 +244,8 @@ static inline int64_t stock_unsellable(const struct stock_record *stock)
 /* Returns the units on hand that are fit for sale, whether or not they are held. */
 static inline int64_t stock_sellable(const struct stock_record *stock)
 {
-    return STOCK_SELLABLE(stock);
+    int64_t sellable = STOCK_SELLABLE(stock) - stock->blocked;
+    return sellable > 0 ? sellable : 0;
 }
 
 /* Returns the reserved units that are missing or unsellable, for example after a count or a forced
@@ -235,11 +256,12 @@ static inline int64_t stock_overcommitted(const struct stock_record *stock)
     return missing > 0 ? missing : 0;
 }
 
-/* Returns the sellable units beyond holds and safety stock. Backorders have first claim on them.
- * The result may be negative. */
+/* Returns the sellable units beyond short-dated lots, holds and safety stock. Backorders have first
+ * claim on them. The result may be negative. */
 static inline int64_t stock_free(const struct stock_record *stock)
 {
-    return stock_sellable(stock) - stock->reserved - stock->safety_stock;
+    return STOCK_SELLABLE(stock) - stock->blocked - stock->short_dated - stock->reserved -
+           stock->safety_stock;
 }
 
 /* Returns the units that quotas divide among their channels and the public. */
@@ -308,6 +330,7 @@ struct order_line {
     uint32_t waits_sub;
     struct departure departure; /* when the deducted units left */
     struct quota_draw draw;
+    struct bytes lots; /* the lots that are pinned or were shipped (lot.h) */
 };
 
 static inline int64_t order_line_open(const struct order_line *line)
@@ -427,6 +450,8 @@ enum history_op {
     /* From ledger version 5 on: */
     HISTORY_QUOTA = 36,   /* the quotas changed, other than through a posting to the stock level */
     HISTORY_UNUSUAL = 37, /* follows a change that exceeds the setting unusual_units */
+    HISTORY_LOT = 38,     /* a date, a recall or a policy changed the state of lots */
+    HISTORY_BLOCKED_SALE = 39, /* follows a forced sale of blocked lots */
 };
 #define HISTORY_KINDS 40 /* greater than every enum history_op value */
 
@@ -443,7 +468,8 @@ static inline bool history_op_is_of_warehouse(enum history_op op)
 /* Returns true if the row records a change of policy or status, and not of units. */
 static inline bool history_op_is_edit(enum history_op op)
 {
-    return (op >= HISTORY_POLICY && op <= HISTORY_WAREHOUSE_ENABLED) || op == HISTORY_QUOTA;
+    return (op >= HISTORY_POLICY && op <= HISTORY_WAREHOUSE_ENABLED) || op == HISTORY_QUOTA ||
+           op == HISTORY_LOT;
 }
 
 static inline bool history_op_moves_units(enum history_op op)
@@ -525,6 +551,11 @@ struct history_record {
     int64_t confirmed_ms;
     struct bytes metadata;
     struct bytes channel; /* QUOTA: the channel whose quota was put or removed */
+    struct bytes lots;    /* the change of each lot (lot.h) */
+    int64_t blocked_before;
+    int64_t blocked_after;
+    int64_t short_dated_before;
+    int64_t short_dated_after;
 };
 
 /* ---- all quantities at once ---- */
@@ -726,6 +757,7 @@ struct transfer_line {
     int64_t received;
     int64_t lost;
     struct departure departure;
+    struct bytes lots; /* the lots that were shipped (lot.h) */
 };
 
 /* A transfer that is in transit or closed. Before ledger version 4, the record has only the units
@@ -893,6 +925,8 @@ struct count_line {
     /* The contributors other than `actor`, each as a u16 length and a name. From ledger version 5
      * on. */
     struct bytes contributors;
+    bool is_by_lot;
+    struct bytes lots; /* the counted lots (lot.h) */
 };
 
 /* Buffers for decoded arrays, reused across records. Zero-initialize them. They can be used again

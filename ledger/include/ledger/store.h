@@ -56,6 +56,10 @@ enum ledger_kind {
 
     LEDGER_KIND_PURCHASE_COUNTER = 'L', /* end time, key: the units of a purchase limit */
     LEDGER_KIND_CLOSED_TRANSFER = 't',  /* transfer id: the last closed transfer with that id */
+    LEDGER_KIND_LOT = 'l',              /* sku NUL lot: its date and recall */
+    LEDGER_KIND_LOT_TABLE = 'o',        /* sku NUL warehouse: its lots */
+    LEDGER_KIND_EMPTY_LOT = 'r',        /* sku NUL warehouse lot: a lot that has run out */
+    LEDGER_KIND_LOT_DUE = 'x',          /* time sku NUL warehouse: when to refresh its lots */
 };
 
 enum store_result { STORE_FOUND, STORE_ABSENT, STORE_ERROR };

@@ -39,6 +39,21 @@
 #define LIMIT_PURCHASE_LIMITS_PER_SKU 2
 #define LIMIT_PURCHASE_KEY_BYTES      128
 #define LIMIT_PURCHASE_LIMIT_YEARS    10
+/* The length of a lot's id, and the lots that have units or pins in one stock level. */
+#define LIMIT_LOT_BYTES  64
+#define LIMIT_LEVEL_LOTS 128
+/* The lots in one history row or line. An observation may replace all lots of a stock level. */
+#define LIMIT_LISTED_LOTS 256
+/* The lots that one command names. */
+#define LIMIT_COMMAND_LOTS 1000
+/* The encoded lots of an order or a transfer, and those that a command's result lists. */
+#define LIMIT_DOCUMENT_LOT_BYTES (320u << 10)
+#define LIMIT_RESULT_LOT_BYTES   (256u << 10)
+/* The work, in lines, that one log entry spends on updating stock levels for dates and recalls. */
+#define LIMIT_LOT_SWEEP_LINES 600
+/* The longest min_shelf_life and shipping_window. */
+#define LIMIT_SHELF_LIFE_DAYS 3660
+#define LIMIT_SHELF_LIFE_MS   (LIMIT_SHELF_LIFE_DAYS * INT64_C(86400000))
 /* Maximum number of users, and of grants and tokens per user. With four tokens, two kinds of
  * machine can each have an old and a new token during a rotation. With names and prefixes of full
  * length, a user takes 5 kB. */

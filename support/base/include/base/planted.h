@@ -250,7 +250,11 @@
     X(EDIT_LOCKS_OWNER, "edit-locks-owner", "scope",                                               \
       "a scoped user may add lines to an order outside the scope")                                 \
     X(REPORT_BY_BOOKING, "report-by-booking", "reports",                                           \
-      "by time of occurrence, a report places a late movement at the time of its booking")
+      "by time of occurrence, a report places a late movement at the time of its booking")         \
+    X(BLOCKED_LOT_SHIPS, "blocked-lot-ships", "blocks", "a sale may name a blocked lot")           \
+    X(WINDOW_IGNORED, "window-ignored", "window", "short-dated units back new holds")              \
+    X(LOT_COUNT_FORGETS_SALES, "lot-count-forgets-sales", "lots",                                  \
+      "a late observation by lot ignores the later movements of its lots")
 
 enum planted_bug {
     PLANTED_NONE,

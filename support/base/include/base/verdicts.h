@@ -37,6 +37,10 @@
     X(ADJUSTMENT_NOT_FOUND, 28, 404, "no such pending adjustment")                                 \
     X(TIME_OUT_OF_RANGE, 29, 422, "the time is in the future, or too far back to evaluate")        \
     X(IMPORT_UNDONE, 30, 409, "the import was undone")                                             \
-    X(IMPORT_NOT_FOUND, 31, 404, "no such import")
+    X(IMPORT_NOT_FOUND, 31, 404, "no such import")                                                 \
+    X(LOT_NOT_FOUND, 32, 404, "the SKU has no such lot")                                           \
+    X(LOT_BLOCKED, 33, 409, "the lot is recalled, expired or past its minimum shelf life")         \
+    X(LOT_REQUIRED, 34, 422, "the stock level requires the lot of every unit")                     \
+    X(LOT_CONFLICT, 35, 409, "the lots do not fit the lines, or a lot has another expiry date")
 
 #endif

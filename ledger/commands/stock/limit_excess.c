@@ -1,5 +1,5 @@
 /*
- * limit_guard.c - runs a command that may exceed a limit, and rolls it back if it does. See
+ * limit_excess.c - the result of a command that was rolled back because it exceeds a limit. See
  * limits.h. A command of the role `stock` then waits for approval. An order command is refused,
  * because an order service cannot wait for days.
  */
@@ -8,12 +8,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "commands/command.h"
 #include "commands/command_lines.h"
-#include "commands/orders/order.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/limits.h"
-#include "records/store_access.h"
+#include "commands/stock/stock.h"
 
 static const char *advice_on_unmatched(const struct ledger_command *command, int64_t change)
 {
@@ -66,22 +64,15 @@ static void refuse(struct ledger *ledger, const struct ledger_command *command,
                            (struct ledger_failed_line){level.sku, level.warehouse,
                                                        llabs(excess->change), excess->allowed,
                                                        result->verdict});
-    const struct order_slot *order =
-        command->order_id.len != 0 ? ledger_load_order(ledger, command->order_id) : NULL;
-    if (order != NULL && order->found) {
-        result->order_state = ledger_reported_state(ledger, &order->record);
-    }
 }
 
-static void wait_or_refuse(struct ledger *ledger, const struct ledger_command *command,
+void limits_wait_or_refuse(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result)
 {
     struct stock_key level;
     bool is_valid = ledger_key_read_stock(ledger_key_bytes(&ledger->excess.level), &level);
     assert(is_valid);
     (void)is_valid;
-    *result = (struct ledger_result){.log_index = result->log_index,
-                                     .log_position = result->log_position};
     if (command->order_id.len != 0 || !ledger_limits_effects(ledger)) {
         refuse(ledger, command, level, result);
         return;
@@ -93,25 +84,5 @@ static void wait_or_refuse(struct ledger *ledger, const struct ledger_command *c
     }
     if (command->kind == LEDGER_MARK_STOCK) {
         ledger_result_stock(result, command, slot);
-    }
-}
-
-void ledger_execute_within_limits(struct ledger *ledger, const struct ledger_command *command,
-                                  struct ledger_result *result)
-{
-    bool has_own_undo = !ledger->is_in_batch; /* a refusal rolls the whole batch back */
-    ledger->excess.change = 0;
-    if (has_own_undo) {
-        ledger_begin_undo(ledger);
-    }
-    ledger_execute_kind(ledger, command, result);
-    bool is_exceeded = ledger->excess.change != 0;
-    if (has_own_undo && is_exceeded) {
-        ledger_undo(ledger);
-    } else if (has_own_undo) {
-        ledger_discard_undo(ledger);
-    }
-    if (is_exceeded) {
-        wait_or_refuse(ledger, command, result);
     }
 }

@@ -1,0 +1,160 @@
+/*
+ * audit_lots.c - audits lots, the lot tables of stock levels, their schedule, and the pins of
+ * orders.
+ *
+ * `blocked` and `short_dated` are only checked for their range, because the sweep may not have
+ * reached a stock level yet.
+ */
+#include "audit/audit_run.h"
+#include "commands/lots/lot_sweep.h"
+#include "ledger/lot.h"
+#include "numbers.h"
+
+static uint64_t pin_checksum(struct stock_key level, struct bytes lot, int64_t pinned)
+{
+    struct ledger_key key;
+    return (hash64_of(ledger_key_bytes(ledger_key_empty_lot(&key, level, lot))) | 1) *
+           (uint64_t)pinned;
+}
+
+void audit_order_lots(struct audit_run *run, struct bytes id, const struct order_record *order)
+{
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        struct lot_units item;
+        struct lot_units sum = {0};
+        for (struct reader in = reader_of(line->lots); lot_units_next(&in, &item);) {
+            run->lots.pin_checksum += pin_checksum(STOCK_KEY_OF(line), item.lot, item.pinned);
+            sum.pinned += item.pinned;
+            sum.quantity += item.quantity;
+            sum.arrived += item.arrived;
+        }
+        if (sum.pinned > order_line_held(line) || sum.arrived > line->returned ||
+            sum.quantity - sum.arrived > line->deducted - line->returned) {
+            audit_violation(run, "order %.*s: the lots of a line exceed its units", (int)id.len,
+                            (const char *)id.data);
+        }
+    }
+}
+
+bool audit_lot(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    struct lot_record record;
+    struct bytes sku;
+    struct bytes lot;
+    struct error why;
+    (void)error;
+    if (!ledger_key_read_lot(key, &sku, &lot) || !lot_record_decode(value, &record, &why) ||
+        !lot_expiry_check(record.expires, record.expires_ms, &why)) {
+        audit_violation(run, "a lot has an invalid key or record");
+    }
+    return true;
+}
+
+static enum store_result get(const struct audit_run *run, const struct ledger_key *key,
+                             struct bytes *value, struct error *error)
+{
+    return run->store.ops->get(run->store.store, ledger_key_kind(key), ledger_key_bytes(key), value,
+                               error);
+}
+
+static bool check_totals(struct audit_run *run, struct stock_key level, int64_t in_lots,
+                         struct error *error)
+{
+    struct stock_record stock;
+    struct ledger_key key;
+    struct bytes value;
+    struct error why;
+    enum store_result result = get(run, ledger_key_stock(&key, level), &value, error);
+    if (result == STORE_ERROR) {
+        return false;
+    }
+    run->lots.tables_with_units += in_lots != 0;
+    if (result == STORE_ABSENT || !stock_record_decode(value, &stock, &why) ||
+        stock.has_lots == 0 || stock.in_lots != smaller(in_lots, LIMIT_QUANTITY) ||
+        stock.blocked + stock.short_dated > in_lots) {
+        audit_violation(run, "the lots of " STOCK_KEY_FORMAT " do not match the stock level",
+                        STOCK_KEY_ARGUMENTS(level));
+    }
+    return true;
+}
+
+bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value,
+                     struct error *error)
+{
+    struct lot_table table;
+    struct lot_balance balance;
+    struct stock_key level;
+    struct ledger_key other;
+    struct error why;
+    int64_t in_lots = 0;
+    if (!ledger_key_read_stock(key, &level) || !lot_table_decode(value, &table, &why)) {
+        audit_violation(run, "a lot table has an invalid key or record");
+        return true;
+    }
+    for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &balance);) {
+        struct bytes record;
+        enum store_result result =
+            get(run, ledger_key_lot(&other, level.sku, balance.lot), &record, error);
+        if (result == STORE_ERROR) {
+            return false;
+        }
+        if (result == STORE_ABSENT) {
+            audit_violation(run, "stock " STOCK_KEY_FORMAT " has the unknown lot %.*s",
+                            STOCK_KEY_ARGUMENTS(level), (int)balance.lot.len,
+                            (const char *)balance.lot.data);
+        }
+        in_lots += balance.quantity;
+        run->lots.pin_checksum -= pin_checksum(level, balance.lot, balance.pinned);
+    }
+    run->lots.tables_due += table.due_ms != 0;
+    return check_totals(run, level, in_lots, error) &&
+           (table.due_ms == 0 || audit_row(run, ledger_key_lot_due(&other, table.due_ms, level),
+                                           "the lot schedule row", level.sku, error));
+}
+
+bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value,
+                     struct error *error)
+{
+    struct lot_table table = {0};
+    struct lot_balance balance;
+    struct error why;
+    (void)key;
+    (void)error;
+    bool is_valid = lot_table_decode(value, &table, &why);
+    struct reader in = reader_of(table.balances);
+    if (!is_valid || !lot_balance_next(&in, &balance) || balance.quantity != 0 ||
+        balance.pinned != 0) {
+        audit_violation(run, "the record of an empty lot is invalid or has units");
+    }
+    return true;
+}
+
+bool audit_lot_due(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
+{
+    struct stock_key level;
+    int64_t time_ms;
+    (void)value;
+    (void)error;
+    if (!ledger_key_read_level_due(key, &time_ms, &level)) {
+        audit_violation(run, "a lot schedule row has an invalid key");
+    } else if (time_ms >= LOT_DUE_FIRST_TIME_MS) {
+        run->lots.due_rows++;
+    }
+    return true;
+}
+
+void audit_lot_sums(struct audit_run *run)
+{
+    if (run->lots.tables_with_units != run->lots.levels_with_units) {
+        audit_violation(run, "%" PRIu64 " lot tables for %" PRIu64 " stock levels with lots",
+                        run->lots.tables_with_units, run->lots.levels_with_units);
+    }
+    if (run->lots.due_rows != run->lots.tables_due) {
+        audit_violation(run, "%" PRIu64 " lot schedule rows for %" PRIu64 " lot tables with dates",
+                        run->lots.due_rows, run->lots.tables_due);
+    }
+    if (run->lots.pin_checksum != 0) {
+        audit_violation(run, "the pinned units of lots differ from the pins of the orders");
+    }
+}

@@ -1,0 +1,111 @@
+/*
+ * guard.c - see guard.h.
+ */
+#include "commands/guard.h"
+
+#include <assert.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "commands/command_lines.h"
+#include "commands/counts/count.h"
+#include "commands/lots/named_lots.h"
+#include "commands/orders/order.h"
+#include "commands/stock/limits.h"
+#include "commands/stock/stock.h"
+#include "records/store_access.h"
+
+void ledger_begin_guard(struct ledger *ledger)
+{
+    struct command_guard *guard = &ledger->guard;
+    /* A dry run has opened the undo log itself, and always rolls back. */
+    bool is_dry_run = ledger->undo.is_open && !ledger->is_in_batch;
+    if (guard->is_active || ledger->result == NULL || is_dry_run) {
+        return;
+    }
+    guard->is_active = true;
+    ledger->excess.change = 0;
+    if (!ledger->is_in_batch) { /* a refusal rolls the whole batch back */
+        ledger_begin_undo(ledger);
+    }
+}
+
+void ledger_refuse(struct ledger *ledger, struct ledger_failed_line line, const char *format, ...)
+{
+    struct command_guard *guard = &ledger->guard;
+    va_list arguments;
+    if (ledger_is_refused(ledger) || ledger_failed(ledger)) {
+        return;
+    }
+    assert(guard->is_active && line.sku.len <= sizeof guard->sku);
+    if (line.sku.len != 0) {
+        memcpy(guard->sku, line.sku.data, line.sku.len);
+    }
+    guard->refusal = line;
+    guard->refusal.sku.data = guard->sku;
+    va_start(arguments, format);
+    vsnprintf(guard->message, sizeof guard->message, format, arguments);
+    va_end(arguments);
+}
+
+void ledger_check_document_lots(struct ledger *ledger, size_t bytes)
+{
+    if (bytes > LIMIT_DOCUMENT_LOT_BYTES) {
+        ledger_refuse(ledger, (struct ledger_failed_line){.reason = LEDGER_LIMIT_EXCEEDED},
+                      "the lines have too many lots for one order or transfer; divide it");
+    }
+}
+
+static void report_refusal(struct ledger *ledger, const struct ledger_command *command,
+                           struct ledger_result *result)
+{
+    const struct command_guard *guard = &ledger->guard;
+    result->verdict = guard->refusal.reason;
+    result->message = guard->message;
+    if (guard->refusal.sku.len != 0) {
+        ledger_add_failed_line(ledger, result, guard->refusal);
+    }
+    if (command->sku.len != 0) {
+        ledger_result_stock(result, command, ledger_load_stock(ledger, command_stock_key(command)));
+    }
+    if (ledger_is_on_count(command->kind)) {
+        ledger_report_count(ledger_load_count(ledger, command->count_id), result);
+    }
+}
+
+static void roll_back(struct ledger *ledger, const struct ledger_command *command,
+                      struct ledger_result *result)
+{
+    if (!ledger->is_in_batch) {
+        ledger_undo(ledger);
+    }
+    *result = (struct ledger_result){.log_index = result->log_index,
+                                     .log_position = result->log_position};
+    if (ledger_is_refused(ledger)) {
+        report_refusal(ledger, command, result);
+    } else {
+        limits_wait_or_refuse(ledger, command, result);
+    }
+    const struct order_slot *order =
+        command->order_id.len != 0 ? ledger_load_order(ledger, command->order_id) : NULL;
+    if (order != NULL && order->found) {
+        result->order_state = ledger_reported_state(ledger, &order->record);
+    }
+}
+
+void ledger_end_guard(struct ledger *ledger, const struct ledger_command *command,
+                      struct ledger_result *result)
+{
+    if (result->verdict == LEDGER_OK && !result->replayed) {
+        ledger_check_named_lots_used(ledger);
+    }
+    ledger->named_lots = NULL;
+    if (ledger_is_refused(ledger) || ledger->excess.change != 0) {
+        roll_back(ledger, command, result);
+    } else if (!ledger->is_in_batch) {
+        ledger_discard_undo(ledger);
+    }
+    ledger->guard.is_active = false;
+    ledger->guard.refusal.reason = LEDGER_VERDICT_UNSPECIFIED;
+}

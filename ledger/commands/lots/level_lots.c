@@ -1,0 +1,284 @@
+/*
+ * level_lots.c - see level_lots.h.
+ */
+#include "commands/lots/level_lots.h"
+
+#include "base/planted.h"
+#include "commands/guard.h"
+#include "commands/lots/lot_sweep.h"
+#include "numbers.h"
+#include "records/store_access.h"
+#include "records/stored_times.h"
+
+/* ---- lot records ---- */
+
+bool ledger_read_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                     struct lot_record *record)
+{
+    struct ledger_key key;
+    struct bytes value;
+    if (!ledger_get(ledger, ledger_key_lot(&key, sku, lot), &value) ||
+        !lot_record_decode(value, record, &ledger->error)) {
+        *record = (struct lot_record){0};
+        return false;
+    }
+    record->recalled_ms = time_from_stored(&ledger->times, record->recalled_ms);
+    record->unblocked_ms = time_from_stored(&ledger->times, record->unblocked_ms);
+    return true;
+}
+
+void ledger_write_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                      const struct lot_record *record)
+{
+    struct ledger_key key;
+    struct lot_record stored = *record;
+    struct buffer *value = ledger_encode_buffer(ledger);
+    stored.recalled_ms = time_to_stored(&ledger->times, record->recalled_ms);
+    stored.unblocked_ms = time_to_stored(&ledger->times, record->unblocked_ms);
+    lot_record_encode(value, &stored);
+    ledger_overwrite(ledger, ledger_key_lot(&key, sku, lot), buffer_bytes(value));
+}
+
+/* ---- loading ---- */
+
+static bool expires_before(const struct level_lot *a, const struct level_lot *b)
+{
+    int64_t a_ms = a->record.expires_ms != 0 ? a->record.expires_ms : INT64_MAX;
+    int64_t b_ms = b->record.expires_ms != 0 ? b->record.expires_ms : INT64_MAX;
+    return a_ms != b_ms ? a_ms < b_ms : bytes_compare(a->balance.lot, b->balance.lot) < 0;
+}
+
+/* Adds a stored balance to the sorted list, together with its lot's record. */
+static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lots,
+                                    struct lot_balance balance)
+{
+    struct level_lot *lot = record_cache_allocate(&ledger->cache, sizeof *lot);
+    struct level_lot **link = &lots->first;
+    balance.deficit_ms = time_from_stored(&ledger->times, balance.deficit_ms);
+    balance.arrived_ms = time_from_stored(&ledger->times, balance.arrived_ms);
+    /* The observation that stated the lot may have been undone. */
+    balance.stated_ms = smaller(time_from_stored(&ledger->times, balance.stated_ms),
+                                lots->level->record.observed.lots_ms);
+    *lot = (struct level_lot){.balance = balance};
+    lot->has_record = ledger_read_lot(ledger, lots->level->key.sku, balance.lot, &lot->record);
+    ledger_touch(ledger, 1);
+    while (*link != NULL && expires_before(*link, lot)) {
+        link = &(*link)->next;
+    }
+    lot->next = *link;
+    *link = lot;
+    return lot;
+}
+
+struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *level)
+{
+    struct ledger_key key;
+    struct bytes value;
+    struct lot_table table;
+    struct lot_balance balance;
+    struct cache_entry entry = record_cache_entry(
+        &ledger->cache, ledger_key_lot_table(&key, level->key), sizeof(struct level_lots));
+    struct level_lots *lots = entry.slot;
+    lots->level = level;
+    if (entry.is_new && ledger_get_copy(ledger, &key, &value, &lots->hash) &&
+        lot_table_decode(value, &table, &ledger->error)) {
+        lots->found = true;
+        lots->due_ms = table.due_ms;
+        for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &balance);) {
+            insert_lot(ledger, lots, balance);
+        }
+    }
+    return lots;
+}
+
+static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots *lots,
+                                        struct bytes id)
+{
+    const struct stock_observed *observed = &lots->level->record.observed;
+    struct ledger_key key;
+    struct bytes value;
+    struct lot_table table;
+    struct lot_balance balance = {0};
+    if (ledger_get(ledger, ledger_key_empty_lot(&key, lots->level->key, id), &value) &&
+        lot_table_decode(value, &table, &ledger->error)) {
+        struct reader in = reader_of(table.balances);
+        (void)lot_balance_next(&in, &balance);
+    }
+    balance.lot = id;
+    struct level_lot *lot = insert_lot(ledger, lots, balance);
+    /* Observations do not update the records of empty lots, so that is done here. An observation
+     * that omitted the lot stated it as 0. If the lot was blocked, only a count did. */
+    int64_t stated_ms = lot_was_blocked_since(ledger, lots, lot, observed->lots_ms)
+                            ? observed->lots_counted_ms
+                            : observed->lots_ms;
+    if (stated_ms > lot->balance.stated_ms) {
+        lot->balance.stated_ms = stated_ms;
+        lot->balance.deficit = 0;
+    }
+    return lot;
+}
+
+struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id)
+{
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        if (bytes_equal(lot->balance.lot, id)) {
+            return lot;
+        }
+    }
+    return load_empty_lot(ledger, lots, id);
+}
+
+/* ---- saving ---- */
+
+static bool belongs_in_table(const struct level_lot *lot)
+{
+    return lot->balance.quantity != 0 || lot->balance.pinned != 0;
+}
+
+static void write_balance(const struct ledger *ledger, struct buffer *out,
+                          struct lot_balance balance)
+{
+    balance.deficit_ms =
+        balance.deficit != 0 ? time_to_stored(&ledger->times, balance.deficit_ms) : 0;
+    balance.stated_ms = time_to_stored(&ledger->times, balance.stated_ms);
+    balance.arrived_ms = time_to_stored(&ledger->times, balance.arrived_ms);
+    lot_balance_write(out, &balance);
+}
+
+/* Writes the records of one lot that are stored outside the table. */
+static void save_lot(struct ledger *ledger, struct stock_key level, struct level_lot *lot)
+{
+    struct ledger_key key;
+    if (lot->is_record_changed) {
+        if (lot->has_record) { /* other warehouses may have the lot */
+            ledger_schedule_lot_refresh(ledger, level.sku);
+        }
+        ledger_write_lot(ledger, level.sku, lot->balance.lot, &lot->record);
+        lot->has_record = true;
+    }
+    if (lot->is_balance_changed && !belongs_in_table(lot)) {
+        struct buffer *value = ledger_encode_buffer(ledger);
+        lot_table_begin(value, 0);
+        write_balance(ledger, value, lot->balance);
+        ledger_overwrite(ledger, ledger_key_empty_lot(&key, level, lot->balance.lot),
+                         buffer_bytes(value));
+    }
+    lot->is_record_changed = false;
+    lot->is_balance_changed = false;
+}
+
+/* Returns when a lot next becomes short-dated or blocked, or 0 if none will. */
+static int64_t next_due_ms(const struct level_lots *lots, int64_t now_ms)
+{
+    const struct stock_record *stock = &lots->level->record;
+    int64_t due_ms = INT64_MAX;
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        enum lot_state state = lot_state_at(&lot->record, stock, now_ms);
+        if (lot->balance.quantity != 0 && lot->record.expires_ms != 0 && state != LOT_BLOCKED) {
+            int64_t window_ms = state == LOT_AVAILABLE ? stock->shipping_window_ms : 0;
+            due_ms = smaller(due_ms, lot_shipping_ends_ms(&lot->record, stock) - window_ms);
+        }
+    }
+    return due_ms == INT64_MAX ? 0 : larger(due_ms, LOT_DUE_FIRST_TIME_MS);
+}
+
+void ledger_refuse_full_table(struct ledger *ledger, struct stock_key level)
+{
+    ledger_refuse(ledger, refusal_of(level, LEDGER_LIMIT_EXCEEDED),
+                  STOCK_KEY_FORMAT " would have more than %d lots; write off old lots, or count "
+                                   "the stock level by lot",
+                  STOCK_KEY_ARGUMENTS(level), LIMIT_LEVEL_LOTS);
+}
+
+static void save_table(struct ledger *ledger, struct level_lots *lots)
+{
+    struct ledger_key key;
+    struct buffer *value = ledger_encode_buffer(ledger);
+    uint32_t count = 0;
+    lot_table_begin(value, lots->due_ms);
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        if (belongs_in_table(lot)) {
+            write_balance(ledger, value, lot->balance);
+            count++;
+        }
+    }
+    ledger_key_lot_table(&key, lots->level->key);
+    if (count > LIMIT_LEVEL_LOTS) {
+        ledger_refuse_full_table(ledger, lots->level->key);
+    } else if (count != 0) {
+        ledger_put(ledger, &key, lots->found ? &lots->hash : NULL, buffer_bytes(value),
+                   &lots->hash);
+        lots->found = true;
+    } else if (lots->found) {
+        ledger_remove(ledger, &key, lots->hash);
+        lots->found = false;
+    }
+}
+
+void ledger_save_lots(struct ledger *ledger, struct level_lots *lots)
+{
+    int64_t due_ms = next_due_ms(lots, ledger_now_ms(ledger));
+    bool is_changed = due_ms != lots->due_ms;
+    if (is_changed) {
+        ledger_move_lot_due(ledger, lots->level->key, lots->due_ms, due_ms);
+        lots->due_ms = due_ms;
+    }
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        is_changed = is_changed || lot->is_balance_changed;
+        save_lot(ledger, lots->level->key, lot);
+    }
+    if (is_changed) {
+        save_table(ledger, lots);
+    }
+}
+
+/* ---- quantities ---- */
+
+void level_lots_set_totals(const struct level_lots *lots, int64_t time_ms,
+                           struct stock_record *stock)
+{
+    int64_t marks_left = stock_unsellable(stock);
+    stock->in_lots = 0;
+    stock->blocked = 0;
+    stock->short_dated = 0;
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        enum lot_state state = lot_state_at(&lot->record, stock, time_ms);
+        stock->in_lots = smaller(stock->in_lots + lot->balance.quantity, LIMIT_QUANTITY);
+        if (state == LOT_BLOCKED || (state == LOT_SHORT_DATED && !PLANTED(WINDOW_IGNORED))) {
+            /* Marked units are already unsellable, and must not be subtracted again. */
+            int64_t marked = smaller(lot->balance.marked, marks_left);
+            int64_t *total = state == LOT_BLOCKED ? &stock->blocked : &stock->short_dated;
+            *total = smaller(*total + lot->balance.quantity - marked, LIMIT_QUANTITY);
+            marks_left -= marked;
+        }
+    }
+}
+
+bool lot_was_blocked_at(const struct level_lots *lots, const struct level_lot *lot, int64_t time_ms)
+{
+    const struct lot_record *record = &lot->record;
+    bool was_recalled = record->recalled_ms != 0 && record->recalled_ms <= time_ms &&
+                        (record->unblocked_ms == 0 || time_ms < record->unblocked_ms);
+    return was_recalled || lot_shipping_ends_ms(record, &lots->level->record) <= time_ms;
+}
+
+void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms)
+{
+    int64_t quantity = balance->quantity + change;
+    if (quantity < 0) {
+        balance->deficit = smaller(balance->deficit - quantity, LIMIT_QUANTITY);
+        balance->deficit_ms = now_ms;
+    }
+    balance->quantity = clamp(quantity, 0, LIMIT_QUANTITY);
+    balance->marked = clamp(balance->marked, 0, balance->quantity);
+}
+
+void level_lots_forget_marks(struct level_lots *lots, int64_t units)
+{
+    for (struct level_lot *lot = lots->first; lot != NULL && units > 0; lot = lot->next) {
+        if (lot->balance.marked != 0) {
+            lot->balance.marked = larger(lot->balance.marked - units, 0);
+            lot->is_balance_changed = true;
+        }
+    }
+}

@@ -1,0 +1,80 @@
+/*
+ * level_lots.h - loading, changing and saving the lots of one stock level.
+ *
+ * Dates and recalls are read from the lots' own records whenever a stock level is loaded, so a
+ * command never acts on an outdated copy. The stock record stores only the totals.
+ */
+#ifndef LEDGER_COMMANDS_LOTS_LEVEL_LOTS_H
+#define LEDGER_COMMANDS_LOTS_LEVEL_LOTS_H
+
+#include "ledger/lot.h"
+#include "state.h"
+
+struct level_lot {
+    struct level_lot *next;
+    struct lot_balance balance;
+    struct lot_record record;
+    bool has_record;
+    bool is_record_changed;
+    bool is_balance_changed;
+    /* The plan of an observation: whether it states this lot, and the resulting quantity. */
+    bool is_stated;
+    int64_t planned;
+};
+
+struct level_lots {
+    struct stock_slot *level;
+    /* The lots of the table, and the empty lots that the command has looked up. They are sorted by
+     * expiry and then by id, with undated lots last. */
+    struct level_lot *first;
+    bool found; /* the store has a LOT_TABLE record */
+    struct hash128 hash;
+    int64_t due_ms; /* the time of the level's LOT_DUE row, or 0 */
+};
+
+/* Returns whether the lot exists. If not, *record is zeroed. */
+bool ledger_read_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                     struct lot_record *record);
+void ledger_write_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                      const struct lot_record *record);
+
+/* Returns the lots in the record cache. */
+struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *level);
+/* Returns a lot of the stock level. An unknown lot is returned as empty. */
+struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id);
+/* Saves the changed balances and lot records. Refuses the command if there are too many lots. */
+void ledger_save_lots(struct ledger *ledger, struct level_lots *lots);
+/* Refuses the command because the stock level would have more than LIMIT_LEVEL_LOTS lots. */
+void ledger_refuse_full_table(struct ledger *ledger, struct stock_key level);
+/* Sets in_lots, blocked and short_dated in `stock` as of time_ms, which is now or later. */
+void level_lots_set_totals(const struct level_lots *lots, int64_t time_ms,
+                           struct stock_record *stock);
+
+static inline int64_t lot_unmarked(const struct level_lot *lot)
+{
+    return lot->balance.quantity - lot->balance.marked;
+}
+
+static inline bool lot_is_blocked(const struct ledger *ledger, const struct level_lots *lots,
+                                  const struct level_lot *lot)
+{
+    return lot_state_at(&lot->record, &lots->level->record, ledger_now_ms(ledger)) == LOT_BLOCKED;
+}
+
+/* Returns whether the lot was blocked at a past time. Only its last recall is known. */
+bool lot_was_blocked_at(const struct level_lots *lots, const struct level_lot *lot,
+                        int64_t time_ms);
+
+/* Returns whether the lot has been blocked at any moment from time_ms until now. */
+static inline bool lot_was_blocked_since(const struct ledger *ledger, const struct level_lots *lots,
+                                         const struct level_lot *lot, int64_t time_ms)
+{
+    return lot_is_blocked(ledger, lots, lot) || lot->record.unblocked_ms > time_ms;
+}
+
+/* Adds a signed change to the quantity. Missing units become a deficit as of now_ms. */
+void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms);
+/* Records that `units` lost their mark in an unknown lot. Each lot may have been the one. */
+void level_lots_forget_marks(struct level_lots *lots, int64_t units);
+
+#endif

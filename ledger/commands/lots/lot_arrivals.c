@@ -1,0 +1,127 @@
+/*
+ * lot_arrivals.c - chooses the lots of units that are received or returned.
+ *
+ * The lots that the command names come first. The other units belong to the lots that left with
+ * the order or transfer. If only a part of them arrives, the ledger assumes blocked lots first,
+ * then the lots that expire first, and unassigned units last.
+ */
+#include "commands/lots/lot_movements.h"
+#include "commands/stock/limits.h"
+#include "numbers.h"
+
+struct receiving {
+    struct ledger *ledger;
+    struct level_lots *lots; /* of the destination */
+    struct lot_list arriving;
+    struct lot_list line; /* the lots that left with the order or transfer line */
+    bool is_ambiguous;    /* the units that are away allow more than one choice */
+};
+
+/* Counts up to `units` as arrived in the line's item, and returns their number. */
+static int64_t count_as_arrived(struct receiving *receiving, struct bytes lot, int64_t units)
+{
+    struct lot_units *shipped = lot_list_find(&receiving->line, lot);
+    if (shipped == NULL) {
+        return 0;
+    }
+    units = smaller(units, shipped->quantity - shipped->arrived);
+    shipped->arrived += units;
+    return units;
+}
+
+/* Counts up to `units` as arrived in the line's blocked lots or in its other lots, and returns
+ * their number. If `keeps_lot` is set, they also arrive in those lots. */
+static int64_t take_shipped(struct receiving *receiving, bool blocked, int64_t units,
+                            bool keeps_lot)
+{
+    int64_t total = 0;
+    for (struct level_lot *lot = receiving->lots->first; lot != NULL && total < units;
+         lot = lot->next) {
+        if (lot_is_blocked(receiving->ledger, receiving->lots, lot) != blocked) {
+            continue;
+        }
+        int64_t taken = count_as_arrived(receiving, lot->balance.lot, units - total);
+        total += taken;
+        if (taken != 0 && keeps_lot) {
+            struct lot_units *item = lot_list_item(&receiving->arriving, lot->balance.lot);
+            item->quantity += taken;
+            item->is_assumed = receiving->is_ambiguous ||
+                               lot_list_item(&receiving->line, item->lot)->is_assumed != 0;
+        }
+    }
+    return total;
+}
+
+/* Matches the named lots with those that left. A named lot that did not leave corrects the record:
+ * it replaces unassigned units first, and blocked ones last. Returns the blocked units that were
+ * replaced, since those become sellable. */
+static int64_t match_named(struct receiving *receiving, int64_t unassigned)
+{
+    int64_t unmatched = 0;
+    for (uint32_t i = 0; i < receiving->arriving.count; i++) {
+        const struct lot_units *item = &receiving->arriving.items[i];
+        unmatched += item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
+    }
+    unmatched = larger(unmatched - unassigned, 0);
+    unmatched -= take_shipped(receiving, false, unmatched, false);
+    return take_shipped(receiving, true, unmatched, false);
+}
+
+/* Gives the `unnamed` units the lots that left, and returns the units that stay unassigned. */
+static int64_t carry_lots(struct receiving *receiving, const struct posting *posting, int64_t away,
+                          int64_t unnamed)
+{
+    int64_t unassigned = away;
+    bool is_one_lot = false;
+    lot_list_decode(&receiving->line, *posting->line_lots);
+    for (uint32_t i = 0; i < receiving->line.count; i++) {
+        const struct lot_units *shipped = &receiving->line.items[i];
+        (void)level_lots_get(receiving->ledger, receiving->lots, shipped->lot);
+        unassigned -= shipped->quantity - shipped->arrived;
+        is_one_lot = is_one_lot || shipped->quantity - shipped->arrived == away;
+    }
+    receiving->is_ambiguous = !is_one_lot && posting->change.on_hand < away;
+    int64_t relabelled = match_named(receiving, unassigned);
+    if (!posting->command->discard) {
+        limits_count_unmatched(receiving->ledger, posting->command, posting->stock, relabelled);
+    }
+    unnamed -= take_shipped(receiving, true, unnamed, true);
+    unnamed -= take_shipped(receiving, false, unnamed, true);
+    *posting->line_lots = lot_list_encode(receiving->ledger, &receiving->line);
+    return unnamed;
+}
+
+void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
+                                 struct stock_key source, int64_t away)
+{
+    const struct ledger_command *command = posting->command;
+    int64_t unassigned = posting->change.on_hand;
+    bool carries_lots = posting->line_lots != NULL && posting->line_lots->len != 0;
+    /* The lots that a Transfer names were used for its departure. */
+    bool names_lots = command->kind != LEDGER_TRANSFER && ledger_names_lots(ledger, source);
+    if (carries_lots || names_lots) {
+        struct receiving receiving; /* too large to be zeroed for every line */
+        receiving.ledger = ledger;
+        receiving.lots = ledger_load_lots(ledger, posting->stock);
+        lot_list_clear(&receiving.arriving);
+        if (names_lots) {
+            unassigned = ledger_take_named_lots(ledger, command, receiving.lots, source, unassigned,
+                                                &receiving.arriving);
+        }
+        if (carries_lots) {
+            unassigned = carry_lots(&receiving, posting, away, unassigned);
+        }
+        for (uint32_t i = 0; i < receiving.arriving.count; i++) {
+            struct lot_units *item = &receiving.arriving.items[i];
+            item->marked = quantities_have_marks(posting->change) ? item->quantity : 0;
+        }
+        ledger_check_lot_list(ledger, source, &receiving.arriving);
+        posting->lots = lot_list_encode(ledger, &receiving.arriving);
+    }
+    /* The two cancellations have no way to name lots. */
+    bool is_cancellation =
+        command->kind == LEDGER_CANCEL || command->kind == LEDGER_CANCEL_TRANSFER;
+    if (unassigned > 0 && !is_cancellation && !command->discard) {
+        ledger_check_lots_optional(ledger, command, posting->stock);
+    }
+}

@@ -1,0 +1,215 @@
+/*
+ * lot_booking.c - applies a movement to the balances of its lots. See lot_movements.h.
+ *
+ * Each lot follows the rule of a stock level: its quantity is the newest observation that stated
+ * it, plus the movements that occurred later.
+ */
+#include <stdlib.h>
+
+#include "base/planted.h"
+#include "commands/guard.h"
+#include "commands/lots/lot_movements.h"
+#include "commands/stock/limits.h"
+#include "numbers.h"
+
+enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct level_lot *lot,
+                                    const struct movement_plan *plan)
+{
+    const struct stock_record *stock = &lots->level->record;
+    if (!plan->effect.is_included) {
+        return LOT_NOT_INCLUDED;
+    }
+    if (plan->movement.time_ms <= lot->balance.stated_ms) {
+        return LOT_INCLUDED;
+    }
+    bool was_left_out = (stock->observed.net_of & NET_OF_OMITTED_LOTS) != 0 ||
+                        ((stock->observed.net_of & NET_OF_UNSELLABLE) != 0 &&
+                         lot_was_blocked_at(lots, lot, stock_basis_ms(stock)));
+    return was_left_out ? LOT_NOT_INCLUDED : LOT_INCLUDED_IN_TOTAL;
+}
+
+/* Returns false if an observation has stated or reduced the marks since the movement. The lots of
+ * the marks that remain are then unknown. */
+static bool marks_follow_lots(const struct movement_plan *plan)
+{
+    return plan->effect.marked == STOCK_UNSELLABLE(&plan->movement.change);
+}
+
+/* Returns the lot's balance after its part of the movement. */
+static struct lot_balance balance_after(const struct ledger *ledger, const struct level_lots *lots,
+                                        const struct level_lot *lot, const struct lot_units *change,
+                                        const struct movement_plan *plan)
+{
+    const struct movement *movement = &plan->movement;
+    struct lot_balance balance = lot->balance;
+    int64_t units = lot_inclusion_of(lots, lot, plan) != LOT_INCLUDED ? change->quantity : 0;
+    if (units > 0) {
+        /* An arrival makes up for a deficit if it occurred before the deficit was booked, or as far
+         * as it repays the stock level's shortfall. */
+        bool is_earlier = movement->is_late && movement->time_ms <= balance.deficit_ms;
+        int64_t repaid = smaller(units, balance.deficit);
+        repaid = is_earlier ? repaid : smaller(repaid, lots->level->record.observed.shortfall);
+        balance.deficit -= repaid;
+        units -= repaid;
+        if (balance.quantity == 0 || movement->time_ms < balance.arrived_ms) {
+            balance.arrived_ms = movement->time_ms;
+        }
+    }
+    balance.marked += marks_follow_lots(plan) ? change->marked : 0;
+    lot_balance_add(&balance, units, ledger_now_ms(ledger));
+    return balance;
+}
+
+int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
+                         struct movement_plan *plan)
+{
+    const struct stock_record *stock = &posting->stock->record;
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct lot_units change;
+    int64_t left_out = 0;
+    if (!plan->effect.is_included) {
+        return 0;
+    }
+    int64_t explained =
+        limits_explained_units(stock, posting->change.on_hand, plan->movement.time_ms);
+    int64_t unassigned = stock->on_hand - stock->in_lots;
+    plan->reassignable = larger(explained, posting->change.on_hand > 0 ? unassigned : -unassigned);
+
+    bool is_net = (stock->observed.net_of & NET_OF_UNSELLABLE) != 0;
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
+        const struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
+        if (lot_inclusion_of(lots, lot, plan) == LOT_NOT_INCLUDED) {
+            left_out += after.quantity - lot->balance.quantity;
+        }
+        if (is_net && lot_was_blocked_at(lots, lot, stock_basis_ms(stock))) {
+            left_out -= after.marked - lot->balance.marked; /* signed_stock_move counts marks */
+        }
+    }
+    /* A feed by lot may have reported the arriving units as a surplus without a lot. */
+    return is_net || left_out <= 0 ? left_out
+                                   : left_out - clamp(smaller(explained, unassigned), 0, left_out);
+}
+
+/*
+ * Limits the units that enter or leave a lot without changing on_hand. Such units can escape a
+ * recall, or make good stock count as blocked. They use the allowance for unmatched units
+ * (stock/limits.h), except for the first *exempt of them.
+ *
+ * Returns the units that must not be booked to the lot. An order is never refused for them.
+ */
+static int64_t limit_reassignment(struct ledger *ledger, const struct posting *posting,
+                                  int64_t change, int64_t *exempt)
+{
+    int64_t unmatched = larger(llabs(change) - *exempt, 0);
+    int64_t excess = 0;
+    *exempt = larger(*exempt - llabs(change), 0);
+    if (history_op_is_of_order(posting->op)) {
+        excess = larger(
+            unmatched - limits_allowance_left(ledger, posting->command, &posting->stock->record),
+            0);
+    }
+    if (excess != 0 && ledger->result->message == NULL) {
+        ledger->result->message =
+            "the command was recorded, but some units did not change their "
+            "lot, because on_hand did not change; count the stock level by lot";
+    }
+    int64_t sign = change < 0 ? -1 : 1;
+    limits_count_unmatched(ledger, posting->command, posting->stock, sign * (unmatched - excess));
+    return sign * excess;
+}
+
+struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posting,
+                              const struct movement_plan *plan)
+{
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct lot_list offsets;
+    struct lot_units change;
+    /* A return that only repays a shortfall does not change on_hand either. */
+    bool is_plain_return = posting->op == HISTORY_RETURN && !plan->effect.is_included;
+    int64_t exempt =
+        is_plain_return ? plan->after.on_hand - posting->stock->record.on_hand : plan->reassignable;
+    lot_list_clear(&offsets);
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
+        struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
+        enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
+        int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
+        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return) {
+            offset = limit_reassignment(ledger, posting, after.quantity - lot->balance.quantity,
+                                        &exempt);
+            lot_balance_add(&after, -offset, ledger_now_ms(ledger));
+        }
+        lot_list_item(&offsets, change.lot)->quantity -= offset;
+        lot->balance = after;
+        lot->is_balance_changed = true;
+    }
+    if (!marks_follow_lots(plan)) {
+        level_lots_forget_marks(lots, -plan->effect.marked);
+    }
+    ledger_report_lots(ledger, posting->stock->key, posting->lots);
+    return lot_list_encode(ledger, &offsets);
+}
+
+/* Refuses a sale of blocked lots, or reports it with an event if it is forced. Also refuses to let
+ * blocked units in transit be promised to customers. */
+static void check_blocked_lots(struct ledger *ledger, const struct posting *posting)
+{
+    const struct stock_key level = posting->stock->key;
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct lot_list blocked;
+    struct lot_units change;
+    lot_list_clear(&blocked);
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        if (lot_is_blocked(ledger, lots, level_lots_get(ledger, lots, change.lot))) {
+            *lot_list_item(&blocked, change.lot) = change;
+        }
+    }
+    if (blocked.count == 0 || PLANTED(BLOCKED_LOT_SHIPS)) {
+        return;
+    }
+    bool is_sale = posting->op == HISTORY_DEDUCT;
+    if (is_sale && posting->command->force) {
+        ledger_record_blocked_sale(ledger, posting, lot_list_encode(ledger, &blocked));
+        return;
+    }
+    const struct level_lot *lot = level_lots_get(ledger, lots, blocked.items[0].lot);
+    ledger_refuse(ledger,
+                  (struct ledger_failed_line){level.sku, level.warehouse,
+                                              -blocked.items[0].quantity, 0, LEDGER_LOT_BLOCKED},
+                  LOT_FORMAT " is %s; %s", LOT_ARGUMENTS(level.sku, lot->balance.lot),
+                  lot_is_recalled(&lot->record) ? "recalled"
+                                                : "expired or past its minimum shelf life",
+                  is_sale ? "name another lot, or set force if the units have already left"
+                          : "omit expected_at, which would promise its units to customers");
+}
+
+void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting)
+{
+    const struct stock_record *stock = &posting->stock->record;
+    const struct stock_key level = posting->stock->key;
+    struct posting chosen = *posting;
+    if (posting->change.on_hand > 0) {
+        ledger_choose_arriving_lots(ledger, &chosen, level, 0);
+        ledger_post_movement(ledger, &chosen);
+        return;
+    }
+    ledger_choose_departing_lots(ledger, &chosen);
+    /* The command may have skipped its stock check because an observation includes the movement.
+     * But if the observation left the lot out, the units do leave, and must not be held ones. */
+    bool is_unchecked = posting->change.on_hand < 0 && !posting->command->force &&
+                        ledger_movement_is_included(ledger, posting->command, stock);
+    int64_t overcommitted = stock_overcommitted(stock);
+    ledger_post_movement(ledger, &chosen);
+    if (posting->op == HISTORY_DEDUCT || posting->command->expected_at_ms != 0) {
+        check_blocked_lots(ledger, &chosen);
+    }
+    if (is_unchecked && stock_overcommitted(stock) > overcommitted) {
+        ledger_refuse(
+            ledger,
+            (struct ledger_failed_line){level.sku, level.warehouse, -posting->change.on_hand, 0,
+                                        LEDGER_INSUFFICIENT_STOCK},
+            "orders hold the units of " STOCK_KEY_FORMAT "; set force if they have already left",
+            STOCK_KEY_ARGUMENTS(level));
+    }
+}

@@ -1,0 +1,66 @@
+/*
+ * lot_commands.c - PutLot, BlockLot and UnblockLot. They change a lot in all warehouses.
+ */
+#include <assert.h>
+
+#include "commands/command.h"
+#include "commands/lots/level_lots.h"
+#include "commands/lots/lot_sweep.h"
+#include "numbers.h"
+
+static void save(struct ledger *ledger, const struct ledger_command *command,
+                 const struct lot_record *lot)
+{
+    ledger_write_lot(ledger, command->sku, command->lot, lot);
+    ledger_refresh_sku(ledger, command);
+}
+
+void ledger_execute_put_lot(struct ledger *ledger, const struct ledger_command *command,
+                            struct ledger_result *result)
+{
+    struct lot_record lot;
+    struct error why;
+    result->verdict = LEDGER_OK;
+    result->existed = ledger_read_lot(ledger, command->sku, command->lot, &lot);
+    if (command->has_expires) {
+        bool is_valid = lot_date_parse("expires", command->expires, &lot.expires, &why);
+        assert(is_valid);
+        (void)is_valid;
+        lot.expires_ms = lot_expiry_ms(lot.expires, command->expires_at_ms);
+        lot.is_provisional = 0;
+    }
+    if (result->existed) {
+        save(ledger, command, &lot);
+    } else {
+        ledger_write_lot(ledger, command->sku, command->lot, &lot);
+    }
+}
+
+static void set_recalled(struct ledger *ledger, const struct ledger_command *command,
+                         bool is_recalled, struct ledger_result *result)
+{
+    struct lot_record lot;
+    int64_t now_ms = larger(ledger_now_ms(ledger), 1);
+    result->existed = ledger_read_lot(ledger, command->sku, command->lot, &lot);
+    result->verdict = result->existed ? LEDGER_OK : LEDGER_LOT_NOT_FOUND;
+    if (!ledger_should_apply(ledger, result) || lot_is_recalled(&lot) == is_recalled) {
+        return;
+    }
+    if (is_recalled) {
+        lot.recalled_ms = now_ms;
+    }
+    lot.unblocked_ms = is_recalled ? 0 : now_ms;
+    save(ledger, command, &lot);
+}
+
+void ledger_execute_block_lot(struct ledger *ledger, const struct ledger_command *command,
+                              struct ledger_result *result)
+{
+    set_recalled(ledger, command, true, result);
+}
+
+void ledger_execute_unblock_lot(struct ledger *ledger, const struct ledger_command *command,
+                                struct ledger_result *result)
+{
+    set_recalled(ledger, command, false, result);
+}

@@ -1,0 +1,221 @@
+/*
+ * lot_departures.c - chooses the lots of units that leave or change their condition.
+ *
+ * The lots that the command names come first. For the other units, the ledger assumes the sources
+ * of enum lot_source in their order. Within a source, the lot that expires first is taken first.
+ */
+#include "commands/guard.h"
+#include "commands/lots/lot_movements.h"
+#include "commands/stock/past.h"
+#include "numbers.h"
+
+enum lot_source {
+    /* Only for units that are damaged or in inspection: lots that are known to have such units.
+     * Blocked lots come first, so that a wrong guess does not make blocked units sellable. */
+    MARKED_AND_BLOCKED,
+    MARKED,
+    OWN_PINS,
+    SELLABLE_THEN, /* unpinned lots that were present and not blocked when the units left */
+    /* Unassigned units are taken at this point. The sources below are a last resort. */
+    UNPINNED,
+    NOT_BLOCKED,
+    ANY_LOT,
+};
+
+struct picking {
+    struct ledger *ledger;
+    const struct posting *posting;
+    struct level_lots *lots;
+    struct movement_plan plan;
+    bool takes_marked;
+    int64_t left;             /* units that have no lot yet */
+    struct lot_list picked;   /* with positive quantities */
+    struct lot_list line;     /* the lots of the order or transfer line */
+    struct lot_list observed; /* the differences that observations found after the movement */
+};
+
+static int64_t quantity_in(struct lot_list *list, const struct level_lot *lot)
+{
+    const struct lot_units *item = lot_list_find(list, lot->balance.lot);
+    return item != NULL ? item->quantity : 0;
+}
+
+static int64_t own_pins(struct picking *picking, const struct level_lot *lot)
+{
+    const struct lot_units *item = lot_list_find(&picking->line, lot->balance.lot);
+    return item != NULL ? item->pinned : 0;
+}
+
+static bool add_correction(void *context, const struct history_record *row)
+{
+    struct picking *picking = context;
+    return !history_op_is_correction(row->op) ||
+           lot_list_add_row(picking->ledger, &picking->observed, row);
+}
+
+/* An observation by lot has already removed the units. The lots in which it found units missing
+ * are then the best guess. If the history does not show them, the units stay unassigned. */
+static void load_observed_differences(struct picking *picking)
+{
+    struct ledger *ledger = picking->ledger;
+    const struct stock_slot *level = picking->lots->level;
+    struct booked_stock booked;
+    if (ledger_booked_at(ledger, level, picking->plan.movement.time_ms - 1, (struct row_link){0},
+                         &booked) != NULL ||
+        booked.next_row.index == 0 ||
+        ledger_visit_dated(ledger, level, booked.next_row, add_correction, picking) != NULL) {
+        lot_list_clear(&picking->observed);
+    }
+    for (uint32_t i = 0; i < picking->observed.count; i++) {
+        (void)level_lots_get(ledger, picking->lots, picking->observed.items[i].lot);
+    }
+}
+
+/* Returns the units that a source has in a lot, including those that were already picked. */
+static int64_t units_in_source(struct picking *picking, const struct level_lot *lot,
+                               enum lot_source source)
+{
+    int64_t time_ms = picking->plan.movement.time_ms;
+    int64_t unpinned = lot_unmarked(lot) - lot->balance.pinned + own_pins(picking, lot);
+    bool is_blocked = lot_is_blocked(picking->ledger, picking->lots, lot);
+    switch (source) {
+    case MARKED_AND_BLOCKED:
+        return is_blocked ? lot->balance.marked : 0;
+    case MARKED:
+        return lot->balance.marked;
+    case OWN_PINS:
+        return own_pins(picking, lot);
+    case SELLABLE_THEN:
+        if (lot->balance.arrived_ms > time_ms || lot_was_blocked_at(picking->lots, lot, time_ms)) {
+            return 0;
+        }
+        return lot_inclusion_of(picking->lots, lot, &picking->plan) == LOT_INCLUDED
+                   ? -quantity_in(&picking->observed, lot)
+                   : unpinned;
+    case UNPINNED:
+        return is_blocked ? 0 : unpinned;
+    case NOT_BLOCKED:
+        return is_blocked ? 0 : lot->balance.quantity;
+    case ANY_LOT:
+        break;
+    }
+    return lot->balance.quantity;
+}
+
+static void assume_from(struct picking *picking, enum lot_source source)
+{
+    for (struct level_lot *lot = picking->lots->first; lot != NULL && picking->left > 0;
+         lot = lot->next) {
+        int64_t units =
+            clamp(units_in_source(picking, lot, source) - quantity_in(&picking->picked, lot), 0,
+                  picking->left);
+        if (source == SELLABLE_THEN &&
+            lot_inclusion_of(picking->lots, lot, &picking->plan) == LOT_INCLUDED_IN_TOTAL) {
+            /* A guess must not turn more units into unassigned ones than have gone missing. */
+            units = smaller(units, picking->plan.reassignable);
+            picking->plan.reassignable -= units;
+        }
+        if (units > 0) {
+            struct lot_units *item = lot_list_item(&picking->picked, lot->balance.lot);
+            item->quantity += units;
+            item->is_assumed = 1;
+            picking->left -= units;
+        }
+    }
+}
+
+static void assume_departing(struct picking *picking)
+{
+    const struct stock_record *stock = &picking->lots->level->record;
+    bool is_included = picking->plan.effect.is_included;
+    if (is_included && picking->plan.movement.time_ms <= stock->observed.lots_ms) {
+        load_observed_differences(picking);
+    }
+    assume_from(picking, OWN_PINS);
+    assume_from(picking, SELLABLE_THEN);
+    if (!is_included) {
+        picking->left -= clamp(stock->on_hand - stock->in_lots, 0, picking->left);
+        assume_from(picking, UNPINNED);
+        assume_from(picking, NOT_BLOCKED);
+        assume_from(picking, ANY_LOT);
+    }
+}
+
+/* Refuses a sale or transfer that takes units that other orders have pinned, or that relies on a
+ * pinned lot whose units are gone. */
+static void check_pins(struct picking *picking, const struct level_lot *lot,
+                       const struct lot_units *item)
+{
+    const struct stock_key level = picking->lots->level->key;
+    int64_t own = own_pins(picking, lot);
+    int64_t others = lot->balance.pinned - own;
+    int64_t allowed = larger(lot_unmarked(lot) - others, smaller(own, lot_unmarked(lot)));
+    bool is_limited = others > 0 || (own > 0 && item->is_assumed != 0);
+    if (is_limited && item->quantity > allowed && !picking->takes_marked &&
+        !picking->posting->command->force && !lot_is_blocked(picking->ledger, picking->lots, lot) &&
+        lot_inclusion_of(picking->lots, lot, &picking->plan) != LOT_INCLUDED) {
+        ledger_refuse(picking->ledger,
+                      (struct ledger_failed_line){level.sku, level.warehouse, item->quantity,
+                                                  allowed, LEDGER_INSUFFICIENT_STOCK},
+                      LOT_FORMAT " has only %" PRId64
+                                 " units that no other order has pinned; name another lot",
+                      LOT_ARGUMENTS(level.sku, item->lot), allowed);
+    }
+}
+
+/* Records the picked lots in the order or transfer line, and uses up the line's pins on them. */
+static void add_to_line(struct picking *picking)
+{
+    for (uint32_t i = 0; i < picking->picked.count; i++) {
+        const struct lot_units *item = &picking->picked.items[i];
+        struct level_lot *lot = level_lots_get(picking->ledger, picking->lots, item->lot);
+        check_pins(picking, lot, item);
+        struct lot_units *shipped = lot_list_item(&picking->line, item->lot);
+        int64_t unpinned = smaller(shipped->pinned, item->quantity);
+        shipped->quantity += item->quantity;
+        shipped->is_assumed |= item->is_assumed;
+        shipped->pinned -= unpinned;
+        lot->balance.pinned -= unpinned;
+    }
+    ledger_check_lot_list(picking->ledger, picking->lots->level->key, &picking->line);
+    *picking->posting->line_lots = lot_list_encode(picking->ledger, &picking->line);
+}
+
+void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting)
+{
+    struct stock_slot *level = posting->stock;
+    int64_t marked = STOCK_UNSELLABLE(&posting->change);
+    bool leaves = posting->change.on_hand < 0;
+    struct picking picking; /* too large to be zeroed for every line */
+    picking.ledger = ledger;
+    picking.posting = posting;
+    picking.plan = ledger_plan_movement(ledger, posting);
+    picking.lots = ledger_load_lots(ledger, level);
+    picking.takes_marked = marked < 0;
+    lot_list_clear(&picking.observed);
+    lot_list_decode(&picking.line,
+                    posting->line_lots != NULL ? *posting->line_lots : bytes_of(NULL, 0));
+    picking.left = ledger_take_named_lots(
+        ledger, posting->command, picking.lots, level->key,
+        leaves ? -posting->change.on_hand : posting->command->quantity, &picking.picked);
+    if (picking.left > 0) {
+        ledger_check_lots_optional(ledger, posting->command, level);
+    }
+    if (picking.takes_marked) {
+        assume_from(&picking, MARKED_AND_BLOCKED);
+        assume_from(&picking, MARKED);
+    }
+    if (leaves && picking.left > 0) {
+        assume_departing(&picking);
+    }
+    ledger_check_lot_list(ledger, level->key, &picking.picked);
+    if (posting->line_lots != NULL) {
+        add_to_line(&picking);
+    }
+    for (uint32_t i = 0; i < picking.picked.count; i++) {
+        struct lot_units *item = &picking.picked.items[i];
+        item->marked = clamp(marked, -item->quantity, item->quantity);
+        item->quantity = leaves ? -item->quantity : 0;
+    }
+    posting->lots = lot_list_encode(ledger, &picking.picked);
+}

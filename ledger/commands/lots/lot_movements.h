@@ -1,0 +1,42 @@
+/*
+ * lot_movements.h - the lots of a movement. They are first chosen, and stored in posting->lots.
+ * stock/movement.c then plans and books them together with the stock level's quantities.
+ */
+#ifndef LEDGER_COMMANDS_LOTS_LOT_MOVEMENTS_H
+#define LEDGER_COMMANDS_LOTS_LOT_MOVEMENTS_H
+
+#include "commands/lots/named_lots.h"
+#include "commands/stock/movement.h"
+
+/* Chooses the lots of units that leave or change their condition, and adds those that leave to
+ * posting->line_lots (lot_departures.c). */
+void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting);
+/* Chooses the lots of arriving units, and counts them in posting->line_lots (lot_arrivals.c).
+ * `source` and `away` are as in struct arrival. */
+void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
+                                 struct stock_key source, int64_t away);
+
+/* ---- lot_booking.c ---- */
+
+/* Chooses the lots of a movement that has no earlier departure, and posts the movement. */
+void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting);
+
+/* How much of a lot's late movement the observations already include. */
+enum lot_inclusion {
+    LOT_NOT_INCLUDED,      /* the movement changes both the lot and the stock level's quantity */
+    LOT_INCLUDED_IN_TOTAL, /* it only reassigns units between the lot and `unassigned` */
+    LOT_INCLUDED,          /* an observation stated the lot afterwards, so nothing changes */
+};
+enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct level_lot *lot,
+                                    const struct movement_plan *plan);
+
+/* Sets plan->reassignable. Returns the change of the quantity from lots that the observation left
+ * out, if the observation otherwise includes the movement. */
+int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
+                         struct movement_plan *plan);
+/* Changes the lots' balances, before the movement's history rows are written. Returns the
+ * corrections that offset the part of the movement that was not applied. */
+struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posting,
+                              const struct movement_plan *plan);
+
+#endif

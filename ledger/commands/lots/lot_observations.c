@@ -1,0 +1,229 @@
+/*
+ * lot_observations.c - see lot_observations.h.
+ */
+#include "commands/lots/lot_observations.h"
+
+#include "base/planted.h"
+#include "commands/guard.h"
+#include "commands/lots/named_lots.h"
+#include "commands/stock/past.h"
+#include "numbers.h"
+
+struct measuring {
+    struct ledger *ledger;
+    struct level_lots *lots;
+    struct observation *observation;
+    struct lot_list later; /* the movements that occurred after the observation */
+};
+
+static bool add_if_later(void *context, const struct history_record *row)
+{
+    struct measuring *measuring = context;
+    bool is_movement = history_op_moves_units(row->op) && !history_op_is_correction(row->op);
+    bool is_later = row->occurred_ms == 0 || row->occurred_ms > measuring->observation->time_ms;
+    return !is_movement || !is_later || lot_list_add_row(measuring->ledger, &measuring->later, row);
+}
+
+static const char *load_later_movements(struct measuring *measuring)
+{
+    struct ledger *ledger = measuring->ledger;
+    const struct stock_slot *level = measuring->lots->level;
+    const struct observation *observation = measuring->observation;
+    struct booked_stock booked;
+    lot_list_clear(&measuring->later);
+    if (level->record.has_lots == 0 || PLANTED(LOT_COUNT_FORGETS_SALES)) {
+        return NULL;
+    }
+    const char *refusal =
+        ledger_booked_at(ledger, level, observation->time_ms, observation->from, &booked);
+    if (refusal == NULL && booked.next_row.index != 0) {
+        refusal =
+            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, add_if_later, measuring);
+    }
+    for (uint32_t i = 0; i < measuring->later.count; i++) {
+        (void)level_lots_get(ledger, measuring->lots, measuring->later.items[i].lot);
+    }
+    return refusal;
+}
+
+static struct lot_units later_change(struct measuring *measuring, const struct level_lot *lot)
+{
+    const struct lot_units *item = lot_list_find(&measuring->later, lot->balance.lot);
+    return item != NULL ? *item : (struct lot_units){0};
+}
+
+/* Returns the blocked units that a figure net of unsellable units leaves out, besides the marks. */
+static int64_t blocked_then(struct measuring *measuring)
+{
+    int64_t units = 0;
+    for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
+        if (lot_was_blocked_at(measuring->lots, lot, measuring->observation->time_ms)) {
+            const struct lot_units later = later_change(measuring, lot);
+            units = smaller(units + larger(lot_unmarked(lot) - later.quantity + later.marked, 0),
+                            LIMIT_EXPECTED);
+        }
+    }
+    return units;
+}
+
+/* Sets is_stated and `planned` in each lot. Returns the units of omitted blocked lots that must be
+ * added to the reported total. */
+static int64_t plan_quantities(struct measuring *measuring, const struct ledger_command *command)
+{
+    const struct observation *observation = measuring->observation;
+    struct level_lots *lots = measuring->lots;
+    struct lot_units stated;
+    int64_t reported_unassigned = observation->found;
+    int64_t expected_unassigned = observation->found - observation->difference;
+    int64_t omitted = 0;
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        lot->is_stated = false;
+        lot->planned = 0;
+    }
+    for (struct reader in = reader_of(observation->lots); lot_units_next(&in, &stated);) {
+        struct level_lot *lot = ledger_resolve_lot(measuring->ledger, command, lots, &stated);
+        lot->is_stated = true;
+        lot->planned += stated.quantity;
+        reported_unassigned -= stated.quantity;
+    }
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        int64_t later = later_change(measuring, lot).quantity;
+        int64_t expected = clamp(lot->balance.quantity - later, 0, LIMIT_QUANTITY);
+        lot->is_stated = lot->is_stated || (observation->net_of & NET_OF_OMITTED_LOTS) == 0 ||
+                         !lot_was_blocked_since(measuring->ledger, lots, lot, observation->time_ms);
+        lot->planned =
+            lot->is_stated ? smaller(lot->planned + later, LIMIT_QUANTITY) : lot->balance.quantity;
+        omitted += lot->is_stated ? 0 : expected;
+        expected_unassigned -= expected;
+    }
+    /* An unexpected rise of the unassigned units may be the omitted lots, without their names. */
+    return omitted - clamp(reported_unassigned - larger(expected_unassigned, 0), 0, omitted);
+}
+
+/* Derives the observation's lot_changes, largest_lot_change and blocked_change from the plan. */
+static void list_changes(struct measuring *measuring)
+{
+    struct observation *observation = measuring->observation;
+    struct lot_list changes;
+    uint32_t table_size = 0;
+    lot_list_clear(&changes);
+    for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
+        int64_t change = larger(lot->planned, 0) - lot->balance.quantity;
+        table_size += lot->planned > 0 || lot->balance.pinned != 0;
+        if (change == 0) {
+            continue;
+        }
+        lot_list_item(&changes, lot->balance.lot)->quantity = change;
+        observation->largest_lot_change = larger_magnitude(observation->largest_lot_change, change);
+        if (lot_is_blocked(measuring->ledger, measuring->lots, lot)) {
+            observation->blocked_change += larger(change, -lot_unmarked(lot));
+        }
+    }
+    if (table_size > LIMIT_LEVEL_LOTS) {
+        ledger_refuse_full_table(measuring->ledger, measuring->lots->level->key);
+    }
+    observation->lot_changes = lot_list_encode(measuring->ledger, &changes);
+}
+
+const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
+                                const struct ledger_command *command,
+                                struct observation *observation)
+{
+    bool is_net = (observation->net_of & NET_OF_UNSELLABLE) != 0 && level->record.has_lots != 0;
+    if (!observation->is_by_lot && !is_net) {
+        return NULL;
+    }
+    struct measuring measuring; /* too large to be zeroed for every feed row */
+    ledger_begin_guard(ledger);
+    measuring.ledger = ledger;
+    measuring.lots = ledger_load_lots(ledger, level);
+    measuring.observation = observation;
+    const char *refusal = load_later_movements(&measuring);
+    if (refusal != NULL) {
+        return refusal;
+    }
+    int64_t left_out = is_net ? blocked_then(&measuring) : plan_quantities(&measuring, command);
+    observation->found += left_out;
+    observation->difference += left_out;
+    if (observation->is_by_lot) {
+        list_changes(&measuring);
+    }
+    return NULL;
+}
+
+/* Applies the plan to one lot. Returns whether that overwrites something that the history does not
+ * record, so that an undo could not bring it back. */
+static bool state_lot(const struct ledger *ledger, struct level_lot *lot, int64_t stated_ms,
+                      int64_t previous_observation_ms)
+{
+    const struct lot_balance before = lot->balance;
+    lot->balance.deficit = 0;
+    lot->balance.stated_ms = stated_ms;
+    lot_balance_add(&lot->balance, lot->planned - before.quantity, ledger_now_ms(ledger));
+    lot->is_balance_changed = true;
+    return before.stated_ms < previous_observation_ms || before.deficit != lot->balance.deficit ||
+           before.marked != lot->balance.marked;
+}
+
+void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
+                         const struct observation *observation)
+{
+    struct level_lots *lots = ledger_load_lots(ledger, level);
+    struct stock_observed *observed = &level->record.observed;
+    int64_t time_ms = observation->time_ms;
+    level_lots_forget_marks(lots, -STOCK_UNSELLABLE(&observation->change));
+    if (!observation->is_by_lot) {
+        return;
+    }
+    /* A count that finds no difference does not overrule a newer feed row. */
+    bool overrules = observation_changes(observation);
+    bool is_lossy = false;
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        if (lot->is_stated) {
+            int64_t stated_ms = overrules ? time_ms : larger(lot->balance.stated_ms, time_ms);
+            is_lossy = state_lot(ledger, lot, stated_ms, observed->lots_ms) || is_lossy;
+        }
+    }
+    observed->lossy_lot_observations += is_lossy;
+    observed->lots_ms = overrules ? time_ms : larger(observed->lots_ms, time_ms);
+    if ((observation->net_of & NET_OF_OMITTED_LOTS) == 0) {
+        observed->lots_counted_ms = time_ms;
+    }
+    level->record.has_lots = 1;
+    ledger_save_lots(ledger, lots);
+    ledger_report_lots(ledger, level->key, observation->lot_changes);
+}
+
+void ledger_submit_lots(struct ledger *ledger, const struct ledger_command *command,
+                        struct stock_slot *level, const struct count_line *earlier,
+                        struct count_line *line)
+{
+    struct lot_list counted;
+    struct lot_units other;
+    line->is_by_lot = command->by_lot || ledger_names_lots(ledger, level->key);
+    if (earlier->is_counted && earlier->is_by_lot != line->is_by_lot) {
+        ledger_refuse(ledger, refusal_of(level->key, LEDGER_LOT_CONFLICT),
+                      "only some shelves of " STOCK_KEY_FORMAT
+                      " were counted by lot; count all of them in the same way",
+                      STOCK_KEY_ARGUMENTS(level->key));
+    }
+    if (!line->is_by_lot) {
+        return;
+    }
+    if (line->from.index == 0) {
+        ledger_refuse(
+            ledger, refusal_of(level->key, LEDGER_COUNT_STALE),
+            "the count was opened before ledger version 4, and cannot have lots; open a new count");
+    }
+    struct level_lots *lots = ledger_load_lots(ledger, level);
+    (void)ledger_take_named_lots(ledger, command, lots, level->key,
+                                 line->counted - earlier->counted, &counted);
+    for (struct reader in = reader_of(earlier->lots); lot_units_next(&in, &other);) {
+        lot_list_item(&counted, other.lot)->quantity += other.quantity;
+    }
+    if (counted.count > LIMIT_LEVEL_LOTS) {
+        ledger_refuse_full_table(ledger, level->key);
+    }
+    line->lots = lot_list_encode(ledger, &counted);
+    ledger_save_lots(ledger, lots);
+}

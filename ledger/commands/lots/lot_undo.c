@@ -1,0 +1,101 @@
+/*
+ * lot_undo.c - reverses what an import's observations did to the lots of a stock level. The lots'
+ * dates and recalls stay as they are.
+ */
+#include "commands/lots/lot_observations.h"
+#include "commands/lots/named_lots.h"
+#include "commands/stock/past.h"
+#include "numbers.h"
+
+struct lot_undo {
+    struct ledger *ledger;
+    const struct stock_observed *restored;
+    struct lot_list corrections; /* those that must be reversed */
+    struct lot_list included;    /* late movements that precede the restored observation */
+};
+
+static int64_t basis_ms(const struct stock_observed *observed)
+{
+    return larger(observed->basis_ms, observed->time_ms);
+}
+
+static bool add_dated_row(void *context, const struct history_record *row)
+{
+    struct lot_undo *undo = context;
+    if (!history_op_is_correction(row->op)) {
+        return row->occurred_ms > basis_ms(undo->restored) ||
+               lot_list_add_row(undo->ledger, &undo->included, row);
+    }
+    /* A correction without an import offsets a late movement. */
+    bool stays_offset = row->import_id.len == 0 && row->occurred_ms <= undo->restored->lots_ms;
+    return stays_offset || lot_list_add_row(undo->ledger, &undo->corrections, row);
+}
+
+/* Returns whether the restored observation may have left out a lot that a late movement changed.
+ * The withdrawal treats such a movement as included, which would be wrong. */
+static bool moved_omitted_lot(const struct lot_undo *undo, struct level_lots *lots)
+{
+    if ((undo->restored->net_of & (NET_OF_UNSELLABLE | NET_OF_OMITTED_LOTS)) == 0) {
+        return false;
+    }
+    for (uint32_t i = 0; i < undo->included.count; i++) {
+        const struct level_lot *lot =
+            level_lots_get(undo->ledger, lots, undo->included.items[i].lot);
+        if (lot_was_blocked_since(undo->ledger, lots, lot, basis_ms(undo->restored))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
+                                struct withdrawal *withdrawal)
+{
+    struct level_lots *lots = ledger_load_lots(ledger, level);
+    struct lot_undo undo = {.ledger = ledger, .restored = &withdrawal->oldest.before};
+    uint32_t table_size = 0;
+    if (ledger_visit_dated(ledger, level, withdrawal->oldest.from, add_dated_row, &undo) != NULL) {
+        withdrawal->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
+    bool is_inexact =
+        moved_omitted_lot(&undo, lots) ||
+        level->record.observed.lossy_lot_observations != undo.restored->lossy_lot_observations;
+    for (uint32_t i = 0; i < undo.corrections.count; i++) {
+        (void)level_lots_get(ledger, lots, undo.corrections.items[i].lot);
+    }
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        const struct lot_units *correction = lot_list_find(&undo.corrections, lot->balance.lot);
+        int64_t change = correction != NULL ? -correction->quantity : 0;
+        table_size += lot->balance.quantity + change > 0 || lot->balance.pinned != 0;
+        withdrawal->largest_lot_change = larger_magnitude(withdrawal->largest_lot_change, change);
+        /* Units have left a lot that did not have them, either with or without the import. */
+        is_inexact = is_inexact || lot->balance.quantity + change < 0 ||
+                     (change > 0 && lot->balance.deficit != 0);
+    }
+    if (table_size > LIMIT_LEVEL_LOTS) {
+        withdrawal->verdict = LEDGER_LIMIT_EXCEEDED;
+    }
+    withdrawal->is_incomplete = is_inexact;
+    withdrawal->lot_changes = lot_list_negate(ledger, lot_list_encode(ledger, &undo.corrections));
+}
+
+void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,
+                          const struct withdrawal *withdrawal)
+{
+    struct level_lots *lots = ledger_load_lots(ledger, level);
+    struct lot_units change;
+    for (struct reader in = reader_of(withdrawal->lot_changes); lot_units_next(&in, &change);) {
+        struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
+        int64_t repaid = clamp(change.quantity, 0, lot->balance.deficit);
+        lot->balance.deficit -= repaid;
+        lot_balance_add(&lot->balance, change.quantity - repaid, ledger_now_ms(ledger));
+    }
+    for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        lot->balance.stated_ms = smaller(lot->balance.stated_ms, withdrawal->observed.lots_ms);
+        lot->is_balance_changed = true;
+    }
+    level_lots_forget_marks(lots, -STOCK_UNSELLABLE(&withdrawal->change));
+    ledger_save_lots(ledger, lots);
+    ledger_report_lots(ledger, level->key, withdrawal->lot_changes);
+}

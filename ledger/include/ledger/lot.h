@@ -1,0 +1,140 @@
+/*
+ * lot.h - the records of lots, and the lists of lots that other records and commands contain.
+ * docs/internals/lots.md explains the rules.
+ *
+ * Ownership: decoded ids point into the bytes that they were decoded from.
+ */
+#ifndef LEDGER_LOT_H
+#define LEDGER_LOT_H
+
+#include "base/codec.h"
+#include "ledger/command.h"
+#include "ledger/record.h"
+
+/* ---- dates ---- */
+
+/* A printed date is stored as the number YYYYMMDD. 0 means that there is no date. */
+enum { LOT_DATE_MAX = 99981231, LOT_DATE_TEXT_BYTES = sizeof "YYYY-MM-DD" };
+
+/* Parses YYYY-MM-DD. Empty text gives 0. The error names `field`. */
+bool lot_date_parse(const char *field, struct bytes text, int64_t *date, struct error *error);
+/* Writes YYYY-MM-DD, or an empty string for 0. Returns `text`. */
+const char *lot_date_format(int64_t date, char text[LOT_DATE_TEXT_BYTES]);
+/* Returns the instant at which a lot with this date expires: given_ms, or if that is 0, the end of
+ * the day in UTC. */
+int64_t lot_expiry_ms(int64_t date, int64_t given_ms);
+/* Checks that the date exists, and that given_ms is 0 or falls on that day in some time zone. */
+bool lot_expiry_check(int64_t date, int64_t given_ms, struct error *error);
+
+/* ---- a lot, in all warehouses ---- */
+
+struct lot_record {
+    int64_t expires;    /* the printed date */
+    int64_t expires_ms; /* 0 if the lot has no date */
+    /* The start and the end of the last recall. unblocked_ms is 0 while the recall lasts. */
+    int64_t recalled_ms;
+    int64_t unblocked_ms;
+    /* 1 if a forced command created the lot before its receipt was reported. That receipt may
+     * still supply the date. */
+    int64_t is_provisional;
+};
+
+static inline bool lot_is_recalled(const struct lot_record *lot)
+{
+    return lot->recalled_ms != 0 && lot->unblocked_ms == 0;
+}
+
+/* Returns when the stock level stops shipping the lot because of its date, or INT64_MAX. */
+static inline int64_t lot_shipping_ends_ms(const struct lot_record *lot,
+                                           const struct stock_record *stock)
+{
+    return lot->expires_ms != 0 ? lot->expires_ms - stock->min_shelf_life_ms : INT64_MAX;
+}
+
+enum lot_state {
+    LOT_AVAILABLE,
+    LOT_SHORT_DATED, /* it can be shipped, but does not back new holds */
+    LOT_BLOCKED,     /* recalled, or past the minimum shelf life */
+};
+
+/* time_ms is the current time or a later one. */
+static inline enum lot_state lot_state_at(const struct lot_record *lot,
+                                          const struct stock_record *stock, int64_t time_ms)
+{
+    int64_t left_ms = lot_shipping_ends_ms(lot, stock) - time_ms;
+    if (lot_is_recalled(lot) || left_ms <= 0) {
+        return LOT_BLOCKED;
+    }
+    return left_ms <= stock->shipping_window_ms ? LOT_SHORT_DATED : LOT_AVAILABLE;
+}
+
+void lot_record_encode(struct buffer *out, const struct lot_record *lot);
+bool lot_record_decode(struct bytes value, struct lot_record *lot, struct error *error);
+
+/* ---- a lot in one stock level ---- */
+
+struct lot_balance {
+    struct bytes lot;
+    int64_t quantity;
+    int64_t marked; /* the part of `quantity` that is known to be damaged or in inspection */
+    int64_t pinned; /* held for orders that asked for this lot; may exceed `quantity` */
+    /* Units that left although the ledger did not have them in this lot, and when that was last
+     * booked. An arrival that occurred by then makes up for them. */
+    int64_t deficit;
+    int64_t deficit_ms;
+    int64_t stated_ms;  /* the newest observation that stated the lot's quantity */
+    int64_t arrived_ms; /* the earliest arrival; 0 if an observation found the lot first */
+};
+
+/* A LOT_TABLE record lists the balances that have units or pins. An EMPTY_LOT record has the same
+ * format, and holds one balance that has neither. */
+struct lot_table {
+    int64_t due_ms;        /* when a date next changes the state of a lot; 0 if never */
+    struct bytes balances; /* read them with lot_balance_next */
+};
+
+/* To encode a table, call lot_table_begin, and then lot_balance_write for each lot. */
+void lot_table_begin(struct buffer *out, int64_t due_ms);
+void lot_balance_write(struct buffer *out, const struct lot_balance *balance);
+bool lot_table_decode(struct bytes value, struct lot_table *table, struct error *error);
+bool lot_balance_next(struct reader *in, struct lot_balance *balance);
+
+/* ---- lists of lots ---- */
+
+/*
+ * One item of a list of lots. Each kind of list uses some of the members, and the others are 0:
+ *
+ *   command               sku, warehouse, quantity, expires, expires_ms (NamedLot in ledger.proto)
+ *   history row           quantity and marked as signed changes, is_assumed
+ *   result                like a history row, with sku and warehouse; `pinned` for a Reserve
+ *   order, transfer line  quantity (the units that left), arrived, pinned, is_assumed
+ *   count line            quantity
+ *
+ * Units that belong to no item are unassigned.
+ */
+struct lot_units {
+    struct bytes lot;
+    struct bytes sku;
+    int64_t warehouse;
+    int64_t quantity;
+    int64_t marked;
+    int64_t pinned;
+    int64_t arrived; /* returned or received */
+    int64_t expires;
+    int64_t expires_ms;
+    int64_t is_assumed; /* 1 if the ledger chose the lot for any of the units */
+};
+
+void lot_units_write(struct buffer *out, const struct lot_units *units);
+/* Returns false at the end of the list. If the item is invalid, also sets in->failed. */
+bool lot_units_next(struct reader *in, struct lot_units *units);
+bool lot_list_is_valid(struct bytes list);
+
+/* ---- validation of commands ---- */
+
+bool lot_id_check(struct bytes lot, struct error *error);
+bool named_lot_check(const struct lot_units *named, struct error *error);
+/* Validates all fields that concern lots. It is a part of ledger_command_check. */
+bool ledger_lots_check(const struct ledger_command *command, struct error *error);
+
+#endif
