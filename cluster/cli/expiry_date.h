@@ -1,0 +1,23 @@
+/*
+ * expiry_date.h - parses the date that is printed on a lot, and computes the instant at which it
+ * ends. The ledger has no time zone, so the client must supply that instant.
+ */
+#ifndef CLUSTER_EXPIRY_DATE_H
+#define CLUSTER_EXPIRY_DATE_H
+
+#include "base/bytes.h"
+#include "base/error.h"
+
+#define EXPIRY_DATE_BYTES sizeof "YYYY-MM-DD"
+
+struct expiry_date {
+    char text[EXPIRY_DATE_BYTES]; /* YYYY-MM-DD: the API's `expires` */
+    int64_t ends_at_ms;           /* the start of the next local day: the API's `expires_at` */
+};
+
+/* Parses a date without a time, in any format of cell_time.h, whose time zone and date order apply.
+ * A month, written as 2027-03, means its last day. The error continues a sentence that begins with
+ * the text, as in "is not a valid date". */
+bool expiry_date_parse(struct bytes text, struct expiry_date *date, struct error *error);
+
+#endif
