@@ -144,7 +144,9 @@ void fixture_apply(struct fixture *fixture, const struct ledger_command *command
 
 static void compare(const char *line, const char *actual, const char *expected)
 {
-    if (strcmp(actual, expected) != 0) {
+    const char *ellipsis = strstr(expected, "...");
+    size_t length = ellipsis != NULL ? (size_t)(ellipsis - expected) : strlen(expected) + 1;
+    if (strncmp(actual, expected, length) != 0) {
         fail_msg("%s\n    expected: %s\n    actual:   %s", line, expected, actual);
     }
 }
@@ -331,6 +333,7 @@ void fixture_take(struct fixture *fixture, const char *step, struct ledger_resul
     result->failed_lines = NULL;
     result->placed_lines = NULL;
     result->backordered_lines = NULL;
+    result->lots = bytes_of(NULL, 0);
     result->stock_sku = bytes_of(NULL, 0);
 }
 

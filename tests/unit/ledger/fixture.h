@@ -4,7 +4,8 @@
  *
  * One step a line; what stands after "=>" is the whole answer, compared as text. Empty lines and
  * lines that begin with '#' are passed over; "+ command" puts the command into the same entry as
- * the next one.
+ * the next one. An answer that ends with "..." is compared only up to there. script_allocation.h
+ * and script_lots.h have more steps.
  *
  *   set SKU N                    => VERDICT [replayed] [STOCK]
  *   adjust SKU +N|-N             => the same

@@ -15,7 +15,8 @@ foreach path : [
 endforeach
 
 ledger_fixture = static_library('ledger_fixture',
-  'fixture.c', 'random_commands.c', 'script_allocation.c', 'script_answer.c', 'script_command.c', 'script_words.c',
+  'fixture.c', 'random_commands.c', 'script_allocation.c', 'script_answer.c', 'script_command.c',
+  'script_lots.c', 'script_words.c',
   include_directories: [test_support, ledger_private], dependencies: [in_memory_dep, ledger_dep, cmocka])
 foreach path : [
     'audit/audit', 'audit/audit_references',

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "script_allocation.h"
+#include "script_lots.h"
 
 static const char *const state_names[] = {"NONE",     "ACTIVE",  "DEDUCTED",
                                           "RELEASED", "EXPIRED", "RETURNED"};
@@ -40,17 +41,26 @@ static const char *const op_names[HISTORY_KINDS] = {
     [HISTORY_CONFIRM] = "CONFIRM",
     [HISTORY_QUOTA] = "QUOTA",
     [HISTORY_UNUSUAL] = "UNUSUAL",
+    [HISTORY_LOT] = "LOT",
+    [HISTORY_BLOCKED_SALE] = "BLOCKED_SALE",
 };
 
-static void note_added(struct text *text, int len)
+void text_add(struct text *text, const char *format, ...)
 {
+    va_list arguments;
+    va_start(arguments, format);
+    int len = vsnprintf(text->data + text->len, sizeof text->data - text->len, format, arguments);
+    va_end(arguments);
     assert_true(len >= 0 && (size_t)len < sizeof text->data - text->len);
     text->len += (size_t)len;
 }
 
-#define text_add(text, ...)                                                                        \
-    note_added(                                                                                    \
-        text, snprintf((text)->data + (text)->len, sizeof(text)->data - (text)->len, __VA_ARGS__))
+void text_add_nonzero(struct text *text, const char *label, int64_t number)
+{
+    if (number != 0) {
+        text_add(text, "%s%" PRId64, label, number);
+    }
+}
 
 static void text_add_sku(struct text *text, struct bytes sku, uint32_t warehouse)
 {
@@ -89,6 +99,8 @@ static void text_add_stock(struct text *text, const struct stock_record *stock)
     if (stock->observed.shortfall != 0) {
         text_add(text, " shortfall=%" PRId64, stock->observed.shortfall);
     }
+    text_add_nonzero(text, " blocked=", stock->blocked);
+    text_add_nonzero(text, " short=", stock->short_dated);
     if (stock->retired) {
         text_add(text, " retired");
     }
@@ -140,6 +152,7 @@ void text_add_result(struct text *text, const struct ledger_result *result)
         text_add_sku(text, line->sku, line->warehouse);
         text_add(text, "=%" PRId64, line->quantity);
     }
+    text_add_lots(text, " ", result->lots);
 }
 
 static void ask_stock(struct fixture *fixture, struct words *words, struct text *answer)
@@ -229,6 +242,7 @@ static void ask_order(struct fixture *fixture, struct words *words, struct text 
         if (line->backordered != 0) {
             text_add(answer, "~%" PRId64, line->backordered);
         }
+        text_add_lots(answer, "", line->lots);
     }
 }
 
@@ -343,13 +357,24 @@ static bool add_history_row(void *context, const struct history_record *row, str
     return true;
 }
 
-static void ask_history(struct fixture *fixture, struct words *words, struct text *answer)
+static void ask_history(struct fixture *fixture, struct words *words, ledger_history_visit add_row, struct text *answer)
 {
     struct error error;
     uint32_t warehouse;
     struct bytes sku = words_sku(words, words_next(words), &warehouse);
-    assert_true(ledger_list_history(fixture->ledger, sku, warehouse, TEXT(""), add_history_row,
+    assert_true(ledger_list_history(fixture->ledger, sku, warehouse, TEXT(""), add_row,
                                     answer, &error));
+}
+
+static bool add_lot_row(void *context, const struct history_record *row, struct bytes cursor)
+{
+    struct text *answer = context;
+    (void)cursor;
+    if (row->lots.len != 0) {
+        text_add(answer, "%s", answer->len > 0 ? " " : "");
+        text_add_lots(answer, op_names[row->op], row->lots);
+    }
+    return true;
 }
 
 static bool add_availability(void *context, const struct history_record *row, struct bytes cursor)
@@ -360,15 +385,6 @@ static bool add_availability(void *context, const struct history_record *row, st
              op_names[row->op], row->available_before, row->available_after,
              row->crossed_zero ? "!" : "", row->warehouse_disabled ? "(off)" : "");
     return true;
-}
-
-static void ask_availability(struct fixture *fixture, struct words *words, struct text *answer)
-{
-    struct error error;
-    uint32_t warehouse;
-    struct bytes sku = words_sku(words, words_next(words), &warehouse);
-    assert_true(ledger_list_history(fixture->ledger, sku, warehouse, TEXT(""), add_availability,
-                                    answer, &error));
 }
 
 static void ask_closed(struct fixture *fixture, struct words *words, struct text *answer)
@@ -385,6 +401,7 @@ static void ask_closed(struct fixture *fixture, struct words *words, struct text
         text_add_sku(answer, line->sku, line->warehouse);
         text_add(answer, "=%" PRId64 ":%" PRId64 "/%" PRId64, line->shipped, line->received,
                  line->lost);
+        text_add_lots(answer, "", line->lots);
     }
 }
 
@@ -472,9 +489,15 @@ bool script_ask(struct fixture *fixture, const char *verb, struct words *words, 
     } else if (strcmp(verb, "expiry") == 0) {
         ask_expiry(fixture, words, answer);
     } else if (strcmp(verb, "history") == 0) {
-        ask_history(fixture, words, answer);
+        ask_history(fixture, words, add_history_row, answer);
+    } else if (strcmp(verb, "lot-history") == 0) {
+        ask_history(fixture, words, add_lot_row, answer);
+    } else if (strcmp(verb, "lots") == 0) {
+        script_ask_lots(fixture, words, answer);
+    } else if (strcmp(verb, "lot-record") == 0) {
+        script_ask_lot_record(fixture, words, answer);
     } else if (strcmp(verb, "availability") == 0) {
-        ask_availability(fixture, words, answer);
+        ask_history(fixture, words, add_availability, answer);
     } else if (strcmp(verb, "closed") == 0) {
         ask_closed(fixture, words, answer);
     } else if (strcmp(verb, "lines") == 0) {

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "script_allocation.h"
+#include "script_lots.h"
 
 /* "2,1" */
 static void read_sources(struct ledger_sources *sources, const char *text)
@@ -258,7 +259,7 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else {
         return read_observation_option(fixture, words, word, command) ||
                read_condition_option(words, word, command) || read_setting(words, word, command) ||
-               script_read_allocation_option(fixture, words, word, into);
+               script_read_allocation_option(fixture, words, word, into) || script_read_lot_option(words, word, into);
     }
     return true;
 }
@@ -324,6 +325,9 @@ enum ledger_command_kind script_command_kind(const char *verb)
         {"item", LEDGER_PUT_ITEM},
         {"quota", LEDGER_PUT_QUOTA},
         {"drop-quota", LEDGER_REMOVE_QUOTA},
+        {"lot", LEDGER_PUT_LOT},
+        {"block", LEDGER_BLOCK_LOT},
+        {"unblock", LEDGER_UNBLOCK_LOT},
         {"pool", LEDGER_PUT_POOL},
         {"drop-pool", LEDGER_REMOVE_POOL},
         {"transfer", LEDGER_TRANSFER},
@@ -388,6 +392,10 @@ void script_read_command(struct fixture *fixture, struct words *words,
     } else if (ledger_decides_adjustment(kind)) {
         assert_int_equal(rest_count, 1);
         command->adjustment = (uint64_t)words_number(words, rest[0]);
+    } else if (kind == LEDGER_PUT_LOT || kind == LEDGER_BLOCK_LOT || kind == LEDGER_UNBLOCK_LOT) {
+        assert_int_equal(rest_count, 2);
+        command->sku = bytes_of_string(rest[0]);
+        command->lot = bytes_of_string(rest[1]);
     } else if (kind == LEDGER_PUT_ITEM) {
         assert_int_equal(rest_count, 1);
         command->sku = bytes_of_string(rest[0]);

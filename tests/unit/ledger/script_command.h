@@ -5,6 +5,7 @@
 #define TESTS_UNIT_LEDGER_SCRIPT_COMMAND_H
 
 #include "fixture.h"
+#include "ledger/lot.h"
 #include "script_words.h"
 
 struct script_command {
@@ -13,6 +14,8 @@ struct script_command {
     char request_id[32];
     uint8_t grants[512];
     uint8_t list[2048]; /* its purchase limits, or the warehouses of a pool */
+    uint8_t lots[24 << 10];
+    char date[LOT_DATE_TEXT_BYTES];
     char token_hash[TOKEN_HASH_DIGITS + 1];
     bool no_id;
     bool no_reason;

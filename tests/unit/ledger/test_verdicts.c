@@ -89,12 +89,12 @@ static bool add_record(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Of stocks, orders, history, warehouses, counts and users. */
+/* Of stocks, orders, history, warehouses, counts, users and lots. */
 static struct hash128 records_of(const struct fixture *fixture)
 {
     static const enum ledger_kind kinds[] = {
         LEDGER_KIND_STOCK, LEDGER_KIND_ORDER, LEDGER_KIND_HISTORY, LEDGER_KIND_WAREHOUSE,
-        LEDGER_KIND_ITEM,  LEDGER_KIND_COUNT, LEDGER_KIND_USER,    LEDGER_KIND_POOL};
+        LEDGER_KIND_ITEM,  LEDGER_KIND_COUNT, LEDGER_KIND_USER,    LEDGER_KIND_POOL, LEDGER_KIND_LOT, LEDGER_KIND_LOT_TABLE, LEDGER_KIND_EMPTY_LOT};
     struct ledger_store store = memory_store_interface(fixture->store);
     struct hash128 sum = {0};
     struct error error;
@@ -121,6 +121,7 @@ static void describe_answer(const struct ledger_result *result, char *text, size
         {result->adjustment != 0, "number"},
         {result->has_stock, "stock"},
         {result->has_count, "count"},
+        {result->lots.len != 0, "lots"},
     };
     size_t length = 0;
     text[0] = '\0';

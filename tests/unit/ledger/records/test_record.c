@@ -268,16 +268,16 @@ static void damage_is_refused(void **state)
     stock_record_encode(&value, &backordered_stock);
     check_every_damage(&value, 4, take_stock);
     order_record_encode(&value, &waiting_order);
-    check_every_damage(&value, 3, take_order);
+    check_every_damage(&value, 5, take_order);
     order_record_encode(&value, &order);
-    check_every_damage(&value, 3, take_order);
+    check_every_damage(&value, 5, take_order);
     struct order_record confirmed = waiting_order;
     confirmed.confirmed_ms = 7;
     confirmed.expires_hold_ms = ORDER_CONFIRMED_ROWS_MS + 7;
     order_record_encode(&value, &confirmed);
-    check_every_damage(&value, 3, take_order);
+    check_every_damage(&value, 5, take_order);
     order_record_encode(&value, &order_2);
-    check_every_damage(&value, 3, take_order);
+    check_every_damage(&value, 5, take_order);
     history_record_encode(&value, &row);
     check_every_damage(&value, 4, take_history);
     history_record_encode(&value, &row_2);
@@ -308,7 +308,7 @@ static void damage_is_refused(void **state)
     check_every_damage(&value, 3, take_adjustment);
     count_line_encode(&value,
                       &(struct count_line){.is_counted = true, .expected = -3, .from = {7, 1}});
-    check_every_damage(&value, 3, take_count_line);
+    check_every_damage(&value, 4, take_count_line);
     import_record_encode(&value, &(struct import_record){.is_undone = true, .next = TEXT("key")});
     check_every_damage(&value, 2, take_import);
     imported_level_encode(&value,
@@ -354,7 +354,7 @@ static void records_of_version_5_refuse_damage(void **state)
                                                        .purge_ms = 9,
                                                        .lines = &sold,
                                                        .line_count = 1});
-    check_every_damage(&value, 3, take_order);
+    check_every_damage(&value, 5, take_order);
 
     const struct transfer_line shipped = {
         .sku = TEXT("A"), .warehouse = 1, .quantity = 3, .shipped = 3, .departure = departure};
@@ -363,7 +363,7 @@ static void records_of_version_5_refuse_damage(void **state)
                                                              .condition = LEDGER_DAMAGED,
                                                              .lines = &shipped,
                                                              .line_count = 1});
-    check_every_damage(&value, 3, take_transfer_of_version_5);
+    check_every_damage(&value, 4, take_transfer_of_version_5);
 
     struct adjustment_record waiting = adjustment;
     waiting.from = (struct row_link){7, 1};
@@ -373,7 +373,7 @@ static void records_of_version_5_refuse_damage(void **state)
     count_line_encode(
         &value,
         &(struct count_line){.is_counted = true, .from = {7, 1}, .contributors = TEXT("\0\0")});
-    check_every_damage(&value, 3, take_count_line);
+    check_every_damage(&value, 4, take_count_line);
     imported_level_encode(
         &value, &(struct imported_level){.flags = IMPORTED_STOCK | IMPORTED_REPLACED_RECORD,
                                          .from = {7, 1},
@@ -838,7 +838,7 @@ static void counts_come_back(void **state)
     assert_false(take_count(buffer_bytes(&value), &error));
     buffer_clear(&value);
     count_line_encode(&value, &line);
-    check_every_damage(&value, 3, take_count_line);
+    check_every_damage(&value, 4, take_count_line);
     count_line_encode(&value, &line);
     assert_true(count_line_decode(buffer_bytes(&value), &line_back, &error));
     assert_true(line_back.is_counted && !line_back.is_posted);
