@@ -34,6 +34,8 @@ GRANT_CHANNELS: Declaration = (
     'SetUser: NULL, or for each grant the sales channel to which it is limited, and NULL or "" for none. Requires '
     "ledger version 5.",
 )
+# A member of hf_request gets the comment of its first command, unless it is listed here.
+REQUEST_COMMENTS = {"lots": "the lots of the command's units. ledger.proto describes their effect on each command."}
 
 
 def commented(code: str, comment: str, indent: str = "") -> str:
@@ -78,7 +80,7 @@ def enums(header: str, messages: Messages) -> Iterator[str]:
 
 def request(header: str, messages: Messages) -> Iterator[str]:
     declarations = [
-        (name, c_type, f"{', '.join(commands)}: {comment}".removesuffix(": "))
+        (name, c_type, f"{', '.join(commands)}: {REQUEST_COMMENTS.get(name, comment)}".removesuffix(": "))
         for member, commands in messages.request_members().values()
         for name, c_type, comment in member.declarations()
     ]

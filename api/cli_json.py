@@ -39,6 +39,7 @@ OMITTED_UNLESS = {
     "OrderLine.lots": "false",
     "CountedLine.by_lot": "false",
     "CountedLine.lots": "value->by_lot",
+    "CountedLine.lot_differences": "value->by_lot",
     "TransferProgress.lots": "false",
     **{f"LotUnits.{name}": "false" for name in ("sku", "warehouse", "pinned", "arrived", "marked")},
     **{f"Stock.{name}": "value->has_lots" for name in ("blocked", "short_dated", "unassigned")},

@@ -114,6 +114,7 @@ ledger_sources = files(
   'queries/import_extent.c',
   'queries/item_search.c',
   'queries/lookups.c',
+  'queries/lot_queries.c',
   'queries/order_list.c',
   'queries/past_stocks.c',
   'queries/pending_adjustment.c',

@@ -51,6 +51,7 @@ node_sources = files(
   'query/query_history.c',
   'query/query_items.c',
   'query/query_lists.c',
+  'query/query_lots.c',
   'query/query_report.c',
   'query/query_settings.c',
   'query/query_sums.c',

@@ -170,6 +170,25 @@ static enum scope_answer authorize_item_rows(const struct scope_check *scope_che
     return authorize_overlap(scope_check, text_of(scope_check, "sku_prefix"), 0);
 }
 
+static enum scope_answer authorize_lot_rows(const struct scope_check *scope_check)
+{
+    return text_of(scope_check, "sku")[0] != '\0' ? authorize_item(scope_check)
+                                                  : authorize_item_rows(scope_check);
+}
+
+/* Warehouse 0 means all warehouses in which the caller may read the SKU. */
+static enum scope_answer authorize_lot_history_rows(const struct scope_check *scope_check)
+{
+    return warehouse_of(scope_check) != 0 ? authorize_stock(scope_check)
+                                          : authorize_item(scope_check);
+}
+
+static enum scope_answer authorize_lot_stock_rows(const struct scope_check *scope_check)
+{
+    return text_of(scope_check, "sku")[0] != '\0' ? authorize_lot_history_rows(scope_check)
+                                                  : authorize_stock_rows(scope_check);
+}
+
 static enum scope_answer authorize_keys(const struct scope_check *scope_check)
 {
     const Holdfast__V1__BatchGetStockRequest *request = scope_check->request;

@@ -1,5 +1,5 @@
 /*
- * query_history.c - ListHistory, SumHistory and ListPastStock.
+ * query_history.c - ListHistory, TraceLot, SumHistory and ListPastStock.
  *
  * The last two can read many records, so they run in the thread pool on a frozen view of the state
  * (view_query.h).
@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "ledger/lot_queries.h"
 #include "query_page.h"
 #include "requests/proto_time.h"
 #include "requests/reply.h"
@@ -133,6 +134,48 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
     }
     response.incomplete_until = proto_time_to(
         &incomplete, ledger_incomplete_until_ms(run->ledger, filter.sku.len > 0, since_ms));
+    PAGE_ANSWER(&changes.page, &resume_cursor, &response);
+    return true;
+}
+
+/* ---- TraceLot ---- */
+
+static bool trace_lot(struct changes *changes, const struct lot_filter *filter, struct bytes cursor,
+                      struct buffer *resume_cursor)
+{
+    struct query_run *run = changes->page.run;
+    changes->rows = memory_alloc(changes->page.size * sizeof(Holdfast__V1__HistoryRow *));
+    bool ok = ledger_trace_lot(run->ledger, filter, cursor, visit_change, changes, resume_cursor,
+                               run->error) &&
+              pack_changes(changes);
+    free((void *)changes->rows);
+    return ok;
+}
+
+bool query_run_trace_lot(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__TraceLotRequest *request = decoded;
+    Holdfast__V1__TraceLotResponse response = HOLDFAST__V1__TRACE_LOT_RESPONSE__INIT;
+    struct lot_filter filter = {.sku = bytes_of_string(request->sku),
+                                .warehouse = request->warehouse,
+                                .lot = bytes_of_string(request->lot)};
+    struct changes changes = {.page = page_of(run, request->page_size)};
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer resume_cursor = {0};
+    Google__Protobuf__Timestamp incomplete;
+    struct lot_record lot;
+    bool found;
+    if (run->scoped_caller != NULL) {
+        caller_narrow(run->scoped_caller, NEED_READ, &filter.sku_prefix, &filter.warehouse);
+    }
+    if (!ledger_get_lot(run->ledger, filter.sku, filter.lot, &lot, &found, run->error) ||
+        (found && !trace_lot(&changes, &filter, cursor, &resume_cursor))) {
+        buffer_free(&resume_cursor);
+        return false;
+    }
+    response.verdict = found ? HOLDFAST__V1__VERDICT__OK : HOLDFAST__V1__VERDICT__LOT_NOT_FOUND;
+    response.incomplete_until =
+        proto_time_to(&incomplete, ledger_incomplete_until_ms(run->ledger, true, 0));
     PAGE_ANSWER(&changes.page, &resume_cursor, &response);
     return true;
 }

@@ -358,6 +358,8 @@ Holdfast__V1__CountedLine *reply_counted(struct arena *arena, const struct ledge
         message->stale = counted->is_stale;
         message->by_lot = line->is_by_lot;
         message->lots = reply_lots(arena, line->lots, &message->n_lots);
+        message->lot_differences =
+            reply_lots(arena, counted->lot_differences, &message->n_lot_differences);
     }
     return message;
 }

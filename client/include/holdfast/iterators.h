@@ -52,6 +52,21 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_quotas_iter(
     const hf_call_options *options,
     bool (*visit)(void *user, const hf_v1_quota *item), void *user);
 
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_lots_iter(
+    hf_client *client, const hf_v1_list_lots_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_lot *item), void *user);
+
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_lot_stock_iter(
+    hf_client *client, const hf_v1_list_lot_stock_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_lot_stock *item), void *user);
+
+HF_API HF_MUST_CHECK hf_verdict hf_v1_trace_lot_iter(
+    hf_client *client, const hf_v1_trace_lot_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_history_row *item), void *user);
+
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_pools_iter(
     hf_client *client, const hf_v1_list_pools_request *request,
     const hf_call_options *options,

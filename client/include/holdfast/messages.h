@@ -525,6 +525,69 @@ typedef struct hf_v1_list_quotas_response {
     const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
 } hf_v1_list_quotas_response;
 
+/* A lot, in all warehouses. */
+typedef struct hf_v1_lot {
+    const char *sku;
+    const char *lot;
+    const char *expires; /* the printed date, as YYYY-MM-DD; empty if the lot does not expire */
+    int64_t expires_at_ms;
+    bool recalled; /* blocked by BlockLot */
+    int64_t recalled_at_ms; /* absent unless `recalled` */
+} hf_v1_lot;
+
+typedef struct hf_v1_list_lots_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    const hf_v1_lot *const *items;
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+} hf_v1_list_lots_response;
+
+/* The units of one lot in one stock level. */
+typedef struct hf_v1_lot_stock {
+    const char *sku;
+    uint32_t warehouse;
+    const char *lot; /* empty for the unassigned units */
+    const char *expires; /* these three as in Lot */
+    int64_t expires_at_ms;
+    bool recalled;
+    hf_v1_lot_stock_state state;
+    int64_t ships_until_ms; /* expires_at minus the stock level's min_shelf_life */
+    int64_t quantity; /* only the unassigned units can be negative */
+    int64_t pinned; /* held for orders that asked for this lot; may exceed `quantity` */
+    int64_t marked; /* the part of `quantity` that is known to be damaged or in inspection */
+} hf_v1_lot_stock;
+
+typedef struct hf_v1_list_lot_stock_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    /* The lots with units or pins, in the stock levels with has_lots. Without `lot` and
+     * expires_before, unassigned units are the last row of their stock level. */
+    const hf_v1_lot_stock *const *items;
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+} hf_v1_list_lot_stock_response;
+
+typedef struct hf_v1_trace_lot_response {
+    hf_verdict verdict; /* OK or LOT_NOT_FOUND */
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    /* By warehouse, then in log order. `lots` has only this lot; the other quantities are those
+     * of the whole change. A BLOCKED_SALE row repeats the units of its sale. */
+    const hf_v1_history_row *const *items;
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+    int64_t incomplete_until_ms; /* set if the history up to this time was purged */
+} hf_v1_trace_lot_response;
+
 typedef struct hf_v1_pool {
     const char *pool;
     size_t warehouses_count;
@@ -642,6 +705,8 @@ typedef struct hf_v1_counted_line {
     bool by_lot;
     size_t lots_count;
     const hf_v1_lot_units *const *lots; /* the counted lots */
+    size_t lot_differences_count;
+    const hf_v1_lot_units *const *lot_differences; /* what posting adds, or added, to each lot */
 } hf_v1_counted_line;
 
 typedef struct hf_v1_list_count_lines_response {
@@ -1102,6 +1167,54 @@ typedef struct hf_v1_list_quotas_request {
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_quotas(
     hf_client *client, const hf_v1_list_quotas_request *request,
     const hf_call_options *options, hf_v1_list_quotas_response **out);
+
+typedef struct hf_v1_list_lots_request {
+    size_t size;
+    uint32_t page_size; /* default 100, maximum 1,000 */
+    const char *page_token;
+    const char *sku; /* empty: all SKUs */
+    const char *sku_prefix; /* only SKUs with this prefix */
+    const char *lot; /* empty: all lots */
+    bool recalled_only;
+} hf_v1_list_lots_request;
+
+/* Lists lots by SKU and then by id, including those without units. Requires ledger version 5. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_lots(
+    hf_client *client, const hf_v1_list_lots_request *request,
+    const hf_call_options *options, hf_v1_list_lots_response **out);
+
+typedef struct hf_v1_list_lot_stock_request {
+    size_t size;
+    /* Default 100, maximum 1,000. A stock level is never split, so one with more rows gets a
+     * larger page of its own. */
+    uint32_t page_size;
+    const char *page_token;
+    const char *sku; /* empty: all SKUs */
+    const char *sku_prefix; /* only SKUs with this prefix */
+    uint32_t warehouse; /* 0: all warehouses */
+    const char *lot; /* empty: all lots */
+    int64_t expires_before_ms; /* only lots with an earlier expires_at */
+} hf_v1_list_lot_stock_request;
+
+/* Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_lot_stock(
+    hf_client *client, const hf_v1_list_lot_stock_request *request,
+    const hf_call_options *options, hf_v1_list_lot_stock_response **out);
+
+typedef struct hf_v1_trace_lot_request {
+    size_t size;
+    uint32_t page_size; /* default 100, maximum 1,000 */
+    const char *page_token;
+    const char *sku;
+    const char *lot;
+    uint32_t warehouse; /* 0: all warehouses */
+} hf_v1_trace_lot_request;
+
+/* Lists where the units of a lot came from, and which orders got them. Requires ledger version
+ * 5. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_trace_lot(
+    hf_client *client, const hf_v1_trace_lot_request *request,
+    const hf_call_options *options, hf_v1_trace_lot_response **out);
 
 typedef struct hf_v1_list_pools_request {
     size_t size;

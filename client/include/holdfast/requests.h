@@ -180,6 +180,15 @@ typedef enum hf_v1_fill {
     HF_V1_FILL_UNITS = 2, /* grant as many units as possible */
 } hf_v1_fill;
 
+typedef enum hf_v1_lot_stock_state {
+    HF_V1_LOT_STOCK_STATE_UNSPECIFIED = 0,
+    HF_V1_LOT_STOCK_STATE_AVAILABLE = 1,
+    /* within the shipping window: it can be shipped, but backs no new holds */
+    HF_V1_LOT_STOCK_STATE_SHORT_DATED = 2,
+    HF_V1_LOT_STOCK_STATE_EXPIRED = 3, /* past ships_until */
+    HF_V1_LOT_STOCK_STATE_RECALLED = 4, /* whatever its date */
+} hf_v1_lot_stock_state;
+
 typedef enum hf_v1_report_kind {
     HF_V1_REPORT_KIND_UNSPECIFIED = 0,
     HF_V1_REPORT_KIND_BEST_SELLERS = 1, /* SKUs that were sold or returned, by net_sold */
@@ -376,10 +385,8 @@ typedef struct hf_request {
      * Reserve, Deduct, DeductNow, ReturnOrder */
     size_t lots_count;
     /* SetStock, AdjustStock, MarkStock, Transfer, ShipTransfer, ReceiveTransfer, SubmitCount,
-     * Reserve, Deduct, DeductNow, ReturnOrder: Makes this an observation by lot. The rest of
-     * on_hand is unassigned. An omitted lot becomes 0, but an omitted blocked lot keeps its
-     * units, in addition to on_hand. Excludes net figures. Without lots, only `unassigned`
-     * changes. */
+     * Reserve, Deduct, DeductNow, ReturnOrder: the lots of the command's units. ledger.proto
+     * describes their effect on each command. */
     const hf_named_lot *lots;
     /* SetStock, SubmitCount: an observation by lot even if `lots` is empty; requires ledger
      * version 5 */

@@ -336,8 +336,9 @@ enum ledger_count_lines { COUNT_LINES_COUNTED, COUNT_LINES_DIFFERENT, COUNT_LINE
 struct ledger_counted {
     struct bytes sku;
     struct count_line line;
-    struct stock_record stock; /* the current stock level */
-    bool is_stale;             /* the line must be recounted before it can be posted */
+    struct stock_record stock;    /* the current stock level */
+    bool is_stale;                /* the line must be recounted before it can be posted */
+    struct bytes lot_differences; /* what posting adds, or added, to each lot (lot.h) */
 };
 /* Count lines are listed by SKU. The list is empty if the count does not exist. One call examines a
  * bounded number of records, and sets `next_cursor` as ledger_list_orders does. */

@@ -1,0 +1,58 @@
+/*
+ * lot_queries.h - lists lots, their units in each stock level, and their movements.
+ *
+ * Each list continues after `cursor` until the visitor returns false. One call examines a bounded
+ * number of records, and sets `next_cursor` as ledger_list_orders does. A visitor must not call the
+ * ledger, and its arguments are valid until it returns.
+ */
+#ifndef LEDGER_LOT_QUERIES_H
+#define LEDGER_LOT_QUERIES_H
+
+#include "ledger/ledger.h"
+#include "ledger/lot.h"
+
+/* A member that is 0 or empty does not restrict the list. */
+struct lot_filter {
+    struct bytes sku;
+    struct bytes sku_prefix;
+    uint32_t warehouse; /* ignored by ledger_list_lots */
+    struct bytes lot;
+};
+
+bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                    struct lot_record *record, bool *found, struct error *error);
+
+/* Lists lots by SKU and then by id, including those without units. */
+typedef bool (*ledger_lot_visit)(void *context, struct bytes sku, struct bytes lot,
+                                 const struct lot_record *record, struct bytes cursor);
+bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
+                      ledger_lot_visit visit, void *context, struct buffer *next_cursor,
+                      struct error *error);
+
+struct stocked_lot {
+    struct lot_balance balance;
+    struct lot_record record;
+};
+
+/* A stock level with its matching lots that have units or pins, earliest expiry first. */
+struct lot_stock {
+    struct stock_key level;
+    const struct stock_record *stock;
+    uint32_t count;
+    struct stocked_lot lots[LIMIT_LEVEL_LOTS];
+};
+
+/* Lists the stock levels that have has_lots set, even if none of their lots matches. */
+typedef bool (*ledger_lot_stock_visit)(void *context, const struct lot_stock *stock,
+                                       struct bytes cursor);
+bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filter,
+                           struct bytes cursor, ledger_lot_stock_visit visit, void *context,
+                           struct buffer *next_cursor, struct error *error);
+
+/* Lists the history rows that name the filter's lot, by stock level and then in log order. The
+ * `lots` of each row are reduced to that lot. */
+bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
+                      ledger_found_visit visit, void *context, struct buffer *next_cursor,
+                      struct error *error);
+
+#endif

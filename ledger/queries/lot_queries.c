@@ -1,0 +1,283 @@
+/*
+ * lot_queries.c - see ledger/lot_queries.h.
+ *
+ * Each list scans one kind of record, whose keys begin with the SKU. A cursor is the letter of that
+ * kind, followed by the key of the last record examined.
+ */
+#include "ledger/lot_queries.h"
+
+#include "commands/lots/level_lots.h"
+#include "records/store_access.h"
+
+/* Costs, as the number of records that a scan reads in the same time. */
+enum { NEW_SCAN_COST = 10, LOOKUP_COST = 5 };
+
+struct lot_search {
+    struct ledger *ledger;
+    const struct lot_filter *filter;
+    enum ledger_kind kind;
+    struct buffer prefix;  /* of all matching keys */
+    struct buffer *cursor; /* of the last record examined */
+    uint32_t examined;
+    bool has_more; /* the search stopped at the limit of its work */
+    union {
+        ledger_lot_visit lot;
+        ledger_lot_stock_visit stock;
+        ledger_found_visit row;
+    } visit;
+    void *context;
+    struct stock_slot level; /* if `found`, the stock level at which the scan stopped */
+};
+
+/* ---- scanning ---- */
+
+static struct bytes cursor_key(const struct lot_search *search)
+{
+    return bytes_of(search->cursor->data + 1, search->cursor->len - 1);
+}
+
+static void set_prefix(struct lot_search *search)
+{
+    const struct lot_filter *filter = search->filter;
+    struct ledger_key key;
+    struct error why;
+    if (filter->sku.len == 0) {
+        buffer_append_bytes(&search->prefix, filter->sku_prefix);
+    } else if (search->kind != LEDGER_KIND_LOT && filter->warehouse != 0 &&
+               ledger_id_check("sku", filter->sku, &why)) {
+        ledger_key_stock(&key, STOCK_KEY_OF(filter));
+        buffer_append_bytes(&search->prefix, ledger_key_bytes(&key));
+    } else {
+        buffer_append_bytes(&search->prefix, filter->sku);
+        write_u8(&search->prefix, 0);
+        if (search->kind == LEDGER_KIND_LOT) {
+            buffer_append_bytes(&search->prefix, filter->lot);
+        }
+    }
+}
+
+static bool begin_search(struct lot_search *search, struct bytes cursor, struct error *error)
+{
+    buffer_clear(search->cursor);
+    if (cursor.len != 0 && (cursor.len < 2 || cursor.len >= sizeof((struct ledger_key *)0)->data ||
+                            cursor.data[0] != search->kind)) {
+        return error_refuse(
+            error, ERROR_ARGUMENT,
+            "invalid page token for this list; omit it to start from the first page");
+    }
+    buffer_append_bytes(search->cursor, cursor);
+    set_prefix(search);
+    return true;
+}
+
+/* Scans the records after the cursor. `visit` must begin with a call to examine. */
+static void scan(struct lot_search *search, store_visit visit)
+{
+    struct bytes from = buffer_bytes(&search->prefix);
+    struct buffer successor = {0};
+    if (search->cursor->len != 0 && bytes_compare(cursor_key(search), from) >= 0) {
+        buffer_append_bytes(&successor, cursor_key(search));
+        write_u8(&successor, 0);
+        from = buffer_bytes(&successor);
+    }
+    ledger_scan(search->ledger, search->kind, from, bytes_of(NULL, 0), visit, search);
+    buffer_free(&successor);
+}
+
+/* Moves the cursor to a record. Returns false if the search ends before that record. */
+static bool examine(struct lot_search *search, struct bytes key)
+{
+    if (!bytes_begin_with(key, buffer_bytes(&search->prefix)) ||
+        !bytes_begin_with(key, search->filter->sku_prefix)) {
+        return false;
+    }
+    if (search->examined >= LIMIT_PAGE_RECORDS) {
+        search->has_more = true;
+        return false;
+    }
+    search->examined++;
+    buffer_clear(search->cursor);
+    write_u8(search->cursor, (uint8_t)search->kind);
+    buffer_append_bytes(search->cursor, key);
+    return true;
+}
+
+static bool end_search(struct lot_search *search, struct error *error)
+{
+    buffer_free(&search->prefix);
+    if (!search->has_more) {
+        buffer_clear(search->cursor);
+    }
+    return ledger_take_error(search->ledger, error);
+}
+
+static bool matches_lot(const struct lot_filter *filter, struct bytes lot)
+{
+    return filter->lot.len == 0 || bytes_equal(filter->lot, lot);
+}
+
+static bool matches_warehouse(const struct lot_filter *filter, uint32_t warehouse)
+{
+    return filter->warehouse == 0 || filter->warehouse == warehouse;
+}
+
+/* ---- lots ---- */
+
+bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                    struct lot_record *record, bool *found, struct error *error)
+{
+    struct error why;
+    *record = (struct lot_record){0};
+    *found = ledger_id_check("sku", sku, &why) && lot_id_check(lot, &why) &&
+             ledger_read_lot(ledger, sku, lot, record);
+    return ledger_take_error(ledger, error);
+}
+
+static bool visit_lot(void *context, struct bytes key, struct bytes value)
+{
+    struct lot_search *search = context;
+    struct ledger *ledger = search->ledger;
+    struct lot_record record;
+    struct bytes sku;
+    struct bytes lot;
+    if (!examine(search, key) || !lot_record_decode(value, &record, &ledger->error)) {
+        return false;
+    }
+    if (!ledger_key_read_lot(key, &sku, &lot)) {
+        ledger_inconsistent(ledger, "invalid lot key");
+        return false;
+    }
+    record.recalled_ms = time_from_stored(&ledger->times, record.recalled_ms);
+    record.unblocked_ms = time_from_stored(&ledger->times, record.unblocked_ms);
+    return !matches_lot(search->filter, lot) ||
+           search->visit.lot(search->context, sku, lot, &record, buffer_bytes(search->cursor));
+}
+
+bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
+                      ledger_lot_visit visit, void *context, struct buffer *next_cursor,
+                      struct error *error)
+{
+    struct lot_search search = {.ledger = ledger,
+                                .filter = filter,
+                                .kind = LEDGER_KIND_LOT,
+                                .cursor = next_cursor,
+                                .visit.lot = visit,
+                                .context = context};
+    if (!begin_search(&search, cursor, error)) {
+        return false;
+    }
+    scan(&search, visit_lot);
+    return end_search(&search, error);
+}
+
+/* ---- the lots of stock levels ---- */
+
+/* Stops the scan at a stock level with lots, because they cannot be loaded during a scan. */
+static bool find_level(void *context, struct bytes key, struct bytes value)
+{
+    struct lot_search *search = context;
+    struct ledger *ledger = search->ledger;
+    struct stock_slot *level = &search->level;
+    if (!examine(search, key) ||
+        !stored_stock_decode(&ledger->times, value, &level->record, &ledger->error)) {
+        return false;
+    }
+    if (!ledger_key_read_stock(cursor_key(search), &level->key)) {
+        ledger_inconsistent(ledger, "invalid stock level key");
+        return false;
+    }
+    level->found =
+        level->record.has_lots != 0 && matches_warehouse(search->filter, level->key.warehouse);
+    return !level->found;
+}
+
+static bool visit_level(struct lot_search *search)
+{
+    struct ledger *ledger = search->ledger;
+    struct lot_stock stock = {.level = search->level.key, .stock = &search->level.record};
+    record_cache_clear(&ledger->cache);
+    search->examined += NEW_SCAN_COST + LOOKUP_COST;
+    const struct level_lots *lots = ledger_load_lots(ledger, &search->level);
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        search->examined += LOOKUP_COST;
+        if (matches_lot(search->filter, lot->balance.lot)) {
+            stock.lots[stock.count++] = (struct stocked_lot){lot->balance, lot->record};
+        }
+    }
+    return !ledger_failed(ledger) &&
+           search->visit.stock(search->context, &stock, buffer_bytes(search->cursor));
+}
+
+bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filter,
+                           struct bytes cursor, ledger_lot_stock_visit visit, void *context,
+                           struct buffer *next_cursor, struct error *error)
+{
+    struct lot_search search = {.ledger = ledger,
+                                .filter = filter,
+                                .kind = LEDGER_KIND_STOCK,
+                                .cursor = next_cursor,
+                                .visit.stock = visit,
+                                .context = context};
+    if (!begin_search(&search, cursor, error)) {
+        return false;
+    }
+    do {
+        search.level.found = false;
+        scan(&search, find_level);
+    } while (search.level.found && visit_level(&search));
+    return end_search(&search, error);
+}
+
+/* ---- movements ---- */
+
+/* Returns the encoded item of the filter's lot, which is empty if the list does not have it. */
+static struct bytes find_item(struct lot_search *search, struct bytes list)
+{
+    struct bytes found = {NULL, 0};
+    const uint8_t *start = list.data;
+    struct lot_units item;
+    for (struct reader in = reader_of(list); lot_units_next(&in, &item); start = in.next) {
+        search->examined += start != list.data; /* the row's own cost covers one lot */
+        if (bytes_equal(item.lot, search->filter->lot)) {
+            found = bytes_of(start, (size_t)(in.next - start));
+        }
+    }
+    return found;
+}
+
+static bool visit_row(void *context, struct bytes key, struct bytes value)
+{
+    struct lot_search *search = context;
+    struct ledger *ledger = search->ledger;
+    struct history_record row;
+    struct stock_key level;
+    if (!examine(search, key) ||
+        !stored_history_decode(&ledger->times, value, &row, &ledger->error)) {
+        return false;
+    }
+    if (!ledger_key_read_history(key, &level, &row.index, &row.sub)) {
+        ledger_inconsistent(ledger, "invalid history key");
+        return false;
+    }
+    row.lots = find_item(search, row.lots);
+    return row.lots.len == 0 || !matches_warehouse(search->filter, level.warehouse) ||
+           search->visit.row(search->context, level.sku, level.warehouse, &row,
+                             buffer_bytes(search->cursor));
+}
+
+bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
+                      ledger_found_visit visit, void *context, struct buffer *next_cursor,
+                      struct error *error)
+{
+    struct lot_search search = {.ledger = ledger,
+                                .filter = filter,
+                                .kind = LEDGER_KIND_HISTORY,
+                                .cursor = next_cursor,
+                                .visit.row = visit,
+                                .context = context};
+    if (!begin_search(&search, cursor, error)) {
+        return false;
+    }
+    scan(&search, visit_row);
+    return end_search(&search, error);
+}

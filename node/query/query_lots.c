@@ -1,0 +1,170 @@
+/*
+ * query_lots.c - ListLots and ListLotStock. TraceLot is in query_history.c.
+ */
+#include "ledger/lot_queries.h"
+#include "query_page.h"
+#include "requests/reply_parts.h"
+
+static char *date_text(struct arena *arena, int64_t date)
+{
+    char *text = must_alloc(arena, LOT_DATE_TEXT_BYTES);
+    (void)lot_date_format(date, text);
+    return text;
+}
+
+/* Restricts the filter to the caller's scope, so that the ledger examines fewer records. */
+static void narrow(const struct query_run *run, struct lot_filter *filter)
+{
+    if (run->scoped_caller != NULL) {
+        caller_narrow(run->scoped_caller, NEED_READ, &filter->sku_prefix, &filter->warehouse);
+    }
+}
+
+/* ---- ListLots ---- */
+
+struct lot_page {
+    struct page page;
+    bool recalled_only;
+};
+
+/* A lot's record has no quantities, so a grant for its SKU in one warehouse is enough. */
+static bool visit_lot(void *context, struct bytes sku, struct bytes lot,
+                      const struct lot_record *record, struct bytes cursor)
+{
+    struct lot_page *list = context;
+    struct arena *arena = list->page.run->arena;
+    const struct caller *caller = list->page.run->scoped_caller;
+    if ((list->recalled_only && !lot_is_recalled(record)) ||
+        (caller != NULL && !caller_may_touch_anywhere(caller, NEED_READ, sku))) {
+        return true;
+    }
+    Holdfast__V1__Lot row = HOLDFAST__V1__LOT__INIT;
+    row.sku = copy_text(arena, sku);
+    row.lot = copy_text(arena, lot);
+    row.expires = date_text(arena, record->expires);
+    row.expires_at = timestamp(arena, record->expires_ms);
+    row.recalled = lot_is_recalled(record);
+    row.recalled_at = timestamp(arena, row.recalled ? record->recalled_ms : 0);
+    return page_pack_row(&list->page, &row.base, cursor);
+}
+
+bool query_run_list_lots(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListLotsRequest *request = decoded;
+    Holdfast__V1__ListLotsResponse response = HOLDFAST__V1__LIST_LOTS_RESPONSE__INIT;
+    struct lot_filter filter = {.sku = bytes_of_string(request->sku),
+                                .sku_prefix = bytes_of_string(request->sku_prefix),
+                                .lot = bytes_of_string(request->lot)};
+    struct lot_page list = {page_of(run, request->page_size), request->recalled_only};
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer resume_cursor = {0};
+    narrow(run, &filter);
+    bool ok = ledger_list_lots(run->ledger, &filter, cursor, visit_lot, &list, &resume_cursor,
+                               run->error);
+    if (ok) {
+        PAGE_ANSWER(&list.page, &resume_cursor, &response);
+    }
+    buffer_free(&resume_cursor);
+    return ok;
+}
+
+/* ---- ListLotStock ---- */
+
+struct lot_stock_page {
+    struct page page;
+    const Holdfast__V1__ListLotStockRequest *request;
+};
+
+static Holdfast__V1__LotStock__State state_of(const struct lot_record *lot,
+                                              const struct stock_record *stock, int64_t now_ms)
+{
+    static const Holdfast__V1__LotStock__State states[] = {
+        [LOT_AVAILABLE] = HOLDFAST__V1__LOT_STOCK__STATE__AVAILABLE,
+        [LOT_SHORT_DATED] = HOLDFAST__V1__LOT_STOCK__STATE__SHORT_DATED,
+        [LOT_BLOCKED] = HOLDFAST__V1__LOT_STOCK__STATE__EXPIRED,
+    };
+    return lot_is_recalled(lot) ? HOLDFAST__V1__LOT_STOCK__STATE__RECALLED
+                                : states[lot_state_at(lot, stock, now_ms)];
+}
+
+static void pack_lot(struct query_run *run, const struct lot_stock *level,
+                     const struct stocked_lot *lot)
+{
+    Holdfast__V1__LotStock row = HOLDFAST__V1__LOT_STOCK__INIT;
+    row.sku = copy_text(run->arena, level->level.sku);
+    row.warehouse = level->level.warehouse;
+    row.lot = copy_text(run->arena, lot->balance.lot);
+    if (lot->record.expires_ms != 0) {
+        row.expires = date_text(run->arena, lot->record.expires);
+        row.expires_at = timestamp(run->arena, lot->record.expires_ms);
+        row.ships_until = timestamp(run->arena, lot_shipping_ends_ms(&lot->record, level->stock));
+    }
+    row.recalled = lot_is_recalled(&lot->record);
+    row.state = state_of(&lot->record, level->stock, run->now_ms);
+    row.quantity = lot->balance.quantity;
+    row.pinned = lot->balance.pinned;
+    row.marked = lot->balance.marked;
+    reply_pack_field(run->response, ROWS_FIELD, &row.base);
+}
+
+/* Returns how many lots expire before the time, which may be NULL. They are the first ones. */
+static uint32_t count_expiring(const struct lot_stock *level,
+                               const Google__Protobuf__Timestamp *before)
+{
+    if (before == NULL) {
+        return level->count;
+    }
+    uint32_t count = 0;
+    while (count < level->count && level->lots[count].record.expires_ms != 0 &&
+           level->lots[count].record.expires_ms < query_time_ms(before)) {
+        count++;
+    }
+    return count;
+}
+
+/* Puts all rows of a stock level on one page, so that they add up to its on_hand. */
+static bool visit_level(void *context, const struct lot_stock *level, struct bytes cursor)
+{
+    struct lot_stock_page *list = context;
+    struct page *page = &list->page;
+    const struct stocked_lot unassigned = {.balance.quantity =
+                                               level->stock->on_hand - level->stock->in_lots};
+    bool has_unassigned = unassigned.balance.quantity != 0 && list->request->lot[0] == '\0' &&
+                          list->request->expires_before == NULL;
+    uint32_t lots = count_expiring(level, list->request->expires_before);
+    uint32_t rows = lots + has_unassigned;
+    if (rows == 0 || !query_shows(page->run, level->level.sku, level->level.warehouse)) {
+        return true;
+    }
+    if (page->rows != 0 && page->rows + rows > page->size) {
+        page->has_more = true;
+        return false;
+    }
+    for (uint32_t i = 0; i < rows; i++) {
+        pack_lot(page->run, level, i < lots ? &level->lots[i] : &unassigned);
+    }
+    page->rows += rows;
+    page->next_token = page_token_encode(page->run->arena, cursor);
+    return true;
+}
+
+bool query_run_list_lot_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListLotStockRequest *request = decoded;
+    Holdfast__V1__ListLotStockResponse response = HOLDFAST__V1__LIST_LOT_STOCK_RESPONSE__INIT;
+    struct lot_filter filter = {.sku = bytes_of_string(request->sku),
+                                .sku_prefix = bytes_of_string(request->sku_prefix),
+                                .warehouse = request->warehouse,
+                                .lot = bytes_of_string(request->lot)};
+    struct lot_stock_page list = {page_of(run, request->page_size), request};
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer resume_cursor = {0};
+    narrow(run, &filter);
+    bool ok = ledger_list_lot_stock(run->ledger, &filter, cursor, visit_level, &list,
+                                    &resume_cursor, run->error);
+    if (ok) {
+        PAGE_ANSWER(&list.page, &resume_cursor, &response);
+    }
+    buffer_free(&resume_cursor);
+    return ok;
+}
