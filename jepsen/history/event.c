@@ -136,6 +136,8 @@ const char *event_history_op_name(hf_history_op op)
         [HF_OP_LOST] = "lost",
         [HF_OP_QUOTA] = "quota",
         [HF_OP_UNUSUAL] = "unusual",
+        [HF_OP_LOT] = "lot",
+        [HF_OP_BLOCKED_SALE] = "blocked-sale",
     };
     return NAME(names, op);
 }

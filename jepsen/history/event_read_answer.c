@@ -164,8 +164,8 @@ static bool read_rows(struct reading *reading, uint32_t value)
             (stock == EDN_NONE && reading->event->function == FUNCTION_READ_EVENTS)) {
             return error_set(reading->error, "a row has no :op, or no :stock");
         }
-        /* HF_OP_UNUSUAL is the highest hf_history_op. */
-        if (!reading_keyword(reading, op_node, "op", HF_OP_UNUSUAL + 1, op_name, &op) ||
+        /* HF_OP_BLOCKED_SALE is the highest hf_history_op. */
+        if (!reading_keyword(reading, op_node, "op", HF_OP_BLOCKED_SALE + 1, op_name, &op) ||
             (stock != EDN_NONE && !reading_stock_name(reading, stock, &row.sku, &row.warehouse)) ||
             !reading_u64(reading, node, "log-index", &row.log_index) ||
             !reading_u32(reading, node, "sub", &row.sub) ||

@@ -55,6 +55,8 @@ typedef enum hf_history_op {
     /* Recorded after a correction, adjustment or write-off that is unusually large, as defined by
      * the settings unusual_units and unusual_percent. */
     HF_OP_UNUSUAL = 37,
+    HF_OP_LOT = 38,          /* a date, a recall or a policy changed the state of lots */
+    HF_OP_BLOCKED_SALE = 39, /* recorded after a forced sale of blocked lots */
     /* A correction is recorded in two cases:
      * - An import was undone.
      * - A movement was reported late, after a SetStock whose quantity already included that
