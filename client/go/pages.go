@@ -108,6 +108,21 @@ func (client *Client) ListQuotasIter(ctx context.Context, request *holdfastv1.Li
 	return iterate(ctx, client.ListQuotas, request, (*holdfastv1.ListQuotasResponse).GetQuotas, options)
 }
 
+// ListLotsIter iterates over the lots on all pages of ListLots.
+func (client *Client) ListLotsIter(ctx context.Context, request *holdfastv1.ListLotsRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.Lot] {
+	return iterate(ctx, client.ListLots, request, (*holdfastv1.ListLotsResponse).GetLots, options)
+}
+
+// ListLotStockIter iterates over the rows on all pages of ListLotStock.
+func (client *Client) ListLotStockIter(ctx context.Context, request *holdfastv1.ListLotStockRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.LotStock] {
+	return iterate(ctx, client.ListLotStock, request, (*holdfastv1.ListLotStockResponse).GetRows, options)
+}
+
+// TraceLotIter iterates over the changes on all pages of TraceLot.
+func (client *Client) TraceLotIter(ctx context.Context, request *holdfastv1.TraceLotRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.HistoryRow] {
+	return iterate(ctx, client.TraceLot, request, (*holdfastv1.TraceLotResponse).GetRows, options)
+}
+
 // ListPoolsIter iterates over the pools on all pages of ListPools.
 func (client *Client) ListPoolsIter(ctx context.Context, request *holdfastv1.ListPoolsRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.Pool] {
 	return iterate(ctx, client.ListPools, request, (*holdfastv1.ListPoolsResponse).GetPools, options)

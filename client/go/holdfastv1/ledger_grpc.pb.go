@@ -63,6 +63,9 @@ const (
 	Ledger_MarkStock_FullMethodName              = "/holdfast.v1.Ledger/MarkStock"
 	Ledger_PutQuota_FullMethodName               = "/holdfast.v1.Ledger/PutQuota"
 	Ledger_RemoveQuota_FullMethodName            = "/holdfast.v1.Ledger/RemoveQuota"
+	Ledger_PutLot_FullMethodName                 = "/holdfast.v1.Ledger/PutLot"
+	Ledger_BlockLot_FullMethodName               = "/holdfast.v1.Ledger/BlockLot"
+	Ledger_UnblockLot_FullMethodName             = "/holdfast.v1.Ledger/UnblockLot"
 	Ledger_PutPool_FullMethodName                = "/holdfast.v1.Ledger/PutPool"
 	Ledger_RemovePool_FullMethodName             = "/holdfast.v1.Ledger/RemovePool"
 	Ledger_PutWarehouse_FullMethodName           = "/holdfast.v1.Ledger/PutWarehouse"
@@ -100,6 +103,9 @@ const (
 	Ledger_GetWarehouse_FullMethodName           = "/holdfast.v1.Ledger/GetWarehouse"
 	Ledger_ListWarehouses_FullMethodName         = "/holdfast.v1.Ledger/ListWarehouses"
 	Ledger_ListQuotas_FullMethodName             = "/holdfast.v1.Ledger/ListQuotas"
+	Ledger_ListLots_FullMethodName               = "/holdfast.v1.Ledger/ListLots"
+	Ledger_ListLotStock_FullMethodName           = "/holdfast.v1.Ledger/ListLotStock"
+	Ledger_TraceLot_FullMethodName               = "/holdfast.v1.Ledger/TraceLot"
 	Ledger_ListPools_FullMethodName              = "/holdfast.v1.Ledger/ListPools"
 	Ledger_GetTransfer_FullMethodName            = "/holdfast.v1.Ledger/GetTransfer"
 	Ledger_ListTransfers_FullMethodName          = "/holdfast.v1.Ledger/ListTransfers"
@@ -149,6 +155,12 @@ type LedgerClient interface {
 	PutQuota(ctx context.Context, in *PutQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Removes a channel's quota. Its holds remain. Requires request_id and ledger version 5.
 	RemoveQuota(ctx context.Context, in *RemoveQuotaRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Creates a lot, or corrects its expiry date. Requires request_id and ledger version 5.
+	PutLot(ctx context.Context, in *PutLotRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Recalls or quarantines a lot in all warehouses. Shipping stops at once. Requires request_id and ledger version 5.
+	BlockLot(ctx context.Context, in *BlockLotRequest, opts ...grpc.CallOption) (*CommandResult, error)
+	// Ends the recall of a lot. An expired lot stays blocked. Requires request_id and ledger version 5.
+	UnblockLot(ctx context.Context, in *UnblockLotRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Creates a pool, or replaces its warehouses. Requires request_id and ledger version 5.
 	PutPool(ctx context.Context, in *PutPoolRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Removes a pool. Its orders remain. Requires request_id and ledger version 5.
@@ -227,6 +239,12 @@ type LedgerClient interface {
 	ListWarehouses(ctx context.Context, in *ListWarehousesRequest, opts ...grpc.CallOption) (*ListWarehousesResponse, error)
 	// Lists quotas, by stock level and then by priority. Requires ledger version 5.
 	ListQuotas(ctx context.Context, in *ListQuotasRequest, opts ...grpc.CallOption) (*ListQuotasResponse, error)
+	// Lists lots by SKU and then by id, including those without units. Requires ledger version 5.
+	ListLots(ctx context.Context, in *ListLotsRequest, opts ...grpc.CallOption) (*ListLotsResponse, error)
+	// Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5.
+	ListLotStock(ctx context.Context, in *ListLotStockRequest, opts ...grpc.CallOption) (*ListLotStockResponse, error)
+	// Lists where the units of a lot came from, and which orders got them. Requires ledger version 5.
+	TraceLot(ctx context.Context, in *TraceLotRequest, opts ...grpc.CallOption) (*TraceLotResponse, error)
 	// Lists pools by name. Requires ledger version 5.
 	ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
@@ -384,6 +402,36 @@ func (c *ledgerClient) RemoveQuota(ctx context.Context, in *RemoveQuotaRequest, 
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CommandResult)
 	err := c.cc.Invoke(ctx, Ledger_RemoveQuota_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) PutLot(ctx context.Context, in *PutLotRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_PutLot_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) BlockLot(ctx context.Context, in *BlockLotRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_BlockLot_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) UnblockLot(ctx context.Context, in *UnblockLotRequest, opts ...grpc.CallOption) (*CommandResult, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(CommandResult)
+	err := c.cc.Invoke(ctx, Ledger_UnblockLot_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -760,6 +808,36 @@ func (c *ledgerClient) ListQuotas(ctx context.Context, in *ListQuotasRequest, op
 	return out, nil
 }
 
+func (c *ledgerClient) ListLots(ctx context.Context, in *ListLotsRequest, opts ...grpc.CallOption) (*ListLotsResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListLotsResponse)
+	err := c.cc.Invoke(ctx, Ledger_ListLots_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) ListLotStock(ctx context.Context, in *ListLotStockRequest, opts ...grpc.CallOption) (*ListLotStockResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListLotStockResponse)
+	err := c.cc.Invoke(ctx, Ledger_ListLotStock_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *ledgerClient) TraceLot(ctx context.Context, in *TraceLotRequest, opts ...grpc.CallOption) (*TraceLotResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(TraceLotResponse)
+	err := c.cc.Invoke(ctx, Ledger_TraceLot_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListPoolsResponse)
@@ -960,6 +1038,12 @@ type LedgerServer interface {
 	PutQuota(context.Context, *PutQuotaRequest) (*CommandResult, error)
 	// Removes a channel's quota. Its holds remain. Requires request_id and ledger version 5.
 	RemoveQuota(context.Context, *RemoveQuotaRequest) (*CommandResult, error)
+	// Creates a lot, or corrects its expiry date. Requires request_id and ledger version 5.
+	PutLot(context.Context, *PutLotRequest) (*CommandResult, error)
+	// Recalls or quarantines a lot in all warehouses. Shipping stops at once. Requires request_id and ledger version 5.
+	BlockLot(context.Context, *BlockLotRequest) (*CommandResult, error)
+	// Ends the recall of a lot. An expired lot stays blocked. Requires request_id and ledger version 5.
+	UnblockLot(context.Context, *UnblockLotRequest) (*CommandResult, error)
 	// Creates a pool, or replaces its warehouses. Requires request_id and ledger version 5.
 	PutPool(context.Context, *PutPoolRequest) (*CommandResult, error)
 	// Removes a pool. Its orders remain. Requires request_id and ledger version 5.
@@ -1038,6 +1122,12 @@ type LedgerServer interface {
 	ListWarehouses(context.Context, *ListWarehousesRequest) (*ListWarehousesResponse, error)
 	// Lists quotas, by stock level and then by priority. Requires ledger version 5.
 	ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error)
+	// Lists lots by SKU and then by id, including those without units. Requires ledger version 5.
+	ListLots(context.Context, *ListLotsRequest) (*ListLotsResponse, error)
+	// Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5.
+	ListLotStock(context.Context, *ListLotStockRequest) (*ListLotStockResponse, error)
+	// Lists where the units of a lot came from, and which orders got them. Requires ledger version 5.
+	TraceLot(context.Context, *TraceLotRequest) (*TraceLotResponse, error)
 	// Lists pools by name. Requires ledger version 5.
 	ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
@@ -1116,6 +1206,15 @@ func (UnimplementedLedgerServer) PutQuota(context.Context, *PutQuotaRequest) (*C
 }
 func (UnimplementedLedgerServer) RemoveQuota(context.Context, *RemoveQuotaRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method RemoveQuota not implemented")
+}
+func (UnimplementedLedgerServer) PutLot(context.Context, *PutLotRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method PutLot not implemented")
+}
+func (UnimplementedLedgerServer) BlockLot(context.Context, *BlockLotRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method BlockLot not implemented")
+}
+func (UnimplementedLedgerServer) UnblockLot(context.Context, *UnblockLotRequest) (*CommandResult, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method UnblockLot not implemented")
 }
 func (UnimplementedLedgerServer) PutPool(context.Context, *PutPoolRequest) (*CommandResult, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method PutPool not implemented")
@@ -1227,6 +1326,15 @@ func (UnimplementedLedgerServer) ListWarehouses(context.Context, *ListWarehouses
 }
 func (UnimplementedLedgerServer) ListQuotas(context.Context, *ListQuotasRequest) (*ListQuotasResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ListQuotas not implemented")
+}
+func (UnimplementedLedgerServer) ListLots(context.Context, *ListLotsRequest) (*ListLotsResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListLots not implemented")
+}
+func (UnimplementedLedgerServer) ListLotStock(context.Context, *ListLotStockRequest) (*ListLotStockResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListLotStock not implemented")
+}
+func (UnimplementedLedgerServer) TraceLot(context.Context, *TraceLotRequest) (*TraceLotResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method TraceLot not implemented")
 }
 func (UnimplementedLedgerServer) ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ListPools not implemented")
@@ -1509,6 +1617,60 @@ func _Ledger_RemoveQuota_Handler(srv interface{}, ctx context.Context, dec func(
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(LedgerServer).RemoveQuota(ctx, req.(*RemoveQuotaRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_PutLot_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PutLotRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).PutLot(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_PutLot_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).PutLot(ctx, req.(*PutLotRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_BlockLot_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(BlockLotRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).BlockLot(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_BlockLot_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).BlockLot(ctx, req.(*BlockLotRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_UnblockLot_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UnblockLotRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).UnblockLot(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_UnblockLot_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).UnblockLot(ctx, req.(*UnblockLotRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -2179,6 +2341,60 @@ func _Ledger_ListQuotas_Handler(srv interface{}, ctx context.Context, dec func(i
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_ListLots_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListLotsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).ListLots(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_ListLots_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).ListLots(ctx, req.(*ListLotsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_ListLotStock_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListLotStockRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).ListLotStock(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_ListLotStock_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).ListLotStock(ctx, req.(*ListLotStockRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Ledger_TraceLot_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(TraceLotRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).TraceLot(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_TraceLot_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).TraceLot(ctx, req.(*TraceLotRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_ListPools_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListPoolsRequest)
 	if err := dec(in); err != nil {
@@ -2516,6 +2732,18 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Ledger_RemoveQuota_Handler,
 		},
 		{
+			MethodName: "PutLot",
+			Handler:    _Ledger_PutLot_Handler,
+		},
+		{
+			MethodName: "BlockLot",
+			Handler:    _Ledger_BlockLot_Handler,
+		},
+		{
+			MethodName: "UnblockLot",
+			Handler:    _Ledger_UnblockLot_Handler,
+		},
+		{
 			MethodName: "PutPool",
 			Handler:    _Ledger_PutPool_Handler,
 		},
@@ -2662,6 +2890,18 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListQuotas",
 			Handler:    _Ledger_ListQuotas_Handler,
+		},
+		{
+			MethodName: "ListLots",
+			Handler:    _Ledger_ListLots_Handler,
+		},
+		{
+			MethodName: "ListLotStock",
+			Handler:    _Ledger_ListLotStock_Handler,
+		},
+		{
+			MethodName: "TraceLot",
+			Handler:    _Ledger_TraceLot_Handler,
 		},
 		{
 			MethodName: "ListPools",
