@@ -48,12 +48,21 @@ static bool expires_before(const struct level_lot *a, const struct level_lot *b)
     return a_ms != b_ms ? a_ms < b_ms : bytes_compare(a->balance.lot, b->balance.lot) < 0;
 }
 
+static void link_in_order(struct level_lots *lots, struct level_lot *lot)
+{
+    struct level_lot **link = &lots->first;
+    while (*link != NULL && expires_before(*link, lot)) {
+        link = &(*link)->next;
+    }
+    lot->next = *link;
+    *link = lot;
+}
+
 /* Adds a stored balance to the sorted list, together with its lot's record. */
 static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lots,
                                     struct lot_balance balance)
 {
     struct level_lot *lot = record_cache_allocate(&ledger->cache, sizeof *lot);
-    struct level_lot **link = &lots->first;
     balance.deficit_ms = time_from_stored(&ledger->times, balance.deficit_ms);
     balance.arrived_ms = time_from_stored(&ledger->times, balance.arrived_ms);
     /* The observation that stated the lot may have been undone. */
@@ -62,11 +71,7 @@ static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lo
     *lot = (struct level_lot){.balance = balance};
     lot->has_record = ledger_read_lot(ledger, lots->level->key.sku, balance.lot, &lot->record);
     ledger_touch(ledger, 1);
-    while (*link != NULL && expires_before(*link, lot)) {
-        link = &(*link)->next;
-    }
-    lot->next = *link;
-    *link = lot;
+    link_in_order(lots, lot);
     return lot;
 }
 
@@ -91,10 +96,19 @@ struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *le
     return lots;
 }
 
+/* Returns when an observation last stated the lot as 0 by omitting it. If the lot was blocked, only
+ * a count did. */
+static int64_t stated_by_omission_ms(const struct ledger *ledger, const struct level_lots *lots,
+                                     const struct level_lot *lot)
+{
+    const struct stock_observed *observed = &lots->level->record.observed;
+    return lot_was_blocked_since(ledger, lots, lot, observed->lots_ms) ? observed->lots_counted_ms
+                                                                       : observed->lots_ms;
+}
+
 static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots *lots,
                                         struct bytes id)
 {
-    const struct stock_observed *observed = &lots->level->record.observed;
     struct ledger_key key;
     struct bytes value;
     struct lot_table table;
@@ -106,11 +120,8 @@ static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots
     }
     balance.lot = id;
     struct level_lot *lot = insert_lot(ledger, lots, balance);
-    /* Observations do not update the records of empty lots, so that is done here. An observation
-     * that omitted the lot stated it as 0. If the lot was blocked, only a count did. */
-    int64_t stated_ms = lot_was_blocked_since(ledger, lots, lot, observed->lots_ms)
-                            ? observed->lots_counted_ms
-                            : observed->lots_ms;
+    /* Observations do not update the records of empty lots, so that is done here. */
+    int64_t stated_ms = stated_by_omission_ms(ledger, lots, lot);
     if (stated_ms > lot->balance.stated_ms) {
         lot->balance.stated_ms = stated_ms;
         lot->balance.deficit = 0;
@@ -126,6 +137,23 @@ struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots,
         }
     }
     return load_empty_lot(ledger, lots, id);
+}
+
+void level_lots_set_date(const struct ledger *ledger, struct level_lots *lots,
+                         struct level_lot *lot, const struct lot_units *named)
+{
+    struct level_lot **link = &lots->first;
+    lot->record.expires = named->expires;
+    lot->record.expires_ms = lot_expiry_ms(named->expires, named->expires_ms);
+    lot->is_record_changed = true;
+    if (!lot->has_record) { /* no observation can have listed it */
+        lot->balance.stated_ms = stated_by_omission_ms(ledger, lots, lot);
+    }
+    while (*link != lot) {
+        link = &(*link)->next;
+    }
+    *link = lot->next;
+    link_in_order(lots, lot);
 }
 
 /* ---- saving ---- */

@@ -42,6 +42,9 @@ void ledger_write_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
 struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *level);
 /* Returns a lot of the stock level. An unknown lot is returned as empty. */
 struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id);
+/* Gives a new or provisional lot the date that a command names. This reorders the list. */
+void level_lots_set_date(const struct ledger *ledger, struct level_lots *lots,
+                         struct level_lot *lot, const struct lot_units *named);
 /* Saves the changed balances and lot records. Refuses the command if there are too many lots. */
 void ledger_save_lots(struct ledger *ledger, struct level_lots *lots);
 /* Refuses the command because the stock level would have more than LIMIT_LEVEL_LOTS lots. */
