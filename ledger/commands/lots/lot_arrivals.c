@@ -67,24 +67,44 @@ static int64_t match_named(struct receiving *receiving, int64_t unassigned)
     return take_shipped(receiving, true, unmatched, false);
 }
 
-/* Gives the `unnamed` units the lots that left, and returns the units that stay unassigned. */
-static int64_t carry_lots(struct receiving *receiving, const struct posting *posting, int64_t away,
-                          int64_t unnamed)
+/* A line does not record the lots of its units that are off the books. If a command chooses which
+ * units are restocked, by lot, time or `discard`, it could restock those in place of blocked ones.
+ * Returns the units for which that is possible. */
+static int64_t exchangeable_units(const struct receiving *receiving, const struct posting *posting,
+                                  struct units_away away, int64_t blocked)
 {
-    int64_t unassigned = away;
+    bool chooses = receiving->arriving.count != 0 || posting->command->discard ||
+                   ledger_is_backdated(receiving->ledger, posting->command);
+    if (!chooses || posting->command->kind == LEDGER_TRANSFER) {
+        return 0;
+    }
+    int64_t units = smaller(smaller(blocked, away.units - blocked),
+                            smaller(away.off_the_books, away.units - away.off_the_books));
+    return smaller(units, posting->change.on_hand);
+}
+
+/* Gives the `unnamed` units the lots that left, and returns the units that stay unassigned. */
+static int64_t carry_lots(struct receiving *receiving, const struct posting *posting,
+                          struct units_away away, int64_t unnamed)
+{
+    int64_t unassigned = away.units;
+    int64_t blocked = 0;
     bool is_one_lot = false;
     lot_list_decode(&receiving->line, *posting->line_lots);
     for (uint32_t i = 0; i < receiving->line.count; i++) {
         const struct lot_units *shipped = &receiving->line.items[i];
-        (void)level_lots_get(receiving->ledger, receiving->lots, shipped->lot);
-        unassigned -= shipped->quantity - shipped->arrived;
-        is_one_lot = is_one_lot || shipped->quantity - shipped->arrived == away;
+        const struct level_lot *lot =
+            level_lots_get(receiving->ledger, receiving->lots, shipped->lot);
+        int64_t units = shipped->quantity - shipped->arrived;
+        unassigned -= units;
+        blocked += lot_is_blocked(receiving->ledger, receiving->lots, lot) ? units : 0;
+        is_one_lot = is_one_lot || units == away.units;
     }
-    receiving->is_ambiguous = !is_one_lot && posting->change.on_hand < away;
+    receiving->is_ambiguous = !is_one_lot && posting->change.on_hand < away.units;
     int64_t relabelled = match_named(receiving, unassigned);
-    if (!posting->command->discard) {
-        limits_count_unmatched(receiving->ledger, posting->command, posting->stock, relabelled);
-    }
+    limits_count_unmatched(receiving->ledger, posting->command, posting->stock,
+                           larger(posting->command->discard ? 0 : relabelled,
+                                  exchangeable_units(receiving, posting, away, blocked)));
     unnamed -= take_shipped(receiving, true, unnamed, true);
     unnamed -= take_shipped(receiving, false, unnamed, true);
     *posting->line_lots = lot_list_encode(receiving->ledger, &receiving->line);
@@ -92,8 +112,9 @@ static int64_t carry_lots(struct receiving *receiving, const struct posting *pos
 }
 
 void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
-                                 struct stock_key source, int64_t away)
+                                 struct units_away away)
 {
+    const struct stock_key source = away.source;
     const struct ledger_command *command = posting->command;
     int64_t unassigned = posting->change.on_hand;
     bool carries_lots = posting->line_lots != NULL && posting->line_lots->len != 0;

@@ -82,6 +82,10 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
         if (lot_inclusion_of(lots, lot, plan) == LOT_NOT_INCLUDED) {
             left_out += after.quantity - lot->balance.quantity;
         }
+        /* Orders can make `unassigned` negative themselves, by naming a lot that has no units. */
+        if (posting->op == HISTORY_DEDUCT && lot_is_blocked(ledger, lots, lot)) {
+            plan->reassignable = explained;
+        }
         if (is_net && lot_was_blocked_at(lots, lot, stock_basis_ms(stock))) {
             left_out -= after.marked - lot->balance.marked; /* signed_stock_move counts marks */
         }
@@ -96,15 +100,16 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
  * recall, or make good stock count as blocked. They use the allowance for unmatched units
  * (stock/limits.h), except for the first *exempt of them.
  *
- * Returns the units that must not be booked to the lot. An order is never refused for them.
+ * Returns the units that must not be booked to the lot. That saves an order from being refused,
+ * except if `must_book` is set.
  */
 static int64_t limit_reassignment(struct ledger *ledger, const struct posting *posting,
-                                  int64_t change, int64_t *exempt)
+                                  int64_t change, bool must_book, int64_t *exempt)
 {
     int64_t unmatched = larger(llabs(change) - *exempt, 0);
     int64_t excess = 0;
     *exempt = larger(*exempt - llabs(change), 0);
-    if (history_op_is_of_order(posting->op)) {
+    if (history_op_is_of_order(posting->op) && !must_book) {
         excess = larger(
             unmatched - limits_allowance_left(ledger, posting->command, &posting->stock->record),
             0);
@@ -136,9 +141,19 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
         int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
         if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return) {
+            /* Without their blocked lot, these units would be sellable once the shortfall ends. */
+            bool must_book = is_plain_return && lot_is_blocked(ledger, lots, lot);
             offset = limit_reassignment(ledger, posting, after.quantity - lot->balance.quantity,
-                                        &exempt);
+                                        must_book, &exempt);
             lot_balance_add(&after, -offset, ledger_now_ms(ledger));
+        }
+        if (plan->effect.is_included && posting->op == HISTORY_DEDUCT &&
+            lot_is_blocked(ledger, lots, lot)) {
+            /* A deficit takes units out of the lot later, when an arrival makes up for it. */
+            int64_t excess = limit_reassignment(
+                ledger, posting, lot->balance.deficit - after.deficit, false, &exempt);
+            after.deficit += excess;
+            offset += excess;
         }
         lot_list_item(&offsets, change.lot)->quantity -= offset;
         lot->balance = after;
@@ -190,7 +205,7 @@ void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting)
     const struct stock_key level = posting->stock->key;
     struct posting chosen = *posting;
     if (posting->change.on_hand > 0) {
-        ledger_choose_arriving_lots(ledger, &chosen, level, 0);
+        ledger_choose_arriving_lots(ledger, &chosen, (struct units_away){.source = level});
         ledger_post_movement(ledger, &chosen);
         return;
     }

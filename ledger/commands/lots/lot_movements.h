@@ -11,10 +11,17 @@
 /* Chooses the lots of units that leave or change their condition, and adds those that leave to
  * posting->line_lots (lot_departures.c). */
 void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting);
-/* Chooses the lots of arriving units, and counts them in posting->line_lots (lot_arrivals.c).
- * `source` and `away` are as in struct arrival. */
+
+/* The units of an order or transfer line that have left and not arrived. */
+struct units_away {
+    struct stock_key source;
+    int64_t units;
+    int64_t off_the_books; /* those whose departure did not lower the source's quantity */
+};
+
+/* Chooses the lots of arriving units, and counts them in posting->line_lots (lot_arrivals.c). */
 void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
-                                 struct stock_key source, int64_t away);
+                                 struct units_away away);
 
 /* ---- lot_booking.c ---- */
 

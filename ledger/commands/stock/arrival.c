@@ -261,6 +261,19 @@ static void post_from_outside(struct ledger *ledger, const struct posting *posti
     ledger_post(ledger, posting);
 }
 
+static struct units_away units_away_of(struct ledger *ledger, const struct arrival *arrival)
+{
+    if (arrival->departure == NULL) {
+        return (struct units_away){.source = arrival->posting.stock->key};
+    }
+    struct units_away away = {.source = arrival->source, .units = arrival->away};
+    if (arrival->departure->unmatched != 0) {
+        away.off_the_books = units_off_the_books(arrival->departure,
+                                                 &ledger_load_stock(ledger, away.source)->record);
+    }
+    return away;
+}
+
 void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
 {
     const struct ledger_command *command = arrival.posting.command;
@@ -269,9 +282,7 @@ void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
     set_units(&arrival, units);
     /* ledger_post chooses the lots of other deliveries from outside. */
     if (command->discard || arrival.departure != NULL) {
-        ledger_choose_arriving_lots(
-            ledger, &arrival.posting,
-            arrival.departure != NULL ? arrival.source : arrival.posting.stock->key, arrival.away);
+        ledger_choose_arriving_lots(ledger, &arrival.posting, units_away_of(ledger, &arrival));
     }
     if (command->discard) {
         if (arrival.departure != NULL) {

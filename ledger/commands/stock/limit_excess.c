@@ -13,8 +13,16 @@
 #include "commands/stock/limits.h"
 #include "commands/stock/stock.h"
 
-static const char *advice_on_unmatched(const struct ledger_command *command, int64_t change)
+static const char *advice_on_unmatched(const struct ledger_command *command, int64_t change,
+                                       bool has_lots)
 {
+    if (command->kind == LEDGER_RETURN_ORDER && command->lots.len != 0) {
+        return "send it without lots or occurred_at, and then count the stock level by lot";
+    }
+    if (command->occurred_at_ms == 0 && command->condition <= LEDGER_SELLABLE &&
+        !command->has_destination && has_lots) {
+        return "count the stock level by lot, and send it again without discard";
+    }
     /* A return that creates units is not refused, so these must be units that lose their marks. */
     if (command->kind == LEDGER_RETURN_ORDER && command->has_destination && change > 0) {
         return "the sale took units that were not sellable, so return them as damaged or for "
@@ -40,7 +48,9 @@ static void explain_refusal(struct ledger *ledger, const struct ledger_command *
                  "the command would %s %" PRId64 " units of " STOCK_KEY_FORMAT
                  " that no movement or observation accounts for (%" PRId64 " more are allowed); %s",
                  excess->change > 0 ? "add" : "remove", units, STOCK_KEY_ARGUMENTS(level),
-                 excess->allowed, advice_on_unmatched(command, excess->change));
+                 excess->allowed,
+                 advice_on_unmatched(command, excess->change,
+                                     ledger_load_stock(ledger, level)->record.has_lots != 0));
         break;
     case EXCESS_HOLD:
         snprintf(ledger->message, sizeof ledger->message,
