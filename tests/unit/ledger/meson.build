@@ -29,6 +29,8 @@ foreach path : [
     'commands/orders/fill', 'commands/orders/refusal', 'commands/orders/return_order',
     'commands/orders/confirm', 'commands/orders/purge_cost', 'commands/orders/split_lines',
     'commands/items',
+    'commands/lots/lot_counts', 'commands/lots/lot_expiry', 'commands/lots/lot_limits',
+    'commands/lots/lot_movements', 'commands/lots/lot_orders', 'commands/lots/lot_sequences',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/availability', 'commands/stock/condition',
     'commands/stock/complete_import', 'commands/stock/force', 'commands/stock/limits', 'commands/stock/net_figures',

@@ -1,0 +1,127 @@
+/*
+ * test_lot_counts.c - feeds, counts and undo of stock that has lots.
+ */
+#include "fixture.h"
+
+/* OLD expires first. The stock level is two hours old. */
+#define TWO_LOTS                                                                                   \
+    "set A 10 lot=NEW:5:20d lot=OLD:5:10d => OK ...\n"                                             \
+    "wait 2h\n"
+
+static const struct fixture_case cases[] = {
+    {"a feed without lots changes only the unassigned units, and cannot erase a recall",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 3 => OK 3/0 v2 blocked=5\n"
+              "lots A => NEW=5 OLD=5 unassigned=-7\n"
+              "sum A => 3/0 available=0 ...\n"
+              "set A 12 => OK 12/0 v3 blocked=5\n"
+              "lots A => NEW=5 OLD=5 unassigned=2\n"},
+    {"an observation by lot sets omitted lots to 0", TWO_LOTS "set A 10 lot=NEW:9 => OK ...\n"
+                                                              "lots A => NEW=9 unassigned=1\n"
+                                                              "set A 10 by-lot => OK ...\n"
+                                                              "lots A => unassigned=10\n"},
+    {"by_lot does not give lots to a stock level that has none",
+     "set A 5 by-lot => OK 5/0 v1\n"
+     "reserve o A=1 after=2002-01-31 => OK ACTIVE\n"},
+    {"an observation cannot move held units into a blocked lot without force",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "reserve o A=5 => OK ACTIVE\n"
+              "set A 10 lot=OLD:6 lot=NEW:4 => BELOW_RESERVED ...\n"},
+    {"a backdated count by lot adds the later movements of each lot",
+     TWO_LOTS "open c => OK ...\n"
+              "wait 2h\n"
+              "sell o A=2 lot=OLD => OK ...\n"
+              "sell p A=1 lot=NEW occurred=-90m => OK ...\n"
+              "adjust A +6 lot=FRESH:6:30d => OK ...\n"
+              "submit c A=7 lot=OLD:4 lot=NEW:3 seen=-1h => OK ...\n"
+              "sell q A=1 lot=NEW => OK ...\n"
+              "post c => OK ...\n"
+              "lots A => FRESH=6 NEW=2 OLD=2\n"},
+    {"the shelves of a count add up by lot",
+     TWO_LOTS "open c => OK ...\n"
+              "submit c A=3 lot=OLD:3 => OK ...\n"
+              "submit c A=7 lot=OLD:1 lot=NEW:6 add => OK ...\n"
+              "post c => OK ...\n"
+              "lots A => NEW=6 OLD=4\n"},
+    {"a backdated feed restores a lot that has run out since",
+     TWO_LOTS "sell o A=5 => OK ...\n"
+              "set A 12 lot=OLD:7 lot=NEW:5 as-of=-1h => OK 7/0 ...\n"
+              "lots A => NEW=5 OLD=2\n"},
+    {"an omitted blocked lot keeps its units until a count",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 4 lot=NEW:4 => OK 9/0 v2 blocked=5 {NEW=-1}\n"
+              "wait 1m\n"
+              "open c => OK ...\n"
+              "submit c A=4 lot=NEW:4 => OK ...\n"
+              "post c => OK ...\n"
+              "lots A => NEW=4\n"},
+    {"an omitted blocked lot does not come back as unassigned units",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 10 lot=NEW:5 => OK 10/0 ...\n"
+              "lots A => NEW=5 OLD=5\n"},
+    {"an omitted lot keeps its units if it was blocked since as_of",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "wait 2h\n"
+              "unblock A OLD => OK existed\n"
+              "set A 5 lot=NEW:5 as-of=-1h => OK 10/0 ...\n"},
+    {"the receipt of an omitted blocked lot counts even if it is reported after the feed",
+     TWO_LOTS "set A 10 lot=NEW:5 lot=OLD:5 as-of=0s import=i => OK ...\n"
+              "adjust A +3 lot=EXPIRED:3:1m occurred=-1h => OK 13/0 ...\n"
+              "lots A => EXPIRED=3 NEW=5 OLD=5\n"},
+    {"that receipt adds nothing if the feed reported its units without a lot",
+     TWO_LOTS "set A 13 lot=NEW:5 lot=OLD:5 as-of=0s import=i => OK ...\n"
+              "adjust A +3 lot=EXPIRED:3:1m occurred=-1h => OK 13/0 ...\n"
+              "lots A => EXPIRED=3 NEW=5 OLD=5\n"},
+    {"a late write-off of an omitted blocked lot lowers on_hand",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 5 lot=NEW:5 => OK 10/0 ...\n"
+              "adjust A -5 lot=OLD occurred=-1h => OK 5/0 ...\n"
+              "lots A => NEW=5\n"},
+    {"a late movement changes nothing if an observation stated its lot",
+     TWO_LOTS "set A 8 lot=OLD:5 lot=NEW:3 => OK ...\n"
+              "sell o A=2 occurred=-1h => OK DEDUCTED {NEW=-2?}\n"
+              "adjust A +4 lot=OMITTED occurred=-1h => OK 8/0 ...\n"
+              "wait 1m\n"
+              "set A 9 => OK ...\n"
+              "sell p A=1 lot=OLD occurred=-1h => OK ...\n"
+              "lots A => NEW=3 OLD=5 unassigned=1\n"},
+    {"a late movement before a feed without lots changes only the lot",
+     TWO_LOTS "set A 7 => OK ...\n"
+              "sell o A=2 lot=NEW occurred=-1h => OK ...\n"
+              "lots A => NEW=3 OLD=5 unassigned=-1\n"
+              "sell p A=4 occurred=-1h => OK DEDUCTED {OLD=-1?}\n"
+              "lots A => NEW=3 OLD=4\n"},
+    {"a net figure leaves out the units that were blocked at its time",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 10 net-unsellable as-of=-1h => OK 10/0 ...\n"
+              "mark A 2 as=damaged lot=OLD => OK ...\n"
+              "wait 2h\n"
+              "adjust A -1 lot=OLD => OK 9/0 ...\n"
+              "set A 4 net-unsellable as-of=-1h => OK 8/0 ...\n"
+              "adjust A -2 lot=OLD occurred=-90m => OK 6/0 ...\n"
+              "sum A => 6/0 available=4 ...\n"},
+    {"an undo reverses the difference of each lot, and keeps later sales and recalls",
+     TWO_LOTS "set A 10 lot=OLD:2 lot=NEW:7 lot=X:1 import=i => OK ...\n"
+              "sell o A=1 lot=NEW => OK ...\n"
+              "block A OLD => OK existed\n"
+              "undo i dry-run => OK ...\n"
+              "lots A => NEW=6 OLD=2 X=1\n"
+              "undo i => OK restored=1 skipped=0 {OLD=3 NEW=-2 X=-1}\n"
+              "lots A => NEW=4 OLD=5\n"
+              "sum A => 9/0 available=4 ...\n"},
+    {"an undo applies the late movements that the import had offset",
+     TWO_LOTS "set A 9 lot=OLD:5 lot=NEW:4 import=i => OK ...\n"
+              "sell o A=2 lot=OLD occurred=-1h => OK ...\n"
+              "undo i => OK ...\n"
+              "lots A => NEW=5 OLD=3\n"},
+    {"an undo names the stock level if a lot lacks the units",
+     TWO_LOTS "set A 10 lot=X:10 import=i => OK ...\n"
+              "sell o A=2 => OK ...\n"
+              "undo i => OK restored=0 skipped=1 | A ...\n"
+              "lots A => NEW=5 OLD=5 unassigned=-2\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("ledger/lot_counts", cases, sizeof cases / sizeof *cases, NULL, 0);
+}
