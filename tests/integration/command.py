@@ -12,6 +12,8 @@ STOCK_KEYS = {
     "overcommitted", "observed_at",
     "backorder_limit", "backordered",
 } | {field.name for field in harness.ledger_pb2.Stock.DESCRIPTOR.fields if field.message_type is None}  # fmt: skip
+# Only stock levels with lots have these.
+STOCK_KEYS -= {"has_lots", "blocked", "short_dated", "unassigned", "lots_required"}
 ROW_KEYS = {
     "log_index", "sub", "op", "on_hand_change", "on_hand_before", "on_hand_after", "reserved_change", "reserved_before",
     "reserved_after", "order_id", "request_id", "time", "actor", "reason", "remark", "trace_id", "sku", "warehouse",
