@@ -13,11 +13,13 @@
 
 #include "commands/admin/user_syntax.h"
 #include "commands/counts/count_missing.h"
+#include "commands/lots/lot_warnings.h"
 #include "commands/stock/warehouse.h"
 #include "output/partial_order.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
+#include "output/tabulate_lots.h"
 #include "warnings.h"
 
 /* Returns true if a SetStock created the stock level. The output points this out, because a typo in
@@ -119,6 +121,20 @@ static void append_quota(struct buffer *line, const hf_request *request)
     }
 }
 
+/* Describes the lot that was put. The instant of expiry shows which time zone was used. */
+static void append_lot(struct buffer *line, const hf_request *request, const hf_result *result)
+{
+    char time[READABLE_BYTES];
+    buffer_printf(line, ", lot %s; ", result->existed ? "updated" : "created");
+    if (request->expires_at_ms == 0) {
+        buffer_printf(line, "it does not expire");
+    } else {
+        buffer_printf(line, "it %s after %s",
+                      request->expires_at_ms > clock_wall_ms() ? "expires" : "expired",
+                      readable_time(request->expires_at_ms - 1, time));
+    }
+}
+
 /* Describes the effect of a successful command whose result shows no stock level or order. */
 static void append_effect(struct buffer *line, const hf_request *request, const hf_result *result)
 {
@@ -179,6 +195,17 @@ static void append_effect(struct buffer *line, const hf_request *request, const 
             result->existed
                 ? ", quota removed"
                 : ", but the channel had no quota; to list the quotas, run: holdfast quota list");
+        break;
+    case HF_PUT_LOT:
+        append_lot(line, request, result);
+        break;
+    case HF_BLOCK_LOT:
+        buffer_printf(
+            line,
+            ", blocked in all warehouses; to find the orders that got it, use holdfast lot trace");
+        break;
+    case HF_UNBLOCK_LOT:
+        buffer_printf(line, ", the lot is no longer recalled; its expiry date still applies");
         break;
     case HF_PUT_POOL:
         buffer_printf(line, ", the pool has %zu %s", request->warehouses_count,
@@ -285,6 +312,8 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
          "to list open transfers, run: holdfast transfer list"},
         {HF_CANCEL_TRANSFER, HF_TRANSFER_STATE,
          "to list open transfers, run: holdfast transfer list"},
+        {HF_BLOCK_LOT, HF_LOT_NOT_FOUND, "to list the lots, run: holdfast lot list SKU --all"},
+        {HF_UNBLOCK_LOT, HF_LOT_NOT_FOUND, "to list the lots, run: holdfast lot list SKU --all"},
         {HF_ADD_TOKEN, HF_USER_NOT_FOUND, "to create the user, use holdfast user set"},
         {HF_REMOVE_TOKEN, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
         {HF_REMOVE_USER, HF_USER_NOT_FOUND, "to list the users, run: holdfast user list"},
@@ -464,6 +493,11 @@ static void append_message(struct buffer *line, const hf_command *command, const
         {"without occurred_at", "without --occurred-at"},
         {"without hold_again, or set force", "without --hold-again, or use --force"},
         {"with MarkStock", "with holdfast stock mark --discard"},
+        {"has the policy lots_required; name the lot of every unit",
+         "requires lots; name the lot of every unit with --lot or --scan"},
+        {"specify its SKU and warehouse", "write --lot SKU:LOT, or --lot SKU:LOT=N@WAREHOUSE"},
+        {"more than on_hand", "more than is on hand"},
+        {"set force if", "use --force if"},
         {"set actor to", "use --actor to"},
         {"`until` of a purchase limit", "--limit-until"},
         {"its \"available\" is the remaining", "AVAILABLE is the remaining"},
@@ -514,6 +548,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
             buffer_printf(line, ", backorder limit: %s",
                           readable_number(hf_result_details(result)->backorder_limit, amount));
         }
+        append_lot_policy(line, message->stock);
     }
     if (is_new_stock(command, result)) {
         buffer_printf(line, ", new stock level");
@@ -534,6 +569,7 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
     if (result->verdict == HF_OK) {
         append_warnings(line, command, message);
     }
+    append_lot_advice(line, request, message);
     append_advice(line, request, result);
     if (result->verdict == HF_AWAITS_APPROVAL) {
         buffer_printf(line, "; to approve it, another user runs: holdfast stock approve %" PRIu64,
@@ -605,6 +641,7 @@ void change_print_lines(const hf_v1_command_result *message)
                             message->placed_lines_count);
     change_print_line_table(backordered_line_headings, message->backordered_lines,
                             message->backordered_lines_count);
+    print_result_lots(message);
 }
 
 static void print_table(struct cli *cli, const hf_request *request, const hf_result *result)

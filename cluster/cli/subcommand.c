@@ -12,7 +12,9 @@
 
 #include "change.h"
 #include "command_time.h"
+#include "commands/lots/lot_options.h"
 #include "help.h"
+#include "kept_text.h"
 #include "moment.h"
 #include "warehouse_names.h"
 
@@ -110,6 +112,9 @@ static bool command_has_metadata(hf_command_kind kind)
     case HF_MARK_STOCK:
     case HF_PUT_QUOTA:
     case HF_REMOVE_QUOTA:
+    case HF_PUT_LOT:
+    case HF_BLOCK_LOT:
+    case HF_UNBLOCK_LOT:
     case HF_TRANSFER:
     case HF_SHIP_TRANSFER:
     case HF_RECEIVE_TRANSFER:
@@ -150,6 +155,7 @@ static void invocation_init(struct invocation *invocation, const struct subcomma
     }
     append_common_options(invocation->common, cli);
     append_options(invocation->options, subcommand->options);
+    append_options(invocation->options, lot_options_of(subcommand->sends));
     if (command_has_occurred_at(subcommand->sends)) {
         append_options(invocation->options,
                        OPTIONS(TEXT_OPTION("occurred-at", &invocation->occurred_at, "TIME",
@@ -331,8 +337,11 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
         }
     }
     int first_line_operand = has_id ? 1 : 0;
+    /* `count submit` applies the lot options itself, once it has its lines and its time zone. */
+    bool defers_lots = subcommand->sends == HF_SUBMIT_COUNT;
     return (!subcommand->lines || parse_line_operands(cli, first_line_operand)) &&
-           (subcommand->check == NULL || subcommand->check(cli));
+           (subcommand->check == NULL || subcommand->check(cli)) &&
+           (defers_lots || lot_options_apply(cli));
 }
 
 /* ---- running ---- */
@@ -404,6 +413,7 @@ enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, cha
     invocation.cli.collector = collector;
     if (collector == NULL) {
         run(&invocation, subcommand, argc, argv);
+        kept_texts_free();
         return cli_end(&invocation.cli);
     }
     if (subcommand->sends != 0) {

@@ -35,6 +35,7 @@
     X("Items", item_put) \
     X(NULL, item_get) \
     X(NULL, item_search) \
+    X(NULL, item_scan) \
     X("Orders", order_reserve) \
     X(NULL, order_sell) \
     X(NULL, order_confirm) \
@@ -46,6 +47,11 @@
     X(NULL, order_get) \
     X(NULL, order_history) \
     X(NULL, order_list) \
+    X("Lots and expiry dates", lot_put) \
+    X(NULL, lot_list) \
+    X(NULL, lot_block) \
+    X(NULL, lot_unblock) \
+    X(NULL, lot_trace) \
     X("Quotas for sales channels", quota_put) \
     X(NULL, quota_list) \
     X(NULL, quota_remove) \
@@ -72,6 +78,7 @@
     X(NULL, report_accuracy) \
     X(NULL, report_rates) \
     X(NULL, report_value) \
+    X(NULL, report_expiring) \
     X("Bulk data and change feed", batch) \
     X(NULL, watch) \
     X(NULL, import) \

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "commands/lots/lot_warnings.h"
 #include "output/readable.h"
 #include "output/table.h"
 
@@ -323,6 +324,7 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
     if (command->kind == HF_SHIP_TRANSFER) {
         warn_about_shipment(cli, request->transfer_id);
     }
+    warn_about_lots(cli, request, message);
     if (request->force) {
         warn_about_force(cli, request);
     }

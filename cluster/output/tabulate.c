@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "readable.h"
+#include "tabulate_lots.h"
 
 const char *const transfer_headings[] = {"TRANSFER",   ">TO",    "FROM",     "EXPECTED", ">LINES",
                                          "?CONDITION", "?ACTOR", "?~REASON", NULL};
@@ -182,7 +183,10 @@ static void append_stock_notes(struct buffer *out, const hf_v1_stock *stock)
 void tabulate_stock(struct table *table, const hf_v1_stock *stock)
 {
     struct buffer notes = {0};
+    struct buffer lots = {0};
     append_stock_notes(&notes, stock);
+    append_stock_lots(&lots, stock);
+    buffer_append(&lots, "", 1);
     buffer_append(&notes, "", 1);
     table_text(table, stock->sku);
     table_uint(table, stock->warehouse);
@@ -191,7 +195,9 @@ void tabulate_stock(struct table *table, const hf_v1_stock *stock)
     table_int(table, stock->available);
     table_uint(table, stock->version);
     /* Skip the ", " before the first note. */
-    table_text(table, notes.len > 2 ? (const char *)notes.data + 2 : "");
+    table_texts(table, (const char *[]){notes.len > 2 ? (const char *)notes.data + 2 : "",
+                                        (const char *)lots.data, NULL});
+    buffer_free(&lots);
     buffer_free(&notes);
 }
 
@@ -311,10 +317,14 @@ static void append_quota_edit(struct buffer *out, const hf_v1_history_row *row)
     append_edit(out, "available", row->available_before, row->available_after);
 }
 
-/* Appends the row's changes to the damaged and inspection quantities, to the stock policy and to
+/* Appends the row's changes to lots, to the unsellable quantities, to the stock policy and to
  * quotas, followed by a NUL. */
 static void append_edits(struct buffer *out, const hf_v1_history_row *row)
 {
+    append_history_lots(out, row);
+    append_edit(out, "blocked", row->blocked_after - row->blocked_change, row->blocked_after);
+    append_edit(out, "short-dated", row->short_dated_after - row->short_dated_change,
+                row->short_dated_after);
     append_edit(out, "damaged", row->damaged_after - row->damaged_change, row->damaged_after);
     append_edit(out, "inspection", row->inspection_after - row->inspection_change,
                 row->inspection_after);

@@ -46,7 +46,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 
 # The gate runs these programs whole. All others are in the suite 'full'.
 gate_programs = [
-  'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
+  'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
   'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation',
@@ -147,6 +147,7 @@ foreach each : [
     ['cli_conditions', 60, 1],
     ['cli_count_due', 120, 1],
     ['cli_items', 60, 1],
+    ['cli_lots', 90, 1],
     ['cli_allocation', 60, 1],
     ['cli_reports', 120, 1],
     ['cli_users', 60, 1],

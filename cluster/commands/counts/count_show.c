@@ -10,6 +10,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
+#include "output/tabulate_lots.h"
 
 /* ---- counts ---- */
 
@@ -99,13 +100,16 @@ static void tabulate_counted(struct table *table, const hf_v1_counted_line *line
     table_text(table,
                line->counted_at_ms != 0 ? readable_local_time(line->counted_at_ms, time) : "");
     table_text(table, line->actor);
+    struct buffer notes = {0};
     if (line->posted) {
-        table_text(table, "posted");
+        buffer_printf(&notes, "posted");
     } else if (line->stale) {
-        table_text(table, "changed since counted; recount");
-    } else {
-        table_text(table, "");
+        buffer_printf(&notes, "changed since counted; recount");
     }
+    append_counted_lots(&notes, line);
+    buffer_append(&notes, "", 1);
+    table_text(table, (const char *)notes.data);
+    buffer_free(&notes);
 }
 
 /* The totals of the variance report. The sums saturate at INT64_MAX. */
@@ -148,6 +152,8 @@ static void print_line(struct table *table, const void *page, size_t at)
     } else if (line->difference < 0) {
         sums.different++;
         add_saturating(&sums.shortage, -line->difference);
+    } else if (line->lot_differences_count > 0) {
+        sums.different++;
     }
     if (table != NULL) {
         tabulate_counted(table, line);

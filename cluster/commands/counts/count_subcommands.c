@@ -7,6 +7,7 @@
 
 #include "cli/change.h"
 #include "cli/subcommand.h"
+#include "commands/lots/lot_options.h"
 #include "commands/stock/warehouse.h"
 #include "count_file.h"
 #include "count_missing.h"
@@ -151,7 +152,7 @@ static void submit_operands(struct cli *cli)
     }
     request.command.lines = lines;
     request.command.line_count = count;
-    if (good && check_counted_time(cli)) {
+    if (good && lot_options_apply(cli) && check_counted_time(cli)) {
         change_run_request(cli, &request);
     }
 }
@@ -175,6 +176,10 @@ static void submit(struct cli *cli)
             request.counted_at_ms = 0; /* 0 means ledger time */
         }
         submit_operands(cli);
+    } else if (lot_options_are_given()) {
+        cli_usage_error(
+            cli,
+            "--lot, --scan and --by-lot cannot be used with --file; give the file a lot column");
     } else {
         input.import.as_of_ms = request.counted_at_ms;
         count_file_submit(&(struct counted_file){.cli = cli,
@@ -194,7 +199,7 @@ static void run_submit(struct cli *cli)
         return;
     }
     /* Set up the input even without a file, because its options --zone and --dates also apply to
-     * --counted-at. */
+     * --counted-at and --expires. */
     if (table_input_begin(&input, cli, path != NULL ? path : "")) {
         submit(cli);
     }
@@ -217,6 +222,7 @@ const struct subcommand count_submit_subcommand = {
                "give --counted-at. Rows with the same SKU are summed. Submitting the same file "
                "again changes nothing.",
     .examples = "holdfast count submit aisle-7 apple=96 pear=0 --counted-at 14:05:30\n"
+                "holdfast count submit fridge milk=30 --lot L1=12 --lot L2=18\n"
                 "holdfast count submit year-end --file counted.csv\n",
     .options = OPTIONS(
         TEXT_OPTION(

@@ -51,6 +51,7 @@ static void free_batch(struct batch *batch)
         free((void *)batch->requests[i].limits);
         free((void *)batch->requests[i].warehouses);
         free((void *)batch->requests[i].purchase_limits);
+        free((void *)batch->requests[i].lots);
     }
     free(batch->requests);
     free(batch->lines);
@@ -87,6 +88,7 @@ static void collect_request(void *user, const hf_request *given)
     taken->limits = COPY_ARRAY(given->limits, given->limit_count);
     taken->warehouses = COPY_ARRAY(given->warehouses, given->warehouses_count);
     taken->purchase_limits = COPY_ARRAY(given->purchase_limits, given->purchase_limits_count);
+    taken->lots = COPY_ARRAY(given->lots, given->lots_count);
     batch->lines[batch->count++] = batch->line;
 }
 

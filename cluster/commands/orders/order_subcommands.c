@@ -14,6 +14,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
+#include "output/tabulate_lots.h"
 
 #define DAY_MS            (INT64_C(24) * 3600 * 1000)
 #define LONGEST_TTL_MS    (DAY_MS * LIMIT_TTL_DAYS)
@@ -206,7 +207,8 @@ const struct subcommand order_deduct_subcommand = {
                "the order holds.",
     .details = "--force includes backordered units, and implies --reacquire. " FORCE_ROLE_HELP,
     .examples = "holdfast order deduct order-1\n"
-                "holdfast order deduct order-2 apple=2 --final\n",
+                "holdfast order deduct order-2 apple=2 --final\n"
+                "holdfast order deduct order-3 --lot milk:L1=2 --lot milk:L2\n",
     .options = OPTIONS(
         FLAG_OPTION("final", &request.command.final,
                     "Release the rest of the order after deducting the given lines"),
@@ -391,6 +393,7 @@ static void print_order_table(const hf_v1_get_order_response *reply)
         tabulate_order_line(&table, order->lines[i]);
     }
     table_end(&table);
+    print_order_lots(order);
 }
 
 static void run_get(struct cli *cli)

@@ -104,12 +104,13 @@ const struct subcommand stock_set_subcommand = {
         "then are added to it. It is refused with COUNT_STALE if the stock level has a newer "
         "observation. A date means the start of that day, and is refused if units arrived on that "
         "day, because N may or may not include them.\n\n"
-        "N includes damaged units and units in inspection, unless it is --net-of unsellable. The "
+        "N includes damaged, inspection and blocked units, unless it is --net-of unsellable. The "
         "damaged and inspection quantities change only if you give --damaged or --inspection, or "
         "if N is less than their sum. With --net-of confirmed or backordered, N may be negative.",
     .examples = "holdfast stock set apple 100\n"
                 "holdfast stock set apple 97 --as-of 10m --net-of confirmed\n"
                 "holdfast stock set apple 100 --damaged 4\n"
+                "holdfast stock set milk 30 --lot L1=12 --lot L2=18\n"
                 "holdfast stock set apple 40 --warehouse 2\n",
     .options = OPTIONS(
         LEVEL_OPTIONS,
@@ -146,6 +147,7 @@ const struct subcommand stock_adjust_subcommand = {
     .details = "Only sellable units that no order holds can be removed, unless you use --force. To "
                "write off units that are marked as damaged, use stock mark --discard.",
     .examples = "holdfast stock adjust apple +20 --reason RECEIVE\n"
+                "holdfast stock adjust milk +6 --reason RECEIVE --lot L1 --expires 2027-03-31\n"
                 "holdfast stock adjust apple -2 --reason DAMAGE --remark \"dropped crate\"\n",
     .options = OPTIONS(LEVEL_OPTIONS, FORCE_DEPARTURE_OPTION("units that have already left")),
     .id = {"the SKU", &request.command.sku},

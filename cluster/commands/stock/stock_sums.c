@@ -13,6 +13,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/table.h"
+#include "output/tabulate_lots.h"
 #include "stock_common.h"
 #include "warehouse.h"
 
@@ -62,6 +63,9 @@ static void tabulate_remark(struct table *table, const hf_v1_stock_place *place,
     append_units(&remark, place != NULL ? place->stock->safety_stock : 0, "safety stock");
     append_units(&remark, place != NULL ? place->stock->in_quotas : 0, "in quotas");
     append_units(&remark, place != NULL ? place->stock->overcommitted : 0, "overcommitted");
+    if (place != NULL) {
+        append_stock_lots(&remark, place->stock);
+    }
     if (shows_promisable) {
         append_units(&remark, overdue, "overdue");
         append_units(&remark, undated, "undated");

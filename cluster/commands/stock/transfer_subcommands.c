@@ -13,6 +13,7 @@
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
+#include "output/tabulate_lots.h"
 #include "warehouse.h"
 
 /* The maximum number of outstanding lines shown after a partial receipt, about one screen. */
@@ -188,6 +189,7 @@ static void print_transfer(struct table *table, const void *page, size_t at)
     if (selected_id != NULL) {
         table_flush(table);
         print_lines(hf_transfer_message_at(list, at), SIZE_MAX);
+        print_transfer_lots(hf_transfer_message_at(list, at));
     }
 }
 
@@ -252,6 +254,7 @@ static void tabulate_closed_lines(const hf_v1_transfer_on_its_way *transfer)
         tabulate_progress(&table, transfer->progress[i]);
     }
     table_end(&table);
+    print_transfer_lots(transfer);
 }
 
 static void show_closed(struct cli *cli)

@@ -12,6 +12,8 @@ foreach path : [
   test(name, executable('cluster_@0@_test'.format(name), path + '_test.c', dependencies: [cluster_dep, client_dep, cmocka, math, zlib], include_directories: test_support),
     suite: name in cluster_parsers ? ['cluster', 'asan'] : 'cluster', protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
 endforeach
+test('gs1', executable('cluster_gs1_test', 'commands/gs1_test.c', dependencies: [cluster_dep, client_dep, cmocka], include_directories: test_support),
+  args: files('../../fixtures/gs1.json'), suite: ['cluster', 'asan'], protocol: 'tap', env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP'}, timeout: 60)
 
 # The same program with injected faults. tests/integration/meson.build runs its tests, which need a node.
 faulty_calls = []

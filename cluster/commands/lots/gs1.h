@@ -1,0 +1,28 @@
+/*
+ * gs1.h - reads the item, lot and dates of a GS1 barcode. tests/fixtures/gs1.json has examples.
+ *
+ * A barcode is a sequence of elements, each an application identifier (AI) and a value. It is
+ * accepted as printed, with each AI in parentheses, or as a scanner sends it, with an optional
+ * symbology prefix and with the character GS after each value of variable length. A plain EAN or
+ * UPC number is accepted too.
+ */
+#ifndef CLUSTER_GS1_H
+#define CLUSTER_GS1_H
+
+#include "cli/expiry_date.h"
+
+#define GS1_GTIN_DIGITS 14
+#define GS1_LOT_BYTES   20
+
+/* A text is empty if the barcode lacks the element. Other elements are skipped. */
+struct gs1_code {
+    char gtin[GS1_GTIN_DIGITS + 1];      /* AI 01 or 02, padded with leading zeros */
+    char lot[GS1_LOT_BYTES + 1];         /* AI 10 */
+    char expires[EXPIRY_DATE_BYTES];     /* AI 17, as YYYY-MM-DD */
+    char best_before[EXPIRY_DATE_BYTES]; /* AI 15 */
+};
+
+/* `year` is the current year, which determines the century of the dates. */
+bool gs1_parse(const char *text, int year, struct gs1_code *code, struct error *error);
+
+#endif

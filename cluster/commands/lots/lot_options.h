@@ -1,0 +1,28 @@
+/*
+ * lot_options.h - the options --lot, --expires, --scan, --by-lot and --expires-after. subcommand.c
+ * adds them to every subcommand whose command can name lots.
+ */
+#ifndef CLUSTER_LOT_OPTIONS_H
+#define CLUSTER_LOT_OPTIONS_H
+
+#include "cli/cli.h"
+
+/* Returns the options for a kind of command, or NULL if it cannot name lots. */
+const struct command_option *lot_options_of(hf_command_kind kind);
+
+/* Returns true if --lot, --scan or --by-lot was given. */
+bool lot_options_are_given(void);
+
+/* Sets the lots of the global `request`, whose SKU, quantity and lines must already be set. Returns
+ * false after reporting a problem. */
+bool lot_options_apply(struct cli *cli);
+
+/* Parses the value of --expires. For "none", *date is "" and *ends_at_ms is 0. Returns false after
+ * reporting a usage error. */
+bool parse_expires_option(struct cli *cli, const char *text, const char **date,
+                          int64_t *ends_at_ms);
+
+/* Returns false after reporting a usage error. */
+bool check_lot_id(struct cli *cli, const char *lot);
+
+#endif

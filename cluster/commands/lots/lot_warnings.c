@@ -1,0 +1,119 @@
+/* lot_warnings.c - see lot_warnings.h. A read that fails only leaves out its warning. */
+#include "lot_warnings.h"
+
+/* The number of lots whose dates are looked up for one command. */
+#define LOTS_CHECKED 5
+
+static const hf_named_lot *find_named(const hf_request *request, const char *lot)
+{
+    for (size_t i = 0; i < request->lots_count; i++) {
+        if (strcmp(request->lots[i].lot, lot) == 0) {
+            return &request->lots[i];
+        }
+    }
+    return NULL;
+}
+
+/* The user may have meant to set only the named lots. */
+static void warn_about_omitted_lots(struct cli *cli, const hf_request *request,
+                                    const hf_v1_command_result *result)
+{
+    for (size_t i = 0; i < result->lots_count; i++) {
+        if (result->lots[i]->quantity < 0 && find_named(request, result->lots[i]->lot) == NULL) {
+            cli_note(cli,
+                     "warning: lots that you did not list, such as %s, were set to 0. If they are "
+                     "still on the shelf, run stock set again with all lots",
+                     result->lots[i]->lot);
+            return;
+        }
+    }
+}
+
+/* A receipt creates any lot that it names. If that lot has no date although the others in its stock
+ * level have one, then its name is mistyped or --expires was forgotten. */
+static void warn_if_undated(struct cli *cli, const hf_v1_lot_units *units)
+{
+    const hf_v1_list_lot_stock_request filter = {
+        .size = sizeof filter, .sku = units->sku, .warehouse = units->warehouse};
+    hf_v1_list_lot_stock_response *page;
+    bool is_undated = false;
+    bool has_dates = false;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lot_stock(cli->client, &filter, NULL, &page));
+    for (size_t i = 0; verdict == HF_OK && i < page->count; i++) {
+        if (page->items[i]->expires_at_ms != 0) {
+            has_dates = true;
+        } else if (strcmp(page->items[i]->lot, units->lot) == 0) {
+            is_undated = true;
+        }
+    }
+    hf_free(page);
+    if (is_undated && has_dates) {
+        cli_note(cli,
+                 "warning: lot %s has no expiry date, unlike other lots of %s. Check its name, or "
+                 "run: holdfast lot put %s %s --expires DATE",
+                 units->lot, units->sku, units->sku, units->lot);
+    }
+}
+
+/* A write-off without --lot takes good units, although the user may mean the blocked ones. */
+static void warn_about_write_off(struct cli *cli, const hf_request *request,
+                                 const hf_v1_command_result *result)
+{
+    const hf_command *command = &request->command;
+    bool removes_sellable =
+        (command->kind == HF_ADJUST_STOCK && command->quantity < 0) ||
+        (request->discard && request->from_condition == HF_V1_CONDITION_SELLABLE);
+    if (removes_sellable && request->lots_count == 0 && result->stock->blocked > 0) {
+        cli_note(cli,
+                 "warning: without --lot, sellable units are removed before blocked ones. If you "
+                 "meant the blocked units, add the removed ones back, and repeat this with --lot");
+    }
+}
+
+/* Explains why a SetStock by lot left more units on hand than it stated. */
+static void warn_about_kept_lots(struct cli *cli, const hf_request *request,
+                                 const hf_v1_stock *stock)
+{
+    bool is_by_lot =
+        request->command.kind == HF_SET_STOCK && (request->lots_count > 0 || request->by_lot);
+    if (is_by_lot && request->as_of_ms == 0 && stock->on_hand > request->command.quantity) {
+        cli_note(cli,
+                 "warning: blocked lots that you did not list have kept their units. If they are "
+                 "gone, list them as --lot LOT=0");
+    }
+}
+
+void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_command_result *result)
+{
+    size_t checked = 0;
+    if (result->stock != NULL) {
+        warn_about_write_off(cli, request, result);
+        warn_about_kept_lots(cli, request, result->stock);
+    }
+    if (request->command.kind == HF_SET_STOCK && request->lots_count > 0 && !request->by_lot) {
+        warn_about_omitted_lots(cli, request, result);
+    }
+    for (size_t i = 0; i < result->lots_count && checked < LOTS_CHECKED; i++) {
+        const hf_named_lot *named = find_named(request, result->lots[i]->lot);
+        if (named != NULL && named->expires == NULL && result->lots[i]->quantity > 0) {
+            warn_if_undated(cli, result->lots[i]);
+            checked++;
+        }
+    }
+}
+
+void append_lot_advice(struct buffer *line, const hf_request *request,
+                       const hf_v1_command_result *result)
+{
+    const hf_v1_stock *stock = result->stock;
+    bool lots_are_withheld = stock != NULL ? stock->blocked > 0 || stock->short_dated > 0
+                                           : strstr(result->message, "some lots are") != NULL;
+    if (result->verdict != HF_INSUFFICIENT_STOCK || !lots_are_withheld) {
+        return;
+    }
+    if (request->lots_count > 0) {
+        buffer_printf(line, "; check the names and quantities in --lot");
+    } else if (request->command.order_id == NULL) {
+        buffer_printf(line, "; to take blocked or short-dated units, name them with --lot");
+    }
+}
