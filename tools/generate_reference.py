@@ -254,6 +254,13 @@ LIMITS = {
         "LIMIT_POOL_WAREHOUSES": "Warehouses in a pool",
         "LIMIT_POOL_LOOKUPS": "Lines of an order times the warehouses of its pool",
     },
+    "Lots": {
+        "LIMIT_LOT_BYTES": "Length of a lot's name",
+        "LIMIT_LEVEL_LOTS": "Lots with units or pins in a stock level",
+        "LIMIT_LISTED_LOTS": "Lots in a line of an order, transfer or count",
+        "LIMIT_COMMAND_LOTS": "Lots that a command names",
+        "LIMIT_SHELF_LIFE_DAYS": "Minimum shelf life, and shipping window",
+    },
     "Reads": {
         "LIMIT_QUERY_ITEMS": "Items in a BatchGetStock or CheckStock",
         "LIMIT_SUMMED_SKUS": "SKUs in a SumStock",
