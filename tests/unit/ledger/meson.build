@@ -4,7 +4,7 @@ ledger_test_env = environment({'CMOCKA_MESSAGE_OUTPUT': 'TAP'})
 
 foreach path : [
     'command', 'entry',
-    'records/record', 'records/record_cache',
+    'records/lot_record', 'records/record', 'records/record_cache',
   ]
   name = fs.name(path)
   test('ledger-' + name,
@@ -19,7 +19,7 @@ ledger_fixture = static_library('ledger_fixture',
   'script_lots.c', 'script_words.c',
   include_directories: [test_support, ledger_private], dependencies: [in_memory_dep, ledger_dep, cmocka])
 foreach path : [
-    'audit/audit', 'audit/audit_references',
+    'audit/audit', 'audit/audit_lots', 'audit/audit_references',
     'commands/admin/first_version', 'commands/admin/settings', 'commands/admin/trim_history', 'commands/admin/users',
     'commands/admin/ledger_time', 'commands/admin/version', 'commands/admin/warehouse',
     'commands/allocation/quotas', 'commands/allocation/purchase_limits', 'commands/allocation/pools',

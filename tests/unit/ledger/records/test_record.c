@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "ledger/command.h"
+#include "ledger/lot.h"
 #include "ledger/record.h"
 #include "records/key.h"
 #include "text.h"
@@ -937,6 +938,57 @@ static void keys_sort_as_lists_and_sweeps_need_them(void **state)
     assert_true(key_order(KEY(expiry, 256, TEXT("a")), KEY(expiry, 256, TEXT("b"))) < 0);
 }
 
+static bool take_lot(struct bytes value, struct error *error)
+{
+    struct lot_record record;
+    return lot_record_decode(value, &record, error);
+}
+
+static bool take_lot_table(struct bytes value, struct error *error)
+{
+    struct lot_table table;
+    return lot_table_decode(value, &table, error);
+}
+
+static void records_with_lots_refuse_damage(void **state)
+{
+    (void)state;
+    struct buffer list = {0};
+    struct buffer value = {0};
+    lot_record_encode(&value, &(struct lot_record){.expires = 20270331, .recalled_ms = 5});
+    check_every_damage(&value, 1, take_lot);
+    lot_table_begin(&value, 9);
+    lot_balance_write(&value, &(struct lot_balance){.lot = TEXT("L"), .quantity = 300});
+    check_every_damage(&value, 1, take_lot_table);
+
+    lot_units_write(&list, &(struct lot_units){.lot = TEXT("L"), .quantity = 3});
+    const struct bytes lots = buffer_bytes(&list);
+    const struct order_line sold = {
+        .sku = TEXT("A"), .warehouse = 1, .reserved = 3, .deducted = 3, .lots = lots};
+    struct order_record sale = {
+        .state = ORDER_DEDUCTED, .closed_ms = 7, .purge_ms = 9, .lines = &sold, .line_count = 1};
+    for (sale.confirmed_ms = 0; sale.confirmed_ms <= 1; sale.confirmed_ms++) {
+        order_record_encode(&value, &sale);
+        check_every_damage(&value, 5, take_order);
+    }
+    const struct transfer_line shipped = {
+        .sku = TEXT("A"), .warehouse = 1, .quantity = 3, .shipped = 3,
+        .departure = {.first_ms = 5, .last_ms = 5}, .lots = lots};
+    const struct transfer_record transfer = {
+        .to_warehouse = 2, .has_progress = true, .lines = &shipped, .line_count = 1};
+    transfer_record_encode(&value, &transfer);
+    check_every_damage(&value, 4, take_transfer_of_version_5);
+    const struct count_line counted = {
+        .is_counted = true, .from = {7, 1}, .is_by_lot = true, .lots = lots};
+    count_line_encode(&value, &counted);
+    check_every_damage(&value, 4, take_count_line);
+    const struct history_record adjusted = {
+        .op = HISTORY_ADJUST, .has_available = true, .blocked_after = 3, .lots = lots};
+    history_record_encode(&value, &adjusted);
+    check_every_damage(&value, 4, take_history);
+    buffer_free(&list);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -953,6 +1005,7 @@ int main(void)
         cmocka_unit_test(stocks_and_history_come_back),
         cmocka_unit_test(requests_come_back),
         cmocka_unit_test(what_waits_comes_back),
+        cmocka_unit_test(records_with_lots_refuse_damage),
         cmocka_unit_test(counts_come_back),
         cmocka_unit_test(the_bytes_of_a_stock_are_pinned),
         cmocka_unit_test(keys_come_apart_again),
