@@ -42,9 +42,9 @@ static bool fail(struct query *query)
 static bool charge_record(struct query *query)
 {
     if (*query->records_left == 0) {
-        error_refuse(
-            query->error, ERROR_ARGUMENT,
-            "these SKUs have too many warehouses or arrivals for one response; request fewer SKUs");
+        error_refuse(query->error, ERROR_ARGUMENT,
+                     "these SKUs have too many warehouses, arrivals or lots for one response; "
+                     "request fewer SKUs");
         return fail(query);
     }
     --*query->records_left;
@@ -136,18 +136,32 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
+/* Sets the totals of the stock level's lots as of the requested time. */
+static void project_lots(struct query *query, struct stock_key level, struct stock_record *stock)
+{
+    struct ledger *ledger = query->ledger;
+    struct stock_slot slot = {.key = level, .record = *stock};
+    record_cache_clear(&ledger->cache);
+    const struct level_lots *lots = ledger_load_lots(ledger, &slot);
+    level_lots_set_totals(lots, larger(query->by->by_ms, ledger_now_ms(ledger)), stock);
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        if (!charge_record(query)) {
+            return;
+        }
+    }
+}
+
 /* Returns the quantity that would be available if all arrivals due by the requested time were on
  * hand. Like stock_available, it excludes holds, safety stock and backorders. Arrivals repay a
  * shortfall first. Lots count in the state that they will have at that time. */
-static int64_t promisable(struct ledger *ledger, struct bytes sku,
-                          const struct ledger_stock_place *place, int64_t by_ms)
+static int64_t promisable(struct query *query, struct bytes sku,
+                          const struct ledger_stock_place *place)
 {
+    const struct ledger *ledger = query->ledger;
+    int64_t by_ms = query->by->by_ms;
     struct stock_record then = place->stock;
     if (then.has_lots != 0) {
-        struct stock_slot slot = {.key = {sku, place->warehouse}, .record = then};
-        record_cache_clear(&ledger->cache);
-        level_lots_set_totals(ledger_load_lots(ledger, &slot), larger(by_ms, ledger_now_ms(ledger)),
-                              &then);
+        project_lots(query, (struct stock_key){sku, place->warehouse}, &then);
     }
     if (!ledger_has(ledger, FEATURE_SIGNED_STOCK) || place->arriving == 0) {
         then.on_hand += place->arriving;
@@ -166,17 +180,17 @@ static int64_t promisable(struct ledger *ledger, struct bytes sku,
     return stock_available(&then);
 }
 
-static bool sum_places(struct ledger *ledger, struct bytes sku, uint32_t count,
-                       const struct ledger_promise_time *by, struct ledger_stock_sum *sum,
-                       struct error *error)
+static bool sum_places(struct query *query, struct bytes sku, struct ledger_stock_sum *sum)
 {
+    struct ledger *ledger = query->ledger;
+    uint32_t count = query->count;
     const struct ledger_arrival *arrivals = ledger->arrivals.items;
-    for (uint32_t i = 0; i < count; i++) {
+    for (uint32_t i = 0; i < count && !query->failed; i++) {
         struct ledger_stock_place *place = &ledger->places.items[i];
         place->arrivals = place->arrival_count > 0 ? arrivals : NULL;
         arrivals += place->arrival_count;
         place->disabled = place->stock.disabled = ledger_is_disabled(ledger, place->warehouse);
-        place->promisable = by != NULL ? promisable(ledger, sku, place, by->by_ms) : 0;
+        place->promisable = query->by != NULL ? promisable(query, sku, place) : 0;
         add(&sum->on_hand, place->stock.on_hand);
         add(&sum->reserved, place->stock.reserved);
         add(&sum->available, stock_available(&place->stock));
@@ -188,7 +202,7 @@ static bool sum_places(struct ledger *ledger, struct bytes sku, uint32_t count,
     }
     sum->places = ledger->places.items;
     sum->place_count = count;
-    return ledger_take_error(ledger, error);
+    return ledger_take_error(ledger, query->error) && !query->failed;
 }
 
 static bool scan(struct query *query, enum ledger_kind kind, struct bytes sku, store_visit visit)
@@ -216,7 +230,7 @@ bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct
     }
     return scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
            (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
-           sum_places(ledger, sku, query.count, by, sum, error);
+           sum_places(&query, sku, sum);
 }
 
 bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,

@@ -204,9 +204,25 @@ static void documents_and_results_have_a_size_limit(void **state)
     fixture_close(&fixture);
 }
 
+static void lots_count_against_the_records_of_a_promise(void **state)
+{
+    (void)state;
+    const struct ledger_promise_time by = {.now_ms = FIXTURE_START_MS, .by_ms = FIXTURE_START_MS};
+    struct fixture fixture;
+    struct ledger_stock_sum sum;
+    struct error error;
+    fixture_open(&fixture);
+    fixture_run(&fixture, "set A 9 lots=L:9 => OK ...\n");
+    assert_false(ledger_sum_stock(fixture.ledger, TEXT("A"), &by, &(uint32_t){9}, &sum, &error));
+    assert_int_equal(error.kind, ERROR_ARGUMENT);
+    assert_true(ledger_sum_stock(fixture.ledger, TEXT("A"), &by, &(uint32_t){10}, &sum, &error));
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
+        cmocka_unit_test(lots_count_against_the_records_of_a_promise),
         cmocka_unit_test(an_observation_by_lot_reads_a_limited_number_of_rows),
         cmocka_unit_test(documents_and_results_have_a_size_limit),
     };
