@@ -34,6 +34,7 @@ storage_sources = [storage_log_sources, files(
   'state/overlay_order.c',
   'state/throttle.c', 'state/prefetch.c',
   'state/read_ahead.c',
+  'state/sequential_gets.c',
   'state/memtables.c',
   'state/state_db.c',
   'state/state_db_interface.c',

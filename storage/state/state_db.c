@@ -150,6 +150,7 @@ static void free_db(struct state_db *db)
     }
     if (db->memtables != NULL) {
         prefetch_free(db->prefetch);
+        sequential_gets_free(db->reader.layers.sequential);
         read_ahead_free(db->reader.layers.ahead);
         memtables_free(db->memtables);
         hot_records_free(db->hot);
@@ -251,6 +252,7 @@ static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
     db->prefetch = prefetch_new(db->db);
     db->reader.layers.ahead = read_ahead_new(db->db);
+    db->reader.layers.sequential = sequential_gets_new(db->db, NULL);
     db->reader.layers.hot = db->hot;
     db->reader.layers.memtables = db->memtables;
     db->reader.layers.view = memtables_newest(db->memtables);
@@ -487,6 +489,7 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
     state_reader_release(&db->reader);
     db->failed = !memtables_commit(db->memtables, db->pending, applied_index, error);
     if (memtables_has_dropped_table(db->memtables)) {
+        sequential_gets_invalidate(db->reader.layers.sequential);
         read_ahead_invalidate(db->reader.layers.ahead);
     }
     hot_records_commit(db->hot, db->pending);
@@ -565,8 +568,14 @@ bool state_db_should_prefetch(const struct state_db *db)
 
 void state_db_prefetch_add(struct state_db *db, struct bytes key)
 {
-    if (!state_reader_has_in_memory(&db->reader, LEDGER_KIND_STOCK, key)) {
+    if (state_reader_has_in_memory(&db->reader, LEDGER_KIND_STOCK, key)) {
+        return;
+    }
+    enum sequential_result result = state_reader_cache_stock(&db->reader, key);
+    if (result == SEQUENTIAL_UNKNOWN) {
         prefetch_add(db->prefetch, LEDGER_KIND_STOCK, key);
+    } else if (result == SEQUENTIAL_FOUND) {
+        db->stock_prefetched++;
     }
 }
 
@@ -618,6 +627,7 @@ struct state_db_view *state_db_view_open(struct state_db *db)
         memtables_freeze(db->memtables, &view->memtables);
         layers = (struct memory_layers){.memtables = db->memtables, .view = &view->memtables};
     }
+    layers.sequential = sequential_gets_new(db->db, view->snapshot);
     state_reader_open(&view->reader, db->db, db->path, &layers);
     rocksdb_readoptions_set_snapshot(view->reader.options, view->snapshot);
     /* Views are used for long scans, which would evict useful blocks from the cache. */
@@ -629,6 +639,7 @@ struct state_db_view *state_db_view_open(struct state_db *db)
 void state_db_view_close(struct state_db_view *view)
 {
     struct state_db *owner = view->owner;
+    sequential_gets_free(view->reader.layers.sequential);
     state_reader_close(&view->reader);
     rocksdb_release_snapshot(owner->db, view->snapshot);
     if (owner->memtables != NULL) {

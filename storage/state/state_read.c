@@ -101,6 +101,51 @@ bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind,
     return find_change(&reader->layers, &hashed, &value) != OVERLAY_UNCHANGED;
 }
 
+enum sequential_result state_reader_cache_stock(struct state_reader *reader, struct bytes key)
+{
+    struct bytes value;
+    set_key(&reader->key, LEDGER_KIND_STOCK, key);
+    enum sequential_result result =
+        sequential_gets_find(reader->layers.sequential, buffer_bytes(&reader->key), &value);
+    if (result == SEQUENTIAL_UNKNOWN) {
+        return result;
+    }
+    const struct overlay_key hashed = overlay_key_of(LEDGER_KIND_STOCK, key);
+    if (result == SEQUENTIAL_FOUND) {
+        hot_records_put(reader->layers.hot, &hashed, value);
+    } else {
+        hot_records_put_absent(reader->layers.hot, &hashed);
+    }
+    return result;
+}
+
+/* Looks up reader->key. */
+static enum store_result get_from_files(struct state_reader *reader, struct bytes *value,
+                                        struct error *error)
+{
+    if (reader->layers.sequential != NULL) {
+        enum sequential_result result =
+            sequential_gets_find(reader->layers.sequential, buffer_bytes(&reader->key), value);
+        if (result != SEQUENTIAL_UNKNOWN) {
+            return result == SEQUENTIAL_FOUND ? STORE_FOUND : STORE_ABSENT;
+        }
+    }
+    char *message = NULL;
+    reader->pinned = rocksdb_get_pinned(reader->db, reader->options, (char *)reader->key.data,
+                                        reader->key.len, &message);
+    if (message != NULL) {
+        state_fail(error, reader->path, "read", message);
+        return STORE_ERROR;
+    }
+    if (reader->pinned == NULL) {
+        return STORE_ABSENT;
+    }
+    size_t len;
+    const char *data = rocksdb_pinnableslice_value(reader->pinned, &len);
+    *value = bytes_of(data, len);
+    return STORE_FOUND;
+}
+
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error)
 {
@@ -115,20 +160,8 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     /* Copy the key before releasing the last value, because the key may point into that value. */
     set_key(&reader->key, kind, key);
     state_reader_release(reader);
-    char *message = NULL;
-    reader->pinned = rocksdb_get_pinned(reader->db, reader->options, (char *)reader->key.data,
-                                        reader->key.len, &message);
-    if (message != NULL) {
-        state_fail(error, reader->path, "read", message);
-        return STORE_ERROR;
-    }
-    if (reader->pinned == NULL) {
-        return STORE_ABSENT;
-    }
-    size_t len;
-    const char *data = rocksdb_pinnableslice_value(reader->pinned, &len);
-    *value = bytes_of(data, len);
-    if (reader->layers.hot != NULL) {
+    enum store_result result = get_from_files(reader, value, error);
+    if (result == STORE_FOUND && reader->layers.hot != NULL) {
         /* Use the copy of the key, because the caller's may have been released above. */
         const struct overlay_key copied = {
             hashed.hash, bytes_of(reader->key.data + 1, reader->key.len - 1), kind};
@@ -137,7 +170,7 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
             reader->stock_misses++;
         }
     }
-    return STORE_FOUND;
+    return result;
 }
 
 /* ---- scans ---- */

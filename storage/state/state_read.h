@@ -18,6 +18,7 @@
 #include "ledger/store.h"
 #include "memtables.h"
 #include "read_ahead.h"
+#include "sequential_gets.h"
 
 /* The in-memory layers that are consulted before RocksDB. NULL layers are skipped. */
 struct memory_layers {
@@ -27,6 +28,7 @@ struct memory_layers {
     const struct memtables_view *view; /* the view of `memtables` to read */
     const struct id_filter *ids;       /* filter of the ids in the files; consulted last */
     struct read_ahead *ahead;          /* replaces RocksDB's iterator in forward scans of queues */
+    struct sequential_gets *sequential;
 };
 
 struct state_reader {
@@ -49,6 +51,9 @@ void state_reader_close(struct state_reader *reader);
 
 /* Returns true if a get of this key would be answered from memory. */
 bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind, struct bytes key);
+/* If a sequential read covers this stock level, caches it or its absence in layers.hot. The key
+ * must not be in memory. */
+enum sequential_result state_reader_cache_stock(struct state_reader *reader, struct bytes key);
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error);
 /* The range of a scan, with bounds as defined in ledger/store.h. */

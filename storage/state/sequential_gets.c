@@ -1,0 +1,256 @@
+/*
+ * sequential_gets.c - see sequential_gets.h.
+ *
+ * A feed interleaves several ascending sequences: the stock levels, its own import's records, and
+ * those of earlier imports. Each sequence is identified by its upper bound, and has its own window.
+ */
+#include "sequential_gets.h"
+
+#include <stdlib.h>
+
+#include "ledger/store.h"
+
+enum {
+    SEQUENCES = 8,
+    WINDOW_RECORDS = 1024,
+    WINDOW_BYTES = 128 << 10,
+    IMPORT_PREFIX_BYTES = 1 + 8, /* the kind and the import's tag */
+    /* The numbers of ascending keys after which a window is read: at first, after a window that
+     * paid off, and at most. Each wasted window doubles the number. */
+    FIRST_RUN = 256,
+    MIN_RUN = 16,
+    MAX_RUN = 16384,
+    /* The cost of a window, in gets: one seek, and its records. */
+    SEEK_COST_GETS = 32,
+    RECORDS_PER_GET = 6,
+    /* A purged import leaves millions of tombstones. A window ends at a run of this many. */
+    MAX_SKIPPED_KEYS = 256,
+};
+
+struct window_record {
+    uint32_t offset; /* of the key in `data`; the value follows it */
+    uint32_t key_len;
+    uint32_t value_len;
+};
+
+struct sequence {
+    struct buffer bound;
+    uint64_t last_use;
+    struct buffer last_key;
+    uint64_t run; /* the number of consecutive keys in ascending order */
+    uint64_t required_run;
+    /* The window has every record in [from, to). There is no window if `to` is empty. */
+    struct buffer from;
+    struct buffer to;
+    struct buffer data;
+    struct buffer records; /* struct window_record */
+    size_t next;           /* the record after the last one found */
+    uint64_t hits;
+};
+
+struct sequential_gets {
+    rocksdb_t *db;
+    rocksdb_readoptions_t *options;
+    uint64_t uses;
+    struct sequence sequences[SEQUENCES];
+};
+
+struct sequential_gets *sequential_gets_new(rocksdb_t *db, const rocksdb_snapshot_t *snapshot)
+{
+    struct sequential_gets *gets = memory_zalloc(sizeof *gets);
+    gets->db = db;
+    gets->options = rocksdb_readoptions_create();
+    rocksdb_readoptions_set_snapshot(gets->options, snapshot);
+    rocksdb_readoptions_set_total_order_seek(gets->options, 1);
+    rocksdb_readoptions_set_fill_cache(gets->options, 0);
+    rocksdb_readoptions_set_max_skippable_internal_keys(gets->options, MAX_SKIPPED_KEYS);
+    return gets;
+}
+
+void sequential_gets_free(struct sequential_gets *gets)
+{
+    for (size_t i = 0; i < SEQUENCES; i++) {
+        struct sequence *sequence = &gets->sequences[i];
+        buffer_free(&sequence->bound);
+        buffer_free(&sequence->last_key);
+        buffer_free(&sequence->from);
+        buffer_free(&sequence->to);
+        buffer_free(&sequence->data);
+        buffer_free(&sequence->records);
+    }
+    rocksdb_readoptions_destroy(gets->options);
+    free(gets);
+}
+
+void sequential_gets_invalidate(struct sequential_gets *gets)
+{
+    for (size_t i = 0; i < SEQUENCES; i++) {
+        buffer_clear(&gets->sequences[i].to);
+    }
+}
+
+static void assign(struct buffer *buffer, struct bytes bytes)
+{
+    buffer_clear(buffer);
+    buffer_append_bytes(buffer, bytes);
+}
+
+/* ---- sequences ---- */
+
+/* Writes the upper bound of the key's sequence. Returns its length, or 0 if the key is in none. */
+static size_t bound_of(struct bytes key, uint8_t bound[IMPORT_PREFIX_BYTES + 1])
+{
+    uint8_t kind = key.data[0];
+    if (kind == LEDGER_KIND_STOCK || kind == LEDGER_KIND_ITEM) {
+        bound[0] = (uint8_t)(kind + 1);
+        return 1;
+    }
+    if (kind != LEDGER_KIND_IMPORT || key.len < IMPORT_PREFIX_BYTES) {
+        return 0;
+    }
+    /* The import's own record is read between those of its levels, so it is a separate sequence. */
+    memcpy(bound, key.data, IMPORT_PREFIX_BYTES);
+    bound[IMPORT_PREFIX_BYTES] = key.len == IMPORT_PREFIX_BYTES ? 0 : UINT8_MAX;
+    return IMPORT_PREFIX_BYTES + 1;
+}
+
+/* A new sequence replaces the least recently used one. */
+static struct sequence *sequence_of(struct sequential_gets *gets, struct bytes bound)
+{
+    struct sequence *oldest = &gets->sequences[0];
+    for (size_t i = 0; i < SEQUENCES; i++) {
+        struct sequence *sequence = &gets->sequences[i];
+        if (bytes_equal(buffer_bytes(&sequence->bound), bound)) {
+            return sequence;
+        }
+        oldest = sequence->last_use < oldest->last_use ? sequence : oldest;
+    }
+    assign(&oldest->bound, bound);
+    buffer_clear(&oldest->to);
+    oldest->run = 0;
+    oldest->required_run = FIRST_RUN;
+    return oldest;
+}
+
+/* ---- windows ---- */
+
+static size_t record_count(const struct sequence *sequence)
+{
+    return sequence->records.len / sizeof(struct window_record);
+}
+
+static const struct window_record *record_at(const struct sequence *sequence, size_t at)
+{
+    const struct window_record *records = (const void *)sequence->records.data;
+    return &records[at];
+}
+
+static struct bytes key_at(const struct sequence *sequence, size_t at)
+{
+    const struct window_record *record = record_at(sequence, at);
+    return bytes_of(sequence->data.data + record->offset, record->key_len);
+}
+
+static void copy_record(struct sequence *sequence, const rocksdb_iterator_t *iterator)
+{
+    size_t key_len;
+    size_t value_len;
+    const char *key = rocksdb_iter_key(iterator, &key_len);
+    const char *value = rocksdb_iter_value(iterator, &value_len);
+    const struct window_record record = {(uint32_t)sequence->data.len, (uint32_t)key_len,
+                                         (uint32_t)value_len};
+    buffer_append(&sequence->records, &record, sizeof record);
+    buffer_append(&sequence->data, key, key_len);
+    buffer_append(&sequence->data, value, value_len);
+}
+
+static void read_window(struct sequential_gets *gets, struct sequence *sequence, struct bytes from)
+{
+    assign(&sequence->from, from);
+    buffer_clear(&sequence->to);
+    buffer_clear(&sequence->data);
+    buffer_clear(&sequence->records);
+    sequence->next = 0;
+    sequence->hits = 0;
+    rocksdb_readoptions_set_iterate_upper_bound(gets->options, (const char *)sequence->bound.data,
+                                                sequence->bound.len);
+    rocksdb_iterator_t *iterator = rocksdb_create_iterator(gets->db, gets->options);
+    rocksdb_iter_seek(iterator, (const char *)from.data, from.len);
+    while (rocksdb_iter_valid(iterator) && record_count(sequence) < WINDOW_RECORDS &&
+           sequence->data.len < WINDOW_BYTES) {
+        copy_record(sequence, iterator);
+        rocksdb_iter_next(iterator);
+    }
+    char *failure = NULL;
+    rocksdb_iter_get_error(iterator, &failure);
+    if (failure == NULL && !rocksdb_iter_valid(iterator)) {
+        assign(&sequence->to, buffer_bytes(&sequence->bound));
+    } else if (record_count(sequence) > 0) {
+        assign(&sequence->to, key_at(sequence, record_count(sequence) - 1));
+        buffer_append(&sequence->to, "", 1); /* the smallest key after the last record */
+    }
+    rocksdb_free(failure);
+    rocksdb_iter_destroy(iterator);
+}
+
+static bool covers(const struct sequence *sequence, struct bytes key)
+{
+    return sequence->to.len > 0 && bytes_compare(key, buffer_bytes(&sequence->to)) < 0 &&
+           bytes_compare(key, buffer_bytes(&sequence->from)) >= 0;
+}
+
+static enum sequential_result search_window(struct sequence *sequence, struct bytes key,
+                                            struct bytes *value)
+{
+    size_t low = 0;
+    size_t high = record_count(sequence);
+    /* A binary search whose first guess is the record after the last one found. */
+    for (size_t at = sequence->next < high ? sequence->next : 0; low < high;
+         at = (low + high) / 2) {
+        struct bytes found = key_at(sequence, at);
+        int order = bytes_compare(found, key);
+        if (order == 0) {
+            sequence->next = at + 1;
+            *value = bytes_of(found.data + found.len, record_at(sequence, at)->value_len);
+            return SEQUENTIAL_FOUND;
+        }
+        if (order < 0) {
+            low = at + 1;
+        } else {
+            high = at;
+        }
+    }
+    return SEQUENTIAL_ABSENT;
+}
+
+enum sequential_result sequential_gets_find(struct sequential_gets *gets, struct bytes key,
+                                            struct bytes *value)
+{
+    uint8_t bound[IMPORT_PREFIX_BYTES + 1];
+    size_t bound_len = bound_of(key, bound);
+    if (bound_len == 0) {
+        return SEQUENTIAL_UNKNOWN;
+    }
+    struct sequence *sequence = sequence_of(gets, bytes_of(bound, bound_len));
+    sequence->last_use = ++gets->uses;
+    sequence->run =
+        bytes_compare(key, buffer_bytes(&sequence->last_key)) >= 0 ? sequence->run + 1 : 0;
+    assign(&sequence->last_key, key);
+    bool is_covered = covers(sequence, key);
+    if (!is_covered && sequence->run >= sequence->required_run) {
+        read_window(gets, sequence, key);
+        is_covered = covers(sequence, key);
+        /* The window counts as wasted until it has had enough hits. */
+        sequence->run = 0;
+        if (sequence->required_run < MAX_RUN) {
+            sequence->required_run *= 2;
+        }
+    }
+    if (!is_covered) {
+        return SEQUENTIAL_UNKNOWN;
+    }
+    if (++sequence->hits == SEEK_COST_GETS + record_count(sequence) / RECORDS_PER_GET) {
+        sequence->required_run = MIN_RUN;
+    }
+    return search_window(sequence, key, value);
+}
