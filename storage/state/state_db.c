@@ -630,6 +630,7 @@ struct state_db_view *state_db_view_open(struct state_db *db)
     layers.sequential = sequential_gets_new(db->db, view->snapshot);
     state_reader_open(&view->reader, db->db, db->path, &layers);
     rocksdb_readoptions_set_snapshot(view->reader.options, view->snapshot);
+    view->reader.is_frozen = true;
     /* Views are used for long scans, which would evict useful blocks from the cache. */
     rocksdb_readoptions_set_fill_cache(view->reader.options, 0);
     atomic_fetch_add(&db->views, 1);

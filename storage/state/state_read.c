@@ -63,9 +63,18 @@ void state_reader_release(struct state_reader *reader)
     }
 }
 
+static void drop_history_iterator(struct state_reader *reader)
+{
+    if (reader->history_iterator != NULL) {
+        rocksdb_iter_destroy(reader->history_iterator);
+        reader->history_iterator = NULL;
+    }
+}
+
 void state_reader_close(struct state_reader *reader)
 {
     state_reader_release(reader);
+    drop_history_iterator(reader);
     rocksdb_readoptions_destroy(reader->options);
     buffer_free(&reader->key);
     buffer_free(&reader->bound);
@@ -178,6 +187,8 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 /* Changes are fetched in batches. The first batch is small, because many scans need few records. */
 #define FIRST_FETCH 8u
 #define MAX_FETCH   64u
+/* A shared iterator is replaced regularly, because it pins files that compaction has replaced. */
+#define SCANS_PER_ITERATOR 64u
 /* The pending overlay and the memtables. */
 #define SOURCES (1 + STATE_WRITE_BUFFERS)
 
@@ -379,15 +390,22 @@ static void merge(struct walk *walk, store_visit visit, void *context)
 
 /* Scans from reader->key to reader->bound with a RocksDB iterator. Returns RocksDB's error message,
  * or NULL on success. */
-static char *merge_with_iterator(const struct state_reader *reader, struct walk *walk,
-                                 store_visit visit, void *context)
+static char *merge_with_iterator(struct state_reader *reader, struct walk *walk, store_visit visit,
+                                 void *context)
 {
     rocksdb_readoptions_t *options = reader->options;
     rocksdb_readoptions_set_iterate_lower_bound(options, (char *)reader->key.data, reader->key.len);
     rocksdb_readoptions_set_iterate_upper_bound(options, (char *)reader->bound.data,
                                                 reader->bound.len);
     walk->cursor = (struct read_ahead_cursor){0};
-    walk->iterator = rocksdb_create_iterator(reader->db, options);
+    bool is_shared = reader->is_frozen && !walk->back && reader->key.data[0] == LEDGER_KIND_HISTORY;
+    if (is_shared && reader->history_iterator != NULL) {
+        /* It points to the bounds in `options`, and reads them again when it seeks. */
+        walk->iterator = reader->history_iterator;
+        reader->history_iterator = NULL;
+    } else {
+        walk->iterator = rocksdb_create_iterator(reader->db, options);
+    }
     if (walk->back) {
         rocksdb_iter_seek_to_last(walk->iterator); /* the last key below the upper bound */
     } else {
@@ -396,7 +414,11 @@ static char *merge_with_iterator(const struct state_reader *reader, struct walk 
     merge(walk, visit, context);
     char *message = NULL;
     rocksdb_iter_get_error(walk->iterator, &message);
-    rocksdb_iter_destroy(walk->iterator);
+    if (is_shared && message == NULL && ++reader->history_scans % SCANS_PER_ITERATOR != 0) {
+        reader->history_iterator = walk->iterator;
+    } else {
+        rocksdb_iter_destroy(walk->iterator);
+    }
     rocksdb_readoptions_set_iterate_lower_bound(options, NULL, 0);
     rocksdb_readoptions_set_iterate_upper_bound(options, NULL, 0);
     return message;
@@ -431,6 +453,11 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     copied.to =
         range->to.len > 0 ? bytes_of(reader->bound.data + 1, reader->bound.len - 1) : range->to;
     state_reader_release(reader);
+    /* Reports alternate between stock levels and history. A reader that scans other kinds, such as
+     * the audit, may not return to the history for minutes. */
+    if (range->kind != LEDGER_KIND_HISTORY && range->kind != LEDGER_KIND_STOCK) {
+        drop_history_iterator(reader);
+    }
     struct walk walk;
     begin_changes(&walk, &reader->layers, &copied);
     bool reads_ahead =

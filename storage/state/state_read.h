@@ -40,6 +40,11 @@ struct state_reader {
     struct buffer key;
     struct buffer bound;
     uint64_t stock_misses; /* stock levels that were read from the files; reset by the owner */
+    /* Set by the owner if `options` has a snapshot. Forward scans of the history then share an
+     * iterator, so a seek does not read and decompress each file's current block again. */
+    bool is_frozen;
+    rocksdb_iterator_t *history_iterator;
+    unsigned history_scans;
 };
 
 /* `path` and the layers in `layers` must outlive the reader. */
