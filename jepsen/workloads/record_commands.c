@@ -78,6 +78,9 @@ static enum event_function function_of(hf_command_kind kind)
     case HF_ADD_TOKEN:
     case HF_REMOVE_TOKEN:
     case HF_REMOVE_QUOTA:
+    case HF_PUT_LOT:
+    case HF_BLOCK_LOT:
+    case HF_UNBLOCK_LOT:
     case HF_PUT_POOL:
     case HF_REMOVE_POOL:
         break;

@@ -708,6 +708,33 @@ static void an_order_has_its_terms(void **state)
     holdfast__v1__reserve_request__free_unpacked(message, NULL);
 }
 
+static void a_receipt_has_its_lots(void **state)
+{
+    const hf_named_lot lots[] = {{"L1", 2, "TEA", 3, "2020-09-13", 1600000000000}, {.lot = "L2"}};
+    hf_request request = HF_REQUEST(HF_ADJUST_STOCK);
+    const struct given_commands given = {.requests = &request, .count = 1};
+    struct error error;
+    request.command.sku = "TEA";
+    request.command.quantity = 5;
+    request.command.reason = "RECEIVE";
+    request.lots_count = 2;
+    assert_false(encode_check_commands(&given, &error));
+    request.lots = lots;
+    struct bytes encoded = encode_request(*state, &request);
+    Holdfast__V1__AdjustStockRequest *message =
+        holdfast__v1__adjust_stock_request__unpack(NULL, encoded.len, encoded.data);
+    assert_non_null(message);
+    assert_int_equal(message->n_lots, 2);
+    assert_int_equal(message->lots[0]->quantity, 2);
+    assert_string_equal(message->lots[0]->sku, "TEA");
+    assert_int_equal(message->lots[0]->warehouse, 3);
+    assert_string_equal(message->lots[0]->expires, "2020-09-13");
+    assert_int_equal(message->lots[0]->expires_at->seconds, 1600000000);
+    assert_string_equal(message->lots[1]->lot, "L2");
+    assert_null(message->lots[1]->expires_at);
+    holdfast__v1__adjust_stock_request__free_unpacked(message, NULL);
+}
+
 static void a_pool_has_its_warehouses(void **state)
 {
     const uint32_t warehouses[] = {3, 0};
@@ -786,6 +813,7 @@ int main(void)
         TEST(a_batch_is_refused_whole),
         TEST(a_complete_import_has_every_field),
         TEST(an_order_has_its_terms),
+        TEST(a_receipt_has_its_lots),
         TEST(a_pool_has_its_warehouses),
         TEST(a_dry_run_has_its_cursor),
     };

@@ -99,7 +99,7 @@ static void verdicts_are_those_of_the_proto(void **state)
 {
     (void)state;
     const ProtobufCEnumDescriptor *descriptor = &holdfast__v1__verdict__descriptor;
-    assert_int_equal(descriptor->n_values, 32);
+    assert_int_equal(descriptor->n_values, 36);
     for (unsigned i = 0; i < descriptor->n_values; i++) {
         const ProtobufCEnumValue *value = &descriptor->values[i];
         const char *expected = value->value == 0 ? "UNRECOGNISED" : value->name;

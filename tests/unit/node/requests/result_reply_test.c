@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "holdfast/v1/ledger.pb-c.h"
+#include "ledger/lot.h"
 #include "requests/result_reply.h"
 
 #define START_MS 1790000000123
@@ -41,6 +42,20 @@ static void assert_failed_lines(const Holdfast__V1__CommandResult *message,
     }
 }
 
+static void assert_lots(const Holdfast__V1__CommandResult *message, struct bytes wanted)
+{
+    struct reader in = reader_of(wanted);
+    struct lot_units units;
+    for (size_t i = 0; i < message->n_lots; i++) {
+        assert_true(lot_units_next(&in, &units));
+        assert_true(bytes_equal(bytes_of_string(message->lots[i]->lot), units.lot));
+        assert_sku(message->lots[i]->sku, units.sku);
+        assert_int_equal(message->lots[i]->warehouse, units.warehouse);
+        assert_int_equal(message->lots[i]->quantity, units.quantity);
+    }
+    assert_int_equal(reader_left(&in), 0);
+}
+
 static void assert_result(const Holdfast__V1__CommandResult *message,
                           const struct ledger_result *result)
 {
@@ -59,6 +74,7 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
         assert_int_equal(message->expires_at->nanos, result->expires_at_ms % 1000 * 1000000);
     }
     assert_failed_lines(message, result);
+    assert_lots(message, result->lots);
     assert_lines(message->placed_lines, message->n_placed_lines, result->placed_lines,
                  result->has_undo ? 0 : result->placed_line_count);
     assert_lines(message->corrected_lines, message->n_corrected_lines, result->placed_lines,
@@ -169,9 +185,14 @@ static void a_full_result_is_read_as_it_was(void **state)
         .stock_warehouse = 2,
         .stock = {.on_hand = 9, .reserved = 4, .version = 2, .created_ms = START_MS},
     };
+    const struct lot_units units = {.lot = BYTES_LITERAL("L1"), .sku = BYTES_LITERAL("A"), .warehouse = 2, .quantity = -3};
+    struct buffer lots = {0};
+    lot_units_write(&lots, &units);
+    result.lots = buffer_bytes(&lots);
     check(&result, true);
     result.has_undo = false;
     check(&result, false);
+    buffer_free(&lots);
 }
 
 static void what_is_nothing_is_left_out(void **state)
