@@ -34,7 +34,7 @@ Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads 
 """
 
 # The required fields of messages within requests.
-NEEDED = {"Line": {"sku"}, "StockKey": {"sku"}, "Grant": {"role"}}
+NEEDED = {"Line": {"sku"}, "NamedLot": {"lot"}, "StockKey": {"sku"}, "Grant": {"role"}}
 # Lines say how many, but for those that only name what is to be counted or posted.
 LINES_WITHOUT_QUANTITY = {"OpenCountRequest", "PostCountRequest"}
 
@@ -65,6 +65,9 @@ class Document:
         for name, message in self.api.messages.items():
             if short(name).endswith("Request") and short(name) not in LINES_WITHOUT_QUANTITY:
                 needed |= {f"{short(name)}.{field.name}": {"quantity"} for field in message.field if field.type_name == ".holdfast.v1.Line"}
+        for each in self.methods.values():
+            for outer, field in (path.split(".") for path in each.explicit if "." in path):
+                needed.setdefault(f"{each.request.name}.{outer}", set()).add(field)
         return needed
 
     def make(self) -> Schema:

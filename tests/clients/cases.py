@@ -439,6 +439,14 @@ class Answers(Case):
         self.assertIn("quantity is required", outcome.message)
         self.assertEqual(self.attempts(), [])
 
+    def test_absent_quantity_of_a_lot(self):
+        """A SetStock with a lot but without its quantity is refused before it is sent: it would empty the lot."""
+        self.open(needs="absence")
+        outcome = self.call("SetStock", {"sku": "A", "onHand": "5", "lots": [{"lot": "L1"}]})
+        self.assertEqual(outcome.outcome, "invalid", outcome)
+        self.assertIn("every lot requires a quantity", outcome.message)
+        self.assertEqual(self.attempts(), [])
+
     def test_too_large(self):
         """A request that no node would take is refused before it is sent."""
         self.open()

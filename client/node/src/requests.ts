@@ -72,6 +72,10 @@ function checkAbsence(method: string, request: Fields): void {
       throw new TypeError(`${quantity.field} is required`);
     }
   }
+  const statesLots = method === "setStock" || method === "submitCount";
+  if (statesLots && elements(request["lots"]).some((lot) => lot["quantity"] === undefined || lot["quantity"] === null)) {
+    throw new TypeError("every lot requires a quantity");
+  }
   const hasNoLines = Array.isArray(request["lines"]) && request["lines"].length === 0;
   if (ALL_IF_ABSENT.has(method) && hasNoLines && !isWholeMessage(method, request)) {
     throw new TypeError("lines is empty. To select all lines, omit it.");

@@ -154,6 +154,13 @@ def test_a_purchase_limit_takes_a_datetime(holdfast_client: Client) -> None:
     assert (result.verdict, result.failed_lines[0].available) == (pb.LIMIT_EXCEEDED, 1)
 
 
+def test_a_lot_takes_a_datetime(holdfast_client: Client) -> None:
+    end = datetime.datetime(2099, 3, 31, 22, tzinfo=datetime.timezone.utc)
+    lots = [{"lot": "L1", "quantity": 5, "expires": "2099-03-31", "expires_at": end}]
+    holdfast_client.set_stock(sku="MILK", on_hand=5, lots=lots).raise_for_verdict()
+    assert [row.expires_at.seconds for row in holdfast_client.list_lot_stock_iter(sku="MILK")] == [end.timestamp()]
+
+
 def test_iterators(holdfast_node: Node, holdfast_client: Client) -> None:
     skus = [f"SKU-{number}" for number in range(7)]
     holdfast_client.execute(commands=[{"set_stock": {"sku": sku, "on_hand": 1}} for sku in skus]).raise_for_verdict()

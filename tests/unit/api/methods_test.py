@@ -46,7 +46,7 @@ class Table(unittest.TestCase):
         self.assertIn("[Ledger.Extend]: list forever once in `fields`", self.problems())
 
     def test_a_misspelled_field_or_key_is_refused(self):
-        self.assertIn("has no field lines.amount", self.problems('"lines.quantity"', '"lines.amount"'))
+        self.assertIn("has no field lines.amount", self.problems("lines.quantity", "lines.amount"))
         self.assertIn("has no field skew", self.problems('required = "sku"', 'required = "skew"'))
         self.assertIn("the key scop does not apply", self.problems('scope = "stock"', 'scop = "stock"'))
 

@@ -95,8 +95,11 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
         raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it.")
     if kind == "submit_count" and any(isinstance(line, Mapping) and line.get("quantity") is None for line in lines or ()):
         raise errors.Invalid(f"{kind}: every line requires a quantity")
-    if isinstance(fields.get("purchase_limits"), list):
-        fields["purchase_limits"] = [_with_times(limit) for limit in fields["purchase_limits"]]
+    for name in ("purchase_limits", "lots"):
+        if isinstance(fields.get(name), list):
+            fields[name] = [_with_times(part) for part in fields[name]]
+    if kind in ("set_stock", "submit_count") and any(isinstance(lot, Mapping) and lot.get("quantity") is None for lot in fields.get("lots") or ()):
+        raise errors.Invalid(f"{kind}: every lot requires a quantity")
     if kind == "execute":
         if isinstance(fields.get("commands"), (str, Mapping)) and fields["commands"]:
             raise errors.Invalid(f"{kind}: commands must be a list, such as [{{'reserve': {{...}}}}]")

@@ -33,6 +33,11 @@ static void absence_is_not_zero(void **state)
         &holdfast__v1__submit_count_request__descriptor,
         "{\"count_id\": \"c\", \"lines\": [{\"sku\": \"A\", \"quantity\": 0}, {\"sku\": \"B\"}]}",
         "lines[1].quantity: this field is required; set it even if its value is 0");
+    assert_needed(&holdfast__v1__set_stock_request__descriptor,
+                  "{\"sku\": \"A\", \"onHand\": 5, \"lots\": [{\"lot\": \"L1\"}]}",
+                  "lots[0].quantity: this field is required; set it even if its value is 0");
+    assert_needed(&holdfast__v1__submit_count_request__descriptor, "{\"lots\": [{\"lot\": \"L1\"}]}",
+                  "lots[0].quantity: this field is required; set it even if its value is 0");
 }
 
 static void an_empty_list_is_not_all(void **state)
