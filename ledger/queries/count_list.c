@@ -9,8 +9,10 @@
  * returns a cursor to continue from.
  */
 #include "commands/counts/count.h"
+#include "commands/lots/lot_observations.h"
 #include "commands/stock/stock.h"
 #include "ledger/extent.h"
+#include "ledger/lot_queries.h"
 #include "records/store_access.h"
 
 enum { COUNT_CURSOR = 'q', LINE_CURSOR = 'l' };
@@ -153,6 +155,7 @@ enum {
  * are loaded, because a scan callback must not call the store. */
 struct line_list {
     struct ledger *ledger;
+    struct bytes count_id;
     struct count_record count;
     enum ledger_count_lines which;
     bool scans_stock_levels; /* scan stock levels instead of count lines */
@@ -161,6 +164,7 @@ struct line_list {
     struct buffer cursor;
     uint32_t found;    /* SKUs in the current batch */
     uint32_t examined; /* records examined in total */
+    uint32_t lot_cost; /* the work on lots, in records; it has a limit of its own */
     bool more;
     bool ended; /* the visitor stopped the listing */
     bool failed;
@@ -231,31 +235,70 @@ static bool matches_filter(const struct line_list *list, const struct ledger_cou
     case COUNT_LINES_COUNTED:
         return line->line.is_counted;
     case COUNT_LINES_DIFFERENT:
-        return line->line.is_counted && line->line.counted != line->line.expected;
+        /* The lots of a stale line cannot be compared, so they may differ. */
+        return line->line.is_counted &&
+               (line->line.counted != line->line.expected || line->lot_differences.len != 0 ||
+                (line->line.is_by_lot && line->is_stale));
     case COUNT_LINES_TO_COUNT:
         return !line->line.is_counted && !line->stock.retired;
     }
     return false;
 }
 
+struct posting_search {
+    const struct line_list *list;
+    struct bytes *lots;
+};
+
+static bool find_posting(void *context, const struct history_record *row)
+{
+    const struct posting_search *search = context;
+    if (row->op != HISTORY_COUNT || !bytes_equal(row->order_id, search->list->count_id)) {
+        return true;
+    }
+    *search->lots = record_cache_copy(&search->list->ledger->cache, row->lots);
+    return false;
+}
+
+/* Sets the lot_differences of a line that was counted by lot. A posted line takes them from its
+ * history row, and has none if that was purged or is too far back. */
+static void compare_lots(struct line_list *list, struct stock_slot *level,
+                         struct ledger_counted *line)
+{
+    struct posting_search search = {list, &line->lot_differences};
+    if (line->line.is_posted) {
+        (void)ledger_visit_dated(list->ledger, level, line->line.from, find_posting, &search);
+    } else if (!line->is_stale) {
+        line->is_stale =
+            !ledger_preview_counted_lots(list->ledger, level, &line->line, &line->lot_differences);
+    }
+    list->lot_cost +=
+        lot_list_page_cost(line->line.lots) + lot_list_page_cost(line->lot_differences);
+}
+
 static bool visit_line(struct line_list *list, struct bytes sku)
 {
-    record_cache_clear(&list->ledger->cache); /* this invalidates the texts of list->count */
-    struct count_line_slot slot = *ledger_load_count_line(list->ledger, &list->count, sku);
-    const struct stock_slot *level =
-        ledger_load_stock(list->ledger, (struct stock_key){sku, list->count.warehouse});
-    bool is_stale =
-        slot.record.is_counted && !slot.record.is_posted &&
-        ledger_review_count_line(list->ledger, &list->count, level, &slot.record) != NULL;
-    if (!ledger_take_error(list->ledger, list->error)) {
-        return false;
-    }
+    struct ledger *ledger = list->ledger;
+    uint32_t touched = ledger->touched;
+    record_cache_clear(&ledger->cache); /* this invalidates the texts of list->count */
+    struct stock_slot *level =
+        ledger_load_stock(ledger, (struct stock_key){sku, list->count.warehouse});
     struct ledger_counted line = {
         .sku = sku,
-        .line = slot.record,
+        .line = ledger_load_count_line(ledger, &list->count, sku)->record,
         .stock = level->record,
-        .is_stale = is_stale,
     };
+    line.is_stale = line.line.is_counted && !line.line.is_posted &&
+                    ledger_review_count_line(ledger, &list->count, level, &line.line) != NULL;
+    if (line.line.is_by_lot) {
+        compare_lots(list, level, &line);
+    }
+    if (level->record.has_lots != 0) {
+        list->lot_cost += ledger->touched - touched;
+    }
+    if (!ledger_take_error(ledger, list->error)) {
+        return false;
+    }
     if (matches_filter(list, &line)) {
         list->ended =
             !list->visit(list->context, &line, make_cursor(&list->cursor, LINE_CURSOR, sku));
@@ -267,8 +310,16 @@ static bool visit_batch(struct line_list *list)
 {
     struct reader skus = reader_of(buffer_bytes(&list->skus));
     while (reader_left(&skus) > 0 && !list->ended) {
-        if (!visit_line(list, read_bytes16(&skus))) {
+        struct bytes sku = read_bytes16(&skus);
+        if (!visit_line(list, sku)) {
             return false;
+        }
+        if (list->lot_cost >= LIMIT_PAGE_RECORDS) { /* end the page within the batch */
+            buffer_clear(&list->last);
+            buffer_append_bytes(&list->last, sku);
+            list->examined += list->lot_cost;
+            list->more = true;
+            break;
         }
     }
     return true;
@@ -279,8 +330,12 @@ bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
                              ledger_counted_visit visit, void *context, struct buffer *next_cursor,
                              struct error *error)
 {
-    struct line_list list = {
-        .ledger = ledger, .which = which, .visit = visit, .context = context, .error = error};
+    struct line_list list = {.ledger = ledger,
+                             .count_id = count_id,
+                             .which = which,
+                             .visit = visit,
+                             .context = context,
+                             .error = error};
     bool found;
     buffer_clear(next_cursor);
     bool ok = read_cursor(cursor, LINE_CURSOR, &list.last, error) &&

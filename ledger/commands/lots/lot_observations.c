@@ -100,8 +100,9 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
     return omitted - clamp(reported_unassigned - larger(expected_unassigned, 0), 0, omitted);
 }
 
-/* Derives the observation's lot_changes, largest_lot_change and blocked_change from the plan. */
-static void list_changes(struct measuring *measuring)
+/* Derives the observation's lot_changes, largest_lot_change and blocked_change from the plan.
+ * Returns false if the stock level would have too many lots. */
+static bool list_changes(struct measuring *measuring)
 {
     struct observation *observation = measuring->observation;
     struct lot_list changes;
@@ -119,10 +120,8 @@ static void list_changes(struct measuring *measuring)
             observation->blocked_change += larger(change, -lot_unmarked(lot));
         }
     }
-    if (table_size > LIMIT_LEVEL_LOTS) {
-        ledger_refuse_full_table(measuring->ledger, measuring->lots->level->key);
-    }
     observation->lot_changes = lot_list_encode(measuring->ledger, &changes);
+    return table_size <= LIMIT_LEVEL_LOTS;
 }
 
 const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
@@ -145,10 +144,30 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
     int64_t left_out = is_net ? blocked_then(&measuring) : plan_quantities(&measuring, command);
     observation->found += left_out;
     observation->difference += left_out;
-    if (observation->is_by_lot) {
-        list_changes(&measuring);
+    if (observation->is_by_lot && !list_changes(&measuring)) {
+        ledger_refuse_full_table(ledger, level->key);
     }
     return NULL;
+}
+
+bool ledger_preview_counted_lots(struct ledger *ledger, struct stock_slot *level,
+                                 const struct count_line *line, struct bytes *changes)
+{
+    /* A query cannot be refused, and SubmitCount accepts every lot that has no date. */
+    const struct ledger_command command = {.kind = LEDGER_SUBMIT_COUNT};
+    struct observation observation = {
+        .time_ms = line->counted_ms, .from = line->from, .lots = line->lots};
+    struct measuring measuring = {
+        .ledger = ledger, .lots = ledger_load_lots(ledger, level), .observation = &observation};
+    if (load_later_movements(&measuring) != NULL) {
+        return false;
+    }
+    (void)plan_quantities(&measuring, &command);
+    if (!list_changes(&measuring)) {
+        return false;
+    }
+    *changes = observation.lot_changes;
+    return true;
 }
 
 /* Applies the plan to one lot. Returns whether that overwrites something that the history does not

@@ -20,6 +20,10 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
 /* Applies that plan to the balances, before the observation's history row is written. */
 void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
                          const struct observation *observation);
+/* For queries: sets *changes to the changes of the lots if a line that was counted by lot is posted
+ * now. Returns false if the line cannot be posted. */
+bool ledger_preview_counted_lots(struct ledger *ledger, struct stock_slot *level,
+                                 const struct count_line *line, struct bytes *changes);
 /* Sets the lots of a submitted count line. `earlier` is the line that it adds to, or zeroed. */
 void ledger_submit_lots(struct ledger *ledger, const struct ledger_command *command,
                         struct stock_slot *level, const struct count_line *earlier,

@@ -11,6 +11,18 @@
 #include "ledger/ledger.h"
 #include "ledger/lot.h"
 
+/* Returns the cost of a list of lots to a page, as a number of examined records. Charging it bounds
+ * both the work for a page and its size. */
+static inline uint32_t lot_list_page_cost(struct bytes list)
+{
+    struct lot_units item;
+    uint32_t count = 0;
+    for (struct reader in = reader_of(list); lot_units_next(&in, &item);) {
+        count++;
+    }
+    return 2 * count;
+}
+
 /* A member that is 0 or empty does not restrict the list. */
 struct lot_filter {
     struct bytes sku;
