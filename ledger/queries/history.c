@@ -11,6 +11,7 @@
 #include "history.h"
 
 #include "base/codec.h"
+#include "ledger/lot_queries.h"
 
 enum { HISTORY_CURSOR = 'h' };
 
@@ -29,7 +30,7 @@ bool ledger_search_examine_row(struct history_search *search, struct stock_key l
                                const struct history_record *row)
 {
     const struct ledger_history_filter *filter = search->filter;
-    search->examined++;
+    search->examined += 1 + lot_list_page_cost(row->lots);
     if ((filter->warehouse == 0 || filter->warehouse == level.warehouse) &&
         ledger_history_matches(filter, row) &&
         !search->visit(search->context, level.sku, level.warehouse, row,

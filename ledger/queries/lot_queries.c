@@ -230,19 +230,17 @@ bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filte
 
 /* ---- movements ---- */
 
-/* Returns the encoded item of the filter's lot, which is empty if the list does not have it. */
-static struct bytes find_item(struct lot_search *search, struct bytes list)
+/* Returns the encoded item of a lot, which is empty if the list does not have it. */
+static struct bytes find_item(struct bytes list, struct bytes lot)
 {
-    struct bytes found = {NULL, 0};
     const uint8_t *start = list.data;
     struct lot_units item;
     for (struct reader in = reader_of(list); lot_units_next(&in, &item); start = in.next) {
-        search->examined += start != list.data; /* the row's own cost covers one lot */
-        if (bytes_equal(item.lot, search->filter->lot)) {
-            found = bytes_of(start, (size_t)(in.next - start));
+        if (bytes_equal(item.lot, lot)) {
+            return bytes_of(start, (size_t)(in.next - start));
         }
     }
-    return found;
+    return bytes_of(NULL, 0);
 }
 
 static bool visit_row(void *context, struct bytes key, struct bytes value)
@@ -259,7 +257,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         ledger_inconsistent(ledger, "invalid history key");
         return false;
     }
-    row.lots = find_item(search, row.lots);
+    search->examined += lot_list_page_cost(row.lots);
+    row.lots = find_item(row.lots, search->filter->lot);
     return row.lots.len == 0 || !matches_warehouse(search->filter, level.warehouse) ||
            search->visit.row(search->context, level.sku, level.warehouse, &row,
                              buffer_bytes(search->cursor));

@@ -9,6 +9,7 @@
  */
 #include "base/codec.h"
 #include "commands/orders/order.h"
+#include "ledger/lot_queries.h"
 #include "records/store_access.h"
 
 enum { ORDER_CURSOR = 'o', EXPIRY_CURSOR = 'e' };
@@ -59,6 +60,9 @@ static bool examine_order(struct order_list *list, uint8_t list_type, struct byt
     }
     set_cursor(list->next_cursor, list_type, key);
     list->lines += 1 + order.line_count;
+    for (uint32_t i = 0; i < order.line_count; i++) {
+        list->lines += lot_list_page_cost(order.lines[i].lots);
+    }
     order.expires_ms = ledger_reported_expiry_ms(list->ledger, &order);
     order.state = ledger_reported_state(list->ledger, &order);
     bool matches_state =

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "access/scope.h"
+#include "ledger/lot_queries.h"
 #include "query_page.h"
 #include "requests/reply_parts.h"
 
@@ -122,6 +123,9 @@ static bool visit_transfer(void *context, struct bytes id, const struct transfer
         return false;
     }
     page->records += transfer->line_count; /* every line had to be read */
+    for (uint32_t i = 0; i < transfer->line_count; i++) {
+        page->records += lot_list_page_cost(transfer->lines[i].lots);
+    }
     return page->records < LIMIT_PAGE_RECORDS || page_skip_record(page, cursor);
 }
 
