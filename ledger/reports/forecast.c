@@ -6,6 +6,8 @@
 
 #include <math.h>
 
+#include "numbers.h"
+
 #define SMOOTHING             0.3 /* the weight of the newest week */
 #define DEFAULT_SERVICE_LEVEL 0.95
 #define SHORTEST_HISTORY_MS   (2 * REPORT_WEEK_MS)
@@ -103,9 +105,10 @@ void reorder_advise(const struct reorder_rule *rule, const struct stock_record *
 {
     /* The inventory position: the units that are here or due within the lead time, minus those
      * already promised. If the stock is below zero (a shortfall), arrivals must make up for that
-     * first. */
-    int64_t position = stock_sellable(stock) - stock->observed.shortfall - stock->reserved -
-                       stock->backordered + figures->incoming_due;
+     * first. Short-dated units cannot serve new demand. */
+    int64_t position = larger(stock_sellable(stock) - stock->short_dated, 0) -
+                       stock->observed.shortfall - stock->reserved - stock->backordered +
+                       figures->incoming_due;
     int64_t reorder_point = 0;
     figures->safety_stock = stock->safety_stock;
     figures->low_stock_threshold = stock->low_stock_threshold;

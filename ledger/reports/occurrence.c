@@ -46,8 +46,9 @@ static struct level_change change_of(const struct history_record *row)
         row->op == HISTORY_POLICY ? row->safety_stock - row->safety_stock_before : 0;
     return (struct level_change){
         .on_hand = change.on_hand,
-        .unsellable = STOCK_UNSELLABLE(&change),
-        .withheld = change.reserved + change.backordered + safety_stock,
+        .unsellable = STOCK_UNSELLABLE(&change) + row->blocked_after - row->blocked_before,
+        .withheld = change.reserved + change.backordered + safety_stock + row->short_dated_after -
+                    row->short_dated_before,
         .retired = (row->op == HISTORY_RETIRE) - (row->op == HISTORY_REVIVE),
     };
 }
@@ -209,8 +210,9 @@ struct level_state occurrence_replay(struct occurrence *occurrence, interval_vis
     /* Start with the state before all rows, which is the current state minus the rows' sum. */
     struct level_change sum = {
         .on_hand = stock->on_hand - rows->on_hand,
-        .unsellable = stock_unsellable(stock) - rows->unsellable,
-        .withheld = stock->reserved + stock->backordered + stock->safety_stock - rows->withheld,
+        .unsellable = stock_unsellable(stock) + stock->blocked - rows->unsellable,
+        .withheld = stock->reserved + stock->backordered + stock->safety_stock +
+                    stock->short_dated - rows->withheld,
         .retired = stock->retired - rows->retired,
     };
     add_change(&sum, &occurrence->earlier);

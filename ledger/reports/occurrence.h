@@ -32,7 +32,7 @@ struct level_change {
     int64_t time_ms;
     int64_t on_hand;
     int64_t unsellable;
-    int64_t withheld; /* reserved and backordered units, and the safety stock */
+    int64_t withheld; /* reserved, backordered and short-dated units, and the safety stock */
     /* 1 for a retirement, -1 for a revival. */
     int64_t retired;
 };

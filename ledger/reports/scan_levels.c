@@ -19,6 +19,7 @@
 
 #include "commands/admin/warehouse.h"
 #include "commands/stock/signed_stock.h"
+#include "numbers.h"
 #include "queries/history.h"
 #include "reports/demand.h"
 #include "reports/occurrence.h"
@@ -114,7 +115,7 @@ static struct level_state state_before(const struct history_record *row,
     const struct stock_quantities before = history_before(row);
     return (struct level_state){
         .on_hand = before.on_hand,
-        .sellable = STOCK_SELLABLE(&before),
+        .sellable = larger(STOCK_SELLABLE(&before) - row->blocked_before, 0),
         .available = row->has_available ? row->available_before
                                         : before.on_hand - before.reserved - before.backordered -
                                               stock->safety_stock,
