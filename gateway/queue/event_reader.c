@@ -191,6 +191,87 @@ static bool parse_lines(struct event *event, const json_t *data, struct error *e
     return true;
 }
 
+/* ---- lots ---- */
+
+/* Reads the lot and its date. Leaves named->lot empty if the object has no lot. */
+static bool parse_lot(struct event *event, const json_t *object, hf_named_lot *named,
+                      struct error *error)
+{
+    const json_t *lot = find_field(event, object, EVENT_LOT);
+    const json_t *date = find_field(event, object, EVENT_EXPIRES);
+    *named = (hf_named_lot){.lot = id_text(event, lot), .sku = "", .expires = id_text(event, date)};
+    if (lot != NULL && !json_is_string(lot) && !json_is_integer(lot)) {
+        return error_set(error, "%s is not a string or an integer", name_of(event, EVENT_LOT));
+    }
+    if (date != NULL && !json_is_string(date)) {
+        return error_set(error, "%s is not a date. Use YYYY-MM-DD", name_of(event, EVENT_EXPIRES));
+    }
+    return *named->lot != '\0' || *named->expires == '\0' ||
+           error_set(error, "%s requires %s", name_of(event, EVENT_EXPIRES),
+                     name_of(event, EVENT_LOT));
+}
+
+/* Reads the units that belong to the lot. The lot of `adjust` and `mark` has all units. */
+static bool parse_lot_units(struct event *event, const json_t *object, hf_named_lot *named,
+                            struct error *error)
+{
+    const struct event_action *action = event->row->action;
+    hf_line line = {0};
+    if (action->is_on_stock) {
+        return action->kind != HF_SET_STOCK ||
+               parse_quantity(event, find_field(event, object, EVENT_QUANTITY), &named->quantity,
+                              error);
+    }
+    if (!parse_line(event, object, &line, error)) {
+        return false;
+    }
+    named->sku = line.sku;
+    named->quantity = line.quantity;
+    /* In a line, warehouse 0 means 1. In a lot it means any, as a shipment of a whole order needs.
+     */
+    named->warehouse = line.warehouse == 0 && action->has_lines ? 1 : line.warehouse;
+    return true;
+}
+
+/* Reads the lot of each line or, for the action `set`, the list of lots. */
+static bool parse_lots(struct event *event, const json_t *data, struct error *error)
+{
+    hf_request *request = &event->request;
+    bool is_set = request->command.kind == HF_SET_STOCK;
+    const json_t *list = find_field(event, data, is_set ? EVENT_LOTS : EVENT_LINES);
+    size_t count = json_is_array(list) ? json_array_size(list) : !is_set;
+    if (is_set && list != NULL && !json_is_array(list)) {
+        return error_set(error, "%s is not a list", name_of(event, EVENT_LOTS));
+    }
+    if (count > LIMIT_LINES) {
+        return error_set(error, "the event has more than %d lines or lots", LIMIT_LINES);
+    }
+    if ((is_set || json_is_array(list)) && find_field(event, data, EVENT_LOT) != NULL) {
+        return error_set(error, "%s must be set in the entries of %s, and not on the event",
+                         name_of(event, EVENT_LOT),
+                         name_of(event, is_set ? EVENT_LOTS : EVENT_LINES));
+    }
+    event->lots = memory_zalloc((count + 1) * sizeof *event->lots);
+    request->lots = event->lots;
+    request->by_lot = is_set && list != NULL;
+    for (size_t i = 0; i < count; i++) {
+        const json_t *object = json_is_array(list) ? json_array_get(list, i) : data;
+        hf_named_lot *named = &event->lots[request->lots_count];
+        if (!parse_lot(event, object, named, error)) {
+            return false;
+        }
+        if (*named->lot == '\0' && is_set) {
+            return error_set(error, "an entry of %s has no %s", name_of(event, EVENT_LOTS),
+                             name_of(event, EVENT_LOT));
+        }
+        if (*named->lot != '\0' && !parse_lot_units(event, object, named, error)) {
+            return false;
+        }
+        request->lots_count += *named->lot != '\0';
+    }
+    return true;
+}
+
 /* ---- times and conditions ---- */
 
 /* Finds a field in the event, or else in its envelope. */
@@ -321,6 +402,15 @@ static struct hash128 hash_lines(const struct event *event)
         int len = snprintf(numbers, sizeof numbers, "%u %" PRId64, line->warehouse, line->quantity);
         hash = hash128_add(
             hash, hash128_of_pair(bytes_of_string(line->sku), bytes_of(numbers, (size_t)len)));
+    }
+    for (size_t i = 0; i < event->request.lots_count; i++) {
+        const hf_named_lot *named = &event->lots[i];
+        struct buffer units = {0};
+        buffer_printf(&units, "lot %u %" PRId64 " %s", named->warehouse, named->quantity,
+                      named->sku);
+        hash =
+            hash128_add(hash, hash128_of_pair(bytes_of_string(named->lot), buffer_bytes(&units)));
+        buffer_free(&units);
     }
     return hash;
 }
@@ -453,6 +543,7 @@ static bool build_request(struct event *event, const struct event_source *source
     }
     if (!parse_subject(event, data, error) || !parse_time(event, root, &time_ms, error) ||
         (has_condition && !parse_condition(event, data, error)) ||
+        (event->row->fields[EVENT_LOT] != NULL && !parse_lots(event, data, error)) ||
         (action->kind == HF_SET_STOCK && !parse_observation(event, root, error))) {
         return false;
     }
@@ -499,6 +590,7 @@ void event_free(struct event *event)
 {
     json_decref(event->owned_json);
     free(event->lines);
+    free(event->lots);
     free(event->request_id);
     *event = (struct event){0};
 }

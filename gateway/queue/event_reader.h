@@ -25,6 +25,7 @@ struct event {
     const char *subject; /* the order id, the SKU of a stock event, or the import id */
     json_t *owned_json;  /* private: owns the strings that `request` points to */
     hf_line *lines;
+    hf_named_lot *lots;
     char *request_id;
 };
 

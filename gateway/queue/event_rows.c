@@ -53,8 +53,8 @@ static const char defaults[][2][20] = {
 };
 
 static const char *const field_names[EVENT_FIELDS] = {
-    "order",     "lines", "sku",         "quantity",     "warehouse", "id",         "time",
-    "condition", "from",  "destination", "orders-until", "damaged",   "inspection",
+    "order", "lines",       "sku", "quantity", "warehouse", "id",           "time",    "condition",
+    "from",  "destination", "lot", "expires",  "lots",      "orders-until", "damaged", "inspection",
 };
 
 /* ---- names ---- */
@@ -242,6 +242,32 @@ static bool check_feed_options(const struct event_rows *rows, const struct event
                             "event that an earlier line maps to set");
 }
 
+static bool check_lot_options(const struct event_row *row, struct error *error)
+{
+    hf_command_kind kind = row->action->kind;
+    bool has_list = row->fields[EVENT_LOTS] != NULL;
+    bool has_date = row->fields[EVENT_EXPIRES] != NULL;
+    if (row->fields[EVENT_LOT] == NULL) {
+        return (!has_list && !has_date) || error_set(error, "lots= and expires= require lot=");
+    }
+    if (kind == HF_SET_STOCK) {
+        if (row->net_of_confirmed || row->net_of_backordered || row->net_of_unsellable) {
+            return error_set(error, "lot= cannot be combined with net-of=");
+        }
+        return has_list || error_set(error, "with the action set, lot= requires lots=, the key of "
+                                            "a list with all lots of the stock level");
+    }
+    if (!row->action->is_on_stock && kind != HF_DEDUCT_NOW && kind != HF_DEDUCT &&
+        kind != HF_RETURN_ORDER) {
+        return error_set(error, "the action %s does not take lot=", row->action->name);
+    }
+    if (has_list) {
+        return error_set(error, "lots= applies only to the action set");
+    }
+    return !has_date || kind == HF_ADJUST_STOCK ||
+           error_set(error, "expires= applies only to the actions set and adjust");
+}
+
 /* Rejects any option that the row's action would ignore, and an invalid `as` condition. */
 static bool check_options(const struct event_row *row, struct error *error)
 {
@@ -322,7 +348,7 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
             "force=, "
             "actor=, feed=, sku-prefix=, or a field mapping: order=, lines=, sku=, quantity=, "
             "warehouse=, id=, time=, condition=, from=, destination=, orders-until=, damaged=, "
-            "inspection=",
+            "inspection=, lot=, expires=, lots=",
             word);
     }
     free(*option_slot);
@@ -358,7 +384,8 @@ static bool parse_row(struct event_rows *rows, const char *name, char *value, st
             return false;
         }
     }
-    if (!check_options(row, error) || !check_feed_options(rows, row, error)) {
+    if (!check_options(row, error) || !check_feed_options(rows, row, error) ||
+        !check_lot_options(row, error)) {
         return false;
     }
     return (rows->count <= LIMIT_EVENT_ROWS && strlen(name) <= LIMIT_ID_BYTES) ||

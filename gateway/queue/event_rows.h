@@ -39,6 +39,11 @@ enum event_field {
     EVENT_CONDITION,
     EVENT_FROM,
     EVENT_DESTINATION,
+    /* These three have no default keys, and are optional in an event, because not every SKU has
+     * lots. */
+    EVENT_LOT,
+    EVENT_EXPIRES,
+    EVENT_LOTS,
     /* The remaining fields have no default keys. If the row maps one of them, every event must
      * contain it. Otherwise the field is not read. */
     EVENT_ORDERS_UNTIL,

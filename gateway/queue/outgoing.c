@@ -232,6 +232,30 @@ static void put_version4_fields(json_t *data, const hf_v1_history_row *row)
     put_text(data, "import_id", row->import_id);
 }
 
+static void put_lots(json_t *data, const hf_v1_history_row *row)
+{
+    if (row->op == HF_OP_LOT || row->blocked_change != 0 || row->blocked_after != 0) {
+        put_number(data, "blocked_after", row->blocked_after);
+    }
+    if (row->op == HF_OP_LOT || row->short_dated_change != 0 || row->short_dated_after != 0) {
+        put_number(data, "short_dated_after", row->short_dated_after);
+    }
+    if (row->lots_count == 0) {
+        return;
+    }
+    json_t *lots = json_array();
+    for (size_t i = 0; i < row->lots_count; i++) {
+        const hf_v1_lot_units *units = row->lots[i];
+        json_t *item = json_pack("{s:s, s:I, s:b}", "lot", units->lot, "quantity",
+                                 (json_int_t)units->quantity, "assumed", units->assumed);
+        if (units->marked != 0) {
+            put_number(item, "marked", units->marked);
+        }
+        json_array_append_new(lots, item);
+    }
+    json_object_set_new(data, "lots", lots);
+}
+
 /* Adds the fields that were introduced by ledger version 5. `metadata` stays a string, as in the
  * API, because parsing it could change its numbers. */
 static void put_version5_fields(json_t *data, const hf_v1_history_row *row)
@@ -245,6 +269,7 @@ static void put_version5_fields(json_t *data, const hf_v1_history_row *row)
         put_text(data, "channel", row->channel);
         put_number(data, "quota", row->requested);
     }
+    put_lots(data, row);
     put_text(data, "metadata", row->metadata);
 }
 

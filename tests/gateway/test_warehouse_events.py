@@ -28,6 +28,11 @@ NetLevel = set net-of=backordered
 SyncedLevel = set net-of=confirmed orders-until=synced_at
 MarkedLevel = set damaged=blocked inspection=in_qa
 Complete = complete feed=Level sku-prefix=NEW-
+LotReceived = adjust lot=batch expires=best_before
+LotLevel = set lots=batches lot=batch expires=best_before
+LotShipped = deduct lot=batch
+LotSold = sell lot=batch force=yes
+LotReturned = return lot=batch
 """
 
 
@@ -126,6 +131,39 @@ class WarehouseEvents(gateways.TestCase):
         quota, unusual = changes()["QUOTA"], changes()["UNUSUAL"]
         self.assertEqual((quota["channel"], quota["quota"], quota["available_after"]), ("app", 4, 16))
         self.assertEqual((unusual["unusual_change"], unusual["metadata"]), (-9, '{"till": 7}'))
+
+    def lots(self) -> dict[str, int]:
+        rows = self.ledger.ListLotStock(ledger_pb2.ListLotStockRequest(sku=self.sku)).rows
+        return {f"{row.lot} {row.expires}".strip(): row.quantity for row in rows}
+
+    def test_events_name_lots_and_dates(self) -> None:
+        batches = [{"batch": "A", "quantity": 4, "best_before": "2099-01-31"}]
+        self.send("LotLevel", "StockSet", quantity=5, batches=batches, as_of=instant())
+        # These events differ only in their lots, and the last one is a duplicate.
+        receipt = {"quantity": 3, "occurred_at": instant()}
+        for batch in ("B", "C", "C"):
+            self.send("LotReceived", "StockAdjusted", batch=batch, best_before="2099-02-28", **receipt)
+        self.assertEqual(self.lots(), {"A 2099-01-31": 4, "B 2099-02-28": 3, "C 2099-02-28": 3, "": 1})
+        self.send("Bought", "StockConfirmed", quantity=6)
+        picked = [{"sku": self.sku, "quantity": 3, "batch": batch} for batch in "BC"]
+        self.send("LotShipped", "StockDeducted", items=picked)
+        self.send("LotReturned", "StockReturned", quantity=1, batch="C")
+        self.send("LotLevel", "StockSet", quantity=5, as_of=instant())
+        self.assertEqual(self.lots(), {"A 2099-01-31": 4, "C 2099-02-28": 1})
+
+    def test_a_recall_and_a_blocked_sale_are_published(self) -> None:
+        def changes() -> dict[str, Any]:
+            rows = (each["data"] for each in self.published("holdfast-changes"))
+            return {row["op"]: row for row in rows if row["sku"] == self.sku}
+
+        self.ledger.SetStock(set_stock(self.sku, 5, lots=[{"lot": "A", "quantity": 4}]))
+        self.ledger.BlockLot(ledger_pb2.BlockLotRequest(sku=self.sku, lot="A", request_id=self.order))
+        self.send("LotSold", "StockDeducted", quantity=1, batch="A")
+        wait_until(lambda: "BLOCKED_SALE" in changes(), changes)
+        recall, sale = changes()["LOT"], changes()["BLOCKED_SALE"]
+        self.assertEqual((recall["blocked_after"], recall["available_after"]), (4, 1))
+        self.assertEqual(sale["lots"], [{"lot": "A", "quantity": -1, "assumed": False}])
+        self.assertEqual((sale["order_id"], sale["blocked_after"]), (self.order, 3))
 
     def test_forced_orders_shipments_and_losses_are_recorded(self) -> None:
         self.ledger.SetStock(set_stock(self.sku, 1))

@@ -244,6 +244,50 @@ static void an_incomplete_observation_is_unreadable(void **state)
     assert_string_equal(read_as("set net-of=backordered", negative, &request), "");
 }
 
+static void options_for_lots_are_checked(void **state)
+{
+    (void)state;
+    assert_file_refused("E = cancel lot=batch\n", "does not take lot=");
+    assert_file_refused("E = adjust expires=until\n", "require lot=");
+    assert_file_refused("E = sell lot=batch expires=until\n", "expires= applies only");
+    assert_file_refused("E = sell lot=batch lots=all\n", "lots= applies only");
+    assert_file_refused("E = set lot=batch\n", "requires lots=");
+    assert_file_refused("E = set lot=batch lots=all net-of=confirmed\n", "net-of");
+}
+
+static void lots_are_read_only_on_request(void **state)
+{
+    (void)state;
+    hf_request request;
+    assert_string_equal(read_as("sell", "\"num\": 1, \"lot\": 7", &request), "");
+    assert_int_equal(request.lots_count, 0);
+    assert_string_equal(read_as("sell lot=lot", "\"num\": 1, \"lot\": 7", &request), "");
+    assert_int_equal(request.lots_count, 1);
+    assert_string_equal(read_as("sell lot=lot", "\"num\": 1", &request), "");
+    assert_int_equal(request.lots_count, 0);
+}
+
+static void an_unclear_lot_is_unreadable(void **state)
+{
+    (void)state;
+    static const char *const cases[][3] = {
+        {"sell lot=lot", "\"lot\": [1]", "not a string"},
+        {"sell lot=lot", "\"lot\": 1, \"items\": [{\"sku\": 1, \"num\": 1}]", "not on the event"},
+        {"adjust lot=lot expires=until", "\"until\": \"2099-01-31\"", "until requires lot"},
+        {"adjust lot=lot expires=until", "\"lot\": 1, \"until\": 2099", "not a date"},
+        {"set lot=lot lots=all", "\"lot\": 1", "not on the event"},
+        {"set lot=lot lots=all", "\"all\": {}", "not a list"},
+        {"set lot=lot lots=all", "\"all\": [{\"num\": 1}]", "has no lot"},
+        {"set lot=lot lots=all", "\"all\": [{\"lot\": 1}]", "quantity"},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        hf_request request;
+        char members[200];
+        snprintf(members, sizeof members, "\"num\": 1, \"as_of\": 1795169100, %s", cases[i][1]);
+        assert_non_null(strstr(read_as(cases[i][0], members, &request), cases[i][2]));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -260,6 +304,9 @@ int main(void)
         cmocka_unit_test(an_event_overrides_the_default_condition),
         cmocka_unit_test(marks_and_force_apply_only_on_request),
         cmocka_unit_test(an_incomplete_observation_is_unreadable),
+        cmocka_unit_test(options_for_lots_are_checked),
+        cmocka_unit_test(lots_are_read_only_on_request),
+        cmocka_unit_test(an_unclear_lot_is_unreadable),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
