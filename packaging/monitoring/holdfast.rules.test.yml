@@ -52,6 +52,7 @@ tests:
       - {series: 'holdfast_audit_violations{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="OVERCOMMITTED"}', values: "3x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="UNUSUAL"}', values: "3x360"}
+      - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="BLOCKED_SALE"}', values: "3x360"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="RESERVE"}', values: "0+100x360"}
       - {series: 'holdfast_history_waits{job="holdfast", instance="a"}', values: "0x360"}
       - {series: 'holdfast_read_only{job="holdfast", instance="a"}', values: "0x100 1x59 0x200"}
@@ -186,7 +187,9 @@ tests:
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="OVERCOMMITTED"}', values: "0x110 1x10"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="b", kind="OVERCOMMITTED"}', values: "0x110 1x10"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="UNUSUAL"}', values: "0x110 1x10"}
+      - {series: 'holdfast_stock_changes_total{job="holdfast", instance="a", kind="BLOCKED_SALE"}', values: "0x110 1x10"}
       - {series: 'holdfast_stock_changes_total{job="holdfast", instance="b", kind="UNUSUAL"}', values: "0x110 1x10"}
+      - {series: 'holdfast_stock_changes_total{job="holdfast", instance="b", kind="BLOCKED_SALE"}', values: "0x110 1x10"}
       - {series: 'holdfast_history_waits{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_read_only{job="holdfast", instance="a"}', values: "1x120"}
       - {series: 'holdfast_read_only{job="holdfast", instance="b"}', values: "1x120"}
@@ -223,6 +226,7 @@ tests:
           - {labels: '{alertname="HoldfastAuditFailed", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastStockOvercommitted"}', value: 1}
           - {labels: '{alertname="HoldfastUnusualMovement"}', value: 1}
+          - {labels: '{alertname="HoldfastBlockedLotSold"}', value: 1}
           - {labels: '{alertname="HoldfastHistoryWaits", instance="a"}', value: 1}
           - {labels: '{alertname="HoldfastReadOnly"}', value: 1}
           - {labels: '{alertname="HoldfastOverloaded", instance="a"}', value: 1}

@@ -208,6 +208,14 @@ groups:
           description: >-
             It exceeded the settings unusual_units and unusual_percent, and was applied. Its history row is followed by
             an UNUSUAL row, which names the SKU and the actor.
+      - alert: HoldfastBlockedLotSold
+        expr: max by (job) (increase(holdfast_stock_changes_total{kind="BLOCKED_SALE"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a forced sale took units of a recalled or expired lot"
+          description: >-
+            The goods may have reached a customer. The sale's history row is followed by a BLOCKED_SALE row, which
+            names the order and the lots.
       # A delivery that is booked after its first sales causes a short one.
       - alert: HoldfastShortfall
         expr: max by (job) (holdfast_stock_shortfall_levels) > 0
