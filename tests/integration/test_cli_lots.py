@@ -149,7 +149,7 @@ class Lots(CommandCase):
         self.do("stock set B 2 --lot M")
         self.do("count open c")
         self.do("count submit c A=13 B=0 --by-lot --lot A:L3 --expires 2045-05 --lot A:L2=10 --expires none --zone +02")
-        self.do("count show c", "lot L3: 3", "lot L2: 10")
+        self.do("count show c", "lot L3: 3 (+3)", "lot L1: 0 (-5)", "lot L2: 10", "SKUs with differences: 2")
         self.do("count post c")
         self.assertEqual((self.lots(), self.lots("B")), ({"L2": 10, "L3": 3}, {}))
         self.assertEqual(self.read("lot list A L3")[0]["expires_at"], "2045-05-31T22:00:00.000Z")
