@@ -1,6 +1,7 @@
 /*
- * record_fuzz.c - the ledger records that hold quotas, purchase limits and pools. A damaged one is
- * refused. One that is accepted can be used, and is accepted again after it has been encoded.
+ * record_fuzz.c - the ledger records that hold quotas, purchase limits, pools and lots. A damaged
+ * one is refused. One that is accepted can be used, and is accepted again after it has been
+ * encoded.
  *
  * The first byte of an input selects the kind of record.
  */
@@ -8,6 +9,7 @@
 #include <stdlib.h>
 
 #include "ledger/allocation.h"
+#include "ledger/lot.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -99,11 +101,37 @@ static bool recode_warehouse(struct bytes value, struct buffer *out, struct erro
     return true;
 }
 
+static bool recode_lot(struct bytes value, struct buffer *out, struct error *error)
+{
+    struct lot_record lot;
+    if (!lot_record_decode(value, &lot, error) ||
+        !lot_expiry_check(lot.expires, lot.expires_ms, error)) {
+        return false;
+    }
+    lot_record_encode(out, &lot);
+    return true;
+}
+
+static bool recode_lot_table(struct bytes value, struct buffer *out, struct error *error)
+{
+    struct lot_table table;
+    struct lot_balance balance;
+    if (!lot_table_decode(value, &table, error)) {
+        return false;
+    }
+    lot_table_begin(out, table.due_ms);
+    for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &balance);) {
+        lot_balance_write(out, &balance);
+    }
+    return true;
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     /* record_seeds.c has the same order. */
-    static const recoder recoders[] = {recode_quotas, recode_counter, recode_pool,     recode_order,
-                                       recode_stock,  recode_history, recode_warehouse};
+    static const recoder recoders[] = {recode_quotas,    recode_counter, recode_pool,
+                                       recode_order,     recode_stock,   recode_history,
+                                       recode_warehouse, recode_lot,     recode_lot_table};
     if (size < 2) {
         return -1;
     }

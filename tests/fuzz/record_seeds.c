@@ -2,6 +2,7 @@
  * record_seeds.c - one record of each kind, in the order of record_fuzz.c.
  */
 #include "ledger/allocation.h"
+#include "ledger/lot.h"
 #include "seeds.h"
 
 /* Writes the input as a seed, and begins the input of the next kind. */
@@ -39,8 +40,13 @@ static void write_quotas(struct buffer *input)
 static void write_order(struct buffer *input)
 {
     const struct purchase_limit limit = {BYTES_LITERAL("ann"), BYTES_LITERAL("A"), 2, 9};
-    const struct order_line line = {
-        .sku = BYTES_LITERAL("A"), .warehouse = 1, .reserved = 2, .draw = {{7, 1}, 2}};
+    struct buffer lots = {0};
+    lot_units_write(&lots, &(struct lot_units){.lot = BYTES_LITERAL("L"), .pinned = 2});
+    const struct order_line line = {.sku = BYTES_LITERAL("A"),
+                                    .warehouse = 1,
+                                    .reserved = 2,
+                                    .draw = {{7, 1}, 2},
+                                    .lots = buffer_bytes(&lots)};
     struct buffer limits = {0};
     purchase_limit_write(&limits, &limit);
     const struct order_record order = {.state = ORDER_ACTIVE,
@@ -51,6 +57,7 @@ static void write_order(struct buffer *input)
                                        .line_count = 1};
     order_record_encode(input, &order);
     buffer_free(&limits);
+    buffer_free(&lots);
 }
 
 void write_seeds(void)
@@ -81,6 +88,11 @@ void write_seeds(void)
     history_record_encode(&input, &row);
     finish(&input);
     warehouse_record_encode(&input, &warehouse);
+    finish(&input);
+    lot_record_encode(&input, &(struct lot_record){.expires = 20270331, .recalled_ms = 5});
+    finish(&input);
+    lot_table_begin(&input, 9);
+    lot_balance_write(&input, &(struct lot_balance){.lot = BYTES_LITERAL("L"), .quantity = 3});
     finish(&input);
     buffer_free(&input);
 }

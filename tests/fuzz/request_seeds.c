@@ -59,6 +59,9 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__get_warehouse_request__descriptor, "{\"warehouse\":1}"},
         {&holdfast__v1__list_warehouses_request__descriptor, "{}"},
         {&holdfast__v1__list_quotas_request__descriptor, "{\"sku\":\"A\",\"channel\":\"app\"}"},
+        {&holdfast__v1__list_lots_request__descriptor, "{\"pageSize\":1}"},
+        {&holdfast__v1__list_lot_stock_request__descriptor, "{\"sku\":\"A\"}"},
+        {&holdfast__v1__trace_lot_request__descriptor, "{\"sku\":\"A\",\"lot\":\"K\"}"},
         {&holdfast__v1__list_pools_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__sum_stock_request__descriptor, "{\"skus\":[\"A\"],\"pool\":\"eu\"}"},
         {&holdfast__v1__check_stock_request__descriptor,
@@ -149,6 +152,47 @@ static void write_flash_sale(void)
     buffer_free(&sale);
 }
 
+static void write_recall(void)
+{
+    static const char *const steps[][2] = {
+        {"set_stock", "{\"sku\":\"A\",\"onHand\":20,"
+                      "\"lots\":[{\"lot\":\"K\",\"quantity\":9,\"expires\":\"2025-12-24\"}],"
+                      "\"importId\":\"i\",\"requestId\":\"1\"}"},
+        {"put_lot", "{\"sku\":\"A\",\"lot\":\"L\",\"expires\":\"2026-03-31\",\"requestId\":\"2\"}"},
+        {"adjust_stock", "{\"sku\":\"A\",\"change\":5,\"reason\":\"RECEIVE\","
+                         "\"lots\":[{\"lot\":\"L\"}],"
+                         "\"requestId\":\"3\"}"},
+        {"set_policy", "{\"sku\":\"A\",\"minShelfLife\":\"60s\",\"shippingWindow\":\"3600s\","
+                       "\"requestId\":\"4\"}"},
+        {"reserve", "{\"orderId\":\"o1\",\"lines\":[{\"sku\":\"A\",\"quantity\":2}],"
+                    "\"expiresAfter\":\"2026-01-01\",\"requestId\":\"5\"}"},
+        {"block_lot", "{\"sku\":\"A\",\"lot\":\"K\",\"requestId\":\"6\"}"},
+        {"deduct", "{\"orderId\":\"o1\","
+                   "\"lots\":[{\"lot\":\"K\",\"quantity\":1}],"
+                   "\"force\":true,\"requestId\":\"7\"}"},
+        {"return_order", "{\"orderId\":\"o1\",\"lines\":[{\"sku\":\"A\",\"quantity\":1}],"
+                         "\"requestId\":\"8\"}"},
+        {"ship_transfer", "{\"transferId\":\"t\",\"lines\":[{\"sku\":\"A\",\"quantity\":2}],"
+                          "\"toWarehouse\":2,"
+                          "\"lots\":[{\"lot\":\"K\"}],"
+                          "\"requestId\":\"9\"}"},
+        {"unblock_lot", "{\"sku\":\"A\",\"lot\":\"K\",\"requestId\":\"10\"}"},
+        {"undo_import", "{\"importId\":\"i\",\"requestId\":\"11\"}"},
+        {"open_count", "{\"countId\":\"c\",\"requestId\":\"12\"}"},
+        {"submit_count", "{\"countId\":\"c\",\"lines\":[{\"sku\":\"A\",\"quantity\":4}],"
+                         "\"lots\":[{\"lot\":\"L\",\"quantity\":3}],"
+                         "\"requestId\":\"13\"}"},
+        {"post_count", "{\"countId\":\"c\",\"requestId\":\"14\"}"},
+    };
+    struct buffer input = {0};
+    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+        add_command(&input, steps[i][0], steps[i][1]);
+    }
+    add_reads(&input);
+    write_seed(buffer_bytes(&input));
+    buffer_free(&input);
+}
+
 void write_seeds(void)
 {
     static const char *const steps[][2] = {
@@ -209,4 +253,5 @@ void write_seeds(void)
     write_seed(buffer_bytes(&life));
     buffer_free(&life);
     write_flash_sale();
+    write_recall();
 }
