@@ -259,7 +259,8 @@ bool script_read_option(struct fixture *fixture, const struct words *words, cons
     } else {
         return read_observation_option(fixture, words, word, command) ||
                read_condition_option(words, word, command) || read_setting(words, word, command) ||
-               script_read_allocation_option(fixture, words, word, into) || script_read_lot_option(words, word, into);
+               script_read_allocation_option(fixture, words, word, into) ||
+               script_read_lot_option(words, word, into);
     }
     return true;
 }

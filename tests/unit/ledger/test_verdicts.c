@@ -93,8 +93,9 @@ static bool add_record(void *context, struct bytes key, struct bytes value)
 static struct hash128 records_of(const struct fixture *fixture)
 {
     static const enum ledger_kind kinds[] = {
-        LEDGER_KIND_STOCK, LEDGER_KIND_ORDER, LEDGER_KIND_HISTORY, LEDGER_KIND_WAREHOUSE,
-        LEDGER_KIND_ITEM,  LEDGER_KIND_COUNT, LEDGER_KIND_USER,    LEDGER_KIND_POOL, LEDGER_KIND_LOT, LEDGER_KIND_LOT_TABLE, LEDGER_KIND_EMPTY_LOT};
+        LEDGER_KIND_STOCK, LEDGER_KIND_ORDER,     LEDGER_KIND_HISTORY,  LEDGER_KIND_WAREHOUSE,
+        LEDGER_KIND_ITEM,  LEDGER_KIND_COUNT,     LEDGER_KIND_USER,     LEDGER_KIND_POOL,
+        LEDGER_KIND_LOT,   LEDGER_KIND_LOT_TABLE, LEDGER_KIND_EMPTY_LOT};
     struct ledger_store store = memory_store_interface(fixture->store);
     struct hash128 sum = {0};
     struct error error;

@@ -971,9 +971,12 @@ static void records_with_lots_refuse_damage(void **state)
         order_record_encode(&value, &sale);
         check_every_damage(&value, 5, take_order);
     }
-    const struct transfer_line shipped = {
-        .sku = TEXT("A"), .warehouse = 1, .quantity = 3, .shipped = 3,
-        .departure = {.first_ms = 5, .last_ms = 5}, .lots = lots};
+    const struct transfer_line shipped = {.sku = TEXT("A"),
+                                          .warehouse = 1,
+                                          .quantity = 3,
+                                          .shipped = 3,
+                                          .departure = {.first_ms = 5, .last_ms = 5},
+                                          .lots = lots};
     const struct transfer_record transfer = {
         .to_warehouse = 2, .has_progress = true, .lines = &shipped, .line_count = 1};
     transfer_record_encode(&value, &transfer);

@@ -119,6 +119,34 @@ static const struct fixture_case cases[] = {
               "sell o A=2 => OK ...\n"
               "undo i => OK restored=0 skipped=1 | A ...\n"
               "lots A => NEW=5 OLD=5 unassigned=-2\n"},
+    {"an undo names the stock level if a late movement changed a lot that the previous feed left "
+     "out",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 5 lot=NEW:5 => OK 10/0 ...\n"
+              "wait 1m\n"
+              "set A 11 import=i => OK ...\n"
+              "adjust A -2 lot=OLD occurred=-1h => OK ...\n"
+              "undo i => OK restored=0 skipped=1 | A ...\n"},
+    {"an undo names the stock level if the import replaced known marks",
+     TWO_LOTS "mark A 2 as=damaged lot=OLD => OK ...\n"
+              "set A 10 lot=NEW:10 import=i => OK ...\n"
+              "undo i => OK restored=0 skipped=1 | A ...\n"},
+    {"a late sale of a lot that the feed left out cannot take held units",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 5 lot=NEW:5 => OK 10/0 ...\n"
+              "wait 1m\n"
+              "unblock A OLD => OK existed\n"
+              "reserve o A=9 => OK ACTIVE\n"
+              "sell p A=2 lot=OLD occurred=-1h => INSUFFICIENT_STOCK ...\n"
+              "sell p A=1 lot=OLD occurred=-1h => OK ...\n"
+              "stock A => 9/9 ...\n"},
+    {"a count from before ledger version 4 cannot have lots",
+     "version 1\n"
+     "raise 3 => OK\n"
+     "set A 5 => OK ...\n"
+     "open c => OK ...\n"
+     "raise 5 => OK\n"
+     "submit c A=5 lot=L:5 => COUNT_STALE ...\n"},
 };
 
 int main(void)

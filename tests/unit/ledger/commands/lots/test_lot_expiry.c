@@ -104,7 +104,8 @@ static struct hash128 run_long_recall(bool reopens)
         "tick\ntick\ntick\ntick\n"
         "stock A@699 => 5/0 v1 blocked=5\n"
         "count x => 0\n",
-        "unblock A L => OK existed\n",
+        "unblock A L => OK existed\n"
+        "due => 0\n",
         "tick\ntick\ntick\ntick\ntick\ntick\n"
         "order waiting => ACTIVE A@700=5:0/0/0\n",
     };

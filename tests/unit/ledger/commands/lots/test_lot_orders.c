@@ -182,6 +182,10 @@ static const struct fixture_case cases[] = {
      "+ sell p A=2 B=1 => LOT_REQUIRED | B ...\n"
      "sell q A=1 => OK DEDUCTED\n"
      "history A => SET(5,0) DEDUCT(4,0) DEDUCT(3,0)\n"},
+    {"an outdated request cannot replace pins",
+     TWO_LOTS "reserve o A=2 lot=OLD => OK ...\n"
+              "reserve o A=2 lot=NEW id=r at=-24h => REQUEST_EXPIRED ...\n"
+              "lots A => NEW=5 OLD=5^2\n"},
 };
 
 int main(void)
