@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <stdlib.h>
 
+#include "lots.h"
 #include "state.h"
 
 bool limits_need_approval(const struct model *model)
@@ -82,14 +83,11 @@ static void wait_or_refuse(struct model *model, const struct ledger_command *com
                            struct ledger_result *result)
 {
     struct ledger_failed_line excess = model->excess;
-    *result = (struct ledger_result){.log_index = result->log_index,
-                                     .log_position = result->log_position};
-    model->failed.count = 0;
     if (command->order_id.len == 0 && limits_need_approval(model)) {
         result->verdict =
             adjustments_wait(model, command, excess.sku, excess.warehouse, excess.requested);
         result->adjustment = result->verdict == LEDGER_AWAITS_APPROVAL ? model->last_adjustment : 0;
-        if (command->kind == LEDGER_MARK_STOCK) {
+        if (command->kind == LEDGER_MARK_STOCK || command->kind == LEDGER_ADJUST_STOCK) {
             rules_show_stock(model, command, result);
         }
         return;
@@ -97,6 +95,27 @@ static void wait_or_refuse(struct model *model, const struct ledger_command *com
     excess.requested = llabs(excess.requested);
     *array_add(&model->failed) = excess;
     result->verdict = excess.reason;
+}
+
+static void refuse_for_lots(struct model *model, const struct ledger_command *command,
+                            struct ledger_result *result)
+{
+    result->verdict = model->lot_refusal.reason;
+    if (model->lot_refusal.sku.len != 0) {
+        *array_add(&model->failed) = model->lot_refusal;
+    }
+    rules_show_stock(model, command, result);
+    counts_show(model, command, result);
+}
+
+static void replace_result(struct model *model, const struct ledger_command *command,
+                           struct ledger_result *result)
+{
+    *result = (struct ledger_result){.log_index = result->log_index,
+                                     .log_position = result->log_position};
+    model->failed.count = 0;
+    model->is_to_be_kept = false;
+    (lots_is_refused(model) ? refuse_for_lots : wait_or_refuse)(model, command, result);
     const struct order_record *order = state_order_now(state_order(model, command->order_id));
     if (order != NULL) {
         model->worked_lines += order->line_count;
@@ -109,15 +128,19 @@ void limits_judge(struct model *model, const struct ledger_command *command,
 {
     bool is_limited =
         limits_need_approval(model) || command->lacks_stock_role || command->hold_again.len != 0;
-    bool needs_savepoint = (is_limited || command->dry_run) && !model->in_batch;
+    model->uses_lots = model->uses_lots || lots_are_used(command);
+    bool needs_savepoint = (is_limited || model->uses_lots || command->dry_run) && !model->in_batch;
     struct savepoint *savepoint = needs_savepoint ? savepoint_set(model) : NULL;
     model->excess.requested = 0;
     judge_by_kind(model, command, result);
-    bool is_exceeded = model->excess.requested != 0 && !command->dry_run;
+    lots_end_command(model, result);
+    result->lots = model->reported_lots;
+    bool is_exceeded =
+        (model->excess.requested != 0 || lots_is_refused(model)) && !command->dry_run;
     if (savepoint != NULL) {
         savepoint_end(model, savepoint, is_exceeded || command->dry_run);
     }
     if (is_exceeded) {
-        wait_or_refuse(model, command, result);
+        replace_result(model, command, result);
     }
 }

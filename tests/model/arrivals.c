@@ -2,6 +2,7 @@
  * arrivals.c - the units of an order or a transfer leave and arrive. From ledger version 5 on, the
  * two steps are compared, to find the units for which only one of them changed the books.
  */
+#include "lots.h"
 #include "state.h"
 
 /* ---- departures ---- */
@@ -83,11 +84,12 @@ static struct moved in_condition(int64_t units, enum ledger_condition condition)
 }
 
 static void discard(struct model *model, const struct booking *booking, int64_t units,
-                    bool more_follows)
+                    struct bytes lots, bool more_follows)
 {
     for (int sign = 1; sign >= -1; sign -= 2) {
         struct moved by = in_condition(sign * units, LEDGER_DAMAGED);
         by.more_follows = more_follows;
+        by.lots = sign > 0 ? lots : lots_negated(model, lots);
         state_write_row(model, booking->sku, booking->warehouse,
                         sign > 0 ? booking->op : HISTORY_WRITE_OFF, by, booking->id,
                         booking->command);
@@ -206,7 +208,8 @@ static void arrive_from_source(struct model *model, struct booking booking,
     struct comparison comparison = compare(model, &booking, &origin);
     int64_t excess = excess_of(model, &booking, &origin, &comparison);
     if (excess != 0) {
-        discard(model, &booking, excess, excess < units);
+        struct bytes kept = booking.by.lots;
+        discard(model, &booking, excess, lots_split(model, &kept, units - excess), excess < units);
         origin.away -= take_unmatched(origin.departure, excess);
         *array_add(&model->failed) = (struct ledger_failed_line){
             booking.sku, booking.warehouse, units, units - excess, LEDGER_LIMIT_EXCEEDED};
@@ -214,6 +217,7 @@ static void arrive_from_source(struct model *model, struct booking booking,
             return;
         }
         booking.by = in_condition(units - excess, condition);
+        booking.by.lots = kept;
         booking.by.occurred_ms = moved_to_ms;
         comparison = compare(model, &booking, &origin);
     }
@@ -227,11 +231,15 @@ void arrivals_arrive(struct model *model, struct booking booking, enum ledger_co
 {
     int64_t units = booking.by.on_hand;
     booking.by = in_condition(units, condition);
+    booking.by.line_lots = origin != NULL ? origin->lots : NULL;
+    if (origin != NULL || booking.command->discard) {
+        booking.by.lots = lots_choose_arriving(model, &booking, origin);
+    }
     if (booking.command->discard) {
         if (origin != NULL) {
             arrivals_destroy(model, booking.command, booking.sku, origin, units);
         }
-        discard(model, &booking, units, false);
+        discard(model, &booking, units, booking.by.lots, false);
     } else if (origin != NULL && model_version(model) >= 5) {
         arrive_from_source(model, booking, condition, *origin);
     } else {
@@ -241,4 +249,5 @@ void arrivals_arrive(struct model *model, struct booking booking, enum ledger_co
         state_move(model, booking.sku, booking.warehouse, booking.op, booking.by, booking.id,
                    booking.command);
     }
+    model->first_allowance = (struct stock_allowance){0};
 }

@@ -174,6 +174,11 @@ bool balance_has_units(struct moved units)
     return units.on_hand != 0 || units.damaged != 0 || units.inspection != 0;
 }
 
+bool balance_has_row(struct moved correction)
+{
+    return balance_has_units(correction) || correction.lots.len != 0;
+}
+
 int64_t balance_sellable(struct moved units)
 {
     return units.on_hand - units.damaged - units.inspection;

@@ -209,6 +209,7 @@ static int64_t units_of(const struct history_record *row)
                       row->inspection_before)) /
                2;
     case HISTORY_LOST:
+case HISTORY_BLOCKED_SALE:
     case HISTORY_RESERVE_FAILED:
         return row->requested;
     case HISTORY_REJECTED:
@@ -248,7 +249,7 @@ static bool compare_sums(struct ledger *ledger, const struct ledger_history_filt
         const struct history_record *row = rows[i].row;
         bool is_summed = row->op != HISTORY_POLICY && row->op != HISTORY_RETIRE &&
                          row->op != HISTORY_REVIVE && row->op != HISTORY_CREATE &&
-                         row->op != HISTORY_QUOTA;
+                         row->op != HISTORY_QUOTA && row->op != HISTORY_LOT;
         if (is_summed && row->time_ms >= filter->since_ms && row->time_ms < filter->until_ms) {
             sum_row(&expected[row->op], row);
         }

@@ -4,6 +4,7 @@
  */
 #include <inttypes.h>
 
+#include "lots.h"
 #include "state.h"
 
 static const int64_t day_ms = 86400000;
@@ -42,16 +43,19 @@ static void add_stock(const struct model *model, const struct stock *stock,
     if (now->retired || (warehouse != NULL && !warehouse->record.enabled)) {
         return;
     }
-    int64_t left = conditions_sellable(now) - now->reserved - now->safety_stock - now->backordered -
+    int64_t left = conditions_holdable(now) - now->reserved - now->safety_stock - now->backordered -
                    now->quota_remaining;
     sum->available += left > 0 ? left : 0;
+struct stock_record then = *now;
+lots_sum(model, LEVEL_OF(stock), by->by_ms, &then);
+left += conditions_holdable(&then) - conditions_holdable(now);
     if (model_version(model) >= 5 &&
         arriving != 0) { /* they repay the shortfall, and fill hidden marks */
         const struct balance balance = balance_of(now);
         int64_t on_hand =
             within_limit(now->on_hand + greater(arriving - now->observed.shortfall, 0));
         arriving = greater(on_hand - balance.marks[DAMAGED] - balance.marks[INSPECTION], 0) -
-                   conditions_sellable(now);
+                   conditions_unmarked(now);
     }
     sum->promisable += left + arriving > 0 ? left + arriving : 0;
 }

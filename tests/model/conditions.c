@@ -3,6 +3,7 @@
  * receiving them.
  */
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 bool conditions_are_used(const struct ledger_command *command)
@@ -39,9 +40,19 @@ bool conditions_same(const struct ledger_command *a, const struct ledger_command
            (a->kind != LEDGER_MARK_STOCK || a->quantity == b->quantity);
 }
 
-int64_t conditions_sellable(const struct stock_record *now)
+int64_t conditions_unmarked(const struct stock_record *now)
 {
     return now->on_hand - now->damaged - now->inspection;
+}
+
+int64_t conditions_sellable(const struct stock_record *now)
+{
+    return greater(conditions_unmarked(now) - now->blocked, 0);
+}
+
+int64_t conditions_holdable(const struct stock_record *now)
+{
+    return conditions_unmarked(now) - now->blocked - now->short_dated;
 }
 
 uint32_t conditions_destination(const struct ledger_command *command, uint32_t otherwise)
@@ -50,12 +61,13 @@ uint32_t conditions_destination(const struct ledger_command *command, uint32_t o
 }
 
 void conditions_send(struct model *model, const struct ledger_command *command,
-                     const struct want *want, struct departure *departure)
+                     const struct want *want, struct departure *departure, struct bytes *lots)
 {
     const struct moved by = {
         .on_hand = -want->quantity,
         .damaged = command->from_condition == LEDGER_DAMAGED ? -want->quantity : 0,
         .inspection = command->from_condition == LEDGER_INSPECTION ? -want->quantity : 0,
+        .line_lots = lots,
     };
     arrivals_depart(model,
                     (struct booking){want->sku, want->warehouse, HISTORY_TRANSFER_OUT, by,
@@ -101,7 +113,10 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
     int64_t piles[] = {0, conditions_sellable(now), now->damaged, now->inspection};
     enum ledger_condition from =
         command->from_condition != 0 ? command->from_condition : LEDGER_SELLABLE;
-    piles[from] -= command->quantity;
+    int64_t blocked = from == LEDGER_SELLABLE
+                          ? lots_named_blocked(model, level_of_command(command), command->quantity)
+                          : 0;
+    piles[from] -= command->quantity - blocked;
     piles[command->condition] += command->quantity;
     bool is_gone =
         command->discard && from == LEDGER_SELLABLE &&
@@ -118,7 +133,8 @@ static enum ledger_verdict mark(struct model *model, const struct ledger_command
     if (piles[from] + unshown < 0 && !is_gone && !needs_no_units) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
-    if (from == LEDGER_SELLABLE && piles[from] < now->reserved && !command->force && !is_gone) {
+    if (from == LEDGER_SELLABLE && piles[from] < now->reserved && blocked < command->quantity &&
+        !command->force && !is_gone) {
         return LEDGER_BELOW_RESERVED;
     }
     struct moved by = {.on_hand = -piles[0],

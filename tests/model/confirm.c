@@ -29,8 +29,7 @@ int64_t confirm_shippable(const struct model *model, const struct want *want, bo
 {
     const struct stock_record *now =
         state_stock_now(state_stock(model, want->sku, want->warehouse));
-    int64_t units =
-        now->on_hand - now->damaged - now->inspection - (is_confirmed ? 0 : now->confirmed);
+    int64_t units = conditions_sellable(now) - (is_confirmed ? 0 : now->confirmed);
     return units > 0 ? units : 0;
 }
 

@@ -6,6 +6,7 @@
 
 #include "base/codec.h"
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 /* ---- all counts ---- */
@@ -321,7 +322,8 @@ static void submit(struct model *model, const struct ledger_command *command,
             line.version = known->line.is_posted ? line.version : known->line.version;
             line.counted_ms = known->line.is_posted ? line.counted_ms : known->line.counted_ms;
         }
-        known->line = line;
+        lots_submit(model, command, want, other_shelf(command, known), &line);
+known->line = line;
         known->blurred = 0;
     }
     result->verdict = model->failed.count == 0 ? LEDGER_OK : result->verdict;
@@ -360,15 +362,15 @@ static bool is_other_person(const struct model *model, const struct ledger_comma
 
 /* Who would post it has counted it, and what it changes needs a second person. */
 static bool is_alone(const struct model *model, const struct ledger_command *command,
-                     const struct count_line *line, const struct stock_record *now)
+                     const struct count_line *line, const struct stock_record *now, int64_t largest_lot_change)
 {
-    int64_t shortfall = model_version(model) >= 5 ? now->observed.shortfall : 0;
+int64_t shortfall = model_version(model) >= 5 ? now->observed.shortfall : 0;
     bool are_two = is_other_person(model, command, line->actor);
     for (struct reader in = reader_of(line->contributors); reader_left(&in) > 0;) {
         are_two &= is_other_person(model, command, read_bytes16(&in));
     }
     return model->settings.larger_adjustments_wait != 0 && !are_two &&
-           adjustments_is_too_large(model, line->counted - line->expected + shortfall);
+           adjustments_is_too_large(model, farther_from_zero(line->counted - line->expected + shortfall, largest_lot_change));
 }
 
 static struct sighting sighting_of(const struct model *model, const struct counting *counting,
@@ -383,14 +385,19 @@ static struct sighting sighting_of(const struct model *model, const struct count
     return (struct sighting){.time_ms = line->counted_ms,
                              .from = line->from,
                              .found = line->counted,
+.is_by_lot = line->lots.len != 0 || (line->is_by_lot && now->has_lots != 0),
+.lots = line->lots,
                              .difference = line->counted - line->expected};
 }
 
-static bool splits_returns(struct model *model, const struct counting *counting,
-                           const struct count_line *line, const struct stock *stock)
+static enum ledger_verdict judge_sighting(struct model *model, const struct ledger_command *command, const struct counting *counting, const struct count_line *line, const struct stock *stock)
 {
-    const struct sighting sighting = sighting_of(model, counting, line, state_stock_now(stock));
-    return sightings_splits_returns(model, stock, &sighting);
+const struct stock_record *now = state_stock_now(stock);
+struct sighting sighting = sighting_of(model, counting, line, now);
+if (sightings_splits_returns(model, stock, &sighting) || !lots_measure(model, command, LEVEL_OF(stock), &sighting)) {
+return LEDGER_COUNT_STALE;
+}
+return is_alone(model, command, line, now, sighting.largest_lot_change) ? LEDGER_NOT_APPROVED : LEDGER_OK;
 }
 
 static void judge_posting(struct model *model, const struct ledger_command *command,
@@ -413,10 +420,11 @@ static void judge_posting(struct model *model, const struct ledger_command *comm
         } else if (on_hand_after(&counted, now) > LIMIT_QUANTITY ||
                    counted.expected - counted.counted > LIMIT_QUANTITY) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_OVERFLOW);
-        } else if (splits_returns(model, counting, &counted, stock)) {
-            rules_fail_line(model, result, want, now->on_hand, LEDGER_COUNT_STALE);
-        } else if (is_alone(model, command, &counted, now)) {
-            rules_fail_line(model, result, want, now->on_hand, LEDGER_NOT_APPROVED);
+        } else {
+enum ledger_verdict reason = judge_sighting(model, command, counting, &counted, stock);
+if (reason != LEDGER_OK) {
+rules_fail_line(model, result, want, now->on_hand, reason);
+}
         }
     }
 }
@@ -430,7 +438,8 @@ static void post_want(struct model *model, const struct ledger_command *command,
     if (counting->record.observes) {
         counts_review(model, counting, want->sku, line, &model->worked_lines);
     }
-    const struct sighting sighting = sighting_of(model, counting, line, now);
+    struct sighting sighting = sighting_of(model, counting, line, now);
+lots_measure(model, command, LEVEL_OF(want), &sighting);
     if (model_version(model) >= 5) {
         result->removed_marks = within_limit(result->removed_marks +
                                              sightings_post_count(model, command, want, &sighting));

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 static bool good_text(struct bytes text)
@@ -74,7 +75,7 @@ bool form_is_good(const struct ledger_command *command)
         command->requested_at_ms > LIMIT_TIME_MS || !conditions_form_is_good(command)) {
         return false;
     }
-    if (!observations_form_is_good(command) || !allocation_form_is_good(command)) {
+    if (!observations_form_is_good(command) || !allocation_form_is_good(command) || !lots_form_is_good(command)) {
         return false;
     }
     switch (command->kind) {
@@ -111,6 +112,9 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_REMOVE_QUOTA:
     case LEDGER_PUT_POOL:
     case LEDGER_REMOVE_POOL:
+case LEDGER_PUT_LOT:
+case LEDGER_BLOCK_LOT:
+case LEDGER_UNBLOCK_LOT:
         return command->request_id.len > 0;
     case LEDGER_PUT_ITEM:
         return command->request_id.len > 0 && items_form_is_good(command);
@@ -159,7 +163,7 @@ bool form_is_good(const struct ledger_command *command)
 bool form_needs_request_id(const struct ledger_command *command)
 {
     return stocks_has(command->kind) || users_have(command->kind) ||
-           allocation_has(command->kind) || command->kind == LEDGER_PUT_ITEM ||
+           allocation_has(command->kind) || lots_have(command->kind) || command->kind == LEDGER_PUT_ITEM ||
            command->kind == LEDGER_BATCH || command->kind == LEDGER_APPROVE_ADJUSTMENT ||
            command->kind == LEDGER_REJECT_ADJUSTMENT || command->kind == LEDGER_CHANGE_SETTINGS ||
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||

@@ -197,8 +197,76 @@ static void stock_up(struct generator *g, struct sequence_entry *entry)
     }
 }
 
-void generate_sequence(struct sequence *sequence, struct command_pool *pool, uint64_t seed,
-                       uint32_t commands)
+static bool is_wide(uint64_t seed)
+{
+return seed % 200 == 199;
+}
+
+static bool is_campaign(uint64_t seed)
+{
+return seed % 100 == 58;
+}
+
+static void make_world(struct generator *g, struct sequence *sequence, uint64_t seed, uint32_t commands)
+{
+    if (is_wide(seed)) {
+        generator_make_wide(g, sequence);
+        return;
+    }
+    if (seed % 100 == 7) {
+        generator_make_short(g, sequence, commands);
+        return;
+    }
+    if (is_campaign(seed)) {
+        generator_make_campaign(g, sequence);
+        return;
+    }
+    if (seed % 50 == 17) {
+        generator_make_second(g, sequence, commands);
+        return;
+    }
+    if (seed % 10 == 4) {
+        generator_make_late(g, sequence, commands, seed % 40 == 34, true);
+        return;
+    }
+    if (seed % 10 == 6 || seed % 20 == 12) {
+        generator_make_late(g, sequence, commands, seed % 40 == 32, false);
+        return;
+    }
+    draw_shape(g);
+    if (seed % 10 == 3) { /* a world in which one line may be all that a stock can have */
+        g->unit = LIMIT_QUANTITY / g->shape.quantity;
+    }
+    if (g->shape.is_presale && seed % 3 != 0) { /* more wait than an entry can serve */
+        sequence->entry_lines = seed % 3 == 1 ? 20 : 50;
+    }
+    raise_version(g, generator_next_entry(g, sequence));
+    g->has_wrong_clocks = g->authenticates && seed % 4 == 1;
+    g->shape.late_chance = seed % 2 == 0 ? 0 : g->authenticates ? 500 : 30;
+    if (g->authenticates && seed % 3 == 0) {
+        g->allocation.skus = g->shape.skus;
+        g->allocation.warehouses = g->shape.warehouses;
+        g->allocation.line_units = g->shape.quantity;
+        g->allocation.level_units = g->shape.stock + (2 * g->shape.orders);
+        g->allocation.period_ms = 40 * g->shape.step_ms;
+    }
+    stock_up(g, generator_next_entry(g, sequence));
+    uint64_t made = sequence->entries[1].count;
+    while (made < commands) {
+        struct sequence_entry *entry = generator_next_entry(g, sequence);
+        uint32_t count = chance(g, g->shape.tick_chance) ? 0 : 1 + below(g, g->shape.batch);
+        for (uint32_t i = 0; i < count; i++) {
+            sequence_entry_add(entry, generator_command(g));
+        }
+        made += count;
+    }
+    for (uint32_t i = 0; i < 6; i++) { /* all that is left comes to its end */
+        g->time_ms += (int64_t[]){2 * hour_ms, 8 * day_ms, 0, 60 * day_ms, 40 * day_ms, 0}[i];
+        generator_next_entry(g, sequence);
+    }
+}
+
+static void generate(struct sequence *sequence, struct command_pool *pool, uint64_t seed, uint32_t commands, bool is_for_model)
 {
     struct generator g = {
         .random = {seed},
@@ -210,59 +278,18 @@ void generate_sequence(struct sequence *sequence, struct command_pool *pool, uin
         .unit = 1,
         .time_ms = INT64_C(1000000000000), /* as the fixture of tests/unit/ledger begins */
     };
-    if (seed % 200 == 199) {
-        generator_make_wide(&g, sequence);
-        return;
-    }
-    if (seed % 100 == 7) {
-        generator_make_short(&g, sequence, commands);
-        return;
-    }
-    if (seed % 100 == 58) {
-        generator_make_campaign(&g, sequence);
-        return;
-    }
-    if (seed % 50 == 17) {
-        generator_make_second(&g, sequence, commands);
-        return;
-    }
-    if (seed % 10 == 4) {
-        generator_make_late(&g, sequence, commands, seed % 40 == 34, true);
-        return;
-    }
-    if (seed % 10 == 6 || seed % 20 == 12) {
-        generator_make_late(&g, sequence, commands, seed % 40 == 32, false);
-        return;
-    }
-    draw_shape(&g);
-    if (seed % 10 == 3) { /* a world in which one line may be all that a stock can have */
-        g.unit = LIMIT_QUANTITY / g.shape.quantity;
-    }
-    if (g.shape.is_presale && seed % 3 != 0) { /* more wait than an entry can serve */
-        sequence->entry_lines = seed % 3 == 1 ? 20 : 50;
-    }
-    raise_version(&g, generator_next_entry(&g, sequence));
-    g.has_wrong_clocks = g.authenticates && seed % 4 == 1;
-    g.shape.late_chance = seed % 2 == 0 ? 0 : g.authenticates ? 500 : 30;
-    if (g.authenticates && seed % 3 == 0) {
-        g.allocation.skus = g.shape.skus;
-        g.allocation.warehouses = g.shape.warehouses;
-        g.allocation.line_units = g.shape.quantity;
-        g.allocation.level_units = g.shape.stock + (2 * g.shape.orders);
-        g.allocation.period_ms = 40 * g.shape.step_ms;
-    }
-    stock_up(&g, generator_next_entry(&g, sequence));
-    uint64_t made = sequence->entries[1].count;
-    while (made < commands) {
-        struct sequence_entry *entry = generator_next_entry(&g, sequence);
-        uint32_t count = chance(&g, g.shape.tick_chance) ? 0 : 1 + below(&g, g.shape.batch);
-        for (uint32_t i = 0; i < count; i++) {
-            sequence_entry_add(entry, generator_command(&g));
-        }
-        made += count;
-    }
-    for (uint32_t i = 0; i < 6; i++) { /* all that is left comes to its end */
-        g.time_ms += (int64_t[]){2 * hour_ms, 8 * day_ms, 0, 60 * day_ms, 40 * day_ms, 0}[i];
-        generator_next_entry(&g, sequence);
-    }
+make_world(&g, sequence, seed, commands);
+if (seed >= FIRST_SEED_WITH_LOTS && !is_wide(seed)) {
+generator_add_lots(&g, sequence, is_campaign(seed), is_for_model);
+}
+}
+
+void generate_sequence(struct sequence *sequence, struct command_pool *pool, uint64_t seed, uint32_t commands)
+{
+generate(sequence, pool, seed, commands, true);
+}
+
+void generate_sequence_without_model(struct sequence *sequence, struct command_pool *pool, uint64_t seed, uint32_t commands)
+{
+generate(sequence, pool, seed, commands, false);
 }

@@ -14,9 +14,16 @@
 
 #include "sequence.h"
 
+/* The worlds of this seed and all later ones have lots. */
+enum { FIRST_SEED_WITH_LOTS = 1000000 };
+
 /* About `commands` of them (a wide world has its own number). Deterministic, the same on every
  * machine. */
 void generate_sequence(struct sequence *sequence, struct command_pool *pool, uint64_t seed,
                        uint32_t commands);
+/* The same for tests of the ledger alone. A world with lots keeps its small entries, and its
+ * commands may overtake the sweep. */
+void generate_sequence_without_model(struct sequence *sequence, struct command_pool *pool,
+                                     uint64_t seed, uint32_t commands);
 
 #endif

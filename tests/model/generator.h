@@ -164,6 +164,12 @@ void generator_allocate(struct generator *g, struct ledger_command *command, boo
 /* More quotas start and end at once than one entry sweeps, in a pool of the largest size. */
 void generator_make_campaign(struct generator *g, struct sequence *sequence);
 
+/* ---- generate_lots.c ---- */
+
+/* If is_for_model is set, the result avoids what the model leaves out (lots.h). */
+void generator_add_lots(struct generator *g, struct sequence *sequence, bool has_many_levels,
+                        bool is_for_model);
+
 /* ---- generate_second.c ---- */
 
 /* Changes of stocks that need a second person. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 int64_t imports_tag(const struct ledger_command *command)
@@ -159,6 +160,7 @@ void imports_note_stock(struct model *model, const struct ledger_command *comman
         is_unchanged_feed_row(&previous->did) && now.observed.basis_ms != 0 &&
         (command->has_damaged || !was_stated_since(&now, &previous->did, DAMAGED)) &&
         (command->has_inspection || !was_stated_since(&now, &previous->did, INSPECTION)) &&
+        (sighting->is_by_lot || now.observed.lots_ms == previous->did.before.lots_ms) &&
         sighting->time_ms > stock_newest_observed_ms(&now)) {
         forgotten = previous->did;
         remove_level(model, previous);
@@ -368,7 +370,10 @@ static struct withdrawn withdraw_level(struct model *model, const struct ledger_
         withdrawn.verdict = withdraw(model, stock, level, &withdrawn.stock, &withdrawn.by);
     } else {
         withdrawn = undo_plan(model, level);
-        limits_count_size(model, command, level->sku, level->warehouse, withdrawn.signed_change);
+        limits_count_size(model, command, level->sku, level->warehouse, withdrawn.size);
+        if (withdrawn.verdict == LEDGER_OK) {
+            lots_undo(model, LEVEL_OF(level), &withdrawn);
+        }
         undo_restore_feed_row(model, level, &withdrawn.oldest);
         /* A feed row that cannot be withdrawn at least stops making older feed rows stale. */
         struct stock_observed *observed = &withdrawn.stock.observed;
@@ -385,11 +390,13 @@ static void report_level(struct model *model, const struct imported *level,
                          const struct withdrawn *withdrawn, struct undo_totals *totals)
 {
     const struct stock_record now = state_record(model, level->sku, level->warehouse);
-    bool corrects = balance_has_units(withdrawn->by);
-    bool still_counts =
-        model_version(model) >= 5 && (stock_basis_ms(&now) <= level->did.as_of_ms ||
-                                      was_stated_since(&now, &level->did, DAMAGED) ||
-                                      was_stated_since(&now, &level->did, INSPECTION));
+    bool corrects = balance_has_row(withdrawn->by);
+    bool has_stated_lots = now.observed.lots_ms != level->did.before.lots_ms &&
+                           now.observed.lots_ms <= level->did.as_of_ms;
+    bool still_counts = model_version(model) >= 5 &&
+                        (stock_basis_ms(&now) <= level->did.as_of_ms || has_stated_lots ||
+                         was_stated_since(&now, &level->did, DAMAGED) ||
+                         was_stated_since(&now, &level->did, INSPECTION));
     bool has_failed = withdrawn->verdict != LEDGER_OK &&
                       (still_counts || (level->did.flags & IMPORTED_CHANGE) != 0);
     if (has_failed || withdrawn->is_incomplete) {
@@ -433,7 +440,7 @@ static void undo_level(struct model *model, const struct ledger_command *command
     struct stock_record wanted = withdrawn.stock;
     struct moved by = withdrawn.by;
     by.occurred_ms = model->time_ms;
-    bool corrects = by.on_hand != 0 || by.damaged != 0 || by.inspection != 0;
+    bool corrects = balance_has_row(by);
     bool retires = wanted.retired != before.retired;
     restore_policies(model, stock, level, &wanted);
     wanted.retired = before.retired;
@@ -481,7 +488,7 @@ static void begin_undo(struct model *model, const struct ledger_command *command
         imports_find_level(model, import->tag, import->largest.sku, import->largest.warehouse);
     if (limits_need_approval(model) && level != NULL && (level->did.flags & IMPORTED_STOCK) != 0) {
         limits_count_size(model, command, level->sku, level->warehouse,
-                          undo_plan(model, level).signed_change);
+                          undo_plan(model, level).size);
     }
     adjustments_withdraw(model, command->import_id);
 }

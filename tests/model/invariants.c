@@ -27,7 +27,7 @@ static int64_t most_overcommitted(const struct stock *stock)
         int64_t missing =
             row->reserved_after - conditions_sellable(&stock->changes.items[i - 1].after);
         bool was_said = observations_corrects(row) || row->op == HISTORY_MARK ||
-                        row->op == HISTORY_WRITE_OFF || row->forced ||
+                        row->op == HISTORY_WRITE_OFF || row->forced || row->blocked_after > row->blocked_before ||
                         (row->op == HISTORY_RESERVE && row->occurred_ms != 0);
         most = (was_said || row->index != last) && missing > most ? missing : most;
         if (row->index != last) {
@@ -45,7 +45,7 @@ static bool check_stock(const struct stock *stock, int64_t held, int64_t on_hand
         return broken(error, stock, "on_hand out of bounds", now->on_hand, LIMIT_QUANTITY);
     }
     int64_t sellable = conditions_sellable(now);
-    if (now->damaged < 0 || now->inspection < 0 || sellable < 0) {
+    if (now->damaged < 0 || now->inspection < 0 || conditions_unmarked(now) < 0) {
         return broken(error, stock, "the marks do not fit on_hand", now->damaged, now->inspection);
     }
     if (now->reserved < 0 ||

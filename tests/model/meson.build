@@ -1,13 +1,14 @@
 # A second implementation of the ledger's rules, and the ledger against it. model_dep: the model alone, for whoever needs an oracle.
 model_sources = files('adjustments.c', 'allocation_form.c', 'compare_allocation.c', 'pools.c', 'quotas.c', 'terms.c', 'apply.c', 'batch.c', 'compare.c', 'compare_changes.c', 'compare_sums.c', 'compare_counts.c', 'counts.c', 'compare_history.c', 'due.c', 'form.c', 'invariants.c', 'items.c', 'old_changes.c', 'order_edits.c', 'places.c', 'refusals.c', 'requests.c',
   'allowances.c', 'arrivals.c', 'balance.c', 'conditions.c', 'confirm.c', 'cutoffs.c', 'imports.c', 'movements.c', 'net_figures.c',
+  'compare_lots.c', 'lot_calendar.c', 'lot_choices.c', 'lot_form.c', 'lot_lists.c', 'lot_movements.c', 'lot_names.c', 'lot_pins.c', 'lot_shelves.c', 'lot_sightings.c',
   'observations.c', 'savepoint.c', 'sightings.c', 'undo.c',
   'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'times.c', 'users.c', 'waiting.c')
 model_lib = static_library('model', model_sources,
   dependencies: [ledger_dep, math])
 model_dep = declare_dependency(link_with: model_lib, include_directories: '.', dependencies: [ledger_dep, math])
 
-model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'generate_allocation.c', 'generate_commands.c', 'generate_items.c', 'generate_late.c', 'generate_second.c', 'generate_short.c', 'generate_signed.c', 'generate_users.c', 'generate_wide.c', 'script.c', 'sequence.c', 'shrink.c', 'side_by_side.c',
+model_run_lib = static_library('model_run', 'generate.c', 'generate_again.c', 'generate_allocation.c', 'generate_commands.c', 'generate_items.c', 'generate_late.c', 'generate_lots.c', 'generate_second.c', 'generate_short.c', 'generate_signed.c', 'generate_users.c', 'generate_wide.c', 'journal.c', 'script.c', 'sequence.c', 'shrink.c', 'side_by_side.c',
   dependencies: [model_dep, in_memory_dep])
 model_run_dep = declare_dependency(link_with: model_run_lib, dependencies: [model_dep, in_memory_dep])
 model_test = executable('model-test', 'model_test.c', dependencies: model_run_dep)
@@ -34,6 +35,20 @@ if not sanitized
     timeout: 240)
 endif
 test('model_wide', model_test, args: ['--seed', '799'], suite: 'model', protocol: 'exitcode', timeout: 240)
+
+# Seeds from 1,000,000 on have lots. Each test lists its number of seeds in the gate, in the full suite, and there with sanitizers.
+model_refusals = executable('test_refusals', 'test_refusals.c', include_directories: test_support, dependencies: [model_run_dep, cmocka])
+foreach name, run : {
+  'lots': [model_test, ['--verbose', '--seed', '1000050', '--seeds'], 'exitcode', ['20', '500', '40']],
+  'lots_interrupted': [model_interrupted, ['1000054'], 'tap', ['5', '100', '10']],
+  'lots_refusals': [model_refusals, [], 'tap', ['20', '500', '60']],
+}
+  if not sanitized
+    test('model_' + name + '_short', run[0], args: [run[1], run[3][0]], suite: 'model', protocol: run[2], env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
+  endif
+  test('model_' + name, run[0], args: [run[1], run[3][sanitized ? 2 : 1]], suite: ['model', 'full'], protocol: run[2], env: ['CMOCKA_MESSAGE_OUTPUT=TAP'],
+    timeout: 600)
+endforeach
 
 # What ever failed, as short as it was made then: entries, which mean the same whatever becomes of the generator. A file begins with
 # what was wrong; model-test prints what stands in it.

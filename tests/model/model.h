@@ -22,6 +22,7 @@
 
 #include "ledger/allocation.h"
 #include "ledger/ledger.h"
+#include "ledger/lot.h"
 
 struct model;
 
@@ -75,6 +76,8 @@ struct model_counts {
     uint64_t tokens; /* of all users */
     uint64_t purchase_counters;
     uint64_t pools;
+    uint64_t lots;
+    uint64_t lot_tasks; /* for the sweep */
     uint64_t waiting_lines;
     uint64_t stocks_to_cover; /* that have units for these */
 };
@@ -83,6 +86,10 @@ struct model_counts model_count(const struct model *model);
 /* The number of a pending adjustment, counting back from the newest; 0 if there are fewer. */
 uint64_t model_pending_adjustment(const struct model *model, uint32_t newer_ones);
 
+/* Gets a lot that has units or pins, by its position in order of expiry. */
+bool model_lot_in_stock(const struct model *model, struct bytes sku, uint32_t warehouse,
+                        uint32_t position, struct lot_balance *balance);
+bool model_has_lots_to_sweep(const struct model *model);
 /* What a request record must hold, but for the hash of its fields. False: there is none. */
 bool model_request(const struct model *model, struct bytes request_id,
                    struct request_record *request);
@@ -134,6 +141,8 @@ bool model_compare_check(const struct model *model, struct ledger *ledger,
 /* Time and credits, and the stocks and orders that the last entry touched (histories and the rest
  * are left to model_compare_all): costs what the entry touched. */
 bool model_compare_touched(const struct model *model, struct ledger *ledger, struct error *error);
+/* The records and balances of all lots. */
+bool model_compare_lots(const struct model *model, struct ledger_store store, struct error *error);
 /* All changes in the order of the log. */
 bool model_compare_changes(const struct model *model, struct ledger *ledger, struct error *error);
 /* What there is of each SKU in all warehouses together, and what can be promised. */

@@ -86,11 +86,13 @@ static bool run_sequence(struct side_by_side *run, struct sequence *sequence,
 
 /* ---- what was met ---- */
 
-static const struct {
-    enum ledger_command_kind kind;
+struct coverage {
+enum ledger_command_kind kind;
     const char *name;
     enum ledger_verdict verdicts[16]; /* that a long run must meet; ends with 0 */
-} kinds[] = {
+};
+
+static const struct coverage common_kinds[] = {
     {LEDGER_SET_STOCK,
      "SetStock",
      {LEDGER_OK, LEDGER_ALREADY_EXISTS, LEDGER_VERSION_MISMATCH, LEDGER_BELOW_RESERVED,
@@ -223,12 +225,34 @@ static const struct {
     {LEDGER_RAISE_VERSION,
      "RaiseVersion",
      {LEDGER_OK, LEDGER_VERSION_MISMATCH, LEDGER_MALFORMED_COMMAND}},
+{0},
 };
-enum { KINDS = sizeof kinds / sizeof kinds[0], COVERAGE_FROM_COMMANDS = 200000 };
 
-static void print_met(const struct side_by_side *run)
+/* For the seeds with lots. */
+static const struct coverage lot_kinds[] = {
+{LEDGER_SET_STOCK, "SetStock", {LEDGER_LOT_CONFLICT, LEDGER_AWAITS_APPROVAL}},
+{LEDGER_ADJUST_STOCK, "AdjustStock", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED, LEDGER_LIMIT_EXCEEDED}},
+{LEDGER_MARK_STOCK, "MarkStock", {LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
+{LEDGER_RESERVE, "Reserve", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED}},
+{LEDGER_DEDUCT, "Deduct", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
+{LEDGER_DEDUCT_NOW, "DeductNow", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
+{LEDGER_RETURN_ORDER, "ReturnOrder", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
+{LEDGER_TRANSFER, "Transfer", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
+{LEDGER_SHIP_TRANSFER, "ShipTransfer", {LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
+{LEDGER_RECEIVE_TRANSFER, "ReceiveTransfer", {LEDGER_LOT_CONFLICT, LEDGER_LOT_REQUIRED}},
+{LEDGER_SUBMIT_COUNT, "SubmitCount", {LEDGER_LOT_CONFLICT}},
+{LEDGER_APPROVE_ADJUSTMENT, "ApproveAdjustment", {LEDGER_OK, LEDGER_LOT_CONFLICT}},
+{LEDGER_PUT_LOT, "PutLot", {LEDGER_OK, LEDGER_IDEMPOTENCY_MISMATCH, LEDGER_MALFORMED_COMMAND}},
+{LEDGER_BLOCK_LOT, "BlockLot", {LEDGER_OK, LEDGER_LOT_NOT_FOUND, LEDGER_MALFORMED_COMMAND}},
+{LEDGER_UNBLOCK_LOT, "UnblockLot", {LEDGER_OK, LEDGER_LOT_NOT_FOUND, LEDGER_MALFORMED_COMMAND}},
+{0},
+};
+
+enum { COVERAGE_FROM_COMMANDS = 200000 };
+
+static void print_met(const struct side_by_side *run, const struct coverage *kinds)
 {
-    for (size_t i = 0; i < KINDS; i++) {
+    for (size_t i = 0; kinds[i].name != NULL; i++) {
         printf("  %-13s", kinds[i].name);
         for (int verdict = 1; verdict < LEDGER_VERDICTS; verdict++) {
             uint64_t count = run->verdicts[kinds[i].kind][verdict];
@@ -241,13 +265,13 @@ static void print_met(const struct side_by_side *run)
 }
 
 /* A run that meets only a few answers would prove little. */
-static bool met_enough(const struct side_by_side *run)
+static bool met_enough(const struct side_by_side *run, const struct coverage *kinds)
 {
     bool enough = true;
     if (run->commands < COVERAGE_FROM_COMMANDS) {
         return true;
     }
-    for (size_t i = 0; i < KINDS; i++) {
+    for (size_t i = 0; kinds[i].name != NULL; i++) {
         for (const enum ledger_verdict *verdict = kinds[i].verdicts; *verdict != 0; verdict++) {
             if (run->verdicts[kinds[i].kind][*verdict] == 0) {
                 printf("never met: %s of a %s\n", ledger_verdict_name(*verdict), kinds[i].name);
@@ -267,6 +291,7 @@ static bool met_enough(const struct side_by_side *run)
 static bool run_seeds(const struct options *options, const char *program)
 {
     struct side_by_side run = {.compare_all_every = COMPARE_ALL_EVERY};
+const struct coverage *kinds = options->seed >= FIRST_SEED_WITH_LOTS ? lot_kinds : common_kinds;
     bool same = true;
     for (uint64_t seed = options->seed; same && seed - options->seed < options->seeds; seed++) {
         struct command_pool *pool = command_pool_new();
@@ -286,9 +311,9 @@ static bool run_seeds(const struct options *options, const char *program)
            run.runs, options->seed, run.entries, run.commands, run.replayed, run.expired_orders,
            run.trimmed_records, same ? "no difference" : "FAILED");
     if (options->verbose) {
-        print_met(&run);
+        print_met(&run, kinds);
     }
-    return same && met_enough(&run);
+    return same && met_enough(&run, kinds);
 }
 
 static bool print_seed(const struct options *options)

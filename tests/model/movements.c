@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 /* ---- times ---- */
@@ -51,8 +52,12 @@ struct outcome movements_foresee(struct model *model, const struct booking *book
     struct balance balance = balance_of(&now);
     struct outcome outcome = {.time_ms = lesser(time_ms, model->time_ms),
 
-                              .allowance = now.allowance};
+                              .allowance =
+                                  now.version != 0 ? now.allowance : model->first_allowance};
     outcome.effect = balance_move(&balance, &by, booking->command->approved_by.len != 0);
+    int64_t unseen = lots_foresee(model, booking, &outcome);
+    balance.quantity += unseen;
+    outcome.effect.quantity += unseen;
     /* Version 4 could leave units on hand beside a shortfall. Only an arrival repays it. */
     int64_t repaid = lesser(greater(outcome.effect.quantity, 0), now.observed.shortfall);
     outcome.shown = balance_show(&balance, now.observed.shortfall - repaid, model->time_ms);
@@ -98,8 +103,7 @@ static struct moved start_of_row(struct moved before, struct moved by, struct mo
                                                    : topped_up((struct moved){0}, by);
 }
 
-void movements_write(struct model *model, const struct booking *booking,
-                     const struct outcome *outcome)
+void movements_write(struct model *model, const struct booking *booking, struct outcome *outcome)
 {
     const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
     const struct moved start = start_of_row(balance_visible(&now), booking->by, outcome->shown);
@@ -108,8 +112,9 @@ void movements_write(struct model *model, const struct booking *booking,
         booking->by,
         balance_add(outcome->shown, -1, balance_add(start, 1, booking->by)),
     };
-    int last = balance_has_units(rows[2]) ? 2 : 1;
-    for (int i = balance_has_units(rows[0]) ? 0 : 1; i <= last; i++) {
+    rows[booking->by.on_hand < 0 ? 0 : 2].lots = lots_move(model, booking, outcome);
+    int last = balance_has_row(rows[2]) ? 2 : 1;
+    for (int i = balance_has_row(rows[0]) ? 0 : 1; i <= last; i++) {
         bool is_correction = i != 1;
         rows[i].occurred_ms =
             is_correction || booking->op == HISTORY_RESERVE || outcome->time_ms < model->time_ms
@@ -181,6 +186,25 @@ static void count_unmatched(struct model *model, const struct booking *booking,
     }
 }
 
+static void book(struct model *model, const struct booking *booking)
+{
+    struct outcome outcome = movements_foresee(model, booking);
+    count_unmatched(model, booking, &outcome);
+    movements_write(model, booking, &outcome);
+}
+
+static void book_with_lots(struct model *model, const struct booking *booking)
+{
+    struct booking chosen = *booking;
+    chosen.by.lots = booking->by.on_hand > 0 ? lots_choose_arriving(model, booking, NULL)
+                                             : lots_choose_leaving(model, booking);
+    const struct stock_record before = state_record(model, booking->sku, booking->warehouse);
+    book(model, &chosen);
+    if (booking->by.on_hand < 0) {
+        lots_check_departure(model, &chosen, &before);
+    }
+}
+
 bool movements_book(struct model *model, const struct booking *booking)
 {
     const struct moved *by = &booking->by;
@@ -192,9 +216,9 @@ bool movements_book(struct model *model, const struct booking *booking)
     if (is_correction || !(balance_has_units(*by) || is_late_hold)) {
         return false;
     }
-    struct outcome outcome = movements_foresee(model, booking);
-    count_unmatched(model, booking, &outcome);
-    movements_write(model, booking, &outcome);
+    bool has_lots = state_record(model, booking->sku, booking->warehouse).has_lots != 0 ||
+                    lots_named_for(model, LEVEL_OF(booking)).len != 0;
+    (has_lots && balance_has_units(*by) ? book_with_lots : book)(model, booking);
     return true;
 }
 

@@ -320,8 +320,8 @@ void observations_book(struct model *model, struct bytes sku, uint32_t warehouse
 
 /* ---- a movement is booked late ---- */
 
-static bool was_seen(const struct model *model, const struct stock_record *now,
-                     const struct ledger_command *command)
+bool observations_saw(const struct model *model, const struct stock_record *now,
+                      const struct ledger_command *command)
 {
     return command->occurred_at_ms != 0 && command->occurred_at_ms < model->time_ms &&
            command->occurred_at_ms <=
@@ -332,7 +332,7 @@ bool observations_saw_leave(const struct model *model, const struct ledger_comma
                             struct bytes sku, uint32_t warehouse, int64_t units)
 {
     const struct stock_record *now = now_of(state_stock(model, sku, warehouse));
-    return was_seen(model, now, command) && now->on_hand + units <= LIMIT_QUANTITY;
+    return observations_saw(model, now, command) && now->on_hand + units <= LIMIT_QUANTITY;
 }
 
 bool observations_omit_order(const struct model *model, const struct want *want,
@@ -364,7 +364,7 @@ bool observations_move_late(struct model *model, struct bytes sku, uint32_t ware
     struct stock_observed observed = now.observed;
     int64_t visible = seen(observed.net_of, by);
     struct moved offset = {.occurred_ms = by.occurred_ms, .more_follows = true};
-    if (was_seen(model, &now, command)) {
+    if (observations_saw(model, &now, command)) {
         offset.on_hand = -visible;
     } else if (visible > 0 && by.occurred_ms <= observed.shortfall_ms) {
         offset.on_hand = -at_most(visible, observed.shortfall);

@@ -77,7 +77,7 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
         struct order_line *line =
             state_order_line(&version->record, version->lines, want->sku, want->warehouse);
         const struct origin origin = {line->warehouse, &line->departure,
-                                      line->deducted - line->returned};
+                                      line->deducted - line->returned, &line->lots};
         line->returned += want->quantity;
         terms_count_return(model, command, &version->record, line, want->quantity);
         arrivals_arrive(model,

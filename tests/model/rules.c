@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 /* ---- stock ---- */
@@ -137,8 +138,8 @@ static enum ledger_verdict adjust_stock(struct model *model, const struct ledger
         (command->force && -command->quantity > LIMIT_QUANTITY - now->observed.shortfall)) {
         return LEDGER_OVERFLOW;
     }
-    if (command->quantity < 0 && !command->force &&
-        conditions_sellable(now) + command->quantity < now->reserved &&
+    int64_t needed = -command->quantity - lots_named_blocked(model, level_of_command(command), -command->quantity);
+if (needed > 0 && !command->force && conditions_sellable(now) - needed < now->reserved &&
         !observations_saw_leave(model, command, command->sku, warehouse, -command->quantity)) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
@@ -252,6 +253,7 @@ void rules_give_back(struct model *model, struct order_version *version, struct 
             terms_count(model, &version->record, line, -open);
             rules_count_held(model, line, -part.held);
             state_move(model, line->sku, line->warehouse, op, by, order_id, command);
+lots_fit_pins(model, line);
         }
     }
 }
@@ -460,7 +462,8 @@ static void check_stock(struct model *model, bool to_be_sold, bool may_wait,
         int64_t lacking;
         enum ledger_verdict reason =
             confirm_judge(model, want, NULL, may_wait, &available, &lacking);
-        if (reason == LEDGER_OK && to_be_sold &&
+        reason = to_be_sold ? lots_allow_named(model, want, reason, available) : reason;
+if (reason == LEDGER_OK && to_be_sold && places_other_line(model, want->sku, want->warehouse) != NULL &&
             confirm_shippable(model, want, is_paid) < want->quantity) {
             reason = LEDGER_INSUFFICIENT_STOCK; /* promised, and not there */
             available = confirm_shippable(model, want, is_paid);
@@ -668,7 +671,8 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         rules_note_first(model, command);
         result->verdict = LEDGER_OK;
     }
-    rules_show_hold(model, command, result); /* refused or not */
+    lots_pin(model, command, result);
+rules_show_hold(model, command, result); /* refused or not */
 }
 
 /* Under a request id whose refusal may have been forgotten. */
@@ -742,11 +746,13 @@ static enum ledger_verdict judge_sale(const struct model *model, const struct or
     enum ledger_verdict reason;
     if (order->state != ORDER_ACTIVE) {
         reason = stocks_judge_hold(model, want, (struct part){0}, available);
+reason = lots_allow_named(model, want, reason, *available);
         could_be_seen =
             could_be_seen || mistaken_release(model, order, want) <= stock_basis_ms(&now);
     } else {
         int64_t held = waiting_part(line).held;
-        *available = lesser(confirm_shippable(model, want, order->confirmed_ms != 0), held);
+        int64_t blocked = lots_named_blocked(model, LEVEL_OF(want), want->quantity);
+*available = lesser(confirm_shippable(model, want, order->confirmed_ms != 0) + blocked, held);
         reason = want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
         could_be_seen = could_be_seen && want->quantity <= held;
     }
@@ -812,7 +818,7 @@ static void take(struct model *model, struct order_version *version, bool reacqu
                                  : lesser(waiting_part(line).held, want->quantity);
         const struct moved by = {.on_hand = -want->quantity,
                                  .reserved = -held,
-                                 .backordered = reacquire ? 0 : held - want->quantity};
+                                 .backordered = reacquire ? 0 : held - want->quantity, .line_lots = &line->lots};
         line->backordered += by.backordered;
         line->deducted += want->quantity;
         rules_count_held(model, line, -held);
@@ -821,6 +827,7 @@ static void take(struct model *model, struct order_version *version, bool reacqu
                                          command->order_id, command},
                         &line->departure, line->deducted - want->quantity,
                         line->deducted - line->returned);
+lots_fit_pins(model, line);
     }
     if (reacquire && model_version(model) >= 5 && order->confirmed_ms != 0 &&
         order->released_ms == 0) {
@@ -922,6 +929,7 @@ static void release_lines(struct model *model, const struct ledger_command *comm
         rules_count_held(model, line, by.reserved);
         state_move(model, line->sku, line->warehouse, HISTORY_RELEASE, by, command->order_id,
                    command);
+lots_fit_pins(model, line);
     }
 }
 

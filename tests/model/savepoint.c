@@ -26,7 +26,10 @@ struct savepoint {
 
 #define COPIED_ARRAYS(X)                                                                           \
     X(warehouses)                                                                                  \
-    X(users) X(imports) X(imported) X(cutoffs) X(adjustments) X(quotas) X(counters) X(pools)
+    X(users)                                                                                       \
+    X(imports)                                                                                     \
+    X(imported) X(cutoffs) X(adjustments) X(quotas) X(counters) X(pools) X(lots) X(stocked_lots)   \
+        X(lot_tasks)
 
 struct savepoint *savepoint_set(struct model *model)
 {
@@ -48,6 +51,7 @@ static void take_back(struct model *model, struct savepoint *savepoint)
     counts_put_back(model, &savepoint->countings);
     COPIED_ARRAYS(RESTORE)
     model->items.count = was->items.count;
+    model->last_adjustment = was->last_adjustment;
     model->users_changed = was->users_changed;
     model->settings = was->settings;
     model->eras_of_requests.count = was->eras_of_requests.count;

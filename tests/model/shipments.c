@@ -92,7 +92,7 @@ static void ship(struct model *model, const struct ledger_command *command,
                                                               .quantity = want->quantity,
                                                               .shipped = want->quantity};
         if (!command->from_outside) {
-            conditions_send(model, command, want, &shipment->lines.items[i].departure);
+            conditions_send(model, command, want, &shipment->lines.items[i].departure, &shipment->lines.items[i].lots);
         }
         count_incoming(model, command, want->sku, to, want->quantity);
     }
@@ -221,7 +221,7 @@ static void close_if_over(struct model *model, struct shipment *shipment)
 static struct origin origin_of(const struct shipment *shipment, const struct want *want)
 {
     struct transfer_line *line = line_of(shipment, want);
-    return (struct origin){line->warehouse, &line->departure, line->quantity};
+    return (struct origin){line->warehouse, &line->departure, line->quantity, &line->lots};
 }
 
 /* The units keep the condition in which they were sent, unless the command names one. */

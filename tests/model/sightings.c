@@ -3,6 +3,7 @@
  * The new quantity is what was found, plus the movements that occurred afterwards.
  */
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 /* What an observation will do to its stock level. */
@@ -52,6 +53,9 @@ static bool measure(struct model *model, const struct ledger_command *command,
                                                    : balance.marks[INSPECTION] - since.inspection;
     }
     sighting->difference = sighting->found + since.on_hand - now.on_hand;
+    if (!lots_measure(model, command, level_of_command(command), sighting)) {
+        return false;
+    }
     sighting->is_inconclusive = command->quantity == 0 && !command->net_of_backordered &&
                                 of_orders != 0 &&
                                 sighting->found + since.on_hand > balance.quantity;
@@ -142,7 +146,8 @@ static struct plan make_plan(struct model *model, const struct ledger_command *c
     plan.signed_change += balance_assume_marks(&plan.balance, sighting->net_of);
     plan.change =
         balance_add(balance_show(&plan.balance, 0, model->time_ms), -1, balance_visible(&now));
-    plan.changes = balance_has_units(plan.change) || plan.signed_change != 0 ||
+    plan.change.lots = sighting->lot_changes;
+    plan.changes = balance_has_row(plan.change) || plan.signed_change != 0 ||
                    plan.balance.marks[DAMAGED] != before.marks[DAMAGED] ||
                    plan.balance.marks[INSPECTION] != before.marks[INSPECTION];
     return plan;
@@ -154,7 +159,8 @@ static struct stock_observed observed_after(const struct sighting *sighting,
                                             const struct plan *plan, bool is_unchanged_feed_row)
 {
     struct stock_observed observed = plan->balance.observed;
-    if (plan->change.on_hand != 0 || plan->signed_change != 0 ||
+    bool overrules_lots = sighting->lot_changes.len != 0 && sighting->time_ms < observed.lots_ms;
+    if (plan->change.on_hand != 0 || plan->signed_change != 0 || overrules_lots ||
         sighting->time_ms >= observed.basis_ms) {
         observed.basis_ms = sighting->time_ms;
         observed.net_of = sighting->net_of;
@@ -186,7 +192,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
     struct stock *stock = state_stock(model, sku, warehouse);
     struct stock_record now = state_record(model, sku, warehouse);
     bool is_count = command->kind == LEDGER_POST_COUNT;
-    bool has_row = stock == NULL || balance_has_units(plan->change);
+    bool has_row = stock == NULL || balance_has_row(plan->change);
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
     int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
     now.observed = observed_after(sighting, plan, is_unchanged_feed_row);
@@ -199,6 +205,11 @@ static void book(struct model *model, const struct ledger_command *command, stru
         now.allowance.unexplained_since_ms = now.allowance.unexplained != 0 ? previous_ms : 0;
     }
     now.allowance.used = 0;
+    const struct level level = {sku, warehouse};
+    lots_forget_marks(model, level, -plan->change.damaged - plan->change.inspection);
+    if (sighting->is_by_lot) {
+        lots_observe(model, command, level, sighting, plan->changes, &now);
+    }
     if (stock != NULL && (has_row || is_count)) {
         now.counted_ms = model->time_ms;
         now.counted_version = now.version + (plan->change.on_hand != 0);
@@ -282,15 +293,18 @@ static enum ledger_verdict judge_plan(struct model *model, const struct ledger_c
     uint32_t warehouse = ledger_warehouse(command->warehouse);
     const struct stock_record now = state_record(model, command->sku, warehouse);
     bool is_approved = command->approved_by.len != 0;
-    int64_t size = limits_need_approval(model) ? plan->signed_change : plan->change.on_hand;
+    int64_t size = limits_need_approval(model)
+                       ? farther_from_zero(plan->signed_change, sighting->largest_lot_change)
+                       : plan->change.on_hand;
     bool is_too_large = !is_approved && adjustments_is_too_large(model, size);
-    int64_t more_sellable = balance_sellable(plan->change);
+    int64_t more_sellable = balance_sellable(plan->change) - sighting->more_blocked;
     if (sightings_splits_returns(model, state_stock(model, command->sku, warehouse), sighting) ||
         (is_too_large && !limits_need_approval(model))) {
         return LEDGER_LIMIT_EXCEEDED;
     }
     if ((plan->change.on_hand != 0 || more_sellable < 0) && !command->force &&
-        command->as_of_ms == 0 && conditions_sellable(&now) + more_sellable < now.reserved) {
+        command->as_of_ms == 0 &&
+        greater(conditions_unmarked(&now) - now.blocked + more_sellable, 0) < now.reserved) {
         return LEDGER_BELOW_RESERVED;
     }
     return is_too_large ? adjustments_wait(model, command, command->sku, warehouse, size)
@@ -332,12 +346,13 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
     }
     if (sighting->import != 0) {
         imports_note_stock(model, command, sighting, plan.changes);
-        imports_note_size(model, command, plan.signed_change);
+        imports_note_size(model, command,
+                          farther_from_zero(plan.signed_change, sighting->largest_lot_change));
     }
     if (now.retired && !sighting->is_feed) {
         now.retired = false;
-        state_edit_stock(model, stock, &now, command, balance_has_units(plan.change));
-        if (!balance_has_units(plan.change)) {
+        state_edit_stock(model, stock, &now, command, balance_has_row(plan.change));
+        if (!balance_has_row(plan.change)) {
             state_tell_alarm(model, stock, command->order_id, command);
         }
     }
@@ -357,6 +372,9 @@ enum ledger_verdict sightings_set_stock(struct model *model, const struct ledger
         cutoffs_apply(model, command->sku, warehouse, sighting.time_ms + 1);
     }
     const struct stock_record now = state_record(model, command->sku, warehouse);
+    sighting.lots = command->lots;
+    sighting.is_by_lot = command->lots.len != 0 || (command->by_lot && now.has_lots != 0);
+    sighting.net_of = sighting.is_by_lot ? NET_OF_OMITTED_LOTS : sighting.net_of;
     if (sighting.is_feed && command->approved_by.len == 0 && imports_has_row(model, command)) {
         result->replayed = true;
         return LEDGER_OK;

@@ -206,6 +206,13 @@ struct sighting {
     int64_t found;        /* with the units that a net figure leaves out */
     bool is_inconclusive; /* a net figure of 0 that may stand for a negative one */
     bool has_difference;  /* it waited since before version 4, and is not measured again */
+    bool is_by_lot;
+    struct bytes lots;
+    /* The results of lots_measure: */
+    struct bytes later_lots; /* the sums of the later movements */
+    struct bytes lot_changes;
+    int64_t largest_lot_change;
+    int64_t more_blocked;
 };
 
 struct import {
@@ -329,6 +336,25 @@ struct pool {
     struct bytes warehouses; /* as in the command */
 };
 
+struct known_lot {
+    struct bytes sku;
+    struct bytes id;
+    struct lot_record record;
+};
+
+struct stocked_lot {
+    struct bytes sku;
+    uint32_t warehouse;
+    struct lot_balance balance;
+};
+
+/* When the sweep must look at a stock level's lots. */
+struct lot_task {
+    int64_t time_ms;
+    struct bytes sku;
+    uint32_t warehouse;
+};
+
 struct model {
     struct ledger_settings settings;
     ARRAY_OF(struct request_era) eras_of_requests;
@@ -385,6 +411,10 @@ struct model {
     ARRAY_OF(struct model_quota) quotas;
     ARRAY_OF(struct counter) counters;
     ARRAY_OF(struct pool) pools;
+    ARRAY_OF(struct known_lot) lots;
+    ARRAY_OF(struct stocked_lot) stocked_lots;
+    ARRAY_OF(struct lot_task) lot_tasks;
+    bool uses_lots;     /* a command has, so any later one may have to be taken back */
     bool has_saturated; /* a quota's used units or a counter have reached LIMIT_QUANTITY */
     ARRAY_OF(struct user_record) users; /* in no order */
     uint64_t users_changed;             /* by this entry */
@@ -414,6 +444,11 @@ struct model {
     ARRAY_OF(struct bytes) used_counters;
     /* The largest change beyond a limit, with its sign, and the change that is allowed. */
     struct ledger_failed_line excess;
+    struct bytes named_lots;
+    ARRAY_OF(struct ledger_line) served_lines; /* those that have taken their named lots */
+    struct bytes reported_lots;
+    struct ledger_failed_line lot_refusal;
+    struct stock_allowance first_allowance; /* of the stock level that an arrival creates */
     bool in_batch;
     bool has_savepoint;
     ARRAY_OF(struct deed) deeds;
@@ -452,6 +487,8 @@ struct moved {
     const struct stock_allowance *allowance; /* if that changes too */
     int64_t confirmed_ms;                    /* of the order, from version 5 on */
     struct departure *departure;             /* receives the unmatched units */
+    struct bytes lots;
+    struct bytes *line_lots; /* of the order or transfer line, or NULL */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);
@@ -726,11 +763,14 @@ bool stocks_same(const struct ledger_command *asked, const struct ledger_command
 bool conditions_are_used(const struct ledger_command *command);
 bool conditions_form_is_good(const struct ledger_command *command);
 bool conditions_same(const struct ledger_command *a, const struct ledger_command *b);
+int64_t conditions_unmarked(const struct stock_record *now);
 int64_t conditions_sellable(const struct stock_record *now);
+/* The units that can back new holds, whether or not they are held. May be negative. */
+int64_t conditions_holdable(const struct stock_record *now);
 uint32_t conditions_destination(const struct ledger_command *command, uint32_t otherwise);
 /* The units of one line of a transfer leave their source. */
 void conditions_send(struct model *model, const struct ledger_command *command,
-                     const struct want *want, struct departure *departure);
+                     const struct want *want, struct departure *departure, struct bytes *lots);
 void conditions_mark(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result);
 
@@ -801,6 +841,9 @@ bool observations_still_between(struct model *model, const struct stock *stock,
                                 struct row_link from, int64_t time_ms, int64_t until_ms);
 void observations_book(struct model *model, struct bytes sku, uint32_t warehouse,
                        const struct sighting *sighting, const struct ledger_command *command);
+/* Returns whether the command occurred before the newest observation. */
+bool observations_saw(const struct model *model, const struct stock_record *now,
+                      const struct ledger_command *command);
 /* Were these units already missing from the newest observation? */
 bool observations_saw_leave(const struct model *model, const struct ledger_command *command,
                             struct bytes sku, uint32_t warehouse, int64_t units);
@@ -875,6 +918,8 @@ struct moved balance_visible(const struct stock_record *now);
 struct moved balance_add(struct moved a, int64_t times, struct moved b);
 bool balance_has_units(struct moved units);
 int64_t balance_sellable(struct moved units);
+/* Returns whether a correction changes units or lots. */
+bool balance_has_row(struct moved correction);
 
 /* ---- movements.c ---- */
 
@@ -895,6 +940,7 @@ struct outcome {
     struct moved shown;
     struct stock_observed observed;
     struct stock_allowance allowance;
+    int64_t reassignable; /* the units that can change their lot without using the allowance */
 };
 
 bool movements_is_backdated(const struct model *model, const struct ledger_command *command);
@@ -904,8 +950,7 @@ int64_t movements_time(const struct model *model, const struct ledger_command *c
                        struct bytes sku, uint32_t warehouse);
 /* Books nothing but the row of a complete feed that left the stock level out. */
 struct outcome movements_foresee(struct model *model, const struct booking *booking);
-void movements_write(struct model *model, const struct booking *booking,
-                     const struct outcome *outcome);
+void movements_write(struct model *model, const struct booking *booking, struct outcome *outcome);
 /* Returns false, and books nothing, if it is neither a movement nor a late change of a hold. */
 bool movements_book(struct model *model, const struct booking *booking);
 /* Returns what remains of a line's refusal reason if the command has `force`. */
@@ -918,6 +963,7 @@ struct origin {
     uint32_t warehouse;
     struct departure *departure;
     int64_t away; /* the units that have left and not arrived, including the arriving ones */
+    struct bytes *lots;
 };
 
 /* left_before units of the line have left earlier, and `away` are away afterwards. */
@@ -981,6 +1027,8 @@ struct withdrawn {
     struct stock_record stock; /* afterwards, except for its quantities */
     struct moved by;
     int64_t signed_change;
+    int64_t size; /* signed_change, or the change of a lot if that is larger */
+    struct bytes involved_lots;
     bool is_incomplete;
     struct imported_level oldest;
 };
@@ -1163,6 +1211,7 @@ void requests_free(struct wish *asked);
 /* ---- times.c: ledger time, and wrong clocks from version 5 on ---- */
 
 void times_move(struct model *model, const struct ledger_entry_header *header);
+int64_t times_from_stored(const struct model *model, int64_t stored_ms);
 int64_t times_elapsed(const struct model *model, int64_t since_ms);
 bool times_request_is_new(const struct model *model, int64_t requested_at_ms);
 bool times_outlasts_order(const struct model *model, const struct ledger_command *command);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 static bool is_shipment(enum ledger_command_kind kind)
@@ -105,7 +106,11 @@ struct ledger_command stocks_note(struct model *model, const struct ledger_comma
     noted.grants.encoded = state_text(model, command->grants.encoded);
     noted.limits.encoded = state_text(model, command->limits.encoded);
     noted.token_hash = state_text(model, command->token_hash);
-    allocation_keep_texts(model, &noted);
+    noted.lot = state_text(model, command->lot);
+noted.lots = state_text(model, command->lots);
+noted.expires = state_text(model, command->expires);
+noted.expires_after = state_text(model, command->expires_after);
+allocation_keep_texts(model, &noted);
     return noted;
 }
 
@@ -157,9 +162,8 @@ const struct warehouse *stocks_warehouse(const struct model *model, uint32_t num
 
 static int64_t free_of(const struct stock_record *now, struct part own)
 {
-    int64_t kept = now->reserved - own.held + now->backordered - own.waiting + now->safety_stock +
-                   now->damaged + now->inspection;
-    return kept < now->on_hand ? now->on_hand - kept : 0;
+    int64_t kept = now->reserved - own.held + now->backordered - own.waiting + now->safety_stock ;
+return greater(conditions_holdable(now) - kept, 0);
 }
 
 static bool is_sold(const struct stock *stock)
@@ -215,7 +219,8 @@ static enum ledger_verdict judge_source(const struct model *model,
                                                              : now->inspection;
     bool has_left = !is_unsellable && observations_saw_leave(model, command, line->sku,
                                                              line->warehouse, line->quantity);
-    return line->quantity > *available && !has_left ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
+    enum ledger_verdict reason = line->quantity > *available && !has_left ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
+return is_unsellable ? reason : lots_allow_named(model, line, reason, *available);
 }
 
 /* Why the units can't go. Lines of one SKU fill the target one after the other, in the order of
@@ -281,7 +286,8 @@ static void transfer(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         struct departure departure = {0};
-        conditions_send(model, command, want, &departure);
+struct bytes lots = NO_LOTS;
+        conditions_send(model, command, want, &departure, &lots);
         arrivals_arrive(model,
                         (struct booking){.sku = want->sku,
                                          .warehouse = ledger_warehouse(command->to_warehouse),
@@ -289,7 +295,7 @@ static void transfer(struct model *model, const struct ledger_command *command,
                                          .by.on_hand = want->quantity,
                                          .command = command},
                         command->from_condition,
-                        &(struct origin){want->warehouse, &departure, want->quantity});
+                        &(struct origin){want->warehouse, &departure, want->quantity, &lots});
     }
     result->verdict = LEDGER_OK;
 }
@@ -369,7 +375,8 @@ static void set_policy(struct model *model, const struct ledger_command *command
                0) {
         state_note_quietly(model, stock, &wanted);
     }
-    result->verdict = LEDGER_OK;
+    lots_set_policies(model, command);
+result->verdict = LEDGER_OK;
     rules_show_stock(model, command, result);
 }
 

@@ -10,97 +10,26 @@
 #include <stdlib.h>
 
 #include "generate.h"
-#include "ledger/ledger.h"
-#include "memory_store.h"
+#include "journal.h"
 
 enum { COMMANDS = 1000 };
 
 static uint64_t first_seed = 3701;
 static uint64_t seed_count = 12;
 
-/* ---- a store whose changes can be dropped ---- */
-
-struct saved_record {
-    enum ledger_kind kind;
-    struct buffer key;
-    struct buffer value;
-    bool existed;
-    struct saved_record *earlier;
-};
-
-static struct saved_record *saved;
-static const struct store_ops *memory_ops;
-
-static void save(void *store, enum ledger_kind kind, struct bytes key)
-{
-    struct saved_record *record = memory_zalloc(sizeof *record);
-    struct bytes value;
-    record->kind = kind;
-    buffer_append_bytes(&record->key, key);
-    record->existed = memory_store_peek(store, kind, key, &value);
-    if (record->existed) {
-        buffer_append_bytes(&record->value, value);
-    }
-    record->earlier = saved;
-    saved = record;
-}
-
-static bool save_and_put(void *store, enum ledger_kind kind, struct bytes key, struct bytes value,
-                         struct error *error)
-{
-    save(store, kind, key);
-    return memory_ops->put(store, kind, key, value, error);
-}
-
-static bool save_and_remove(void *store, enum ledger_kind kind, struct bytes key,
-                            struct error *error)
-{
-    save(store, kind, key);
-    return memory_ops->remove(store, kind, key, error);
-}
-
-static void end_changes(struct memory_store *store, bool keep)
-{
-    while (saved != NULL) {
-        struct saved_record *record = saved;
-        struct bytes value = buffer_bytes(&record->value);
-        if (!keep) {
-            memory_store_set(store, record->kind, buffer_bytes(&record->key),
-                             record->existed ? &value : NULL);
-        }
-        saved = record->earlier;
-        buffer_free(&record->key);
-        buffer_free(&record->value);
-        free(record);
-    }
-}
-
-/* ---- runs ---- */
-
 enum interruption { NONE, WORK_LIMIT, STORE_FAILURE };
 
 struct run {
     struct memory_store *store;
-    struct store_ops ops;
     struct ledger *ledger;
     const struct sequence *sequence;
 };
 
 static void open_ledger(struct run *run)
 {
-    struct ledger_store store = memory_store_interface(run->store);
-    struct error error;
-    memory_ops = store.ops;
-    run->ops = *store.ops;
-    run->ops.put = save_and_put;
-    run->ops.remove = save_and_remove;
-    store.ops = &run->ops;
     ledger_close(run->ledger);
-    run->ledger = ledger_open_knowing(store, SEQUENCE_VERSION_KNOWN, &error);
+    run->ledger = journal_open_ledger(run->store, run->sequence);
     assert_non_null(run->ledger);
-    if (run->sequence->entry_lines != 0) {
-        ledger_bound_entries(run->ledger, run->sequence->entry_lines);
-    }
 }
 
 /* Returns false if the entry was interrupted after `steps` lines or store calls. */
@@ -115,7 +44,7 @@ static bool attempt(struct run *run, enum interruption how, uint32_t steps, uint
                               NULL, NULL, &gave_up, &error);
     memory_store_fail_at(run->store, 0);
     assert_int_equal(applied, !gave_up && memory_store_failures(run->store) == failures);
-    end_changes(run->store, applied);
+    journal_end(run->store, applied);
     if (gave_up) {
         struct ledger *reopened = ledger_reopen(run->ledger, &error);
         assert_non_null(reopened);
@@ -153,7 +82,7 @@ static void check_seeds(enum interruption how)
     for (uint64_t seed = first_seed; seed < first_seed + seed_count; seed++) {
         struct command_pool *pool = command_pool_new();
         struct sequence sequence = {0};
-        generate_sequence(&sequence, pool, seed, COMMANDS);
+        generate_sequence_without_model(&sequence, pool, seed, COMMANDS);
         struct memory_store *expected = run_sequence(&sequence, NONE, &interruptions);
         struct memory_store *actual = run_sequence(&sequence, how, &interruptions);
         assert_true(memory_store_equal(expected, actual));

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 static const int64_t minute_ms = 60000;
@@ -209,6 +210,14 @@ static void fix(const struct leap *rewind, int64_t *time_ms)
     }
 }
 
+int64_t times_from_stored(const struct model *model, int64_t stored_ms)
+{
+    for (uint32_t i = 0; i < model->rewinds.count; i++) {
+        fix(&model->rewinds.items[i], &stored_ms);
+    }
+    return stored_ms;
+}
+
 static void fix_observed(const struct leap *rewind, struct stock_observed *observed)
 {
     fix(rewind, &observed->time_ms);
@@ -219,6 +228,8 @@ static void fix_observed(const struct leap *rewind, struct stock_observed *obser
     fix(rewind, &observed->stale_ms);
     fix(rewind, &observed->skipped_ms);
     fix(rewind, &observed->assumed_ms);
+    fix(rewind, &observed->lots_ms);
+    fix(rewind, &observed->lots_counted_ms);
     fix(rewind, &observed->marks[DAMAGED].stated_ms);
     fix(rewind, &observed->marks[INSPECTION].stated_ms);
 }
@@ -319,6 +330,21 @@ static void fix_orders(struct model *model, const struct leap *rewind)
     }
 }
 
+static void fix_lots(struct model *model, const struct leap *rewind)
+{
+    for (uint32_t i = 0; i < model->lots.count; i++) {
+        fix(rewind, &model->lots.items[i].record.recalled_ms);
+        fix(rewind, &model->lots.items[i].record.unblocked_ms);
+    }
+    for (uint32_t i = 0; i < model->stocked_lots.count; i++) {
+        struct lot_balance *balance = &model->stocked_lots.items[i].balance;
+        fix(rewind, &balance->deficit_ms);
+        fix(rewind, &balance->stated_ms);
+        fix(rewind, &balance->arrived_ms);
+    }
+    lots_refresh_later(model, (struct bytes){0});
+}
+
 static void fix_users(struct model *model, const struct leap *rewind)
 {
     for (uint32_t i = 0; i < model->users.count; i++) {
@@ -388,6 +414,7 @@ static void set_back(struct model *model, int64_t by_ms)
     fix_stocks(model, &rewind);
     sum_blur(model, 1);
     fix_orders(model, &rewind);
+    fix_lots(model, &rewind);
     fix_users(model, &rewind);
     for (uint32_t i = 0; i < model->jumps.count; i++) {
         fix(&rewind, &model->jumps.items[i].from_ms);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "lots.h"
 #include "state.h"
 
 /* The observations that are withdrawn together, because their imports are all undone. */
@@ -168,6 +169,11 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
                                .by = balance_add(shown, -1, balance_visible(&now)),
                                .signed_change = balance.quantity - balance_of(&now).quantity,
                                .oldest = chain.oldest};
+    result.size = result.signed_change;
+    lots_plan_undo(model, stock, &result);
+    if (result.verdict != LEDGER_OK) {
+        return (struct withdrawn){.verdict = result.verdict, .stock = now};
+    }
     result.stock.retired = now.retired || chain.had_revived;
     result.stock.observed = balance.observed;
     result.stock.observed.stale_ms = greater(balance.observed.stale_ms, now.observed.stale_ms);
@@ -179,10 +185,10 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
     /* An older count has followed a feed row, and nobody knows whether that was undone. */
     bool has_unknown_row = chain.oldest.before.import == 0 &&
                            chain.oldest.before.newest_ms > chain.oldest.before.time_ms;
-    result.is_incomplete = lacks_empty_row(model, stock, level->tag, &chain.oldest) ||
-                           has_unknown_row ||
-                           is_incomplete(model, level->tag, &result.stock.observed,
-                                         result.signed_change != 0 || balance_has_units(result.by));
+    result.is_incomplete |= lacks_empty_row(model, stock, level->tag, &chain.oldest) ||
+                            has_unknown_row ||
+                            is_incomplete(model, level->tag, &result.stock.observed,
+                                          result.signed_change != 0 || balance_has_row(result.by));
     return result;
 }
 

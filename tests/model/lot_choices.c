@@ -1,0 +1,266 @@
+/*
+ * lot_choices.c - the lots of a movement: first the named ones, and then the assumed ones.
+ */
+#include "lots.h"
+
+static void require_names(struct model *model, const struct booking *booking, int64_t unnamed)
+{
+    if (unnamed > 0 && !booking->command->force &&
+        state_record(model, booking->sku, booking->warehouse).lots_required != 0) {
+        lots_refuse(model, LEVEL_OF(booking), LEDGER_LOT_REQUIRED);
+    }
+}
+
+/* Gives the chosen units the signs of the movement. */
+static struct bytes as_changes(struct model *model, const struct moved *by, struct bytes chosen)
+{
+    struct bytes changes = NO_LOTS;
+    struct lot_units item;
+    FOR_EACH_LOT (item, chosen) {
+        item.marked = item.quantity * between(-1, by->damaged + by->inspection, 1);
+        item.quantity *= between(-1, by->on_hand, 1);
+        lots_append(model, &changes, item);
+    }
+    return lots_without_zeros(model, changes);
+}
+
+/* ---- units that leave or change their condition ---- */
+
+enum step { MARKED_BLOCKED, MARKED, OWN_PINS, SELLABLE_THEN, UNPINNED, PINNED, BLOCKED };
+
+struct picker {
+    struct model *model;
+    struct shelf shelf;
+    struct outcome outcome;
+    struct bytes line;
+    struct bytes corrections; /* by observations since the movement */
+    struct bytes picked;
+    int64_t missing;
+};
+
+static struct bytes corrections_since(struct model *model, const struct stock *stock,
+                                      int64_t time_ms)
+{
+    struct bytes sums = NO_LOTS;
+    uint32_t first;
+    if (!observations_first_after(model, stock, time_ms - 1, observations_here(model), &first)) {
+        return NO_LOTS;
+    }
+    for (uint32_t i = stock->changes.count; i > first; i--) {
+        const struct history_record *row = &stock->changes.items[i - 1].row;
+        lots_add_all(model, &sums, observations_corrects(row) ? row->lots : NO_LOTS);
+    }
+    return lots_length(sums) <= LIMIT_LISTED_LOTS ? sums : NO_LOTS;
+}
+
+/* Returns the most units that may have been picked from the lot when the step ends. */
+static int64_t supply(const struct picker *picker, const struct lot *lot, enum step step)
+{
+    bool is_blocked = lots_is_blocked(&picker->shelf, lot);
+    bool was_sellable = lot->balance.arrived_ms <= picker->outcome.time_ms &&
+                        !lots_was_blocked_at(&picker->shelf, lot, picker->outcome.time_ms);
+    int64_t own = lots_item(picker->line, lot->id).pinned;
+    int64_t unpinned = lots_unmarked(lot) - (lot->balance.pinned - own);
+    int64_t then = lots_sight(&picker->shelf, lot, &picker->outcome) == SAW_LOT
+                       ? -lots_item(picker->corrections, lot->id).quantity
+                       : unpinned;
+    const int64_t supplies[] = {
+        [MARKED_BLOCKED] = is_blocked ? lot->balance.marked : 0,
+        [MARKED] = lot->balance.marked,
+        [OWN_PINS] = own,
+        [SELLABLE_THEN] = was_sellable ? then : 0,
+        [UNPINNED] = is_blocked ? 0 : unpinned,
+        [PINNED] = is_blocked ? 0 : lot->balance.quantity,
+        [BLOCKED] = lot->balance.quantity,
+    };
+    return supplies[step];
+}
+
+static void pick(struct picker *picker, enum step step)
+{
+    for (uint32_t i = 0; i < picker->shelf.lots.count && picker->missing > 0; i++) {
+        const struct lot *lot = &picker->shelf.lots.items[i];
+        bool reassigns =
+            step == SELLABLE_THEN && lots_sight(&picker->shelf, lot, &picker->outcome) == SAW_TOTAL;
+        int64_t units =
+            lesser(picker->missing, reassigns ? picker->outcome.reassignable : INT64_MAX);
+        units =
+            lesser(units, supply(picker, lot, step) - lots_item(picker->picked, lot->id).quantity);
+        if (units > 0) {
+            lots_add(picker->model, &picker->picked,
+                     (struct lot_units){.lot = lot->id, .quantity = units, .is_assumed = 1});
+            picker->missing -= units;
+            picker->outcome.reassignable -= reassigns ? units : 0;
+        }
+    }
+}
+
+static void pick_unnamed(struct picker *picker, const struct moved *by)
+{
+    const struct stock_record *now = &picker->shelf.stock;
+    if (by->damaged + by->inspection < 0) {
+        pick(picker, MARKED_BLOCKED);
+        pick(picker, MARKED);
+    }
+    if (by->on_hand < 0) {
+        pick(picker, OWN_PINS);
+        pick(picker, SELLABLE_THEN);
+    }
+    if (by->on_hand < 0 && !picker->outcome.effect.was_seen) {
+        picker->missing -= greater(now->on_hand - now->in_lots, 0);
+        pick(picker, UNPINNED);
+        pick(picker, PINNED);
+        pick(picker, BLOCKED);
+    }
+}
+
+/* Records a picked lot in the order or transfer line, whose pins on it are used up. */
+static void ship(struct picker *picker, const struct booking *booking, struct lot_units item)
+{
+    struct lot *lot = lots_on(&picker->shelf, item.lot);
+    int64_t own = lots_item(picker->line, item.lot).pinned;
+    int64_t of_others = lot->balance.pinned - own;
+    int64_t usable = lesser(lots_unmarked(lot), greater(own, lots_unmarked(lot) - of_others));
+    bool ignores_pins = booking->command->force || balance_sellable(booking->by) == 0 ||
+                        lots_is_blocked(&picker->shelf, lot) ||
+                        lots_sight(&picker->shelf, lot, &picker->outcome) == SAW_LOT;
+    if (!ignores_pins && item.quantity > usable &&
+        (item.is_assumed != 0 ? lot->balance.pinned : of_others) > 0) {
+        lots_refuse_units(picker->model, LEVEL_OF(booking), item.quantity, usable,
+                          LEDGER_INSUFFICIENT_STOCK);
+    }
+    item.pinned = -lesser(own, item.quantity);
+    lots_add(picker->model, booking->by.line_lots, item);
+    lot->balance.pinned += item.pinned;
+    lots_store_balance(picker->model, LEVEL_OF(booking), lot);
+}
+
+struct bytes lots_choose_leaving(struct model *model, const struct booking *booking)
+{
+    const struct level level = LEVEL_OF(booking);
+    const struct moved *by = &booking->by;
+    int64_t units = by->on_hand != 0 ? -by->on_hand : booking->command->quantity;
+    struct picker picker = {.model = model,
+                            .outcome = movements_foresee(model, booking),
+                            .line = by->line_lots != NULL ? *by->line_lots : NO_LOTS};
+    struct lot_units item;
+    picker.picked = lots_take_named(model, booking->command, level, level, units);
+    picker.missing = units - lots_quantity(picker.picked);
+    require_names(model, booking, picker.missing);
+    if (picker.outcome.effect.was_seen &&
+        picker.outcome.time_ms <= picker.outcome.observed.lots_ms) {
+        picker.corrections = corrections_since(
+            model, state_stock(model, level.sku, level.warehouse), picker.outcome.time_ms);
+    }
+    struct bytes involved = picker.corrections;
+    lots_add_all(model, &involved, picker.picked);
+    picker.shelf = lots_load(model, level, involved);
+    pick_unnamed(&picker, by);
+    lots_limit_list(model, level, picker.picked);
+    if (by->line_lots != NULL) {
+        FOR_EACH_LOT (item, picker.picked) {
+            ship(&picker, booking, item);
+        }
+        lots_limit_list(model, level, *by->line_lots);
+    }
+    lots_free(&picker.shelf);
+    return as_changes(model, by, picker.picked);
+}
+
+/* ---- units that arrive ---- */
+
+/* Counts up to *units of the lot as arrived, subtracts them, and returns their number. */
+static int64_t tick_off(struct model *model, struct bytes *line, struct bytes lot, int64_t *units)
+{
+    const struct lot_units shipped = lots_item(*line, lot);
+    int64_t arrived = between(0, *units, shipped.quantity - shipped.arrived);
+    if (arrived != 0) {
+        lots_add(model, line, (struct lot_units){.lot = lot, .arrived = arrived});
+    }
+    *units -= arrived;
+    return arrived;
+}
+
+/* Does the same for the line's blocked lots, or for its other ones, and returns them as a list. */
+static struct bytes tick_off_all(struct model *model, const struct booking *booking, bool blocked,
+                                 int64_t *units)
+{
+    struct bytes *line = booking->by.line_lots;
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), *line);
+    struct bytes arrived = NO_LOTS;
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        const struct lot *lot = &shelf.lots.items[i];
+        int64_t quantity =
+            lots_is_blocked(&shelf, lot) == blocked ? tick_off(model, line, lot->id, units) : 0;
+        if (quantity != 0) {
+            lots_append(model, &arrived, (struct lot_units){.lot = lot->id, .quantity = quantity});
+        }
+    }
+    lots_free(&shelf);
+    return arrived;
+}
+
+/* Blocked units that arrive under another name use the allowance. */
+static void count_relabelled(struct model *model, const struct booking *booking, int64_t units)
+{
+    struct stock *stock = state_stock(model, booking->sku, booking->warehouse);
+    struct stock_record now = state_record(model, booking->sku, booking->warehouse);
+    if (units == 0 || booking->command->discard) {
+        return;
+    }
+    limits_spend(model, booking->command, booking->sku, booking->warehouse, &now.allowance, units);
+    if (stock != NULL) {
+        state_note_quietly(model, stock, &now);
+    } else {
+        model->first_allowance = now.allowance;
+    }
+}
+
+static void add_shipped_lots(struct model *model, const struct booking *booking, int64_t away,
+                             struct bytes *chosen)
+{
+    struct bytes *line = booking->by.line_lots;
+    int64_t unnamed = booking->by.on_hand - lots_quantity(*chosen);
+    bool is_certain = booking->by.on_hand == away;
+    /* The named units that left neither in their own lot nor as unassigned units. */
+    int64_t renamed = -away;
+    struct lot_units item;
+    FOR_EACH_LOT (item, *line) {
+        is_certain = is_certain || item.quantity - item.arrived == away;
+        renamed += item.quantity - item.arrived;
+    }
+    FOR_EACH_LOT (item, *chosen) {
+        tick_off(model, line, item.lot, &item.quantity);
+        renamed += item.quantity;
+    }
+    tick_off_all(model, booking, false, &renamed);
+    count_relabelled(model, booking, lots_quantity(tick_off_all(model, booking, true, &renamed)));
+
+    struct bytes carried = tick_off_all(model, booking, true, &unnamed);
+    lots_add_all(model, &carried, tick_off_all(model, booking, false, &unnamed));
+    FOR_EACH_LOT (item, carried) {
+        item.is_assumed = is_certain ? lots_item(*line, item.lot).is_assumed : 1;
+        lots_add(model, chosen, item);
+    }
+}
+
+struct bytes lots_choose_arriving(struct model *model, const struct booking *booking,
+                                  const struct origin *origin)
+{
+    const struct ledger_command *command = booking->command;
+    const struct level line = {booking->sku,
+                               origin != NULL ? origin->warehouse : booking->warehouse};
+    struct bytes chosen = NO_LOTS;
+    if (command->kind != LEDGER_TRANSFER) {
+        chosen = lots_take_named(model, command, line, LEVEL_OF(booking), booking->by.on_hand);
+    }
+    if (origin != NULL && booking->by.line_lots->len != 0) {
+        add_shipped_lots(model, booking, origin->away, &chosen);
+    }
+    lots_limit_list(model, line, chosen);
+    if (command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
+        !command->discard) {
+        require_names(model, booking, booking->by.on_hand - lots_quantity(chosen));
+    }
+    return as_changes(model, &booking->by, chosen);
+}

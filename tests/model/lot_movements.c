@@ -1,0 +1,168 @@
+/*
+ * lot_movements.c - what a movement does to the balances of its lots.
+ */
+#include <stdlib.h>
+
+#include "lots.h"
+
+/* Returns whether the newest observation was net of this lot's units because they were blocked. */
+static bool was_subtracted(const struct shelf *shelf, const struct lot *lot)
+{
+    return (shelf->stock.observed.net_of & NET_OF_UNSELLABLE) != 0 &&
+           lots_was_blocked_at(shelf, lot, stock_basis_ms(&shelf->stock));
+}
+
+enum lot_sight lots_sight(const struct shelf *shelf, const struct lot *lot,
+                          const struct outcome *outcome)
+{
+    if (outcome->effect.was_seen && outcome->time_ms <= lot->balance.stated_ms) {
+        return SAW_LOT;
+    }
+    bool was_omitted = (shelf->stock.observed.net_of & NET_OF_OMITTED_LOTS) != 0;
+    return !outcome->effect.was_seen || was_omitted || was_subtracted(shelf, lot) ? SAW_NOTHING
+                                                                                  : SAW_TOTAL;
+}
+
+static bool moves_all_marks(const struct booking *booking, const struct outcome *outcome)
+{
+    return outcome->effect.marked == booking->by.damaged + booking->by.inspection;
+}
+
+static struct lot_balance moved_balance(const struct shelf *shelf, const struct booking *booking,
+                                        const struct outcome *outcome, struct lot_units change)
+{
+    const struct lot *lot = lots_on(shelf, change.lot);
+    struct lot_balance balance = lot->balance;
+    int64_t units = lots_sight(shelf, lot, outcome) == SAW_LOT ? 0 : change.quantity;
+    bool precedes_deficit = outcome->time_ms <= lesser(balance.deficit_ms, shelf->now_ms - 1);
+    int64_t repayable = precedes_deficit ? INT64_MAX : shelf->stock.observed.shortfall;
+    int64_t repaid = between(0, units, lesser(balance.deficit, repayable));
+    if (units > 0) {
+        balance.arrived_ms =
+            lesser(outcome->time_ms, balance.quantity != 0 ? balance.arrived_ms : INT64_MAX);
+    }
+    balance.deficit -= repaid;
+    balance.marked += moves_all_marks(booking, outcome) ? change.marked : 0;
+    lots_set_quantity(&balance, balance.quantity + units - repaid, shelf->now_ms);
+    return balance;
+}
+
+int64_t lots_foresee(const struct model *model, const struct booking *booking,
+                     struct outcome *outcome)
+{
+    if (!outcome->effect.was_seen) {
+        return 0;
+    }
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
+    int64_t unassigned = shelf.stock.on_hand - shelf.stock.in_lots;
+    int64_t explained =
+        limits_explain(&shelf.stock.allowance, booking->by.on_hand, outcome->time_ms);
+    int64_t unseen = 0;
+    struct lot_units change;
+    outcome->reassignable = greater(explained, booking->by.on_hand > 0 ? unassigned : -unassigned);
+    FOR_EACH_LOT (change, booking->by.lots) {
+        const struct lot *lot = lots_on(&shelf, change.lot);
+        const struct lot_balance after = moved_balance(&shelf, booking, outcome, change);
+        bool is_unseen = lots_sight(&shelf, lot, outcome) == SAW_NOTHING;
+        unseen += is_unseen ? after.quantity - lot->balance.quantity : 0;
+        unseen -= was_subtracted(&shelf, lot) ? after.marked - lot->balance.marked : 0;
+    }
+    lots_free(&shelf);
+    /* A feed by lot may have reported the arriving units as an unassigned surplus. */
+    if ((shelf.stock.observed.net_of & NET_OF_UNSELLABLE) == 0) {
+        unseen -= greater(lesser(unseen, lesser(explained, unassigned)), 0);
+    }
+    return unseen;
+}
+
+/* Spends the allowance on a change of a lot that leaves on_hand as it is. Returns the part of an
+ * order's change that exceeds the allowance. */
+static int64_t reassign(struct model *model, const struct booking *booking, struct outcome *outcome,
+                        int64_t change)
+{
+    int64_t exempt = between(-outcome->reassignable, change, outcome->reassignable);
+    int64_t most = booking->command->order_id.len != 0
+                       ? limits_left(model, booking->command, &outcome->allowance)
+                       : INT64_MAX;
+    int64_t spent = between(-most, change - exempt, most);
+    outcome->reassignable -= llabs(exempt);
+    limits_spend(model, booking->command, booking->sku, booking->warehouse, &outcome->allowance,
+                 spent);
+    return change - exempt - spent;
+}
+
+struct bytes lots_move(struct model *model, const struct booking *booking, struct outcome *outcome)
+{
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
+    bool is_unseen_return = booking->op == HISTORY_RETURN && !outcome->effect.was_seen;
+    struct bytes corrections = NO_LOTS;
+    struct lot_units change;
+    if (is_unseen_return) {
+        outcome->reassignable = greater(outcome->shown.on_hand - shelf.stock.on_hand, 0);
+    }
+    FOR_EACH_LOT (change, booking->by.lots) {
+        struct lot *lot = lots_on(&shelf, change.lot);
+        enum lot_sight sight = lots_sight(&shelf, lot, outcome);
+        int64_t before = lot->balance.quantity;
+        int64_t ignored = sight == SAW_LOT ? change.quantity : 0;
+        lot->balance = moved_balance(&shelf, booking, outcome, change);
+        if (sight == SAW_TOTAL || is_unseen_return) {
+            ignored = reassign(model, booking, outcome, lot->balance.quantity - before);
+            lots_set_quantity(&lot->balance, lot->balance.quantity - ignored, model->time_ms);
+        }
+        lots_store_balance(model, shelf.level, lot);
+        if (ignored != 0) {
+            lots_append(model, &corrections,
+                        (struct lot_units){.lot = lot->id, .quantity = -ignored});
+        }
+    }
+    if (!moves_all_marks(booking, outcome)) {
+        lots_forget_marks(model, shelf.level, -outcome->effect.marked);
+    }
+    lots_report(model, shelf.level, booking->by.lots);
+    lots_free(&shelf);
+    return corrections;
+}
+
+static void write_blocked_sale(struct model *model, const struct booking *booking,
+                               struct bytes lots)
+{
+    state_write_row(model, booking->sku, booking->warehouse, HISTORY_BLOCKED_SALE,
+                    (struct moved){.lots = lots, .more_follows = true}, booking->id,
+                    booking->command);
+    struct stock *stock = state_stock(model, booking->sku, booking->warehouse);
+    stock->changes.items[stock->changes.count - 1].row.requested = -lots_quantity(lots);
+}
+
+static int64_t overcommitted(const struct stock_record *stock)
+{
+    return greater(stock->reserved - conditions_sellable(stock), 0);
+}
+
+void lots_check_departure(struct model *model, const struct booking *booking,
+                          const struct stock_record *before)
+{
+    const struct ledger_command *command = booking->command;
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
+    bool is_sale = booking->op == HISTORY_DEDUCT;
+    struct bytes forced = NO_LOTS;
+    struct lot_units change;
+    FOR_EACH_LOT (change, booking->by.lots) {
+        if (!lots_is_blocked(&shelf, lots_on(&shelf, change.lot))) {
+            continue;
+        }
+        if (is_sale && command->force) {
+            lots_append(model, &forced, change);
+        } else if (is_sale || command->expected_at_ms != 0) {
+            lots_refuse_units(model, shelf.level, -change.quantity, 0, LEDGER_LOT_BLOCKED);
+        }
+    }
+    if (forced.len != 0) {
+        write_blocked_sale(model, booking, forced);
+    }
+    if (!command->force && observations_saw(model, before, command) &&
+        overcommitted(&shelf.stock) > overcommitted(before)) {
+        lots_refuse_units(model, shelf.level, -booking->by.on_hand, 0, LEDGER_INSUFFICIENT_STOCK);
+    }
+    lots_free(&shelf);
+}

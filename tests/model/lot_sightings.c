@@ -1,0 +1,269 @@
+/*
+ * lot_sightings.c - what observations, and their undo, do to lots. A stated lot becomes what was
+ * found plus its later movements.
+ */
+#include "lots.h"
+
+static bool sum_later_movements(struct model *model, const struct stock *stock,
+                                struct sighting *sighting)
+{
+    uint32_t first;
+    if (stock == NULL || state_stock_now(stock)->has_lots == 0) {
+        return true;
+    }
+    if (!observations_first_after(model, stock, sighting->time_ms, sighting->from, &first)) {
+        return false;
+    }
+    for (uint32_t i = first; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        if (!observations_corrects(row) && row->op != HISTORY_BLOCKED_SALE &&
+            (row->occurred_ms == 0 || row->occurred_ms > sighting->time_ms)) {
+            lots_add_all(model, &sighting->later_lots, row->lots);
+        }
+    }
+    return lots_length(sighting->later_lots) <= LIMIT_LISTED_LOTS;
+}
+
+static struct shelf load_observed(struct model *model, const struct ledger_command *command,
+                                  struct level level, const struct sighting *sighting)
+{
+    struct bytes involved = sighting->lots;
+    struct lot_units stated;
+    lots_add_all(model, &involved, sighting->later_lots);
+    struct shelf shelf = lots_load(model, level, involved);
+    FOR_EACH_LOT (stated, sighting->lots) {
+        lots_introduce(model, command, &shelf, &stated);
+    }
+    return shelf;
+}
+
+static bool is_stated(const struct shelf *shelf, const struct lot *lot,
+                      const struct sighting *sighting)
+{
+    return sighting->net_of != NET_OF_OMITTED_LOTS ||
+           lots_item(sighting->lots, lot->id).lot.len != 0 ||
+           !lots_was_blocked_since(shelf, lot, sighting->time_ms);
+}
+
+/* The result is negative if more units have left since than were found. */
+static int64_t stated_quantity(const struct lot *lot, const struct sighting *sighting)
+{
+    int64_t quantity = lots_item(sighting->later_lots, lot->id).quantity;
+    struct lot_units stated;
+    FOR_EACH_LOT (stated, sighting->lots) {
+        quantity += bytes_equal(stated.lot, lot->id) ? stated.quantity : 0;
+    }
+    return within_limit(quantity);
+}
+
+static int64_t blocked_units_then(const struct shelf *shelf, const struct sighting *sighting)
+{
+    int64_t units = 0;
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        const struct lot_units later = lots_item(sighting->later_lots, lot->id);
+        if (lots_was_blocked_at(shelf, lot, sighting->time_ms)) {
+            units += greater(lots_unmarked(lot) - (later.quantity - later.marked), 0);
+        }
+    }
+    return units;
+}
+
+/* Returns the units of omitted lots, less those that may have been reported as unassigned. */
+static int64_t omitted_units(const struct shelf *shelf, const struct sighting *sighting)
+{
+    int64_t in_lots_then = 0;
+    int64_t omitted = 0;
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        int64_t later = lots_item(sighting->later_lots, lot->id).quantity;
+        int64_t then = between(0, lot->balance.quantity - later, LIMIT_QUANTITY);
+        in_lots_then += then;
+        omitted += is_stated(shelf, lot, sighting) ? 0 : then;
+    }
+    int64_t unassigned_then = greater(sighting->found - sighting->difference - in_lots_then, 0);
+    int64_t surplus = sighting->found - lots_quantity(sighting->lots) - unassigned_then;
+    return between(0, omitted - surplus, omitted);
+}
+
+static void list_changes(struct model *model, const struct shelf *shelf, struct sighting *sighting)
+{
+    uint32_t remaining = 0;
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        int64_t after = is_stated(shelf, lot, sighting) ? greater(stated_quantity(lot, sighting), 0)
+                                                        : lot->balance.quantity;
+        const struct lot_units change = {.lot = lot->id, .quantity = after - lot->balance.quantity};
+        remaining += after + lot->balance.pinned != 0;
+        if (change.quantity != 0) {
+            lots_append(model, &sighting->lot_changes, change);
+        }
+        if (lots_is_blocked(shelf, lot)) {
+            sighting->more_blocked += greater(after - lot->balance.marked, 0) - lots_unmarked(lot);
+        }
+        sighting->largest_lot_change =
+            farther_from_zero(sighting->largest_lot_change, change.quantity);
+    }
+    if (remaining > LIMIT_LEVEL_LOTS) {
+        lots_refuse(model, shelf->level, LEDGER_LIMIT_EXCEEDED);
+    }
+}
+
+bool lots_measure(struct model *model, const struct ledger_command *command, struct level level,
+                  struct sighting *sighting)
+{
+    if (!sighting->is_by_lot && (sighting->net_of & NET_OF_UNSELLABLE) == 0) {
+        return true;
+    }
+    if (!sum_later_movements(model, state_stock(model, level.sku, level.warehouse), sighting)) {
+        return false;
+    }
+    struct shelf shelf = load_observed(model, command, level, sighting);
+    int64_t left_out = sighting->is_by_lot ? omitted_units(&shelf, sighting)
+                                           : blocked_units_then(&shelf, sighting);
+    sighting->found += left_out;
+    sighting->difference += left_out;
+    if (sighting->is_by_lot) {
+        list_changes(model, &shelf, sighting);
+    }
+    lots_free(&shelf);
+    return true;
+}
+
+void lots_observe(struct model *model, const struct ledger_command *command, struct level level,
+                  const struct sighting *sighting, bool overrules, struct stock_record *stock)
+{
+    struct shelf shelf = load_observed(model, command, level, sighting);
+    struct stock_observed *observed = &stock->observed;
+    bool is_lossy = false;
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        struct lot *lot = &shelf.lots.items[i];
+        const struct lot_balance before = lot->balance;
+        if (is_stated(&shelf, lot, sighting)) {
+            lot->balance.stated_ms = greater(sighting->time_ms, overrules ? 0 : before.stated_ms);
+            lot->balance.deficit = 0;
+            lots_set_quantity(&lot->balance, stated_quantity(lot, sighting), model->time_ms);
+            lots_store_balance(model, level, lot);
+            is_lossy = is_lossy || before.stated_ms < observed->lots_ms ||
+                       before.deficit != lot->balance.deficit ||
+                       before.marked != lot->balance.marked;
+        }
+    }
+    stock->has_lots = 1;
+    observed->lossy_lot_observations += is_lossy;
+    observed->lots_ms = greater(sighting->time_ms, overrules ? 0 : observed->lots_ms);
+    if (command->kind == LEDGER_POST_COUNT) {
+        observed->lots_counted_ms = sighting->time_ms;
+    }
+    lots_store_records(model, &shelf);
+    lots_settle(model, level);
+    lots_report(model, level, sighting->lot_changes);
+    lots_free(&shelf);
+}
+
+void lots_submit(struct model *model, const struct ledger_command *command, const struct want *want,
+                 const struct count_line *other, struct count_line *line)
+{
+    const struct level level = LEVEL_OF(want);
+    line->is_by_lot = command->by_lot || lots_named_for(model, level).len != 0;
+    if (other != NULL && other->is_by_lot != line->is_by_lot) {
+        lots_refuse(model, level, LEDGER_LOT_CONFLICT);
+    }
+    if (!line->is_by_lot) {
+        return;
+    }
+    if (line->from.index == 0) { /* the count is from before ledger version 4 */
+        lots_refuse(model, level, LEDGER_COUNT_STALE);
+    }
+    struct bytes counted = lots_take_named(model, command, level, level, want->quantity);
+    lots_add_all(model, &counted, other != NULL ? other->lots : NO_LOTS);
+    if (lots_length(counted) > LIMIT_LEVEL_LOTS) {
+        lots_refuse(model, level, LEDGER_LIMIT_EXCEEDED);
+    }
+    line->lots = lots_without_zeros(model, counted);
+    lots_settle(model, level);
+}
+
+/* ---- undo ---- */
+
+/* Sums the corrections to reverse, and the late movements that the restored observation saw. */
+static void sum_rows_since(struct model *model, const struct stock *stock,
+                           const struct imported_level *did, struct bytes *corrections,
+                           struct bytes *seen)
+{
+    for (uint32_t i = stock->changes.count; i > 0; i--) {
+        const struct history_record *row = &stock->changes.items[i - 1].row;
+        if (row->occurred_ms == 0 || !observations_is_from(row, did->from)) {
+            continue;
+        }
+        if (!observations_corrects(row)) {
+            bool was_seen = row->occurred_ms <= greater(did->before.time_ms, did->before.basis_ms);
+            lots_add_all(model, seen, was_seen ? row->lots : NO_LOTS);
+        } else if (row->import_id.len != 0 || row->occurred_ms > did->before.lots_ms) {
+            lots_add_all(model, corrections, row->lots);
+        }
+    }
+}
+
+/* Returns whether the restored observation may have left out one of these lots. */
+static bool may_have_omitted(struct model *model, struct level level, struct bytes moved,
+                             struct withdrawn *withdrawn)
+{
+    const struct stock_observed *restored = &withdrawn->oldest.before;
+    struct shelf shelf = lots_load(model, level, moved);
+    struct lot_units item;
+    bool found = false;
+    FOR_EACH_LOT (item, moved) {
+        if (!found && (restored->net_of & (NET_OF_UNSELLABLE | NET_OF_OMITTED_LOTS)) != 0) {
+            lots_append(model, &withdrawn->involved_lots, item);
+            found = lots_was_blocked_since(&shelf, lots_on(&shelf, item.lot),
+                                           greater(restored->time_ms, restored->basis_ms));
+        }
+    }
+    lots_free(&shelf);
+    return found;
+}
+
+void lots_plan_undo(struct model *model, const struct stock *stock, struct withdrawn *withdrawn)
+{
+    struct bytes corrections = NO_LOTS;
+    struct bytes seen = NO_LOTS;
+    uint32_t remaining = 0;
+    sum_rows_since(model, stock, &withdrawn->oldest, &corrections, &seen);
+    if (lots_length(corrections) > LIMIT_LISTED_LOTS || lots_length(seen) > LIMIT_LISTED_LOTS) {
+        withdrawn->verdict = LEDGER_TIME_OUT_OF_RANGE;
+        return;
+    }
+    struct shelf shelf = lots_load(model, LEVEL_OF(stock), corrections);
+    withdrawn->involved_lots = corrections;
+    withdrawn->by.lots = lots_without_zeros(model, lots_negated(model, corrections));
+    withdrawn->is_incomplete = may_have_omitted(model, shelf.level, seen, withdrawn) ||
+                               shelf.stock.observed.lossy_lot_observations !=
+                                   withdrawn->oldest.before.lossy_lot_observations;
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        const struct lot_balance *balance = &shelf.lots.items[i].balance;
+        int64_t change = lots_item(withdrawn->by.lots, balance->lot).quantity;
+        remaining += balance->quantity + change > 0 || balance->pinned > 0;
+        withdrawn->is_incomplete |= change > 0 ? balance->deficit > 0 : -change > balance->quantity;
+        withdrawn->size = farther_from_zero(withdrawn->size, change);
+    }
+    withdrawn->verdict = remaining > LIMIT_LEVEL_LOTS ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
+    lots_free(&shelf);
+}
+
+void lots_undo(struct model *model, struct level level, const struct withdrawn *withdrawn)
+{
+    struct shelf shelf = lots_load(model, level, withdrawn->involved_lots);
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        struct lot_balance *balance = &shelf.lots.items[i].balance;
+        int64_t change = lots_item(withdrawn->by.lots, balance->lot).quantity;
+        int64_t repaid = between(0, change, balance->deficit);
+        balance->deficit -= repaid;
+        balance->stated_ms = lesser(balance->stated_ms, withdrawn->stock.observed.lots_ms);
+        lots_set_quantity(balance, balance->quantity + change - repaid, model->time_ms);
+        lots_store_balance(model, level, &shelf.lots.items[i]);
+    }
+    lots_forget_marks(model, level, -withdrawn->by.damaged - withdrawn->by.inspection);
+    lots_report(model, level, withdrawn->by.lots);
+    lots_free(&shelf);
+}
