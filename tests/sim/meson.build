@@ -3,7 +3,7 @@
 sim_sources = files(
   'checks.c', 'checks_clock.c', 'checks_commit.c', 'checks_history.c', 'checks_log.c', 'checks_members.c', 'checks_model.c', 'checks_said.c',
   'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c',
-  'cluster.c', 'damages.c', 'drills.c', 'faults.c', 'flash_sale.c', 'handovers.c', 'low_disks.c', 'membership.c', 'moves.c', 'operation.c', 'plan.c', 'replacements.c', 'request.c', 'shelf.c', 'sim_client.c', 'sim_net.c', 'sim_node.c', 'sim_node_env.c',
+  'cluster.c', 'damages.c', 'drills.c', 'faults.c', 'flash_sale.c', 'grocery.c', 'handovers.c', 'low_disks.c', 'membership.c', 'moves.c', 'operation.c', 'plan.c', 'replacements.c', 'request.c', 'shelf.c', 'sim_client.c', 'sim_net.c', 'sim_node.c', 'sim_node_env.c',
   'sim_node_damage.c', 'sim_node_log.c', 'lost_tails.c', 'checks_lost_tail.c', 'sim_node_pool.c', 'sim_node_room.c', 'sim_node_turn.c',
   'space.c', 'spoilt.c', 'stats.c', 'trace.c', 'upgrades.c', 'witnesses.c', 'world.c')
 sim_main = [files('last_words.c', 'main.c'), planted_sources]
@@ -49,6 +49,7 @@ sim_runs = {
   'held_up': ['--seed', '870001', '--seeds', sanitized ? '10' : '100', '--climate', 'held-up'],
   'shelf': ['--seed', '890001', '--seeds', sanitized ? '10' : '100', '--climate', 'shelf'] + (sanitized ? [] : ['--complete']),
   'flash_sale': ['--seed', '920001', '--seeds', sanitized ? '10' : '100', '--climate', 'flash-sale'] + (sanitized ? [] : ['--complete']),
+  'lots': ['--seed', '930001', '--seeds', sanitized ? '10' : '100', '--climate', 'lots'] + (sanitized ? [] : ['--complete']),
   'damage': ['--seed', '880001', '--seeds', sanitized ? '10' : '100', '--climate', 'damage'] + (sanitized ? [] : ['--complete']),
   'lost_tails': ['--seed', '910001', '--seeds', sanitized ? '10' : '100', '--climate', 'lost-tails'] + (sanitized ? [] : ['--complete']),
   'fresh': ['--seeds', sanitized ? '50' : '400'],

@@ -73,7 +73,8 @@ static inline const char *fault_name(uint64_t fault)
     X(SHELF, "shelf")                                                                              \
     X(DAMAGE, "damage")                                                                            \
     X(LOST_TAILS, "lost-tails")                                                                    \
-    X(HELD_UP, "held-up")
+    X(HELD_UP, "held-up")                                                                          \
+    X(LOTS, "lots")
 
 enum climate {
 #define X(name, text) CLIMATE_##name,
@@ -152,6 +153,7 @@ struct plan {
     int64_t longest_ttl_ms;
     unsigned request_weights[REQUEST_KINDS];
     bool has_flash_sale;     /* requests use the additions of flash_sale.h */
+    bool has_lots;           /* requests use the additions of grocery.h */
     bool has_erp;            /* requests use the additions of shelf.h */
     unsigned stale_permille; /* of reads */
     unsigned floor_permille; /* reads that name the index that they must show */

@@ -35,9 +35,9 @@ struct request {
     char replaced_ids[REQUEST_COMMANDS][32];
     char request_ids[REQUEST_COMMANDS][64];
     char transfer_ids[REQUEST_COMMANDS][32];
-    uint8_t lists[REQUEST_COMMANDS][40]; /* a purchase limit, or the warehouses of a pool */
-    uint8_t members[512];                /* of a first command that has others */
-    uint8_t grants[16];                  /* of commands on users, who all get the same */
+    uint8_t lists[REQUEST_COMMANDS][128]; /* a purchase limit, warehouses, lots or a date */
+    uint8_t members[512];                 /* of a first command that has others */
+    uint8_t grants[16];                   /* of commands on users, who all get the same */
     char actor[32];
     uint64_t firsts[REQUEST_COMMANDS]; /* each command's first attempt, for the checks; 0: none */
 };

@@ -41,6 +41,11 @@
     X(HELD_RETURNS, "returns confirmed again", false)                                              \
     X(IMPORTED_POLICIES, "policies with import_id", false)                                         \
     X(ITEMS, "items with a barcode", false)                                                        \
+    X(DATED_LOTS, "lots given a date", false)                                                      \
+    X(RECALLS, "recalls of lots", false)                                                           \
+    X(LOT_OBSERVATIONS, "observations by lot", false)                                              \
+    X(LOT_MOVEMENTS, "movements of named lots", false)                                             \
+    X(PINS, "orders that pin lots", false)                                                         \
     X(QUOTAS, "quotas without an end", false)                                                      \
     X(SCHEDULED_QUOTAS, "quotas with an end", false)                                               \
     X(CHANNEL_ORDERS, "orders with a channel", false)                                              \
@@ -187,6 +192,11 @@
     X("shelf", HELD_RETURNS)                                                                       \
     X("shelf", IMPORTED_POLICIES)                                                                  \
     X("shelf", ITEMS)                                                                              \
+    X("lots", DATED_LOTS)                                                                          \
+    X("lots", RECALLS)                                                                             \
+    X("lots", LOT_OBSERVATIONS)                                                                    \
+    X("lots", LOT_MOVEMENTS)                                                                       \
+    X("lots", PINS)                                                                                \
     X("flash-sale", QUOTAS)                                                                        \
     X("flash-sale", SCHEDULED_QUOTAS)                                                              \
     X("flash-sale", CHANNEL_ORDERS)                                                                \
