@@ -55,8 +55,8 @@ static int64_t take_unmatched(struct departure *departure, int64_t units)
 }
 
 /* Units that became a shortfall are on the source's books, until an observation replaces it. */
-static int64_t off_the_books(const struct model *model, struct bytes sku, uint32_t warehouse,
-                             const struct departure *departure)
+int64_t arrivals_off_the_books(const struct model *model, struct bytes sku, uint32_t warehouse,
+                               const struct departure *departure)
 {
     const struct stock_record source = state_record(model, sku, warehouse);
     return departure->unmatched -
@@ -68,8 +68,8 @@ static int64_t off_the_books(const struct model *model, struct bytes sku, uint32
 void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
                       const struct origin *origin, int64_t units)
 {
-    int64_t on_the_books =
-        greater(units - off_the_books(model, sku, origin->warehouse, origin->departure), 0);
+    int64_t on_the_books = greater(
+        units - arrivals_off_the_books(model, sku, origin->warehouse, origin->departure), 0);
     take_unmatched(origin->departure, units);
     limits_count_size(model, command, sku, origin->warehouse, -on_the_books);
 }
@@ -133,8 +133,9 @@ static struct comparison compare(struct model *model, const struct booking *book
     int64_t offset = units - booked;
     int64_t vanished =
         offset -
-        take_unmatched(departure, lesser(offset, off_the_books(model, booking->sku,
-                                                               origin->warehouse, departure)));
+        take_unmatched(departure,
+                       lesser(offset, arrivals_off_the_books(model, booking->sku, origin->warehouse,
+                                                             departure)));
     fit_unmatched(departure, origin->away - offset);
     int64_t seen_ms = greater(result.outcome.time_ms, is_back ? departure->last_ms : 0);
     result.destroyed = vanished - limits_explain(&result.outcome.allowance, vanished, seen_ms);

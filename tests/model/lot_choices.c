@@ -200,12 +200,34 @@ static struct bytes tick_off_all(struct model *model, const struct booking *book
     return arrived;
 }
 
-/* Blocked units that arrive under another name use the allowance. */
-static void count_relabelled(struct model *model, const struct booking *booking, int64_t units)
+/* Returns how many units that are off the books could be restocked in place of blocked ones. */
+static int64_t exchangeable(const struct model *model, const struct booking *booking,
+                            const struct origin *origin, bool names_lots)
+{
+    const struct ledger_command *command = booking->command;
+    if (command->kind == LEDGER_TRANSFER ||
+        !(names_lots || command->discard || movements_is_backdated(model, command))) {
+        return 0;
+    }
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), *origin->lots);
+    int64_t unbooked =
+        arrivals_off_the_books(model, booking->sku, origin->warehouse, origin->departure);
+    int64_t blocked = 0;
+    struct lot_units item;
+    FOR_EACH_LOT (item, *origin->lots) {
+        blocked +=
+            lots_is_blocked(&shelf, lots_on(&shelf, item.lot)) ? item.quantity - item.arrived : 0;
+    }
+    lots_free(&shelf);
+    return lesser(booking->by.on_hand,
+                  lesser(lesser(blocked, unbooked), origin->away - greater(blocked, unbooked)));
+}
+
+static void spend_allowance(struct model *model, const struct booking *booking, int64_t units)
 {
     struct stock *stock = state_stock(model, booking->sku, booking->warehouse);
     struct stock_record now = state_record(model, booking->sku, booking->warehouse);
-    if (units == 0 || booking->command->discard) {
+    if (units == 0) {
         return;
     }
     limits_spend(model, booking->command, booking->sku, booking->warehouse, &now.allowance, units);
@@ -216,9 +238,11 @@ static void count_relabelled(struct model *model, const struct booking *booking,
     }
 }
 
-static void add_shipped_lots(struct model *model, const struct booking *booking, int64_t away,
-                             struct bytes *chosen)
+static void add_shipped_lots(struct model *model, const struct booking *booking,
+                             const struct origin *origin, struct bytes *chosen)
 {
+    int64_t away = origin->away;
+    int64_t exchanged = exchangeable(model, booking, origin, chosen->len != 0);
     struct bytes *line = booking->by.line_lots;
     int64_t unnamed = booking->by.on_hand - lots_quantity(*chosen);
     bool is_certain = booking->by.on_hand == away;
@@ -234,7 +258,8 @@ static void add_shipped_lots(struct model *model, const struct booking *booking,
         renamed += item.quantity;
     }
     tick_off_all(model, booking, false, &renamed);
-    count_relabelled(model, booking, lots_quantity(tick_off_all(model, booking, true, &renamed)));
+    int64_t unblocked = lots_quantity(tick_off_all(model, booking, true, &renamed));
+    spend_allowance(model, booking, greater(exchanged, booking->command->discard ? 0 : unblocked));
 
     struct bytes carried = tick_off_all(model, booking, true, &unnamed);
     lots_add_all(model, &carried, tick_off_all(model, booking, false, &unnamed));
@@ -255,7 +280,7 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
         chosen = lots_take_named(model, command, line, LEVEL_OF(booking), booking->by.on_hand);
     }
     if (origin != NULL && booking->by.line_lots->len != 0) {
-        add_shipped_lots(model, booking, origin->away, &chosen);
+        add_shipped_lots(model, booking, origin, &chosen);
     }
     lots_limit_list(model, line, chosen);
     if (command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&

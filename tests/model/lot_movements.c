@@ -63,6 +63,9 @@ int64_t lots_foresee(const struct model *model, const struct booking *booking,
     FOR_EACH_LOT (change, booking->by.lots) {
         const struct lot *lot = lots_on(&shelf, change.lot);
         const struct lot_balance after = moved_balance(&shelf, booking, outcome, change);
+        if (booking->op == HISTORY_DEDUCT && lots_is_blocked(&shelf, lot)) {
+            outcome->reassignable = explained;
+        }
         bool is_unseen = lots_sight(&shelf, lot, outcome) == SAW_NOTHING;
         unseen += is_unseen ? after.quantity - lot->balance.quantity : 0;
         unseen -= was_subtracted(&shelf, lot) ? after.marked - lot->balance.marked : 0;
@@ -75,15 +78,14 @@ int64_t lots_foresee(const struct model *model, const struct booking *booking,
     return unseen;
 }
 
-/* Spends the allowance on a change of a lot that leaves on_hand as it is. Returns the part of an
- * order's change that exceeds the allowance. */
+/* Spends the allowance on a change of a lot that leaves on_hand as it is. If may_ignore is set,
+ * returns the part that exceeds the allowance. */
 static int64_t reassign(struct model *model, const struct booking *booking, struct outcome *outcome,
-                        int64_t change)
+                        int64_t change, bool may_ignore)
 {
     int64_t exempt = between(-outcome->reassignable, change, outcome->reassignable);
-    int64_t most = booking->command->order_id.len != 0
-                       ? limits_left(model, booking->command, &outcome->allowance)
-                       : INT64_MAX;
+    int64_t most =
+        may_ignore ? limits_left(model, booking->command, &outcome->allowance) : INT64_MAX;
     int64_t spent = between(-most, change - exempt, most);
     outcome->reassignable -= llabs(exempt);
     limits_spend(model, booking->command, booking->sku, booking->warehouse, &outcome->allowance,
@@ -103,12 +105,21 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
     FOR_EACH_LOT (change, booking->by.lots) {
         struct lot *lot = lots_on(&shelf, change.lot);
         enum lot_sight sight = lots_sight(&shelf, lot, outcome);
-        int64_t before = lot->balance.quantity;
+        const struct lot_balance before = lot->balance;
+        bool is_blocked = lots_is_blocked(&shelf, lot);
+        bool may_ignore = booking->command->order_id.len != 0 && !(is_unseen_return && is_blocked);
         int64_t ignored = sight == SAW_LOT ? change.quantity : 0;
         lot->balance = moved_balance(&shelf, booking, outcome, change);
         if (sight == SAW_TOTAL || is_unseen_return) {
-            ignored = reassign(model, booking, outcome, lot->balance.quantity - before);
+            ignored = reassign(model, booking, outcome, lot->balance.quantity - before.quantity,
+                               may_ignore);
             lots_set_quantity(&lot->balance, lot->balance.quantity - ignored, model->time_ms);
+        }
+        if (outcome->effect.was_seen && booking->op == HISTORY_DEDUCT && is_blocked) {
+            int64_t excess =
+                reassign(model, booking, outcome, before.deficit - lot->balance.deficit, true);
+            lot->balance.deficit += excess;
+            ignored += excess;
         }
         lots_store_balance(model, shelf.level, lot);
         if (ignored != 0) {

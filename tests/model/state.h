@@ -972,6 +972,8 @@ void arrivals_depart(struct model *model, struct booking booking, struct departu
 /* booking.by.on_hand units arrive. `origin` is NULL for a delivery from outside. */
 void arrivals_arrive(struct model *model, struct booking booking, enum ledger_condition condition,
                      const struct origin *origin);
+int64_t arrivals_off_the_books(const struct model *model, struct bytes sku, uint32_t warehouse,
+                               const struct departure *departure);
 void arrivals_destroy(struct model *model, const struct ledger_command *command, struct bytes sku,
                       const struct origin *origin, int64_t units);
 
