@@ -308,7 +308,8 @@ static void submit(struct model *model, const struct ledger_command *command,
             }
         }
     }
-    for (uint32_t i = 0; model->failed.count == 0 && i < model->wants.count; i++) {
+    wants_sort_by_key(&model->wants);
+for (uint32_t i = 0; model->failed.count == 0 && i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         struct count_line line = count_want(model, counting, command, want);
         struct counted_sku *known = line_of(counting, want->sku);
