@@ -751,8 +751,8 @@ reason = lots_allow_named(model, want, reason, *available);
             could_be_seen || mistaken_release(model, order, want) <= stock_basis_ms(&now);
     } else {
         int64_t held = waiting_part(line).held;
-        int64_t blocked = lots_named_blocked(model, LEVEL_OF(want), want->quantity);
-*available = lesser(confirm_shippable(model, want, order->confirmed_ms != 0) + blocked, held);
+        int64_t present = conditions_sellable(&now) - (order->confirmed_ms != 0 ? 0 : now.confirmed) + lots_named_blocked(model, LEVEL_OF(want), want->quantity);
+*available = between(0, present, held);
         reason = want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
         could_be_seen = could_be_seen && want->quantity <= held;
     }
