@@ -50,6 +50,7 @@ ledger_sources = files(
   'commands/lots/lot_departures.c',
   'commands/lots/lot_list.c',
   'commands/lots/lot_observations.c',
+  'commands/lots/lot_past.c',
   'commands/lots/lot_sweep.c',
   'commands/lots/lot_undo.c',
   'commands/lots/lot_validation.c',

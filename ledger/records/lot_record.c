@@ -26,6 +26,8 @@ static const struct sparse_number balance_numbers[] = {
     {offsetof(struct lot_balance, deficit_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct lot_balance, stated_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct lot_balance, arrived_ms), 0, LIMIT_DUE_MS},
+    {offsetof(struct lot_balance, unsettled_marks), -LIMIT_QUANTITY, LIMIT_QUANTITY},
+    {offsetof(struct lot_balance, unsettled_ms), 0, LIMIT_DUE_MS},
 };
 
 static const struct sparse_number units_numbers[] = {

@@ -26,7 +26,9 @@
     X(restorable_marks, 0, LIMIT_QUANTITY)                                                         \
     STOCK_MARKS(OBSERVED_MARK_NUMBERS, X)                                                          \
     X(lots_ms, 0, LIMIT_TIME_MS)                                                                   \
-    X(lots_counted_ms, 0, LIMIT_TIME_MS) X(lossy_lot_observations, 0, LIMIT_EXPECTED)
+    X(lots_counted_ms, 0, LIMIT_TIME_MS)                                                           \
+    X(lossy_lot_observations, 0, LIMIT_EXPECTED)                                                   \
+    X(lots_booked_ms, 0, LIMIT_TIME_MS) X(debt_lead_ms, 0, LIMIT_TIME_MS)
 #define OBSERVED_MARK_NUMBERS(name, X)                                                             \
     X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \

@@ -21,6 +21,7 @@ static void convert_observed(const struct time_record *times, conversion convert
     observed->orders_until_ms = convert(times, observed->orders_until_ms);
     observed->lots_ms = convert(times, observed->lots_ms);
     observed->lots_counted_ms = convert(times, observed->lots_counted_ms);
+    observed->lots_booked_ms = convert(times, observed->lots_booked_ms);
     observed->stale_ms = convert(times, observed->stale_ms);
     observed->skipped_ms = convert(times, observed->skipped_ms);
     observed->assumed_ms = convert(times, observed->assumed_ms);

@@ -64,6 +64,7 @@ static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lo
 {
     struct level_lot *lot = record_cache_allocate(&ledger->cache, sizeof *lot);
     balance.deficit_ms = time_from_stored(&ledger->times, balance.deficit_ms);
+    balance.unsettled_ms = time_from_stored(&ledger->times, balance.unsettled_ms);
     balance.arrived_ms = time_from_stored(&ledger->times, balance.arrived_ms);
     /* The observation that stated the lot may have been undone. */
     balance.stated_ms = smaller(time_from_stored(&ledger->times, balance.stated_ms),
@@ -96,14 +97,15 @@ struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *le
     return lots;
 }
 
-/* Returns when an observation last stated the lot as 0 by omitting it. If the lot was blocked, only
- * a count did. */
-static int64_t stated_by_omission_ms(const struct ledger *ledger, const struct level_lots *lots,
-                                     const struct level_lot *lot)
+/* Returns when an observation last stated the lot as 0 by omitting it. If the lot was blocked
+ * between its time and its booking, only a count did. */
+static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct level_lot *lot)
 {
     const struct stock_observed *observed = &lots->level->record.observed;
-    return lot_was_blocked_since(ledger, lots, lot, observed->lots_ms) ? observed->lots_counted_ms
-                                                                       : observed->lots_ms;
+    bool was_blocked = lot_was_blocked_at(lots, lot, observed->lots_booked_ms) ||
+                       (lot->record.recalled_ms <= observed->lots_booked_ms &&
+                        lot->record.unblocked_ms > observed->lots_ms);
+    return was_blocked ? observed->lots_counted_ms : observed->lots_ms;
 }
 
 static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots *lots,
@@ -120,11 +122,15 @@ static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots
     }
     balance.lot = id;
     struct level_lot *lot = insert_lot(ledger, lots, balance);
-    /* Observations do not update the records of empty lots, so that is done here. */
-    int64_t stated_ms = stated_by_omission_ms(ledger, lots, lot);
+    /* Observations do not update the records of empty lots, so that is done here. After an undo, a
+     * deficit can be newer than the observation. */
+    int64_t stated_ms = stated_by_omission_ms(lots, lot);
     if (stated_ms > lot->balance.stated_ms) {
         lot->balance.stated_ms = stated_ms;
-        lot->balance.deficit = 0;
+        lot->has_lost_deficit =
+            lot->balance.deficit != 0 &&
+            lot->balance.deficit_ms <= lots->level->record.observed.lots_booked_ms;
+        lot->balance.deficit = lot->has_lost_deficit ? 0 : lot->balance.deficit;
     }
     return lot;
 }
@@ -139,15 +145,15 @@ struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots,
     return load_empty_lot(ledger, lots, id);
 }
 
-void level_lots_set_date(const struct ledger *ledger, struct level_lots *lots,
-                         struct level_lot *lot, const struct lot_units *named)
+void level_lots_set_date(struct level_lots *lots, struct level_lot *lot,
+                         const struct lot_units *named)
 {
     struct level_lot **link = &lots->first;
     lot->record.expires = named->expires;
     lot->record.expires_ms = lot_expiry_ms(named->expires, named->expires_ms);
     lot->is_record_changed = true;
     if (!lot->has_record) { /* no observation can have listed it */
-        lot->balance.stated_ms = stated_by_omission_ms(ledger, lots, lot);
+        lot->balance.stated_ms = stated_by_omission_ms(lots, lot);
     }
     while (*link != lot) {
         link = &(*link)->next;
@@ -169,6 +175,8 @@ static void write_balance(const struct ledger *ledger, struct buffer *out,
     balance.deficit_ms =
         balance.deficit != 0 ? time_to_stored(&ledger->times, balance.deficit_ms) : 0;
     balance.stated_ms = time_to_stored(&ledger->times, balance.stated_ms);
+    balance.unsettled_ms =
+        balance.unsettled_marks != 0 ? time_to_stored(&ledger->times, balance.unsettled_ms) : 0;
     balance.arrived_ms = time_to_stored(&ledger->times, balance.arrived_ms);
     lot_balance_write(out, &balance);
 }
@@ -253,6 +261,10 @@ void ledger_save_lots(struct ledger *ledger, struct level_lots *lots)
     }
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         is_changed = is_changed || lot->is_balance_changed;
+        if (lot->is_balance_changed && lot->has_lost_deficit) {
+            lots->level->record.observed.lossy_lot_observations++;
+            lot->has_lost_deficit = false;
+        }
         save_lot(ledger, lots->level->key, lot);
     }
     if (is_changed) {
@@ -298,13 +310,20 @@ void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms
         balance->deficit_ms = now_ms;
     }
     balance->quantity = clamp(quantity, 0, LIMIT_QUANTITY);
-    balance->marked = clamp(balance->marked, 0, balance->quantity);
+    int64_t excess = balance->marked - clamp(balance->marked, 0, balance->quantity);
+    if (excess != 0) {
+        balance->marked -= excess;
+        balance->unsettled_marks =
+            clamp(balance->unsettled_marks + excess, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+        balance->unsettled_ms = now_ms;
+    }
 }
 
 void level_lots_forget_marks(struct level_lots *lots, int64_t units)
 {
     for (struct level_lot *lot = lots->first; lot != NULL && units > 0; lot = lot->next) {
-        if (lot->balance.marked != 0) {
+        if (lot->balance.marked != 0 || lot->balance.unsettled_marks > 0) {
+            lot->balance.unsettled_marks = smaller(lot->balance.unsettled_marks, 0);
             lot->balance.marked = larger(lot->balance.marked - units, 0);
             lot->is_balance_changed = true;
         }

@@ -17,6 +17,7 @@ struct level_lot {
     bool has_record;
     bool is_record_changed;
     bool is_balance_changed;
+    bool has_lost_deficit; /* an observation replaced it, but the stored balance still has it */
     /* The plan of an observation: whether it states this lot, and the resulting quantity. */
     bool is_stated;
     int64_t planned;
@@ -43,8 +44,8 @@ struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *le
 /* Returns a lot of the stock level. An unknown lot is returned as empty. */
 struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id);
 /* Gives a new or provisional lot the date that a command names. This reorders the list. */
-void level_lots_set_date(const struct ledger *ledger, struct level_lots *lots,
-                         struct level_lot *lot, const struct lot_units *named);
+void level_lots_set_date(struct level_lots *lots, struct level_lot *lot,
+                         const struct lot_units *named);
 /* Saves the changed balances and lot records. Refuses the command if there are too many lots. */
 void ledger_save_lots(struct ledger *ledger, struct level_lots *lots);
 /* Refuses the command because the stock level would have more than LIMIT_LEVEL_LOTS lots. */
@@ -75,7 +76,8 @@ static inline bool lot_was_blocked_since(const struct ledger *ledger, const stru
     return lot_is_blocked(ledger, lots, lot) || lot->record.unblocked_ms > time_ms;
 }
 
-/* Adds a signed change to the quantity. Missing units become a deficit as of now_ms. */
+/* Adds a signed change to the quantity. Missing units become a deficit as of now_ms, and marks that
+ * do not fit become unsettled. */
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms);
 /* Records that `units` lost their mark in an unknown lot. Each lot may have been the one. */
 void level_lots_forget_marks(struct level_lots *lots, int64_t units);

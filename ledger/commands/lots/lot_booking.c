@@ -9,6 +9,7 @@
 #include "base/planted.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
+#include "commands/lots/lot_past.h"
 #include "commands/stock/limits.h"
 #include "numbers.h"
 
@@ -28,11 +29,19 @@ enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct 
     return was_left_out ? LOT_NOT_INCLUDED : LOT_INCLUDED_IN_TOTAL;
 }
 
-/* Returns false if an observation has stated or reduced the marks since the movement. The lots of
+/* Returns whether an observation has stated or reduced the marks since the movement. The lots of
  * the marks that remain are then unknown. */
-static bool marks_follow_lots(const struct movement_plan *plan)
+static bool are_marks_observed(const struct stock_record *stock, const struct movement_plan *plan)
 {
-    return plan->effect.marked == STOCK_UNSELLABLE(&plan->movement.change);
+    struct stock_quantities change = plan->movement.change;
+    int64_t observed_ms = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        const struct mark_state *state = &stock->observed.marks[i];
+        observed_ms = larger(observed_ms, *quantities_mark(&change, i) != 0 ? state->stated_ms : 0);
+        observed_ms = larger(observed_ms, state->assumed < 0 ? stock->observed.assumed_ms : 0);
+    }
+    return plan->effect.is_included && plan->movement.time_ms <= observed_ms &&
+           plan->effect.marked != STOCK_UNSELLABLE(&change);
 }
 
 /* Returns the lot's balance after its part of the movement. */
@@ -55,9 +64,61 @@ static struct lot_balance balance_after(const struct ledger *ledger, const struc
             balance.arrived_ms = movement->time_ms;
         }
     }
-    balance.marked += marks_follow_lots(plan) ? change->marked : 0;
+    if (movement->is_late && movement->time_ms <= balance.unsettled_ms) {
+        balance.marked += balance.unsettled_marks;
+        balance.unsettled_marks = 0;
+    }
+    balance.marked += are_marks_observed(&lots->level->record, plan) ? smaller(change->marked, 0)
+                                                                     : change->marked;
     lot_balance_add(&balance, units, ledger_now_ms(ledger));
     return balance;
+}
+
+/* Returns whether the observation that includes the movement has left out the lot's units. */
+static bool is_left_out(const struct level_lots *lots, const struct level_lot *lot,
+                        const struct movement_plan *plan)
+{
+    const struct stock_record *stock = &lots->level->record;
+    return (stock->observed.net_of & NET_OF_UNSELLABLE) != 0
+               ? lot_was_blocked_at(lots, lot, stock_basis_ms(stock))
+               : lot_inclusion_of(lots, lot, plan) == LOT_NOT_INCLUDED;
+}
+
+/* Returns how the movement changes the units that the ledger has added to the observed figure. */
+static int64_t change_of_left_out_units(struct ledger *ledger, const struct posting *posting,
+                                        const struct movement_plan *plan, int64_t explained)
+{
+    const struct stock_record *stock = &posting->stock->record;
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct later_movements later;
+    struct lot_units change;
+    bool is_net = (stock->observed.net_of & NET_OF_UNSELLABLE) != 0;
+    int64_t units = 0;
+    /* A movement cannot be refused. Without the history, the current balances are the best guess.
+     */
+    (void)ledger_load_later_movements(ledger, lots, stock_basis_ms(stock), (struct row_link){0},
+                                      &later);
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
+        const struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
+        if (is_left_out(lots, lot, plan)) {
+            /* For a net figure, signed_stock_move counts the marked units. */
+            units +=
+                is_net ? lot_unmarked_before(&later, &after) -
+                             lot_unmarked_before(&later, &lot->balance)
+                       : lot_units_before(&later, &after) - lot_units_before(&later, &lot->balance);
+        }
+    }
+    if (is_net || units <= 0) {
+        return units;
+    }
+    /* A feed by lot may have reported the arriving units as a surplus without a lot. */
+    int64_t unassigned = stock->on_hand - stock->observed.shortfall - later.on_hand;
+    for (const struct level_lot *lot = lots->first; lot != NULL && unassigned > 0;
+         lot = lot->next) {
+        unassigned -= lot_units_before(&later, &lot->balance);
+    }
+    return units - clamp(smaller(explained, unassigned), 0, units);
 }
 
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
@@ -66,7 +127,6 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     const struct stock_record *stock = &posting->stock->record;
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
     struct lot_units change;
-    int64_t left_out = 0;
     if (!plan->effect.is_included) {
         return 0;
     }
@@ -74,25 +134,16 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
         limits_explained_units(stock, posting->change.on_hand, plan->movement.time_ms);
     int64_t unassigned = stock->on_hand - stock->in_lots;
     plan->reassignable = larger(explained, posting->change.on_hand > 0 ? unassigned : -unassigned);
-
-    bool is_net = (stock->observed.net_of & NET_OF_UNSELLABLE) != 0;
+    bool has_left_out_lot = false;
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
-        const struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
-        if (lot_inclusion_of(lots, lot, plan) == LOT_NOT_INCLUDED) {
-            left_out += after.quantity - lot->balance.quantity;
-        }
+        has_left_out_lot = has_left_out_lot || is_left_out(lots, lot, plan);
         /* Orders can make `unassigned` negative themselves, by naming a lot that has no units. */
         if (posting->op == HISTORY_DEDUCT && lot_is_blocked(ledger, lots, lot)) {
             plan->reassignable = explained;
         }
-        if (is_net && lot_was_blocked_at(lots, lot, stock_basis_ms(stock))) {
-            left_out -= after.marked - lot->balance.marked; /* signed_stock_move counts marks */
-        }
     }
-    /* A feed by lot may have reported the arriving units as a surplus without a lot. */
-    return is_net || left_out <= 0 ? left_out
-                                   : left_out - clamp(smaller(explained, unassigned), 0, left_out);
+    return has_left_out_lot ? change_of_left_out_units(ledger, posting, plan, explained) : 0;
 }
 
 /*
@@ -159,7 +210,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         lot->balance = after;
         lot->is_balance_changed = true;
     }
-    if (!marks_follow_lots(plan)) {
+    if (are_marks_observed(&posting->stock->record, plan)) {
         level_lots_forget_marks(lots, -plan->effect.marked);
     }
     ledger_report_lots(ledger, posting->stock->key, posting->lots);

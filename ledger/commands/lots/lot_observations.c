@@ -5,51 +5,26 @@
 
 #include "base/planted.h"
 #include "commands/guard.h"
+#include "commands/lots/lot_past.h"
 #include "commands/lots/named_lots.h"
-#include "commands/stock/past.h"
 #include "numbers.h"
 
 struct measuring {
     struct ledger *ledger;
     struct level_lots *lots;
     struct observation *observation;
-    struct lot_list later; /* the movements that occurred after the observation */
+    struct later_movements later;
 };
-
-static bool add_if_later(void *context, const struct history_record *row)
-{
-    struct measuring *measuring = context;
-    bool is_movement = history_op_moves_units(row->op) && !history_op_is_correction(row->op);
-    bool is_later = row->occurred_ms == 0 || row->occurred_ms > measuring->observation->time_ms;
-    return !is_movement || !is_later || lot_list_add_row(measuring->ledger, &measuring->later, row);
-}
 
 static const char *load_later_movements(struct measuring *measuring)
 {
-    struct ledger *ledger = measuring->ledger;
-    const struct stock_slot *level = measuring->lots->level;
     const struct observation *observation = measuring->observation;
-    struct booked_stock booked;
-    lot_list_clear(&measuring->later);
-    if (level->record.has_lots == 0 || PLANTED(LOT_COUNT_FORGETS_SALES)) {
+    if (measuring->lots->level->record.has_lots == 0 || PLANTED(LOT_COUNT_FORGETS_SALES)) {
+        later_movements_clear(&measuring->later);
         return NULL;
     }
-    const char *refusal =
-        ledger_booked_at(ledger, level, observation->time_ms, observation->from, &booked);
-    if (refusal == NULL && booked.next_row.index != 0) {
-        refusal =
-            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, add_if_later, measuring);
-    }
-    for (uint32_t i = 0; i < measuring->later.count; i++) {
-        (void)level_lots_get(ledger, measuring->lots, measuring->later.items[i].lot);
-    }
-    return refusal;
-}
-
-static struct lot_units later_change(struct measuring *measuring, const struct level_lot *lot)
-{
-    const struct lot_units *item = lot_list_find(&measuring->later, lot->balance.lot);
-    return item != NULL ? *item : (struct lot_units){0};
+    return ledger_load_later_movements(measuring->ledger, measuring->lots, observation->time_ms,
+                                       observation->from, &measuring->later);
 }
 
 /* Returns the blocked units that a figure net of unsellable units leaves out, besides the marks. */
@@ -58,8 +33,7 @@ static int64_t blocked_then(struct measuring *measuring)
     int64_t units = 0;
     for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
         if (lot_was_blocked_at(measuring->lots, lot, measuring->observation->time_ms)) {
-            const struct lot_units later = later_change(measuring, lot);
-            units = smaller(units + larger(lot_unmarked(lot) - later.quantity + later.marked, 0),
+            units = smaller(units + lot_unmarked_before(&measuring->later, &lot->balance),
                             LIMIT_EXPECTED);
         }
     }
@@ -87,8 +61,8 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
         reported_unassigned -= stated.quantity;
     }
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
-        int64_t later = later_change(measuring, lot).quantity;
-        int64_t expected = clamp(lot->balance.quantity - later, 0, LIMIT_QUANTITY);
+        int64_t later = later_change_of(&measuring->later, lot->balance.lot).quantity;
+        int64_t expected = lot_units_before(&measuring->later, &lot->balance);
         lot->is_stated = lot->is_stated || (observation->net_of & NET_OF_OMITTED_LOTS) == 0 ||
                          !lot_was_blocked_since(measuring->ledger, lots, lot, observation->time_ms);
         lot->planned =
@@ -204,7 +178,10 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
         }
     }
     observed->lossy_lot_observations += is_lossy;
-    observed->lots_ms = overrules ? time_ms : larger(observed->lots_ms, time_ms);
+    if (overrules || time_ms >= observed->lots_ms) {
+        observed->lots_ms = time_ms;
+        observed->lots_booked_ms = ledger_now_ms(ledger);
+    }
     if ((observation->net_of & NET_OF_OMITTED_LOTS) == 0) {
         observed->lots_counted_ms = time_ms;
     }

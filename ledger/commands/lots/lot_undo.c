@@ -70,7 +70,7 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
         table_size += lot->balance.quantity + change > 0 || lot->balance.pinned != 0;
         withdrawal->largest_lot_change = larger_magnitude(withdrawal->largest_lot_change, change);
         /* Units have left a lot that did not have them, either with or without the import. */
-        is_inexact = is_inexact || lot->balance.quantity + change < 0 ||
+        is_inexact = is_inexact || lot->has_lost_deficit || lot->balance.quantity + change < 0 ||
                      (change > 0 && lot->balance.deficit != 0);
     }
     if (table_size > LIMIT_LEVEL_LOTS) {

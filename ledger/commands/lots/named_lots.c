@@ -101,7 +101,7 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
                       "; check its name, or create it with: holdfast lot put",
                       LOT_ARGUMENTS(level.sku, named->lot));
     } else if (is_new || (record->is_provisional != 0 && named->expires != 0)) {
-        level_lots_set_date(ledger, lots, lot, named);
+        level_lots_set_date(lots, lot, named);
         record->is_provisional = named->expires == 0 && !introduces_lots(command);
     } else if (named->expires != 0 && named->expires != record->expires) {
         ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),

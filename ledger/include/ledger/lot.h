@@ -84,6 +84,11 @@ struct lot_balance {
     int64_t deficit_ms;
     int64_t stated_ms;  /* the newest observation that stated the lot's quantity */
     int64_t arrived_ms; /* the earliest arrival; 0 if an observation found the lot first */
+    /* Marks beyond `quantity` (positive), or removed marks that the lot did not have (negative),
+     * and when that was last booked. A movement that occurred by then adds them to `marked` again.
+     */
+    int64_t unsettled_marks;
+    int64_t unsettled_ms;
 };
 
 /* A LOT_TABLE record lists the balances that have units or pins. An EMPTY_LOT record has the same

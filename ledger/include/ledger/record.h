@@ -117,9 +117,13 @@ struct stock_observed {
     int64_t assumed_ms;       /* the newest observation that changed mark_state.assumed */
     int64_t restorable_marks; /* the marks that keep_missing_marks may still bring back */
     int64_t lots_ms;          /* the newest observation by lot */
+    int64_t lots_booked_ms;   /* when that was booked */
     int64_t lots_counted_ms;  /* the newest count by lot, which also states the blocked lots */
     /* The number of observations by lot that an undo cannot reverse exactly. */
     int64_t lossy_lot_observations;
+    /* Nonzero if an observation replaced a shortfall without being later than the previous one. For
+     * debts, it counts as this much later than its time (commands/stock/departure.h). */
+    int64_t debt_lead_ms;
 };
 
 /* The data for limiting a stock level's unmatched units, which are units that moved without a

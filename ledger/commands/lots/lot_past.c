@@ -1,0 +1,67 @@
+/*
+ * lot_past.c - see lot_past.h.
+ */
+#include "commands/lots/lot_past.h"
+
+#include "commands/stock/past.h"
+#include "numbers.h"
+
+struct summing {
+    struct ledger *ledger;
+    int64_t time_ms;
+    struct later_movements *later;
+};
+
+static bool add_if_later(void *context, const struct history_record *row)
+{
+    struct summing *summing = context;
+    bool is_movement = history_op_moves_units(row->op) && !history_op_is_correction(row->op);
+    if (!is_movement || (row->occurred_ms != 0 && row->occurred_ms <= summing->time_ms)) {
+        return true;
+    }
+    summing->later->on_hand += history_change(row).on_hand;
+    return is_within_expected(summing->later->on_hand) &&
+           lot_list_add_row(summing->ledger, &summing->later->lots, row);
+}
+
+const char *ledger_load_later_movements(struct ledger *ledger, struct level_lots *lots,
+                                        int64_t time_ms, struct row_link from,
+                                        struct later_movements *later)
+{
+    struct summing summing = {ledger, time_ms, later};
+    struct booked_stock booked;
+    later_movements_clear(later);
+    const char *refusal = ledger_booked_at(ledger, lots->level, time_ms, from, &booked);
+    if (refusal == NULL && booked.next_row.index != 0) {
+        refusal = ledger_visit_rows(ledger, lots->level, booked.next_row, INT64_MAX, add_if_later,
+                                    &summing);
+    }
+    if (refusal != NULL) {
+        later_movements_clear(later);
+    }
+    for (uint32_t i = 0; i < later->lots.count; i++) {
+        (void)level_lots_get(ledger, lots, later->lots.items[i].lot);
+    }
+    return refusal;
+}
+
+struct lot_units later_change_of(struct later_movements *later, struct bytes lot)
+{
+    const struct lot_units *item = lot_list_find(&later->lots, lot);
+    return item != NULL ? *item : (struct lot_units){0};
+}
+
+int64_t lot_units_before(struct later_movements *later, const struct lot_balance *balance)
+{
+    return clamp(balance->quantity - balance->deficit -
+                     later_change_of(later, balance->lot).quantity,
+                 0, LIMIT_QUANTITY);
+}
+
+int64_t lot_unmarked_before(struct later_movements *later, const struct lot_balance *balance)
+{
+    int64_t units = lot_units_before(later, balance);
+    int64_t marked =
+        balance->marked + balance->unsettled_marks - later_change_of(later, balance->lot).marked;
+    return units - clamp(marked, 0, units);
+}

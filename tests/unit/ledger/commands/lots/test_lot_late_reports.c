@@ -1,0 +1,77 @@
+/*
+ * test_lot_late_reports.c - reports about lots that arrive in another order than they occurred.
+ */
+#include "fixture.h"
+
+#define TWO_LOTS                                                                                   \
+    "set A 7 lot=X:2 lot=Y:5 => OK ...\n"                                                          \
+    "wait 1h\n"
+
+static const struct fixture_case cases[] = {
+    {"a deficit does not add blocked units to a net figure",
+     TWO_LOTS "block A X => OK ...\n"
+              "wait 1h\n"
+              "sell o A=8 force lot=X occurred=-10m => OK ...\n"
+              "set A 5 net-unsellable as-of=-20m => OK ...\n"
+              "cancel o occurred=-10m => OK ...\n"
+              "lots A => X=2 Y=5\n"},
+    {"a deficit does not add units to an omitted lot",
+     TWO_LOTS "block A X => OK ...\n"
+              "wait 1h\n"
+              "sell o A=8 force lot=X => OK ...\n"
+              "set A 5 lot=Y:5 as-of=-20m => OK ...\n"
+              "adjust A +7 lot=X occurred=-10m => OK ...\n"
+              "lots A => X=1 Y=5\n"},
+    {"a late delivery of an omitted lot counts although its units were sold since",
+     TWO_LOTS "block A X => OK ...\n"
+              "wait 1h\n"
+              "set A 5 lot=Y:5 as-of=-20m => OK ...\n"
+              "sell o A=8 force lot=X => OK ...\n"
+              "adjust A +7 lot=X occurred=-30m => OK ...\n"
+              "lots A => X=1 Y=5\n"},
+    {"a lot that is recalled after a feed was booked was not left out",
+     TWO_LOTS "lot A Z => OK\n"
+              "block A Z => OK ...\n"
+              "adjust A +7 lot=Z occurred=-2h => OK ...\n"
+              "lots A => X=2 Y=5\n"},
+    {"a mark keeps its lot if it is reported before the delivery",
+     TWO_LOTS "mark A 4 as=damaged lot=X force occurred=-10m => OK ...\n"
+              "adjust A +3 lot=X occurred=-20m => OK ...\n"
+              "lots A => X=5!4 Y=5\n"},
+    {"a mark that is reported after its removal does not hide blocked units",
+     TWO_LOTS "mark A 3 as=damaged lot=Y => OK ...\n"
+              "mark A 2 from=damaged as=sellable lot=X force occurred=-10m => OK ...\n"
+              "mark A 2 as=damaged lot=X force occurred=-20m => OK ...\n"
+              "lots A => X=2 Y=5!3\n"},
+    {"a removed mark that had no lot does not cancel a later one",
+     TWO_LOTS "mark A 2 as=damaged => OK ...\n"
+              "mark A 2 from=damaged as=sellable lot=X => OK ...\n"
+              "wait 1h\n"
+              "mark A 2 as=damaged lot=X occurred=-20m => OK ...\n"
+              "lots A => X=2!2 Y=5\n"},
+    {"a late removal of a mark counts although a feed has stated the same marks",
+     TWO_LOTS "mark A 2 as=damaged lot=X occurred=-50m => OK ...\n"
+              "set A 7 damaged=2 as-of=-10m => OK ...\n"
+              "mark A 2 from=damaged as=sellable lot=X force occurred=-30m => OK ...\n"
+              "mark A 2 as=damaged lot=Y force occurred=-20m => OK ...\n"
+              "lots A => X=2 Y=5\n"},
+    {"an undo names a stock level whose import replaced the deficit of an empty lot",
+     TWO_LOTS "sell o A=4 force lot=X => OK ...\n"
+              "wait 1h\n"
+              "set A 5 lot=Y:5 as-of=-10m import=f => OK ...\n"
+              "adjust A +2 lot=X occurred=-90m => OK ...\n"
+              "undo f => OK restored=0 skipped=1 | A 5>5 COUNT_STALE ...\n"},
+    {"an undo keeps a deficit that is newer than the restored observation",
+     TWO_LOTS "lot A Z => OK\n"
+              "block A Z => OK ...\n"
+              "set A 9 lot=X:2 lot=Y:7 as-of=-10m import=f => OK ...\n"
+              "sell o A=2 force lot=Z => OK ...\n"
+              "undo f => OK ...\n"
+              "adjust A +3 lot=Z occurred=-20m => OK ...\n"
+              "lots A => X=2 Y=5 Z=1\n"},
+};
+
+int main(void)
+{
+    return fixture_run_cases("lot_late_reports", cases, sizeof cases / sizeof cases[0], NULL, 0);
+}
