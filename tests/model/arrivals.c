@@ -7,6 +7,12 @@
 
 /* ---- departures ---- */
 
+/* Observations have replaced the debts up to this time. */
+static int64_t debts_end_ms(const struct stock_record *source)
+{
+    return stock_basis_ms(source) + source->observed.debt_lead_ms;
+}
+
 static void set_debt(struct departure *departure, int64_t owed)
 {
     departure->owed = owed;
@@ -18,9 +24,9 @@ static void set_debt(struct departure *departure, int64_t owed)
 static struct departure without_replaced_debt(struct departure departure,
                                               const struct stock_record *source)
 {
-    if (departure.owed_ms <= stock_basis_ms(source)) {
+    if (departure.owed_ms <= debts_end_ms(source)) {
         departure.owed_ms = departure.last_ms;
-        set_debt(&departure, departure.last_ms > stock_basis_ms(source) ? departure.owed_last : 0);
+        set_debt(&departure, departure.last_ms > debts_end_ms(source) ? departure.owed_last : 0);
     }
     return departure;
 }
@@ -60,7 +66,7 @@ int64_t arrivals_off_the_books(const struct model *model, struct bytes sku, uint
 {
     const struct stock_record source = state_record(model, sku, warehouse);
     return departure->unmatched -
-           (stock_basis_ms(&source) < greater(departure->last_ms, departure->owed_ms)
+           (debts_end_ms(&source) < greater(departure->last_ms, departure->owed_ms)
                 ? departure->owed
                 : 0);
 }
@@ -121,7 +127,7 @@ static struct comparison compare(struct model *model, const struct booking *book
                                 .departure = *origin->departure};
     struct departure *departure = &result.departure;
     const struct stock_record source = state_record(model, booking->sku, origin->warehouse);
-    if (booking->op == HISTORY_RETURN && departure->first_ms > stock_basis_ms(&source)) {
+    if (booking->op == HISTORY_RETURN && departure->first_ms > debts_end_ms(&source)) {
         departure->owed = departure->unmatched; /* any observation that offset it was undone */
         departure->owed_ms = departure->first_ms;
     }

@@ -13,11 +13,19 @@
 #include "ledger/record.h"
 #include "numbers.h"
 
+/* Returns the time up to which observations have replaced debts. Unlike the time of the
+ * observation, it advances whenever a shortfall is replaced, and so separates the debts before that
+ * from those after it. */
+static inline int64_t stock_debt_basis_ms(const struct stock_record *stock)
+{
+    return stock_basis_ms(stock) + stock->observed.debt_lead_ms;
+}
+
 /* Returns the owed units that no observation of the source can have replaced. */
 static inline int64_t departure_minimum_debt(const struct departure *departure,
                                              const struct stock_record *source)
 {
-    int64_t basis_ms = stock_basis_ms(source);
+    int64_t basis_ms = stock_debt_basis_ms(source);
     if (basis_ms < departure->owed_ms) {
         return departure->owed;
     }
@@ -28,7 +36,8 @@ static inline int64_t departure_minimum_debt(const struct departure *departure,
 static inline int64_t departure_maximum_debt(const struct departure *departure,
                                              const struct stock_record *source)
 {
-    bool is_replaced = stock_basis_ms(source) >= larger(departure->owed_ms, departure->last_ms);
+    bool is_replaced =
+        stock_debt_basis_ms(source) >= larger(departure->owed_ms, departure->last_ms);
     return is_replaced ? 0 : departure->owed;
 }
 
@@ -47,7 +56,7 @@ static inline void departure_cap_debt(struct departure *departure, int64_t units
 static inline void departure_begin(struct departure *departure, const struct stock_record *source,
                                    bool is_first, int64_t time_ms)
 {
-    if (departure->owed != 0 && stock_basis_ms(source) >= departure->owed_ms) {
+    if (departure->owed != 0 && stock_debt_basis_ms(source) >= departure->owed_ms) {
         departure_cap_debt(departure, departure_minimum_debt(departure, source));
         departure->owed_ms = departure->owed != 0 ? departure->last_ms : 0;
     }
@@ -69,7 +78,7 @@ static inline void departure_add_debt(struct departure *departure,
     if (units == 0) {
         return;
     }
-    int64_t owed_ms = larger(time_ms, stock_basis_ms(source) + 1);
+    int64_t owed_ms = larger(time_ms, stock_debt_basis_ms(source) + 1);
     departure->owed_ms = departure->owed != 0 ? smaller(departure->owed_ms, owed_ms) : owed_ms;
     departure->owed_last += owed_ms >= departure->last_ms ? units : 0;
     departure->owed += units;

@@ -9,6 +9,7 @@
 #include "base/planted.h"
 #include "commands/lots/lot_observations.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/departure.h"
 #include "commands/stock/limits.h"
 #include "records/stock_parts.h"
 
@@ -47,6 +48,19 @@ bool observation_overflows(const struct observation *observation, const struct s
            observation->difference < -LIMIT_QUANTITY;
 }
 
+/* Returns debt_lead_ms for an observation that becomes the basis of on_hand. */
+static int64_t next_debt_lead_ms(const struct ledger *ledger, const struct stock_record *stock,
+                                 const struct observation *observation)
+{
+    bool replaces_shortfall = ledger_has(ledger, FEATURE_SIGNED_STOCK) &&
+                              observation->signed_change > larger(observation->found, 0);
+    if (!replaces_shortfall && stock->observed.debt_lead_ms == 0) {
+        return 0;
+    }
+    return clamp(stock_debt_basis_ms(stock) + replaces_shortfall - observation->time_ms, 0,
+                 LIMIT_TIME_MS);
+}
+
 /* Returns the stock level's new `observed` state. is_unchanged_feed_row is true if the observation
  * is a feed row that made no correction. */
 static struct stock_observed next_observed_state(const struct ledger *ledger,
@@ -63,6 +77,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     if (correction != 0 || observation->signed_change != 0 || overrules_lots ||
         time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
+        observed.debt_lead_ms = next_debt_lead_ms(ledger, stock, observation);
         observed.net_of = observation->net_of;
         observed.orders_until_ms = observation->orders_until_ms;
         observed.shortfall = correction - observation->difference;

@@ -54,6 +54,22 @@ static const struct fixture_case cases[] = {
      "return x till => OK RETURNED\n"
      "return y till => OK RETURNED | A 500>100 LIMIT_EXCEEDED\n"
      "stock A => 700/0 v10\n"},
+    {"a second observation with the same time replaces a shortfall",
+     "set A 10 => OK 10/0 v1\n"
+     "sell x A=5000 force till => OK DEDUCTED\n"
+     "set A 10 => OK 10/0 ...\n"
+     "sell y A=3000 force till => OK DEDUCTED\n"
+     "return y till => OK RETURNED\n"
+     "return x till => OK RETURNED | A 5000>110 LIMIT_EXCEEDED\n"
+     "stock A => 120/0 ...\n"},
+    {"a second feed with the same as_of replaces the shortfall of a backdated shipment",
+     "set A 10 => OK 10/0 v1\n"
+     "reserve x A=5000 confirm force till => OK ...\n"
+     "wait 1h\n"
+     "set A -4990 net-backordered as-of=-10m import=f => OK ...\n"
+     "deduct x force occurred=-20m till => OK DEDUCTED\n"
+     "set A 10 as-of=-10m import=g => OK ...\n"
+     "return x till => OK RETURNED | A 5000>110 LIMIT_EXCEEDED\n"},
     {"a forced sale is matched only while its own shortfall lasts",
      WITH_APPROVALS "sell x A=1000 force till => OK DEDUCTED\n"
                     "return x till => OK RETURNED\n"
