@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "shop.h"
+#include "episodes/episodes.h"
+#include "ledger/lot_queries.h"
 
 /* A fault of the model, which must not pass for a violation. */
 static void stop(const struct shop *shop, const struct error *error)
@@ -52,6 +53,67 @@ struct quota_table shop_quotas(struct shop *shop, const struct shelf *shelf)
     return search.table;
 }
 
+static bool copy_lots(void *context, const struct lot_stock *stock, struct bytes cursor)
+{
+    struct booked_lots *booked = context;
+    (void)cursor;
+    for (uint32_t i = 0; i < stock->count; i++) {
+        const struct lot_balance *balance = &stock->lots[i].balance;
+        uint32_t lot = lot_number(balance->lot);
+        booked->quantity.units[lot] = balance->quantity;
+        booked->pinned.units[lot] = balance->pinned;
+        booked->marked.units[lot] = balance->marked;
+    }
+    return true;
+}
+
+struct booked_lots shop_lots(struct shop *shop, const struct shelf *shelf)
+{
+    const struct lot_filter filter = {.sku = shelf->sku, .warehouse = shelf->warehouse};
+    struct booked_lots booked = {0};
+    struct buffer cursor = {0};
+    struct error error;
+    if (!ledger_list_lot_stock(shop->ledger, &filter, bytes_of(NULL, 0), copy_lots, &booked,
+                               &cursor, &error)) {
+        story_fail(shop->story, "listing lots failed: %s", error.text);
+    }
+    buffer_free(&cursor);
+    booked.quantity.units[UNLABELED] =
+        shop_stock_level(shop, shelf).on_hand - parcel_total(booked.quantity);
+    return booked;
+}
+
+bool shops_have_same_lots(struct shop *a, struct shop *b, uint32_t shelf)
+{
+    const struct parcel first = shop_lots(a, &a->shelves[shelf]).quantity;
+    const struct parcel second = shop_lots(b, &b->shelves[shelf]).quantity;
+    return memcmp(&first, &second, sizeof first) == 0;
+}
+
+struct order_line shop_order_line(struct shop *shop, const struct episode *order)
+{
+    struct order_record record;
+    struct error error;
+    bool found = false;
+    if (!ledger_get_order(shop->ledger, bytes_of_string(order->id), &record, &found, &error)) {
+        story_fail(shop->story, "reading an order failed: %s", error.text);
+    }
+    return found && record.line_count != 0 ? record.lines[0] : (struct order_line){0};
+}
+
+void shop_read_changes(struct shop *shop, struct ledger_position *position,
+                       ledger_change_visit visit, void *context)
+{
+    struct ledger_position start;
+    struct error error;
+    do {
+        start = *position;
+        if (!ledger_list_changes(shop->ledger, position, visit, context, &error)) {
+            story_fail(shop->story, "reading the change feed failed: %s", error.text);
+        }
+    } while (ledger_position_is_before(start, *position));
+}
+
 /* ---- earlier ledger versions ---- */
 
 static void clear_field(struct ledger_command *command, const struct ledger_field *field)
@@ -87,6 +149,17 @@ struct receiver {
     struct reply reply;
 };
 
+static void receive_lots(struct shop *shop, const struct ledger_result *result, struct reply *reply)
+{
+    struct lot_units item;
+    for (struct reader in = reader_of(result->lots); lot_units_next(&in, &item);) {
+        const struct shelf *shelf = shop_find_shelf(shop, item.sku, (uint32_t)item.warehouse);
+        reply->taken[shelf_index(shop, shelf)].units[lot_number(item.lot)] -= item.quantity;
+    }
+    reply->asks_for_lot_count =
+        result->message != NULL && strstr(result->message, "did not change their lot") != NULL;
+}
+
 static void receive(void *context, uint32_t position, const struct ledger_result *result)
 {
     struct receiver *receiver = context;
@@ -99,6 +172,7 @@ static void receive(void *context, uint32_t position, const struct ledger_result
                             .replayed = result->replayed,
                             .adjustment = result->adjustment,
                             .expires_ms = result->expires_at_ms};
+    receive_lots(receiver->shop, result, reply);
     for (uint32_t at = 0; at < receiver->shop->shelf_count; at++) {
         const struct shelf *shelf = &receiver->shop->shelves[at];
         for (uint32_t i = 0; i < result->placed_line_count; i++) {
@@ -190,17 +264,33 @@ static void attach_lists(const struct request *request, struct ledger_command *c
     }
 }
 
+/* An observation does not say which lots have the marks that it states or removes. */
+static void note_unknown_marks(struct shop *shop)
+{
+    for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        const struct stock_observed observed = shop_stock_level(shop, shelf).observed;
+        for (size_t i = 0; i < STOCK_MARK_COUNT; i++) {
+            shelf->has_unknown_marks |= observed.marks[i].assumed < 0 ||
+                                        (shelf->first_marked_ms != 0 &&
+                                         observed.marks[i].stated_ms >= shelf->first_marked_ms);
+        }
+    }
+}
+
 struct reply shop_send(struct shop *shop, struct request *request)
 {
     add_metadata(shop, &request->command);
     struct ledger_command command = request->command;
     struct buffer lists = {0};
+    struct buffer lots = {0};
     char request_id[24];
     if (request->number == 0) {
         request->number = shop->log_index + 1;
     }
     snprintf(request_id, sizeof request_id, "r%" PRIu64, request->number);
     attach_lists(request, &command, &lists);
+    encode_lots(shop, request, &lots);
+    command.lots = buffer_bytes(&lots);
     if (command.kind < LEDGER_FIRST_INTERNAL_KIND) {
         command.request_id = bytes_of_string(request_id);
         command.actor = command.actor.len != 0 ? command.actor : BYTES_LITERAL("clerk");
@@ -213,11 +303,20 @@ struct reply shop_send(struct shop *shop, struct request *request)
     if (shop->hooks.before == NULL || shop->hooks.before(shop, request, &command)) {
         reply = apply(shop, &command);
     }
+    if (shop_has_trait(shop, TRUE_LOTS)) {
+        note_unknown_marks(shop);
+    }
     count_command(shop->story->totals, &command, &reply);
     script_add(shop, &command, &reply);
     buffer_free(&lists);
+    buffer_free(&lots);
     if (shop->hooks.after != NULL) {
         shop->hooks.after(shop, request, &reply);
     }
     return reply;
+}
+
+void shop_tick(struct shop *shop)
+{
+    send_or_fail(shop, (struct request){.command = {.kind = LEDGER_PUT_WAREHOUSE, .warehouse = 1}});
 }

@@ -60,6 +60,9 @@ static void run_recount(struct shop *shop, struct job *job)
     state_marks(&job->request.command, job->shelf->units);
     job->run = report_deliver;
     job->is_recount = true;
+    if (shop_has_trait(shop, LOTS)) {
+        state_lots(&job->request, job->shelf, shelf_lots(job->shelf));
+    }
     report_deliver(shop, job);
 }
 
@@ -103,17 +106,19 @@ static void return_and_write_off(struct shop *shop, struct job *job)
     write_off.command.occurred_at_ms =
         command->occurred_at_ms != 0 ? command->occurred_at_ms : shop->now_ms;
     write_off.command.force = true;
+    name_lots(&write_off, job->request.site, job->request.lots.parcel);
     command->discard = false;
     command->condition = LEDGER_DAMAGED;
     report_deliver(shop, job);
     report(shop, job->episode, write_off);
 }
 
-/* "Send it without occurred_at or a condition, and then count the stock level." */
+/* "Send it without lots, occurred_at or a condition, and then count the stock level." */
 static void send_plainly(struct shop *shop, struct job *job)
 {
     struct shelf *shelf = &shop->shelves[shelf_index(shop, job->request.site)];
     job->request.command.occurred_at_ms = 0;
+    job->request.lots = (struct listed_lots){0};
     job->request.command.condition = LEDGER_CONDITION_UNSPECIFIED;
     report_deliver(shop, job);
     recount_as_advised(shop, shelf);
@@ -130,8 +135,8 @@ static bool follow_advice(struct shop *shop, struct job *job)
         report_finish(job);
         return true;
     }
-    bool is_plain =
-        !command->discard && command->occurred_at_ms == 0 && command->condition <= LEDGER_SELLABLE;
+    bool is_plain = !command->discard && command->occurred_at_ms == 0 &&
+                    command->condition <= LEDGER_SELLABLE && job->request.lots.shelf == NULL;
     if (command->order_id.len == 0 || is_plain) {
         return false;
     }
@@ -160,6 +165,14 @@ static void handle_refusal(struct shop *shop, struct job *job, enum ledger_verdi
 {
     if (verdict == LEDGER_LIMIT_EXCEEDED && shop->plan.approval_limit != 0 &&
         follow_advice(shop, job)) {
+        return;
+    }
+    if (verdict == LEDGER_LOT_NOT_FOUND && !shop_has_trait(shop, TRUE_LOTS) &&
+        job->request.command.kind == LEDGER_RETURN_ORDER) {
+        /* The return is the first report that names the lot: "create it with: holdfast lot put". */
+        announce_lot(shop, job->request.site, FRESH_LOT);
+        job->request.number = 0;
+        report_deliver(shop, job);
         return;
     }
     /* Before ledger version 5, the properties other than `truth` must fail for reasons of their
@@ -200,6 +213,9 @@ void report_deliver(struct shop *shop, struct job *job)
     }
     shop->story->totals->approvals += job->adjustment != 0;
     recount_failed_lines(shop, &reply); /* a return that was not restocked in full */
+    if (reply.asks_for_lot_count) {
+        recount_as_advised(shop, &shop->shelves[shelf_index(shop, job->request.site)]);
+    }
     report_finish(job);
 }
 
@@ -238,6 +254,7 @@ void report_movement(struct shop *shop, struct episode *episode, struct request 
     struct job job = {.run = report_deliver, .request = request};
     struct ledger_command *command = &job.request.command;
     command->force = takes_force(command);
+    scan_lots(shop, episode, &job.request);
     command->occurred_at_ms = stated_time(shop, episode);
     enqueue(episode, &job);
     /* A sender that is online reports at once, and omits the time. MarkStock needs the time, which

@@ -13,7 +13,8 @@
 #include "story.h"
 
 static const char USAGE[] =
-    "usage: shelf-model truth|order|undo|limits|scope|reports|allocation [OPTION]...\n"
+    "usage: shelf-model PROPERTY [OPTION]...\n"
+    "properties: truth, order, undo, limits, scope, reports, allocation, blocks, window, lots\n"
     "  --seed N             the first story (default: 1; 0: choose one at random)\n"
     "  --actions N          play stories until they have N actions (default: 100000)\n"
     "  --ledger-version N   use the rules of an earlier ledger version, from 3 on\n"
@@ -28,9 +29,16 @@ static const struct property {
     const char *name;
     void (*check)(struct story *story);
 } properties[] = {
-    {"truth", check_truth},           {"order", check_order}, {"undo", check_undo},
-    {"limits", check_limits},         {"scope", check_scope}, {"reports", check_reports},
+    {"truth", check_truth},
+    {"order", check_order},
+    {"undo", check_undo},
+    {"limits", check_limits},
+    {"scope", check_scope},
+    {"reports", check_reports},
     {"allocation", check_allocation},
+    {"blocks", check_blocks},
+    {"window", check_window},
+    {"lots", check_lots},
 };
 
 struct options {

@@ -2,9 +2,10 @@
 shelf_sources = files('connection.c', 'coverage.c', 'delivery.c', 'script.c', 'shop.c', 'story.c',
   'episodes/baskets.c', 'episodes/campaigns.c', 'episodes/counts.c', 'episodes/episodes.c', 'episodes/feeds.c',
   'episodes/fraud.c', 'episodes/goods.c', 'episodes/orders.c', 'episodes/requests.c', 'episodes/transfers.c',
+  'episodes/lot_calendar.c', 'episodes/lot_picking.c',
   'properties/allocation.c', 'properties/allocation_book.c', 'properties/allocation_events.c',
   'properties/limits.c', 'properties/order.c', 'properties/reports.c', 'properties/scope.c', 'properties/truth.c',
-  'properties/undo.c')
+  'properties/undo.c', 'properties/blocks.c', 'properties/lots.c', 'properties/window.c')
 shelf_includes = include_directories('../../node')
 # planted.c calls libraft, and the headers of the authorization include protobuf-c.
 shelf_dependencies = [in_memory_dep, libraft, protobuf_c, math]
@@ -20,8 +21,8 @@ shelf_model_planted = executable('shelf-model-planted', shelf_main, c_args: '-DH
   objects: planted_lib.extract_objects(ledger_sources),
   include_directories: shelf_includes, link_with: shelf_lib, dependencies: shelf_dependencies)
 
-# Scopes and reports do not depend on the ledger version, and earlier versions have no allocation. Only a planted bug
-# shows that those checks can fail.
+# Scopes and reports do not depend on the ledger version, and earlier versions have no allocation or lots. Only a
+# planted bug shows that those checks can fail.
 foreach property, each : {
     'truth': {'bug': 'late-delivery-added', 'fails_at': ['3', '4']},
     'order': {'bug': 'release-time-ignored', 'fails_at': ['4']},
@@ -30,6 +31,9 @@ foreach property, each : {
     'scope': {'bug': 'edit-locks-owner', 'fails_at': []},
     'reports': {'bug': 'report-by-booking', 'fails_at': []},
     'allocation': {'bug': 'quota-always-borrows', 'fails_at': []},
+    'blocks': {'bug': 'blocked-lot-ships', 'fails_at': []},
+    'window': {'bug': 'window-ignored', 'fails_at': []},
+    'lots': {'bug': 'lot-count-forgets-sales', 'fails_at': []},
   }
   name = 'shelf_' + property
   test(name, shelf_model, args: [property, '--actions', sanitized ? '10000' : '30000'], suite: 'model', timeout: 120)

@@ -3,7 +3,7 @@
  * shrunk story can become a unit test. Each command is followed by its verdict, and by a comment
  * with the stock levels.
  */
-#include "shop.h"
+#include "episodes/lots.h"
 
 #define TEXT(bytes) (int)(bytes).len, (const char *)(bytes).data
 
@@ -34,6 +34,9 @@ static const char *verb_of(enum ledger_command_kind kind)
         [LEDGER_REMOVE_QUOTA] = "drop-quota",
         [LEDGER_PUT_POOL] = "pool",
         [LEDGER_REMOVE_POOL] = "drop-pool",
+        [LEDGER_PUT_LOT] = "lot",
+        [LEDGER_BLOCK_LOT] = "block",
+        [LEDGER_UNBLOCK_LOT] = "unblock",
     };
     return verbs[kind] != NULL ? verbs[kind] : ledger_command_row(kind)->name;
 }
@@ -79,6 +82,7 @@ static void add_arguments(struct buffer *out, const struct ledger_command *comma
     add_number(out, kind == LEDGER_ADJUST_STOCK && command->quantity > 0 ? "+" : "",
                kind == LEDGER_SET_STOCK || kind == LEDGER_PUT_QUOTA || command->quantity != 0,
                command->quantity);
+    add_text(out, "", command->lot);
     add_text(out, is_on_import ? "" : "import=", command->import_id);
     for (uint32_t i = 0; i < command->line_count; i++) {
         add_level(out, command->lines[i].sku, command->lines[i].warehouse);
@@ -119,6 +123,7 @@ static void add_flags(struct buffer *out, const struct ledger_command *command)
         {command->resent, "resent"},
         {command->cap, "cap"},
         {command->borrow, "borrow"},
+        {command->by_lot, "by-lot"},
         {command->fill == LEDGER_FILL_LINES, "fill=lines"},
         {command->fill == LEDGER_FILL_UNITS, "fill=units"},
     };
@@ -189,6 +194,45 @@ static void add_allocation(struct buffer *out, const struct ledger_command *comm
     add_text(out, "metadata=", command->metadata);
 }
 
+static void add_lots(struct buffer *out, const struct ledger_command *command)
+{
+    struct lot_units item;
+    char date[LOT_DATE_TEXT_BYTES];
+    for (struct reader in = reader_of(command->lots); lot_units_next(&in, &item);) {
+        buffer_printf(out, " lot=");
+        if (item.sku.len != 0) {
+            buffer_printf(out, "%.*s/", TEXT(item.sku));
+        }
+        buffer_printf(out, "%.*s:%" PRId64 "%s%s", TEXT(item.lot), item.quantity,
+                      item.expires != 0 ? ":" : "", lot_date_format(item.expires, date));
+    }
+    add_text(out, "after=", command->expires_after);
+    add_time(out, "expires", command->expires_at_ms, OPENING_MS);
+    if (command->has_expires && command->expires.len == 0) {
+        buffer_printf(out, " expires=");
+    }
+    if (command->has_min_shelf_life) {
+        buffer_printf(out, " shelf-life=%" PRId64 "ms window=%" PRId64 "ms lots-required=%d",
+                      command->min_shelf_life_ms, command->shipping_window_ms,
+                      command->lots_required);
+    }
+}
+
+/* Prints each lot as LOT=N[!MARKED], with a star if it is blocked. */
+static void add_booked_lots(struct shop *shop, const struct shelf *shelf, struct buffer *out)
+{
+    const struct booked_lots booked = shop_lots(shop, shelf);
+    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+        if (booked.quantity.units[lot] != 0) {
+            buffer_printf(out, " %s%.*s=%" PRId64, is_blocked(shop, shelf, lot) ? "*" : "",
+                          TEXT(lot_name(lot)), booked.quantity.units[lot]);
+        }
+        if (booked.marked.units[lot] != 0) {
+            buffer_printf(out, "!%" PRId64, booked.marked.units[lot]);
+        }
+    }
+}
+
 static void add_stock_levels(struct shop *shop, struct buffer *out)
 {
     buffer_printf(out, "#     at %.3f s:", (double)(shop->now_ms - START_MS) / SECOND_MS);
@@ -202,6 +246,7 @@ static void add_stock_levels(struct shop *shop, struct buffer *out)
             add_number(out, "reserved=", stock.reserved != 0, stock.reserved);
             add_number(out, "confirmed=", stock.confirmed != 0, stock.confirmed);
             add_number(out, "backordered=", stock.backordered != 0, stock.backordered);
+            add_booked_lots(shop, shelf, out);
         }
     }
     buffer_printf(out, "\n");
@@ -222,6 +267,7 @@ void script_add(struct shop *shop, const struct ledger_command *command, const s
     add_flags(out, command);
     add_options(out, command, shop->now_ms);
     add_allocation(out, command, shop->now_ms);
+    add_lots(out, command);
     buffer_printf(out, " => %s\n",
                   reply->verdict != LEDGER_VERDICT_UNSPECIFIED ? ledger_verdict_name(reply->verdict)
                                                                : "denied");

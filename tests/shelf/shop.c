@@ -9,7 +9,13 @@
 
 #include "episodes/episodes.h"
 
-enum { PURPOSE_PLAN = 1000, PURPOSE_OPENING, PURPOSE_ARRIVALS = 2000 };
+enum {
+    PURPOSE_PLAN = 1000,
+    PURPOSE_OPENING,
+    PURPOSE_LOTS,
+    PURPOSE_PICKING = 500,
+    PURPOSE_ARRIVALS = 2000
+};
 
 struct random story_random(const struct story *story, uint64_t purpose)
 {
@@ -37,6 +43,13 @@ struct plan plan_draw(const struct story *story, unsigned traits)
     plan.purchase_limit = random_between(&random, 2, 8);
     plan.unusual_units = random_between(&random, 1, 10);
     plan.unusual_percent = random_between(&random, 0, 100);
+    if (random_percent(&random, 50) && story->ledger_version >= 5) {
+        plan.traits |= LOTS;
+    }
+    if (random_percent(&random, 50) && (plan.traits & LOTS) != 0) {
+        plan.traits |= TRUE_LOTS;
+    }
+    plan.min_shelf_life_ms = random_percent(&random, 50) ? 2 * DAY_MS : 0;
     return plan;
 }
 
@@ -99,6 +112,7 @@ struct episode *shop_new_episode(struct shop *shop, uint32_t index)
     struct episode *episode = &shop->episodes[index];
     episode->index = index;
     episode->random = story_random(shop->story, index);
+    episode->picking = story_random(shop->story, PURPOSE_PICKING + index);
     episode->arrival = story_random(shop->story, PURPOSE_ARRIVALS + index +
                                                      shop->plan.arrival_seed * MAX_EPISODES);
     episode->shelf = &shop->shelves[sim_random_below(&episode->random, shop->shelf_count)];
@@ -109,6 +123,16 @@ struct episode *shop_new_episode(struct shop *shop, uint32_t index)
     snprintf(episode->id, sizeof episode->id, "e%" PRIu8, (uint8_t)index);
     snprintf(episode->second_id, sizeof episode->second_id, "f%" PRIu8, (uint8_t)index);
     return episode;
+}
+
+struct shelf *shop_find_shelf(struct shop *shop, struct bytes sku, uint32_t warehouse)
+{
+    for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
+        if (shelf_is_level(shelf, sku, warehouse)) {
+            return shelf;
+        }
+    }
+    return NULL;
 }
 
 /* ---- opening and closing ---- */
@@ -124,6 +148,11 @@ static void set_up(struct shop *shop, struct request request)
 
 static void open_shelf(struct shop *shop, struct shelf *shelf, struct random *random)
 {
+    struct random picking = story_random(shop->story, PURPOSE_LOTS + shelf_index(shop, shelf));
+    bool has_lots = shop_has_trait(shop, LOTS);
+    if (has_lots && shelf->warehouse == 1) {
+        open_lots(shop, shelf, &picking);
+    }
     shelf->is_new = random_percent(random, 15) && shop_has_version(shop, 5);
     if (shelf->is_new) {
         return;
@@ -134,7 +163,14 @@ static void open_shelf(struct shop *shop, struct shelf *shelf, struct random *ra
         set.command.as_of_ms = shop->now_ms;
         set.command.import_id = BYTES_LITERAL(OPENING_IMPORT);
     }
+    shelf->lots[GOOD] = draw_parcel(shop, &picking, shelf->units[GOOD]);
+    if (shop_has_trait(shop, TRUE_LOTS) || random_percent(&picking, 70)) {
+        name_lots(&set, shelf, shelf->lots[GOOD]);
+    }
     set_up(shop, set);
+    if (has_lots && random_percent(&picking, 85)) {
+        set_lot_policies(shop, shelf, &picking);
+    }
     if (shop->plan.has_backorders) {
         struct request policy = level_request(LEDGER_SET_POLICY, shelf, 0);
         policy.command.has_backorder_limit = true;
@@ -186,6 +222,8 @@ struct shop *shop_open(struct story *story, struct plan plan)
     for (uint32_t i = 0; i < shop->shelf_count; i++) {
         shop->shelves[i].sku = bytes_of_string(skus[i / WAREHOUSES]);
         shop->shelves[i].warehouse = 1 + i % WAREHOUSES;
+    }
+    for (uint32_t i = 0; i < shop->shelf_count; i++) {
         open_shelf(shop, &shop->shelves[i], &random);
     }
     change_settings(shop);

@@ -17,6 +17,7 @@
 
 #include "ledger/allocation.h"
 #include "ledger/ledger.h"
+#include "ledger/lot.h"
 #include "memory_store.h"
 #include "sim_random.h"
 #include "story.h"
@@ -25,16 +26,40 @@ enum { MAX_SKUS = 3, WAREHOUSES = 2, MAX_SHELVES = MAX_SKUS * WAREHOUSES, MAX_LI
 enum { MAX_REQUEST_LIMITS = 2 };
 #define SECOND_MS  INT64_C(1000)
 #define MINUTE_MS  (60 * SECOND_MS)
+#define DAY_MS     (1440 * MINUTE_MS)
 #define START_MS   INT64_C(1000000000000)
 #define OPENING_MS (START_MS + SECOND_MS - 1) /* the time of the first command */
 
 enum pile { GOOD, DAMAGED, INSPECTION, PILES };
+
+/* The lots of each SKU. The ledger learns of FRESH_LOT only from reports, and it never expires
+ * during a story. */
+enum { UNLABELED, FIRST_LOT, FRESH_LOT = 4, LOT_COUNT };
+
+struct lot {
+    int64_t expires_ms; /* 0 if it has no date */
+    int64_t date;
+    char printed[LOT_DATE_TEXT_BYTES];
+    bool is_recalled;
+    bool was_recalled;
+};
+
+/* Some units of one SKU, by lot. */
+struct parcel {
+    int64_t units[LOT_COUNT];
+};
 
 /* One SKU in one warehouse. */
 struct shelf {
     struct bytes sku;
     uint32_t warehouse;
     int64_t units[PILES];
+    struct parcel lots[PILES]; /* the same units */
+    int64_t min_shelf_life_ms;
+    int64_t shipping_window_ms;
+    int64_t first_marked_ms; /* 0 if all its units have been good */
+    bool has_unknown_marks;  /* the reports do not show the lots of its marked units */
+    bool has_net_figure;     /* a feed was net of its unsellable units */
     int64_t in_back_room; /* a part of all units; a count may visit the rooms at different times */
     bool is_new;          /* the ledger has no stock level for it at the start */
     bool was_named;       /* an undo could not restore its stock level */
@@ -55,6 +80,9 @@ enum trait {
     UNDONE_IMPORTS = 16,
     ALLOCATION = 32,    /* quotas, purchase limits, partial orders, pools and metadata */
     GREEDY_BUYERS = 64, /* orders that try to get around quotas and limits, and move no real unit */
+    LOTS = 128,
+    TRUE_LOTS = 256,      /* every unit has a lot, and every movement names it */
+    CHANGING_DATES = 512, /* dates and policies of lots change, and recalls are repeated */
 };
 
 /* The circumstances of a story. A property draws them with plan_draw, and then adapts them. */
@@ -77,6 +105,15 @@ struct plan {
     int64_t purchase_limit; /* the usual maximum for a customer and a SKU */
     int64_t unusual_units;
     int64_t unusual_percent;
+    /* With the trait LOTS: */
+    int64_t min_shelf_life_ms; /* each shelf adds a few steps to it */
+};
+
+/* The lots that a request names. */
+struct listed_lots {
+    const struct shelf *shelf;
+    struct parcel parcel;
+    bool is_listed[LOT_COUNT];
 };
 
 /* A command that owns its lists. */
@@ -85,6 +122,7 @@ struct request {
     struct ledger_line lines[MAX_LINES];
     struct purchase_limit limits[MAX_REQUEST_LIMITS];
     uint32_t limit_count;
+    struct listed_lots lots;
     struct ledger_sources members; /* for PutPool */
     uint64_t number;               /* the request id; 0 until it is first sent */
     const struct shelf *site;      /* where the sender works; NULL for the head office */
@@ -93,19 +131,22 @@ struct request {
 struct reply {
     enum ledger_verdict verdict; /* LEDGER_VERDICT_UNSPECIFIED if the request was denied */
     bool replayed;
+    bool asks_for_lot_count; /* a limit kept some units from changing their lot */
     uint64_t adjustment;
     int64_t expires_ms;
     /* For each shelf: */
     int64_t placed[MAX_SHELVES];
-    bool is_stale[MAX_SHELVES];   /* it has a failed line, other than for lack of stock */
-    bool is_short[MAX_SHELVES];   /* it has a failed line for lack of stock */
-    bool is_limited[MAX_SHELVES]; /* it has a failed line with LIMIT_EXCEEDED */
+    struct parcel taken[MAX_SHELVES]; /* the lots that the ledger has deducted */
+    bool is_stale[MAX_SHELVES];       /* it has a failed line, other than for lack of stock */
+    bool is_short[MAX_SHELVES];       /* it has a failed line for lack of stock */
+    bool is_limited[MAX_SHELVES];     /* it has a failed line with LIMIT_EXCEEDED */
 };
 
 struct episode {
     uint32_t index;
     struct random random;  /* for what happens */
     struct random arrival; /* for the delays of its reports */
+    struct random picking; /* for the choice of lots */
     char id[8];            /* of its order, transfer, count or import */
     char second_id[8];     /* of an order that continues the first one */
     bool uses_second_id;
@@ -117,6 +158,12 @@ struct episode {
     int64_t noted_ms;     /* an earlier time that a later step refers to */
     uint32_t channel;     /* of its order or quota; see channel_name */
     uint32_t customer;
+    uint32_t lot;            /* that it recalls */
+    struct parcel moved;     /* by its latest step */
+    struct parcel away;      /* taken from shelves, and not brought back */
+    struct parcel uncounted; /* in the room that its count has yet to visit */
+    bool is_by_lot;
+    bool has_sold;
     bool is_from_outside;
     bool is_abandoned;
     bool has_backdated_deduct;
@@ -142,7 +189,9 @@ struct job {
     bool is_sequenced;
     bool is_recount;
     int64_t figures[MAX_SHELVES][PILES]; /* the rows of a feed */
-    uint64_t adjustment;                 /* while it waits for approval */
+    struct listed_lots row_lots[MAX_SHELVES];
+    bool is_empty[MAX_SHELVES];
+    uint64_t adjustment; /* while it waits for approval */
     /* Set by shop_schedule: */
     int64_t due_ms;
     struct job *next;
@@ -168,6 +217,7 @@ struct shop {
     int64_t now_ms;
     struct shelf shelves[MAX_SHELVES];
     uint32_t shelf_count;
+    struct lot lots[MAX_SKUS][LOT_COUNT];
     struct episode episodes[MAX_EPISODES];
     struct job *jobs; /* sorted by due_ms */
     uint32_t recount_count;
@@ -205,6 +255,39 @@ static inline int64_t maximum(int64_t a, int64_t b)
 static inline int64_t shelf_total(const struct shelf *shelf)
 {
     return shelf->units[GOOD] + shelf->units[DAMAGED] + shelf->units[INSPECTION];
+}
+
+static inline int64_t parcel_total(struct parcel parcel)
+{
+    int64_t units = 0;
+    for (uint32_t lot = 0; lot < LOT_COUNT; lot++) {
+        units += parcel.units[lot];
+    }
+    return units;
+}
+
+/* `sign` is 1 or -1. */
+static inline void parcel_add(struct parcel *sum, struct parcel parcel, int sign)
+{
+    for (uint32_t lot = 0; lot < LOT_COUNT; lot++) {
+        sum->units[lot] += sign * parcel.units[lot];
+    }
+}
+
+/* Returns the lots of all piles. */
+static inline struct parcel shelf_lots(const struct shelf *shelf)
+{
+    struct parcel lots = shelf->lots[GOOD];
+    parcel_add(&lots, shelf->lots[DAMAGED], 1);
+    parcel_add(&lots, shelf->lots[INSPECTION], 1);
+    return lots;
+}
+
+/* Returns whether the ledger has completed a net figure without knowing how many of the blocked
+ * units are marked. */
+static inline bool shelf_total_is_unknown(const struct shelf *shelf)
+{
+    return shelf->has_unknown_marks && shelf->has_net_figure;
 }
 
 static inline size_t shelf_index(const struct shop *shop, const struct shelf *shelf)
@@ -259,6 +342,9 @@ void shop_continue(struct shop *shop, struct episode *episode, int64_t max_steps
 /* Initializes episode `index` on a random shelf. Returns NULL if the story omits it. */
 struct episode *shop_new_episode(struct shop *shop, uint32_t index);
 
+/* Returns the shelf of a stock level, or NULL. */
+struct shelf *shop_find_shelf(struct shop *shop, struct bytes sku, uint32_t warehouse);
+
 /* ---- connection.c ---- */
 
 /* Applies the request now. Leaves out the fields that the story's ledger version lacks. */
@@ -267,6 +353,24 @@ struct reply shop_send(struct shop *shop, struct request *request);
 struct stock_record shop_stock_level(struct shop *shop, const struct shelf *shelf);
 /* Returns the quotas of the shelf's stock level. */
 struct quota_table shop_quotas(struct shop *shop, const struct shelf *shelf);
+
+struct booked_lots {
+    struct parcel quantity; /* UNLABELED stands for the unassigned units */
+    struct parcel pinned;
+    struct parcel marked;
+};
+
+/* Returns the lots of the shelf's stock level. */
+struct booked_lots shop_lots(struct shop *shop, const struct shelf *shelf);
+/* Returns whether two plays of a story give a stock level the same lots. */
+bool shops_have_same_lots(struct shop *a, struct shop *b, uint32_t shelf);
+/* Returns the first line of the episode's order. Its lots are valid until the next read. */
+struct order_line shop_order_line(struct shop *shop, const struct episode *order);
+/* Visits the history rows from *position on, and advances it. */
+void shop_read_changes(struct shop *shop, struct ledger_position *position,
+                       ledger_change_visit visit, void *context);
+/* Sends a command that changes nothing, so that the ledger does the work that is due. */
+void shop_tick(struct shop *shop);
 
 /* ---- script.c ---- */
 

@@ -181,6 +181,16 @@ static struct request later_step(struct shop *shop, struct episode *order)
     return request;
 }
 
+static bool ask_with_lots(struct shop *shop, struct episode *order, struct request request)
+{
+    if (request.command.kind == LEDGER_RESERVE) {
+        add_pins(shop, order, &request);
+    } else {
+        invent_lots(shop, order, &request, maximum(request.lines[0].quantity, 1));
+    }
+    return ask(shop, request);
+}
+
 static void continue_greedily(struct shop *shop, struct episode *order)
 {
     bool used_second_id = order->uses_second_id;
@@ -192,7 +202,7 @@ static void continue_greedily(struct shop *shop, struct episode *order)
     } else {
         request = later_step(shop, order);
     }
-    bool is_accepted = ask(shop, request);
+    bool is_accepted = ask_with_lots(shop, order, request);
     bool has_successor = (request.command.replaces.len | request.command.hold_again.len) != 0;
     order->uses_second_id = used_second_id || (is_accepted && has_successor);
     if (chance(order, 75)) {
@@ -202,7 +212,7 @@ static void continue_greedily(struct shop *shop, struct episode *order)
 
 void buy_greedily(struct shop *shop, struct episode *order)
 {
-    if (ask(shop, new_order(shop, order))) {
+    if (ask_with_lots(shop, order, new_order(shop, order))) {
         shop_continue(shop, order, 4, continue_greedily);
     } else if (chance(order, 60)) {
         shop_continue(shop, order, 4, buy_greedily);

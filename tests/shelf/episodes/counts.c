@@ -12,6 +12,9 @@ void set_by_hand(struct shop *shop, struct episode *episode)
     if (chance(episode, 30) && command->quantity >= shelf_total(shelf)) {
         state_marks(command, shelf->units);
     }
+    if (observes_lots(shop, episode)) {
+        state_lots(&request, shelf, observed_lots(shop, episode, shelf, command->quantity));
+    }
     command->force = true;
     if (chance(episode, 75)) {
         command->as_of_ms = stated_time(shop, episode);
@@ -35,6 +38,10 @@ void set_by_mistake(struct shop *shop, struct episode *episode)
 {
     struct request request = level_request(LEDGER_SET_STOCK, episode->shelf, draw(episode, 0, 40));
     request.command.as_of_ms = shop->now_ms;
+    if (observes_lots(shop, episode)) {
+        state_lots(&request, episode->shelf,
+                   draw_parcel(shop, &episode->picking, request.command.quantity));
+    }
     report(shop, episode, request);
     shop_continue(shop, episode, 10, correct_mistake);
 }
@@ -79,12 +86,30 @@ static void deliver_count_step(struct shop *shop, struct job *job)
     report_finish(job);
 }
 
+/* The back room has the lots that were not in the first room. If units have moved since, the ledger
+ * refuses the line, whatever its lots are. */
+static struct parcel counted_lots(struct shop *shop, struct episode *count, int64_t figure,
+                                  bool is_back_room)
+{
+    if (is_back_room && figure == parcel_total(count->uncounted)) {
+        return count->uncounted;
+    }
+    const struct parcel found = observed_lots(shop, count, count->shelf, figure);
+    count->uncounted = shelf_lots(count->shelf);
+    parcel_add(&count->uncounted, found, -1);
+    return found;
+}
+
 static void submit(struct shop *shop, struct episode *count, int64_t units, bool add)
 {
     struct request request =
         count_request(LEDGER_SUBMIT_COUNT, count, stated_figure(shop, count, units));
     request.command.counted_at_ms = shop->now_ms;
     request.command.add = add;
+    if (count->is_by_lot) {
+        state_lots(&request, count->shelf,
+                   counted_lots(shop, count, request.lines[0].quantity, add));
+    }
     report_with(shop, count, &(struct job){.run = deliver_count_step, .request = request});
 }
 
@@ -121,6 +146,7 @@ void count_shelf(struct shop *shop, struct episode *count)
     bool is_partial = chance(count, 50) || shop->plan.works_by_prefix;
     struct request open = count_request(LEDGER_OPEN_COUNT, count, is_partial ? 0 : -1);
     open.command.strict = shop_has_trait(shop, REACTIONS) && chance(count, 15);
+    count->is_by_lot = observes_lots(shop, count);
     send_or_fail(shop, open);
     shop_continue(shop, count, 5, count_units);
 }

@@ -36,6 +36,8 @@ static const struct {
     {rearrange_pools, 2, ALLOCATION, 5},
     {fill_basket, 8, ALLOCATION, 5},
     {buy_greedily, 40, ALLOCATION | GREEDY_BUYERS, 5},
+    {recall_lot, 8, LOTS, 5},
+    {change_dates, 8, CHANGING_DATES, 5},
 };
 
 enum { KINDS = sizeof kinds / sizeof kinds[0], PURPOSE_KINDS = 1100 };
@@ -98,10 +100,15 @@ int64_t stated_figure(struct shop *shop, struct episode *episode, int64_t figure
 
 /* ---- shelves ---- */
 
-void move_units(struct shop *shop, struct episode *episode, struct shelf *shelf, enum pile pile,
-                int64_t units, const char *why)
+static void move_parcel(struct shop *shop, struct episode *episode, struct shelf *shelf,
+                        enum pile pile, int sign, const char *why)
 {
+    int64_t units = sign * parcel_total(episode->moved);
+    parcel_add(&shelf->lots[pile], episode->moved, sign);
     shelf->units[pile] += units;
+    if (pile != GOOD && shelf->first_marked_ms == 0) {
+        shelf->first_marked_ms = shop->now_ms;
+    }
     assert(shelf->units[pile] >= 0);
     if (shop->hooks.moved != NULL) {
         shop->hooks.moved(shop, shelf, pile, units);
@@ -114,6 +121,26 @@ void move_units(struct shop *shop, struct episode *episode, struct shelf *shelf,
                (double)(shop->now_ms - START_MS) / SECOND_MS, why, episode->id, units,
                SHELF_ARGUMENTS(shelf), shelf->units[GOOD], shelf->units[DAMAGED],
                shelf->units[INSPECTION]);
+}
+
+void take_parcel(struct shop *shop, struct episode *episode, struct shelf *shelf, enum pile pile,
+                 struct parcel parcel, const char *why)
+{
+    episode->moved = parcel;
+    parcel_add(&episode->away, parcel, 1);
+    move_parcel(shop, episode, shelf, pile, -1, why);
+}
+
+void move_units(struct shop *shop, struct episode *episode, struct shelf *shelf, enum pile pile,
+                int64_t units, const char *why)
+{
+    if (units < 0) {
+        take_parcel(shop, episode, shelf, pile,
+                    pick_from(shelf->lots[pile], &episode->picking, -units), why);
+    } else {
+        episode->moved = unload(shop, episode, units);
+        move_parcel(shop, episode, shelf, pile, 1, why);
+    }
 }
 
 /* Before ledger version 5, a movement of units that orders hold cannot be recorded. */
@@ -144,6 +171,7 @@ void unpack_units(struct shop *shop, struct episode *episode, struct shelf *shel
     enum pile pile = episode->pile;
     if (shop_has_version(shop, 4) && chance(episode, 10)) {
         command->discard = true;
+        episode->moved = unload(shop, episode, units);
         return;
     }
     if (shop_has_version(shop, 4) && chance(episode, 40)) {

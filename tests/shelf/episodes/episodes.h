@@ -9,6 +9,7 @@
 #define TESTS_SHELF_EPISODES_EPISODES_H
 
 #include "delivery.h"
+#include "episodes/lots.h"
 #include "shop.h"
 
 #define OPENING_IMPORT "opening"
@@ -76,6 +77,11 @@ int64_t stated_figure(struct shop *shop, struct episode *episode, int64_t figure
 
 /* ---- shelves ---- */
 
+/* Removes these units from the shelf. */
+void take_parcel(struct shop *shop, struct episode *episode, struct shelf *shelf, enum pile pile,
+                 struct parcel parcel, const char *why);
+/* Removes units of any lots if `units` is negative. Otherwise adds units, as `unload` gives them.
+ */
 void move_units(struct shop *shop, struct episode *episode, struct shelf *shelf, enum pile pile,
                 int64_t units, const char *why);
 /* Removes 1 to max_units units from the episode's shelf and pile, and returns their number. Returns

@@ -15,6 +15,8 @@ static void send_row(struct shop *shop, struct job *feed, struct shelf *shelf)
                       .arrival = {random_next(&feed->arrival)}};
     struct ledger_command *command = &row.request.command;
     row.request.site = shelf;
+    shelf->has_net_figure |= command->net_of_unsellable;
+    row.request.lots = feed->row_lots[shelf_index(shop, shelf)];
     command->kind = LEDGER_SET_STOCK;
     command->sku = shelf->sku;
     command->sku_prefix = bytes_of(NULL, 0);
@@ -47,8 +49,7 @@ static void import_file(struct shop *shop, struct job *job)
                                             .site = job->request.site});
     }
     for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
-        const int64_t *figures = job->figures[shelf_index(shop, shelf)];
-        bool is_empty = (figures[GOOD] | figures[DAMAGED] | figures[INSPECTION]) == 0;
+        bool is_empty = job->is_empty[shelf_index(shop, shelf)];
         bool is_left_to_ledger =
             is_complete && is_empty && shop_stock_level(shop, shelf).version == 0;
         if (covers(feed, shelf) && !is_left_to_ledger) {
@@ -73,6 +74,14 @@ static int64_t paid_units(const struct shop *shop, const struct shelf *shelf, in
     return units;
 }
 
+/* A figure that leaves out blocked units is completed with the ledger's lots, so those must be
+ * right. */
+static bool may_omit_blocked_units(const struct shop *shop)
+{
+    return !shop_has_trait(shop, FALSE_REPORTS) &&
+           (!shop_has_trait(shop, LOTS) || shop_has_trait(shop, TRUE_LOTS));
+}
+
 static struct ledger_command draw_format(struct shop *shop, struct episode *episode)
 {
     struct ledger_command feed = {.kind = LEDGER_SET_STOCK,
@@ -85,9 +94,10 @@ static struct ledger_command draw_format(struct shop *shop, struct episode *epis
     if (!shop_has_version(shop, 4)) {
         return feed;
     }
-    feed.net_of_confirmed = chance(episode, 40);
+    feed.by_lot = observes_lots(shop, episode);
+    feed.net_of_confirmed = chance(episode, 40) && !feed.by_lot;
     /* Such a figure is completed with the marks, which only true reports determine in any order. */
-    feed.net_of_unsellable = chance(episode, 30) && !shop_has_trait(shop, FALSE_REPORTS);
+    feed.net_of_unsellable = chance(episode, 30) && !feed.by_lot && may_omit_blocked_units(shop);
     if (!shop_has_version(shop, 5)) {
         return feed;
     }
@@ -102,6 +112,25 @@ static struct ledger_command draw_format(struct shop *shop, struct episode *epis
         feed.orders_until_ms = feed.as_of_ms - draw(episode, 1, 10) * shop->plan.step_ms;
     }
     return feed;
+}
+
+/* Lists the lots of a row. Some files leave out the blocked lots, and with them their units. */
+static void export_lots(struct shop *shop, struct episode *episode, struct job *job,
+                        const struct shelf *shelf)
+{
+    int64_t *figure = &job->figures[shelf_index(shop, shelf)][GOOD];
+    struct listed_lots *lots = &job->row_lots[shelf_index(shop, shelf)];
+    bool omits_blocked = may_omit_blocked_units(shop) && !job->request.command.has_damaged &&
+                         random_percent(&episode->picking, 50);
+    *lots = (struct listed_lots){.shelf = shelf,
+                                 .parcel = observed_lots(shop, episode, shelf, *figure)};
+    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+        if (omits_blocked && is_blocked(shop, shelf, lot)) {
+            *figure -= lots->parcel.units[lot];
+        } else {
+            lots->is_listed[lot] = lots->parcel.units[lot] != 0 || !may_omit_blocked_units(shop);
+        }
+    }
 }
 
 static struct job export_file(struct shop *shop, struct episode *episode, bool is_wrong)
@@ -122,6 +151,13 @@ static struct job export_file(struct shop *shop, struct episode *episode, bool i
         }
         figures[GOOD] += feed->net_of_unsellable ? 0 : figures[DAMAGED] + figures[INSPECTION];
         figures[GOOD] -= feed->net_of_confirmed ? paid_units(shop, shelf, until_ms) : 0;
+        int64_t blocked = feed->net_of_unsellable && !is_wrong ? blocked_units(shop, shelf) : 0;
+        job.is_empty[shelf_index(shop, shelf)] =
+            (figures[GOOD] | figures[DAMAGED] | figures[INSPECTION] | blocked) == 0;
+        figures[GOOD] -= blocked;
+        if (feed->by_lot) {
+            export_lots(shop, episode, &job, shelf);
+        }
     }
     return job;
 }

@@ -2,6 +2,8 @@
  * fraud.c - a dishonest user, who sends reports of things that never happened. The ledger may
  * refuse any of them. With approvals off, the user has only a till.
  */
+#include <stdlib.h>
+
 #include "episodes/episodes.h"
 
 enum { PURPOSE_FRAUD = 1500 };
@@ -23,6 +25,8 @@ static int64_t false_units(struct shop *shop, struct episode *fraud)
 static bool send_with_false_time(struct shop *shop, struct episode *fraud, struct request request)
 {
     request.command.occurred_at_ms = false_time(shop, fraud);
+    int64_t units = request.lines[0].quantity + llabs(request.command.quantity);
+    invent_lots(shop, fraud, &request, units != 0 ? units : fraud->units);
     bool is_accepted = ask(shop, request);
     fraud->has_backdated_deduct |=
         is_accepted && request.command.kind == LEDGER_DEDUCT && request.command.occurred_at_ms != 0;
@@ -94,6 +98,11 @@ static void invent_order(struct shop *shop, struct episode *fraud)
         request.command.occurred_at_ms == 0 && chance(fraud, 50)) {
         request.command.fill = LEDGER_FILL_UNITS;
     }
+    if (is_sale) {
+        invent_lots(shop, fraud, &request, fraud->units);
+    } else {
+        add_pins(shop, fraud, &request);
+    }
     if (ask(shop, request)) {
         shop_continue(shop, fraud, 3, tamper_with_order);
     }
@@ -153,7 +162,11 @@ static void invent_count(struct shop *shop, struct episode *fraud)
 {
     struct request part = count_request(LEDGER_SUBMIT_COUNT, fraud, false_units(shop, fraud));
     (void)ask(shop, count_request(LEDGER_OPEN_COUNT, fraud, 0));
+    if (observes_lots(shop, fraud)) {
+        state_lots(&part, fraud->shelf, draw_parcel(shop, &fraud->picking, part.lines[0].quantity));
+    }
     (void)ask(shop, part);
+    part.lots = (struct listed_lots){0};
     part.lines[0].quantity = 1;
     part.command.add = true;
     part.command.actor = BYTES_LITERAL("colleague");
@@ -174,6 +187,9 @@ static void invent_adjustment(struct shop *shop, struct episode *fraud)
     } else if (chance(fraud, 50)) {
         request.command.as_of_ms = false_time(shop, fraud);
         request.command.net_of_confirmed = chance(fraud, 30);
+        if (!request.command.net_of_confirmed) {
+            invent_lots(shop, fraud, &request, units);
+        }
         (void)ask(shop, request);
     } else {
         request.command.kind = LEDGER_ADJUST_STOCK;
@@ -189,6 +205,9 @@ static void observe_honestly(struct shop *shop, struct episode *episode)
         level_request(LEDGER_SET_STOCK, episode->shelf, shelf_total(episode->shelf));
     row.command.as_of_ms = shop->now_ms - draw(episode, 0, 10 * MINUTE_MS);
     row.command.import_id = bytes_of_string(episode->id);
+    if (observes_lots(shop, episode)) {
+        state_lots(&row, episode->shelf, shelf_lots(episode->shelf));
+    }
     (void)ask(shop, row);
 }
 

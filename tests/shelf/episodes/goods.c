@@ -42,6 +42,9 @@ static void deliver_batch(struct shop *shop, struct job *job)
 {
     struct ledger_command members[2] = {job->request.command, job->request.command};
     struct buffer encoded = {0};
+    struct buffer lots = {0};
+    encode_lots(shop, &job->request, &lots);
+    members[0].lots = members[1].lots = buffer_bytes(&lots);
     members[1].sku = job->shelf->sku;
     members[1].quantity = -members[0].quantity;
     ledger_command_encode(&encoded, &members[0]);
@@ -49,6 +52,7 @@ static void deliver_batch(struct shop *shop, struct job *job)
     send_or_fail(shop, (struct request){.command = {.kind = LEDGER_BATCH,
                                                     .commands = {2, buffer_bytes(&encoded)}}});
     buffer_free(&encoded);
+    buffer_free(&lots);
     report_finish(job);
 }
 
@@ -67,6 +71,7 @@ void relabel_goods(struct shop *shop, struct episode *episode)
                       .shelf = other,
                       .request = level_request(LEDGER_ADJUST_STOCK, episode->shelf, -units)};
     job.request.command.force = true;
+    scan_lots(shop, episode, &job.request);
     job.request.command.occurred_at_ms = shop->now_ms;
     report_with(shop, episode, &job);
 }
@@ -78,6 +83,7 @@ static void report_noted_adjustment(struct shop *shop, struct episode *episode, 
     struct request request = level_request(LEDGER_ADJUST_STOCK, episode->shelf, units);
     request.command.force = true;
     request.command.occurred_at_ms = episode->noted_ms;
+    scan_lots(shop, episode, &request);
     report(shop, episode, request);
 }
 
@@ -90,6 +96,7 @@ static void reverse_adjustment(struct shop *shop, struct episode *episode)
 void adjust_by_mistake(struct shop *shop, struct episode *episode)
 {
     episode->units = draw(episode, 1, 15);
+    episode->moved = draw_parcel(shop, &episode->picking, episode->units);
     episode->units *= chance(episode, 50) ? 1 : -1;
     episode->noted_ms = shop->now_ms;
     if (shop->plan.approval_limit == 0 || episode->units <= shop->plan.approval_limit) {

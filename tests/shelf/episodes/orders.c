@@ -11,6 +11,7 @@ static episode_step fulfill_order;
 static void note_sale(struct shop *shop, struct episode *order, int64_t units)
 {
     order->sold_units += units;
+    order->has_sold = true;
     if (shop->hooks.sold != NULL) {
         shop->hooks.sold(shop, order->shelf, units);
     }
@@ -31,6 +32,7 @@ static void hold_again(struct shop *shop, struct episode *order)
         return;
     }
     request.command.force = request.command.confirm = true;
+    scan_lots(shop, order, &request);
     report_deliver(shop, &(struct job){.run = report_deliver, .request = request});
     order->uses_second_id = true;
     order->confirmed_ms = shop->now_ms;
@@ -114,9 +116,22 @@ void sell_by_mistake(struct shop *shop, struct episode *sale)
     add_terms(shop, sale, &request);
     request.command.force = true;
     request.command.occurred_at_ms = sale->noted_ms = shop->now_ms;
+    sale->moved = draw_parcel(shop, &sale->picking, request.lines[0].quantity);
+    scan_lots(shop, sale, &request);
     note_void_sale(shop, sale->shelf, request.lines[0].quantity);
     report(shop, sale, request);
     shop_continue(shop, sale, 10, void_sale);
+}
+
+/* With TRUE_LOTS, the picker must find exactly the lots that the reply lists. */
+static bool can_pick(const struct shop *shop, const struct shelf *shelf, const struct reply *reply)
+{
+    size_t at = shelf_index(shop, shelf);
+    bool has_lots = parcel_total(reply->taken[at]) == reply->placed[at];
+    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+        has_lots &= reply->taken[at].units[lot] <= shelf->lots[GOOD].units[lot];
+    }
+    return shop_has_trait(shop, TRUE_LOTS) ? has_lots : reply->placed[at] <= shelf->units[GOOD];
 }
 
 /* The ledger chooses the shelves. If the units are not really there, the sale is voided. */
@@ -134,13 +149,17 @@ void sell_online(struct shop *shop, struct episode *sale)
     }
     bool is_present = true;
     for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
-        is_present &= reply.placed[shelf_index(shop, shelf)] <= shelf->units[GOOD];
+        is_present &= can_pick(shop, shelf, &reply);
     }
     for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         int64_t units = reply.placed[shelf_index(shop, shelf)];
         if (units != 0 && is_present) {
             sale->shelf = shelf;
-            move_units(shop, sale, shelf, GOOD, -units, "online sale");
+            const struct parcel choice = shop_has_trait(shop, TRUE_LOTS)
+                                             ? reply.taken[shelf_index(shop, shelf)]
+                                             : shelf->lots[GOOD];
+            take_parcel(shop, sale, shelf, GOOD, pick_from(choice, &sale->picking, units),
+                        "online sale");
             note_sale(shop, sale, units);
         } else if (units != 0) {
             note_void_sale(shop, shelf, units);
@@ -178,6 +197,7 @@ static void ship_unnoticed(struct shop *shop, struct episode *order)
 {
     struct request deduct = order_request(LEDGER_DEDUCT, order, 0);
     deduct.command.force = true;
+    scan_lots(shop, order, &deduct);
     deduct.command.reacquire = chance(order, 50);
     deduct.command.occurred_at_ms = shop->now_ms;
     order->reports_made++; /* the release */
@@ -270,6 +290,7 @@ static void check_out(struct shop *shop, struct episode *cart)
         request = reserve_request(shop, cart);
         request.command.replaces = bytes_of_string(cart->id);
         request.command.confirm = true;
+        add_pins(shop, cart, &request);
     }
     if (chance(cart, 85) && ask(shop, request)) {
         accept_payment(shop, cart);
@@ -286,6 +307,7 @@ static void edit_cart(struct shop *shop, struct episode *cart)
     int64_t units = cart->units;
     struct request request = reserve_request(shop, cart);
     request.command.mode = LEDGER_RESERVE_SET_LINES;
+    add_pins(shop, cart, &request);
     if (!ask(shop, request)) {
         cart->units = units;
     }
@@ -307,6 +329,7 @@ void fill_cart(struct shop *shop, struct episode *cart)
     if (shop_has_trait(shop, ALLOCATION) && !reserve.command.allow_backorder && chance(cart, 30)) {
         reserve.command.fill = LEDGER_FILL_UNITS;
     }
+    add_pins(shop, cart, &reserve);
     const struct reply reply = shop_send(shop, &reserve);
     if (reply.verdict != LEDGER_OK) {
         return;
@@ -329,5 +352,6 @@ void browse(struct shop *shop, struct episode *cart)
         let_ledger_choose_warehouse(cart, &reserve);
     }
     reserve.command.mode = chance(cart, 50) ? LEDGER_RESERVE_ADD_LINES : LEDGER_RESERVE_WHOLE;
+    add_pins(shop, cart, &reserve);
     (void)ask(shop, reserve);
 }

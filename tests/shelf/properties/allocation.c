@@ -52,9 +52,17 @@ static int64_t kept_by_all(const struct division *division)
     return units;
 }
 
-static void check_takings(struct shop *shop, const struct ledger_command *command,
+/* A sale of short-dated units does not lower `available`, which never included them. */
+static int64_t sold_short_dated_units(const struct auditor *auditor, size_t shelf)
+{
+    return maximum(
+        auditor->before.levels[shelf].short_dated - auditor->after.levels[shelf].short_dated, 0);
+}
+
+static void check_takings(struct shop *shop, const struct request *request,
                           const struct shelf *shelf, uint32_t channel)
 {
+    const struct ledger_command *command = &request->command;
     const struct auditor *auditor = shop->hooks.context;
     size_t at = shelf_index(shop, shelf);
     const struct booked_quota *quota = &auditor->after.quotas[at][channel];
@@ -83,6 +91,9 @@ static void check_takings(struct shop *shop, const struct ledger_command *comman
         command->occurred_at_ms == 0 &&
         !(command->allow_backorder && auditor->before.levels[at].backorder_limit != 0);
     gain = kept_by_all(&after) - kept_by_all(&before);
+    if (request->lots.shelf != NULL) { /* a sale can also name short-dated units */
+        gain -= sold_short_dated_units(auditor, at);
+    }
     if (needs_stock && gain > before.available[channel]) {
         story_fail(shop->story,
                    "an order has taken %" PRId64 " units of " SHELF_FORMAT ", but only %" PRId64
@@ -203,6 +214,9 @@ static void check_line(struct shop *shop, const struct ledger_command *command,
     shop->story->totals->partial_grants += is_accepted && may_be_short;
     int64_t left =
         units_left(&auditor->after, order, &candidates, takes_any || command->split_lines);
+    for (uint32_t i = 0; i < candidates.count; i++) {
+        left -= sold_short_dated_units(auditor, candidates.shelves[i]);
+    }
     bool stands_alone = command->fill != LEDGER_FILL_ALL || command->line_count == 1;
     if (may_be_short && stands_alone && left >= (takes_any ? 1 : line->quantity)) {
         story_fail(shop->story,
@@ -233,7 +247,8 @@ static void check_new_order(struct shop *shop, const struct request *request,
 {
     struct auditor *auditor = shop->hooks.context;
     bool is_accepted = reply->verdict == LEDGER_OK;
-    if (!is_accepted && !is_refused_for_units(reply)) {
+    bool asks_for_lots = request->lots.shelf != NULL || request->command.expires_after.len != 0;
+    if (!is_accepted && (asks_for_lots || !is_refused_for_units(reply))) {
         return;
     }
     const struct booked_order order = book_terms(&auditor->after, request);
@@ -341,7 +356,7 @@ static void check_order_command(struct shop *shop, const struct request *request
     shop->story->totals->limit_refusals += reply->verdict == LEDGER_LIMIT_EXCEEDED;
     if (order != NULL && reply->verdict == LEDGER_OK && !command->force) {
         for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
-            check_takings(shop, command, shelf, order->channel);
+            check_takings(shop, request, shelf, order->channel);
         }
         check_purchase_limits(shop, order);
     }
@@ -405,6 +420,7 @@ void check_allocation(struct story *story)
     auditor->after.shop = shop;
     shop->hooks =
         (struct shop_hooks){.before = before_command, .after = after_command, .context = auditor};
+    watch_dates(shop);
     episodes_start(shop);
     start_campaigns(shop, &random);
     shop_run(shop);

@@ -102,8 +102,8 @@ struct division book_divide(const struct book *book, size_t shelf)
         }
     }
     if (!level->retired) {
-        division.without_quotas =
-            maximum(stock_sellable(level) - level->safety_stock - division.open, 0);
+        division.without_quotas = maximum(
+            stock_sellable(level) - level->short_dated - level->safety_stock - division.open, 0);
     }
     find_shares(book, shelf, &division);
     bool is_disabled = book->is_disabled[book->shop->shelves[shelf].warehouse];

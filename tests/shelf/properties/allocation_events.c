@@ -72,19 +72,6 @@ static bool read_row(void *context, struct bytes sku, uint32_t warehouse,
     return true;
 }
 
-static void read_new_rows(struct reading *reading)
-{
-    struct ledger_position *position = &reading->subscriber->position;
-    struct ledger_position start;
-    struct error error;
-    do {
-        start = *position;
-        if (!ledger_list_changes(reading->shop->ledger, position, read_row, reading, &error)) {
-            story_fail(reading->shop->story, "reading the change feed failed: %s", error.text);
-        }
-    } while (ledger_position_is_before(start, *position));
-}
-
 /* Orders and transfers are never unusual, unless they write off units: on request, or because a
  * return exceeds the allowance. An observation or adjustment is unusual if it changes on_hand by
  * enough. A late adjustment is not checked, because an observation may offset it. */
@@ -130,7 +117,7 @@ void subscriber_follow(struct subscriber *subscriber, struct shop *shop,
     } else if (reply->verdict == LEDGER_AWAITS_APPROVAL && !reply->replayed) {
         subscriber->pending_metadata[reply->adjustment] = command->metadata;
     }
-    read_new_rows(&reading);
+    shop_read_changes(shop, &subscriber->position, read_row, &reading);
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         size_t at = shelf_index(shop, shelf);
         int64_t known = subscriber->is_disabled[shelf->warehouse] ? 0 : subscriber->available[at];

@@ -177,29 +177,38 @@ static void after_command(struct shop *shop, const struct request *request,
 static void prepare_shelf(struct shop *shop, struct shelf *shelf, struct random *random)
 {
     struct episode *order = shop_new_episode(shop, (uint32_t)shelf_index(shop, shelf));
+    struct episode staff = {.picking = *random};
     int64_t damaged = random_percent(random, 30) ? shelf->units[GOOD] / 3 : 0;
     int64_t paid = random_percent(random, 50) && order != NULL ? shelf->units[GOOD] / 2 : 0;
     struct request set = level_request(LEDGER_SET_STOCK, shelf, 0);
     set.command.net_of_confirmed = random_percent(random, 50);
-    set.command.net_of_unsellable = random_percent(random, 50);
+    set.command.net_of_unsellable = random_percent(random, 50) && (!shop_has_trait(shop, LOTS) ||
+                                                                   shop_has_trait(shop, TRUE_LOTS));
+    set.command.force = shop_has_trait(shop, LOTS);
     set.command.as_of_ms = random_percent(random, 70) ? shop->now_ms + 1 : 0;
     if (paid != 0) {
         order->shelf = shelf;
         order->units = paid;
         struct request reserve = order_request(LEDGER_RESERVE, order, paid);
         reserve.command.confirm = true;
+        reserve.command.force = shop_has_trait(shop, LOTS); /* the lots may be blocked */
         send_or_fail(shop, reserve);
     }
     if (damaged != 0) {
-        shelf->units[GOOD] -= damaged;
-        shelf->units[DAMAGED] += damaged;
-        send_or_fail(shop, mark_request(shelf, GOOD, DAMAGED, damaged));
+        struct request mark = mark_request(shelf, GOOD, DAMAGED, damaged);
+        move_units(shop, &staff, shelf, GOOD, -damaged, "sorting");
+        move_units(shop, &staff, shelf, DAMAGED, damaged, "sorting");
+        name_lots(&mark, shelf, staff.moved);
+        mark.command.force = shop_has_trait(shop, LOTS);
+        send_or_fail(shop, mark);
     }
     shop->now_ms += 2;
     if (!shelf->is_new && random_percent(random, 85)) {
+        shelf->lots[GOOD].units[UNLABELED]++;
         shelf->units[GOOD]++; /* so that the opening stock is not the last difference */
-        set.command.quantity = shelf_total(shelf) - (set.command.net_of_confirmed ? paid : 0) -
-                               (set.command.net_of_unsellable ? damaged : 0);
+        set.command.quantity =
+            shelf_total(shelf) - (set.command.net_of_confirmed ? paid : 0) -
+            (set.command.net_of_unsellable ? damaged + blocked_units(shop, shelf) : 0);
         send_or_fail(shop, set);
     }
 }
@@ -229,6 +238,7 @@ void check_limits(struct story *story)
             shop_continue(shop, order, 30, tamper_with_order);
         }
     }
+    watch_dates(shop);
     fraud_start(shop, MAX_SHELVES);
     shop_run(shop);
     shop_close(shop);

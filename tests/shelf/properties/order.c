@@ -26,7 +26,17 @@ static void compare(struct shop *punctual, struct shop *late)
         const struct stock_record a = shop_stock_level(punctual, &punctual->shelves[i]);
         const struct stock_record b = shop_stock_level(late, &late->shelves[i]);
         bool has_same_marks = a.damaged == b.damaged && a.inspection == b.inspection;
+        if (shelf_total_is_unknown(&late->shelves[i])) {
+            late->story->totals->not_compared++;
+            continue;
+        }
         late->story->totals->compared++;
+        if (shop_has_trait(late, TRUE_LOTS) && !shop_has_trait(late, FALSE_REPORTS) &&
+            !shops_have_same_lots(punctual, late, i)) {
+            story_fail(late->story,
+                       "punctual and late reports give " SHELF_FORMAT " different lots",
+                       SHELF_ARGUMENTS(&late->shelves[i]));
+        }
         if (signed_quantity(&a) != signed_quantity(&b) ||
             !(has_same_marks || shop_has_trait(late, FALSE_REPORTS))) {
             story_fail(late->story,

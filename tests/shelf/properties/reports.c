@@ -26,6 +26,8 @@ struct diary {
         agreed_ms[MAX_SHELVES]; /* the newest observation that its history row does not explain */
     int64_t basis_ms[MAX_SHELVES];
     bool is_past_inexact[MAX_SHELVES];
+    int64_t blocked[MAX_SHELVES];
+    bool is_past_block_inexact[MAX_SHELVES];
 };
 
 static void add_event(struct shop *shop, const struct shelf *shelf, struct event event)
@@ -36,14 +38,36 @@ static void add_event(struct shop *shop, const struct shelf *shelf, struct event
     buffer_append(&diary->events, &event, sizeof event);
 }
 
+static void note_blocked_units(struct shop *shop, const struct shelf *shelf)
+{
+    int64_t *noted = &((struct diary *)shop->hooks.context)->blocked[shelf_index(shop, shelf)];
+    int64_t blocked = blocked_units(shop, shelf);
+    if (blocked != *noted) {
+        add_event(shop, shelf, (struct event){.good_units = *noted - blocked});
+        *noted = blocked;
+    }
+}
+
 static void note_move(struct shop *shop, const struct shelf *shelf, enum pile pile, int64_t units)
 {
     add_event(shop, shelf, (struct event){.units = units, .good_units = pile == GOOD ? units : 0});
+    note_blocked_units(shop, shelf);
 }
 
 static void note_sale(struct shop *shop, const struct shelf *shelf, int64_t units)
 {
     add_event(shop, shelf, (struct event){.sold = units});
+}
+
+/* The history has the blocked units as they were booked. It does not show what a late movement
+ * would have changed about them. */
+static bool has_had_blocked_lot(struct shop *shop, const struct shelf *shelf)
+{
+    bool has_any = false;
+    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+        has_any |= is_blocked(shop, shelf, lot) || lot_of(shop, shelf, lot)->was_recalled;
+    }
+    return has_any;
 }
 
 static bool hides_units(const struct stock_record *stock)
@@ -77,6 +101,10 @@ static void after_command(struct shop *shop, const struct request *request,
             bool is_new = stock_basis_ms(&stock) != diary->basis_ms[at];
             diary->agreed_ms[at] = is_new ? stock_basis_ms(&stock) : diary->agreed_ms[at];
         }
+        note_blocked_units(shop, shelf);
+        diary->is_past_block_inexact[at] |=
+            has_rows && (command->occurred_at_ms != 0 || command->kind == LEDGER_BATCH) &&
+            has_had_blocked_lot(shop, shelf);
         diary->version[at] = stock.version;
         diary->basis_ms[at] = stock_basis_ms(&stock);
 
@@ -142,6 +170,7 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
     struct report_figures story = {0};
     const struct diary *diary = shop->hooks.context;
     bool has_new_shelf = false;
+    bool knows_blocked_units = !shop_has_trait(shop, LOTS) || shop_has_trait(shop, TRUE_LOTS);
     bool is_past_inexact = false;
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         if (shelf->warehouse == request->warehouse &&
@@ -153,6 +182,10 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
             story.sellable += part.sellable;
             story.average_on_hand += part.average_on_hand;
             has_new_shelf |= shelf->is_new;
+            knows_blocked_units &=
+                !shelf->has_unknown_marks &&
+                !(request->by_occurred && diary->is_past_block_inexact[shelf_index(shop, shelf)]);
+            is_past_inexact |= shelf_total_is_unknown(shelf);
             is_past_inexact |=
                 request->by_occurred && diary->is_past_inexact[shelf_index(shop, shelf)];
         }
@@ -165,6 +198,8 @@ static void compare_turnover(struct shop *shop, const struct report_request *req
     if (!is_past_inexact) {
         shop->story->totals->compared++;
         expect(shop, request, "on_hand", (double)totals->on_hand, (double)story.on_hand);
+    }
+    if (!is_past_inexact && knows_blocked_units) {
         expect(shop, request, "sellable", (double)totals->sellable, (double)story.sellable);
     }
     /* The average covers only the time since a stock level was created, which no shelf shows. */
@@ -224,6 +259,7 @@ void check_reports(struct story *story)
         note_move(shop, shelf, GOOD, shelf->units[GOOD]);
         diary.version[shelf_index(shop, shelf)] = shop_stock_level(shop, shelf).version;
     }
+    watch_dates(shop);
     episodes_start(shop);
     shop_run(shop);
     shop->now_ms = maximum(shop->now_ms, START_MS + 90 * MINUTE_MS); /* after every period */

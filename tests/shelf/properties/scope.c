@@ -120,9 +120,9 @@ static bool has_changed(struct shop *shop, const struct shelf *shelf)
     const struct stock_record b = shop_stock_level(shop, shelf);
     return signed_quantity(a) != signed_quantity(&b) || a->damaged != b.damaged ||
            a->inspection != b.inspection || a->incoming != b.incoming || a->retired != b.retired ||
-           a->reserved + a->backordered != b.reserved + b.backordered ||
-           a->quota_count != b.quota_count || a->quota_remaining != b.quota_remaining ||
-           !stock_has_same_policies(a, &b);
+           a->reserved + a->backordered != b.reserved + b.backordered || a->in_lots != b.in_lots ||
+           a->blocked != b.blocked || a->quota_count != b.quota_count ||
+           a->quota_remaining != b.quota_remaining || !stock_has_same_policies(a, &b);
 }
 
 /* ---- the intruder ---- */
@@ -201,6 +201,20 @@ static void try_pool(struct shop *shop, const struct shelf *own)
     expect_denial(shop, request);
 }
 
+/* A lot belongs to all warehouses, so a role for one of them does not cover it. */
+static void try_lot(struct shop *shop, const struct shelf *theirs)
+{
+    static const enum ledger_command_kind kinds[] = {LEDGER_PUT_LOT, LEDGER_BLOCK_LOT,
+                                                     LEDGER_UNBLOCK_LOT};
+    struct random *random = &((struct staff *)shop->hooks.context)->random;
+    expect_denial(
+        shop,
+        (struct request){
+            .command = {.kind = kinds[sim_random_below(random, sizeof kinds / sizeof kinds[0])],
+                        .sku = theirs->sku,
+                        .lot = lot_name(FIRST_LOT)}});
+}
+
 static void try_transfer(struct shop *shop, const struct ledger_command *shipment)
 {
     struct request request = {
@@ -250,6 +264,9 @@ static void intrude(struct shop *shop, const struct request *request, const stru
         try_count(shop, command->count_id, request->site, own);
     } else if (command->transfer_id.len == 0) {
         try_command(shop, *request);
+    }
+    if (request->lots.shelf != NULL) {
+        try_lot(shop, request->site);
     }
     if (command->channel.len != 0) {
         try_pool(shop, own);

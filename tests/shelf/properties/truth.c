@@ -7,6 +7,10 @@
 static void compare_with_shelf(struct shop *shop, const struct shelf *shelf)
 {
     const struct stock_record stock = shop_stock_level(shop, shelf);
+    if (shelf_total_is_unknown(shelf)) {
+        shop->story->totals->not_compared++;
+        return;
+    }
     shop->story->totals->compared++;
     shop->story->totals->recounted += shelf->was_recounted;
     if (stock.on_hand != shelf_total(shelf) || stock.observed.shortfall != 0 ||
@@ -37,9 +41,9 @@ void check_truth(struct story *story)
     struct shop *shop = shop_open(story, plan);
     episodes_start(shop);
     shop_run(shop);
-    /* Any command makes the ledger expire the abandoned carts. */
+    /* The abandoned carts expire. */
     shop->now_ms += 60 * MINUTE_MS;
-    send_or_fail(shop, (struct request){.command = {.kind = LEDGER_PUT_WAREHOUSE, .warehouse = 1}});
+    shop_tick(shop);
     for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         compare_with_shelf(shop, shelf);
     }

@@ -35,6 +35,10 @@ static void compare(struct shop *undone, struct shop *without, uint32_t at)
         return;
     }
     undone->story->totals->compared++;
+    if (shop_has_trait(undone, TRUE_LOTS) && !shops_have_same_lots(undone, without, at)) {
+        story_fail(undone->story, "the undo does not restore the lots of " SHELF_FORMAT,
+                   SHELF_ARGUMENTS(shelf));
+    }
     if (signed_quantity(&a) != signed_quantity(&b) || a.damaged != b.damaged ||
         a.inspection != b.inspection) {
         story_fail(undone->story,
