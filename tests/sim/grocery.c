@@ -66,8 +66,8 @@ void grocery_rewrite(struct request *request, size_t place, struct random *rando
 static bool takes_lots(const struct ledger_command *command)
 {
     return (ledger_command_row(command->kind)->fields & LEDGER_FIELD_SET(lots)) != 0 &&
-           !ledger_command_has_sources(command) && !command->allow_backorder &&
-           !command->from_outside && !command->net_of_confirmed && !command->net_of_backordered &&
+           !ledger_command_has_sources(command) && !command->from_outside &&
+           !command->net_of_confirmed && !command->net_of_backordered &&
            !command->net_of_unsellable;
 }
 
@@ -78,6 +78,12 @@ void grocery_add_lots(struct request *request, size_t place, struct random *rand
     struct lot_units item = {.quantity = llabs(command->quantity)};
     if (!takes_lots(command) || sim_random_chance(random, command->sku.len != 0 ? 250 : 600)) {
         return;
+    }
+    if (command->order_id.len != 0 &&
+        command->line_count != 0) { /* few larger orders would succeed */
+        command->allow_backorder = false;
+        command->line_count = 1;
+        request->lines[place][0].quantity = 1;
     }
     if (command->kind == LEDGER_RESERVE && sim_random_chance(random, 400)) {
         command->expires_after = BYTES_LITERAL("2001-01-01");
