@@ -9,6 +9,7 @@ console_files = custom_target('console_files', output: 'console_files.c', comman
     'forms/fields.js', 'forms/force.js', 'forms/forms.css', 'forms/lines.js', 'forms/task_dialog.js',
     'forms/outcomes.js', 'forms/review.js', 'forms/warehouse_field.js', 'forms/order_terms.js',
     'imports/choices.js', 'imports/count_sheet.js', 'imports/entries.js', 'imports/file_form.js', 'imports/groups.js',
+    'imports/file_lots.js',
     'imports/imports.css', 'imports/questions.js', 'imports/stock_value.js', 'imports/upload.js', 'imports/wording.js',
     'pages/approvals.js', 'pages/changes.js', 'pages/counts.js', 'pages/imports.js', 'pages/nodes.js', 'pages/order.js',
     'pages/orders.js', 'pages/overview.js', 'pages/report.js', 'pages/search.js', 'pages/settings.js', 'pages/stock.js',

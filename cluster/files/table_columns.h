@@ -12,7 +12,7 @@
 #include "base/error.h"
 #include "remedies.h"
 
-#define TABLE_FILE_COLUMNS_MAX 24
+#define TABLE_FILE_COLUMNS_MAX 28
 #define TABLE_NO_CELL          SIZE_MAX
 #define COLUMN_KEY_BYTES       128
 

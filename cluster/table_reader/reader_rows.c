@@ -74,6 +74,59 @@ static void read_items(struct json *json, const struct import *import, struct ta
     item_list_free(&list);
 }
 
+/* ---- lots ---- */
+
+/* Writes the members of a row in a file by lot. */
+static void write_lots(struct json *json, const struct lot_rows *rows, uint32_t group)
+{
+    if (!rows->columns.is_by_lot) {
+        return;
+    }
+    json_key(json, "lots");
+    json_array_begin(json);
+    for (const struct lot_share *share = lot_rows_share(rows, group); share != NULL;
+         share = lot_rows_share(rows, share->next)) {
+        if (share->lot == LOT_UNASSIGNED) {
+            continue;
+        }
+        hf_named_lot lot = lot_rows_name(rows, share->lot);
+        json_object_begin(json);
+        json_field_text(json, "lot", lot.lot);
+        json_field_int(json, "quantity", share->quantity);
+        if (lot.expires != NULL) {
+            json_field_text(json, "expires", lot.expires);
+            json_field_time(json, "expiresAt", lot.expires_at_ms);
+        }
+        json_object_end(json);
+    }
+    json_array_end(json);
+    if (lot_policy_is_set(lot_rows_totals(rows, group).policy)) {
+        json_field_bool(json, "hasLotPolicy", true);
+    }
+}
+
+/* Writes the members that concern the lots of the whole file. */
+static void write_file_lots(struct json *json, const struct lot_rows *rows)
+{
+    if (rows->columns.has_unread_lots) {
+        json_field_bool(json, "hasUnreadLots", true);
+    }
+    if (!rows->columns.is_by_lot) {
+        return;
+    }
+    json_key(json, "recalls");
+    json_array_begin(json);
+    for (uint32_t i = 0; i < lot_rows_count(rows); i++) {
+        if (lot_rows_lot(rows, i)->is_recalled) {
+            hf_named_lot lot = lot_rows_name(rows, i);
+            begin_row(json, lot_rows_lot(rows, i)->line, lot.sku);
+            json_field_text(json, "lot", lot.lot);
+            json_object_end(json);
+        }
+    }
+    json_array_end(json);
+}
+
 /* ---- stock levels ---- */
 
 static void write_policy(struct json *json, struct import_policy policy)
@@ -112,6 +165,7 @@ static void write_level(struct json *json, const struct stock_list *list, size_t
     write_policy(json, row->policy);
     if (!row->lacks_quantity) {
         write_quantities(json, row, list->is_feed);
+        write_lots(json, &list->lots, row->lots);
     }
     if (row->retired) {
         json_field_bool(json, "retired", true);
@@ -149,6 +203,7 @@ static void read_levels(struct json *json, const struct import *import, struct t
     if (check_row_count(import, stock_list_count(&list), errors)) {
         json_field_bool(json, "hasWarehouses", locations_are_stated(import->locations));
         write_net(json, &import->net);
+        write_file_lots(json, &list.lots);
         json_key(json, "levels");
         json_array_begin(json);
         for (size_t i = 0; i < stock_list_count(&list); i++) {
@@ -170,6 +225,7 @@ static void read_counts(struct json *json, const struct import *import, struct t
         return;
     }
     if (check_row_count(import, list.row_count, errors)) {
+        write_file_lots(json, &list.lots);
         json_key(json, "counts");
         json_array_begin(json);
         for (size_t i = 0; i < list.row_count; i++) {
@@ -178,6 +234,7 @@ static void read_counts(struct json *json, const struct import *import, struct t
             json_field_uint(json, "warehouse", row->warehouse);
             json_field_int(json, "counted", row->counted);
             json_field_time(json, "countedAt", row->counted_at_ms);
+            write_lots(json, &list.lots, row->lots);
             json_object_end(json);
         }
         json_array_end(json);

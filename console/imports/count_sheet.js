@@ -9,6 +9,7 @@ import { readAll } from "../paging.js";
 import { levelsNow } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number } from "../words.js";
+import { lotText, UNREAD_LOTS } from "./file_lots.js";
 import { groupBy } from "./groups.js";
 
 /** @typedef {import('./upload.js').CountRow} CountRow */
@@ -17,6 +18,7 @@ import { groupBy } from "./groups.js";
 const MAX_COUNTS_READ = 10000;
 const MAX_LINES_READ = 100000;
 const MAX_SKUS_NAMED = 20;
+const MAX_COMMAND_LOTS = 1000;
 const MINUTE_MS = 60000;
 
 /**
@@ -45,12 +47,36 @@ async function refuseAmbiguousTimes(rows, warehouse) {
   }
 }
 
+/** Divides the rows so that no command has too many lots. @param {CountRow[]} rows */
+function partsOf(rows) {
+  /** @type {CountRow[][]} */
+  const parts = [[]];
+  let total = 0;
+  for (const row of rows) {
+    const lots = row.lots?.length ?? 0;
+    if (total + lots > MAX_COMMAND_LOTS) {
+      parts.push([]);
+      total = 0;
+    }
+    parts[parts.length - 1].push(row);
+    total += lots;
+  }
+  return parts;
+}
+
+/** The fields of SubmitCount that state the quantities. @param {CountRow[]} rows */
+function linesOf(rows) {
+  const lines = rows.map((row) => ({ sku: row.sku, quantity: row.counted }));
+  const lots = rows.flatMap((row) => (row.lots ?? []).map((lot) => ({ ...lot, sku: row.sku })));
+  return rows[0].lots ? { lines, lots, byLot: true } : { lines };
+}
+
 /** @param {FileForm} form @param {FormData} data @returns {Promise<import('../forms/task_dialog.js').Plan>} */
 async function planSubmission(form, data) {
   const countId = textOf(data, "count");
   const add = data.has("add");
   form.fixed = { "as-of": timeOf(data, "countedAt") ?? "" };
-  const { counts: rows = [] } = await form.rows();
+  const { counts: rows = [], hasUnreadLots = false } = await form.rows();
   /** @type {import('../messages.d.ts').GetCountResponse} */
   const { count } = await readNow("GetCount", { countId });
   if (count?.state !== "OPEN") {
@@ -68,22 +94,27 @@ async function planSubmission(form, data) {
   const earlier = new Map(submitted.rows.map((line) => [line.sku, line.counted]));
   const replaced = add ? 0 : rows.filter(({ sku }) => earlier.has(sku)).length;
   return {
-    steps: [...groupBy(rows, ({ countedAt }) => countedAt)].map(([countedAt, some]) => ({
-      method: "SubmitCount",
-      request: { countId, add, countedAt, lines: some.map((row) => ({ sku: row.sku, quantity: row.counted })) },
-    })),
+    steps: [...groupBy(rows, ({ countedAt }) => countedAt)].flatMap(([countedAt, all]) =>
+      partsOf(all).map((some) => ({ method: "SubmitCount", request: { countId, add, countedAt, ...linesOf(some) } })),
+    ),
     words: `Submit ${counted(rows.length, "SKU")}`,
     warehouse: count.warehouse,
     heads: ["Counted before", "Counted"],
     changes: rows.map((row) => {
       const before = earlier.get(row.sku);
       return [
-        itemLabel(row.sku),
+        [
+          itemLabel(row.sku),
+          ...(row.lots ?? []).map((lot) => el("small", {}, `${lotText(lot)}: ${number(lot.quantity)}`)),
+        ],
         before === undefined ? "" : number(before),
         number(row.counted + (add ? (before ?? 0) : 0)),
       ];
     }),
-    cautions: [replaced > 0 && `This replaces the earlier quantity of ${counted(replaced, "SKU")}.`],
+    cautions: [
+      replaced > 0 && `This replaces the earlier quantity of ${counted(replaced, "SKU")}.`,
+      hasUnreadLots && UNREAD_LOTS,
+    ],
     done: () => [
       `Submitted ${counted(rows.length, "SKU")} to count `,
       el("a", { href: href(["count", countId]) }, name(countId)),

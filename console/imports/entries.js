@@ -7,9 +7,10 @@ import { shift, subject } from "../tasks/levels.js";
 import { policyDifference } from "../tasks/policies.js";
 import { sellableWith } from "../tasks/stock.js";
 import { counted, number } from "../words.js";
+import { lotChanges } from "./file_lots.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
-/** A row and its current stock level, if there is one. @typedef {{row: import('./upload.js').LevelRow, stock?: import('../messages.d.ts').Stock}} Pair */
+/** A row and its current stock level, if there is one. @typedef {{row: import('./upload.js').LevelRow, stock?: import('../messages.d.ts').Stock, lots?: import('../messages.d.ts').LotStock[]}} Pair */
 /** `units` is the expected change of the quantity. @typedef {import('../calls.js').Step & {sku: string, warehouse?: number, line: number, units?: number, changes: Change[]}} Entry */
 /** `omission` says which values of the file are not imported. @typedef {{entries: Entry[], omission: string | false}} Entries */
 
@@ -42,12 +43,14 @@ function quantityEntry(pair, onHand, common) {
   /** @type {Change[]} */
   const changes = [
     stock && !asOf ? shift(label, stock.onHand, units) : [label, stock ? number(stock.onHand) : "new", number(onHand)],
+    ...lotChanges(pair),
   ];
   for (const [part, text] of marks) {
     changes.push([subject(row, text), number(stock?.[part] ?? 0), number(row[part] ?? 0)]);
   }
   const stated = Object.fromEntries(marks.map(([part]) => [part, row[part]]));
-  const request = { sku, warehouse, onHand, ...common, ...guard, ...stated };
+  const lots = row.lots && { byLot: true, lots: row.lots };
+  const request = { sku, warehouse, onHand, ...common, ...guard, ...stated, ...lots };
   return { method: "SetStock", request, sku, warehouse, line, units, changes };
 }
 
@@ -57,7 +60,7 @@ export function levelEntries(pairs, common) {
   const entries = [];
   for (const pair of pairs) {
     const { sku, warehouse, line, onHand, asOf, policy } = pair.row;
-    if (onHand !== undefined && (onHand !== pair.stock?.onHand || asOf)) {
+    if (onHand !== undefined && (onHand !== pair.stock?.onHand || asOf || lotChanges(pair).length > 0)) {
       entries.push(quantityEntry(pair, onHand, common));
     }
     const { fields, changes } = policyDifference(pair.row, pair.stock, policy);

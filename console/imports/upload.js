@@ -11,7 +11,8 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
 /** An option that lets the reading continue. `needs` is what the user must append to the value. @typedef {{option: string, value?: string, needs?: 'column' | 'warehouse'}} Remedy */
 /** @typedef {{text: string, remedies: Remedy[]}} Stop */
 /** @typedef {{line: number, sku: string, name?: string, barcode?: string}} ItemRow */
-/** `warehouse` is 0 if the row has none. @typedef {{line: number, sku: string, warehouse: number, counted: number, countedAt: string}} CountRow */
+/** @typedef {{lot: string, quantity: number, expires?: string, expiresAt?: string}} FileLot */
+/** `warehouse` is 0 if the row has none. @typedef {{line: number, sku: string, warehouse: number, counted: number, countedAt: string, lots?: FileLot[]}} CountRow */
 /** The cost is an exact decimal number. @typedef {{sku: string, cost: string}} CostRow */
 
 /**
@@ -28,6 +29,8 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {number} [inspection]
  * @property {number} [shortfall]
  * @property {boolean} [retired]
+ * @property {FileLot[]} [lots] present if the file is by lot
+ * @property {boolean} [hasLotPolicy]
  */
 
 /**
@@ -40,6 +43,8 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {number} stopCount
  * @property {boolean} [hasWarehouses] the file says which warehouse its stock levels are in
  * @property {Record<string, boolean>} [net] the fields of SetStock that say what a feed's quantities leave out
+ * @property {boolean} [hasUnreadLots] the file has a lot column, but is not read by lot
+ * @property {{line: number, sku: string, lot: string}[]} [recalls] the lots that the file marks as recalled
  * @property {LevelRow[]} [levels]
  * @property {ItemRow[]} [items]
  * @property {CountRow[]} [counts]

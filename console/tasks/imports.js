@@ -6,6 +6,7 @@ import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
+import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
 import { groupBy } from "../imports/groups.js";
 import { hasItems } from "../items.js";
 import { mayStock } from "../scope.js";
@@ -21,16 +22,23 @@ import { newImportId, rememberImport } from "./undo.js";
 
 const MAX_LINES_NAMED = 10;
 
+/** @param {Pair} pair */
+const differs = (pair) => pair.row.onHand !== pair.stock?.onHand || lotChanges(pair).length > 0;
+
 /** Why a row is left out, if it is. @param {Pair} pair */
-function reasonToSkip({ row, stock }) {
+function reasonToSkip(pair) {
+  const { row, stock } = pair;
   if (!mayStock(row.sku, row.warehouse)) {
     return "your role does not cover the stock level";
   }
   if (row.version !== undefined && row.version !== Number(stock?.version ?? 0)) {
     return "the stock level has changed since the export or does not exist";
   }
+  if (row.lots && unitsIn(row.lots) > (row.onHand ?? 0)) {
+    return "the unassigned units are negative";
+  }
   // Setting its quantity would put it on sale.
-  return row.retired && row.onHand !== stock?.onHand ? "the file marks the stock level as retired" : undefined;
+  return row.retired && differs(pair) ? "the file marks the stock level as retired" : undefined;
 }
 
 /** @param {Pair[]} pairs */
@@ -46,13 +54,14 @@ function refuseUnstockedPolicies(pairs) {
 
 /** @param {Pair[]} pairs */
 function levelCautions(pairs) {
-  const set = pairs.filter(({ row, stock }) => row.onHand !== undefined && row.onHand !== stock?.onHand);
+  const set = pairs.filter((pair) => pair.row.onHand !== undefined && differs(pair));
   const created = set.filter(({ stock }) => stock === undefined).length;
   const short = set.filter(({ row, stock }) => sellableWith(stock, row.onHand ?? 0) < (stock?.reserved ?? 0)).length;
   const backorderable = set.filter(
     ({ row, stock }) => row.onHand === 0 && (row.policy.backorderLimit ?? stock?.backorderLimit ?? 0) > 0,
   ).length;
   const revived = set.filter(({ row, stock }) => stock?.retired && !row.asOf).length;
+  const keeping = pairs.filter((pair) => omittedLots(pair, true).length > 0).length;
   const [time, otherTime] = new Set(pairs.map(({ row }) => row.asOf));
   return [
     created > 0 &&
@@ -61,6 +70,8 @@ function levelCautions(pairs) {
     backorderable > 0 &&
       `${counted(backorderable, "stock level is", "stock levels are")} set to 0, but can still be backordered.`,
     revived > 0 && `${counted(revived, "retired stock level")} will be on sale again.`,
+    keeping > 0 && `${counted(keeping, "stock level")} will also keep the blocked lots that the file omits.`,
+    pairs.some(({ row }) => row.hasLotPolicy) && "The policies for lots are not imported.",
     time !== undefined &&
       `Sales and other movements since ${otherTime ? "each row's time" : timeText(time)} are added to these quantities.`,
   ];
@@ -133,10 +144,12 @@ async function planImport(form, data, onDone) {
     );
   }
   const all = await pairsOf(reading, data);
+  await loadLots(all);
   const skipped = groupBy(all, reasonToSkip);
   const pairs = skipped.get(undefined) ?? [];
   skipped.delete(undefined);
   refuseUnstockedPolicies(pairs);
+  await refuseNewRecalls(reading, pairs);
 
   const importId = newImportId();
   const ofLevels = levelEntries(pairs, { ...net, importId: hasItems() ? importId : undefined });
@@ -148,6 +161,7 @@ async function planImport(form, data, onDone) {
     ),
     ofLevels.omission,
     ofItems.omission,
+    reading.hasUnreadLots === true && UNREAD_LOTS,
   ].filter(Boolean);
   if (entries.length === 0) {
     throw new Slip(`There is nothing to import. ${omissions.join(" ") || "The ledger already matches this file."}`);

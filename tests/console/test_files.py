@@ -347,6 +347,45 @@ class Tasks(NewNode):
         self.user.sees("more than 10,000 rows", ".file-form")
 
 
+class Lots(NewNode):
+    def lots(self):
+        return {row["lot"]: row["on_hand"] for row in self.rows("export", "stock", "--json") if row.get("on_hand")}
+
+    def setUp(self):
+        super().setUp()
+        self.holdfast("import", "-", stdin=text("sku,lot,expires,on_hand", "MILK,L1,2099-01-20,10"))
+        self.open_console()
+
+    def test_a_stock_list_with_the_same_total(self):
+        self.upload(text("sku,batch,expiry,on_hand", "MILK,L2,20.02.2099,7", "MILK,,,3"))
+        self.answer(["--by-lot"])
+        self.preview("Lot L2, expires 2099-02-20", "Lot L1")
+        self.apply()
+        self.assertEqual(self.lots(), {"L2": 7, "": 3})
+
+    def test_unread_lots_are_announced(self):
+        self.upload(text("sku,batch,on_hand", "MILK,L2,12"))
+        self.preview("The lots in this file are not read")
+
+    def test_a_recall_must_be_in_the_ledger(self):
+        self.upload(text("sku,lot,expires,on_hand,recalled", "MILK,L1,,12,1"))
+        self.user.press("Continue", "dialog")
+        self.user.sees("is recalled in the file, but not in the ledger", "dialog")
+        self.holdfast("lot", "block", "MILK", "L1")
+        self.preview()
+        self.apply()
+        self.assertEqual(self.lots(), {"L1": 12})
+
+    def test_a_count_sheet(self):
+        self.holdfast("count", "open", "c")
+        self.upload(text("sku,lot,expires,counted", "MILK,L1,,4", "MILK,L2,2099-02-20,5"), "count")
+        self.enter_now("countedAt")
+        self.preview("Lot L2, expires 2099-02-20: 5")
+        self.apply()
+        self.holdfast("count", "post", "c")
+        self.assertEqual(self.lots(), {"L1": 4, "L2": 5})
+
+
 class Scoped(Uploading, AccessCase):
     size = 1
 

@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
+  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation',
 ]
 # Of these it runs some cases, as the test NAME_short.
@@ -105,6 +105,7 @@ foreach each : [
     ['feeds', 120, 1],
     ['large_feed', 300, 1],
     ['feed_rules', 120, 1],
+    ['lot_files', 120, 1],
     ['released_feeds', 600, 1],
     ['ephemeral', 120, 1],
     ['feed_levels', 120, 1],

@@ -35,6 +35,11 @@ class AtVersion4(FeedCase):
         self.holdfast("settings", "largest_adjustment=100")
         self.assertEqual(self.apply(text_of({"A": 101}), status=REFUSED), {"refused": 1})
 
+        by_lot = "sku,lot,expires,on_hand\nC,L1,2020-01-20,4\n"
+        self.assert_stops(by_lot, "requires ledger version 5", "--by-lot")
+        self.assertIn("are not read", self.assert_imports(by_lot, {"C": 4}))
+        self.assertNotIn("lot", self.json_lines("export", "stock")[0])
+
     def test_with_a_node_of_the_last_release(self) -> None:
         self.check_commands()
 

@@ -28,6 +28,7 @@
 struct part {
     size_t first;
     size_t count; /* decreases when a refused row is dropped */
+    size_t lots;
 };
 
 struct run {
@@ -112,10 +113,10 @@ static int compare_by_time(const void *left, const void *right)
 }
 
 /* Returns true if the row has the same time as the last part, and that part is not full. */
-static bool fits_last_part(const struct run *run, size_t row)
+static bool fits_last_part(const struct run *run, size_t row, size_t lots)
 {
     const struct part *last = &run->parts[run->part_count - 1];
-    return last->count < LIMIT_LINES &&
+    return last->count < LIMIT_LINES && last->lots + lots <= LIMIT_COMMAND_LOTS &&
            run->list.rows[last->first].counted_at_ms == run->list.rows[row].counted_at_ms;
 }
 
@@ -131,12 +132,27 @@ static void make_parts(struct run *run)
     for (size_t i = 0; i < run->list.row_count; i++) {
         run->lines[i] = (hf_line){id_table_text(&run->list.skus, run->list.rows[i].sku), 0,
                                   run->list.rows[i].counted};
-        if (run->part_count > 0 && fits_last_part(run, i)) {
+        size_t lots = lot_rows_totals(&run->list.lots, run->list.rows[i].lots).lots;
+        if (run->part_count > 0 && fits_last_part(run, i, lots)) {
             run->parts[run->part_count - 1].count++;
         } else {
             run->parts[run->part_count++] = (struct part){.first = i, .count = 1};
         }
+        run->parts[run->part_count - 1].lots += lots;
     }
+}
+
+static struct hash128 hash_with_lots(const hf_request *request, struct hash128 hash)
+{
+    hash = hash128_of_pair(BYTES_LITERAL("by lot"), bytes_of(&hash, sizeof hash));
+    for (size_t i = 0; i < request->lots_count; i++) {
+        const hf_named_lot *lot = &request->lots[i];
+        struct hash128 key = hash128_of_pair(bytes_of_string(lot->sku), bytes_of_string(lot->lot));
+        const uint64_t parts[] = {key.low, key.high, (uint64_t)lot->quantity,
+                                  (uint64_t)lot->expires_at_ms};
+        hash = hash128_add(hash, hash128_of(bytes_of(parts, sizeof parts)));
+    }
+    return hash;
 }
 
 /* Builds the SubmitCount command for one part. Returns the hash from which its request id is
@@ -161,8 +177,11 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
         content_hash = hash128_add(
             content_hash, hash128_of_pair(bytes_of_string(line->sku),
                                           bytes_of(&line->quantity, sizeof line->quantity)));
+        lot_rows_append(&run->list.lots, run->list.rows[i].lots, attempt.lots);
     }
-    return content_hash;
+    request->by_lot = run->list.lots.columns.is_by_lot;
+    request_set_lots(request, attempt.lots);
+    return request->by_lot ? hash_with_lots(request, content_hash) : content_hash;
 }
 
 /* Records a line as refused and removes it from its part. The part's last line takes its place. */
@@ -176,7 +195,7 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
     part->count--;
     size_t last = part->first + part->count;
     run->lines[at] = run->lines[last];
-    run->list.rows[at].line = run->list.rows[last].line;
+    run->list.rows[at] = run->list.rows[last];
 }
 
 /* Drops the lines that the ledger refused, so that the rest of the part can be sent again.
@@ -190,7 +209,8 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
     for (size_t i = 0; i < result->failed_line_count; i++) {
         const hf_failed_line *failed = &result->failed_lines[i];
         bool is_stale = failed->reason == HF_COUNT_STALE;
-        bool has_message = is_stale && result->verdict == HF_COUNT_STALE;
+        bool has_message =
+            (is_stale || failed->reason == HF_LOT_CONFLICT) && result->verdict == failed->reason;
         if (is_stale && !has_message && i > 0) {
             continue; /* the line is sent again, and then refused with its own message */
         }

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "commands/import/shop_columns.h"
+#include "files/stock_keys.h"
 
 enum column { COLUMN_SKU, COLUMN_COUNTED, COLUMN_COUNTED_AT, COLUMN_WAREHOUSE };
 
@@ -16,6 +17,7 @@ static const struct table_column columns[] = {
                                              "counted_qty", "count_qty", "count_quantity")},
     [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, .also = COLUMN_NAMES("time")},
     [COLUMN_WAREHOUSE] = SHOP_WAREHOUSE,
+    COUNT_LOT_COLUMNS,
     {.name = NULL},
 };
 static const struct table_layout layout = {
@@ -29,6 +31,7 @@ static const struct table_column chinese_columns[] = {
                         SHOP_COLUMN("数量", "數量", "quantity", "qty")},
     [COLUMN_COUNTED_AT] = {.name = "counted_at", .optional = true, SHOP_COLUMN("盘点时间")},
     [COLUMN_WAREHOUSE] = CHINESE_WAREHOUSE,
+    COUNT_LOT_COLUMNS,
     {.name = NULL},
 };
 static const struct table_layout chinese_layout = {
@@ -55,6 +58,32 @@ static bool take_moment(const struct reader *reader, const struct table_file *fi
     return table_file_time(file, COLUMN_COUNTED_AT, moment_ms, error);
 }
 
+static bool merge_row(struct count_list *list, const struct table_file *file, struct count_row row,
+                      struct error *error)
+{
+    struct error why;
+    struct count_row *first = &list->rows[row.sku];
+    if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {
+        return table_file_refuse(file, COLUMN_WAREHOUSE, error,
+                                 "differs from line %" PRIu64 "; a count is for one warehouse",
+                                 first->line);
+    }
+    if (row.warehouse != 0) {
+        first->warehouse = row.warehouse;
+    }
+    if (row.counted > LIMIT_QUANTITY - first->counted) {
+        return table_file_refuse(file, COLUMN_COUNTED, error,
+                                 "exceeds the maximum quantity when added to line %" PRIu64,
+                                 first->line);
+    }
+    first->counted += row.counted;
+    if (row.counted_at_ms < first->counted_at_ms) {
+        first->counted_at_ms = row.counted_at_ms;
+    }
+    return lot_rows_merge(&list->lots, &first->lots, row.lots, true, &why) ||
+           table_file_refuse(file, COLUMN_SKU, error, "%s", why.text);
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     const struct reader *reader = user;
@@ -67,29 +96,18 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         !take_moment(reader, file, &row.counted_at_ms, error)) {
         return false;
     }
+    struct lot_row lot = {.sku = sku, .quantity = row.counted};
+    lot_columns_watch(&list->lots.columns, reader->import, file);
+    if (list->lots.columns.is_by_lot &&
+        !lot_rows_take(&list->lots, reader->import, file, &lot, error)) {
+        return false;
+    }
+    row.lots = lot.group;
     row.sku = id_table_add(&list->skus, sku);
     /* A SKU's number is also its index in `rows`. A number below row_count therefore means that the
      * SKU appeared earlier in the file. Merge this row into the earlier one. */
     if (row.sku < list->row_count) {
-        struct count_row *first = &list->rows[row.sku];
-        if (row.warehouse != 0 && first->warehouse != 0 && row.warehouse != first->warehouse) {
-            return table_file_refuse(file, COLUMN_WAREHOUSE, error,
-                                     "differs from line %" PRIu64 "; a count is for one warehouse",
-                                     first->line);
-        }
-        if (row.warehouse != 0) {
-            first->warehouse = row.warehouse;
-        }
-        if (row.counted > LIMIT_QUANTITY - first->counted) {
-            return table_file_refuse(file, COLUMN_COUNTED, error,
-                                     "exceeds the maximum quantity when added to line %" PRIu64,
-                                     first->line);
-        }
-        first->counted += row.counted;
-        if (row.counted_at_ms < first->counted_at_ms) {
-            first->counted_at_ms = row.counted_at_ms;
-        }
-        return true;
+        return merge_row(list, file, row, error);
     }
     if (list->row_count == list->capacity) {
         list->capacity = list->capacity == 0 ? 1024 : list->capacity * 2;
@@ -99,13 +117,44 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     return true;
 }
 
+static bool skip_row(void *user, const struct table_file *file, struct error *error)
+{
+    const struct reader *reader = user;
+    return lot_rows_skip(&reader->list->lots, reader->import, file, error);
+}
+
+static bool check_lots(const struct count_list *list, const struct import *import,
+                       struct line_errors *line_errors)
+{
+    struct noted_rows subtotals = {0};
+    for (uint32_t i = 0; i < list->lots.incomplete.count; i++) {
+        uint32_t sku;
+        if (id_table_find(&list->skus,
+                          bytes_of_string(stock_keys_at(&list->lots.incomplete, i).sku), &sku)) {
+            lot_rows_refuse_incomplete(&list->lots, import, i, line_errors);
+        }
+    }
+    for (size_t i = 0; i < list->row_count; i++) {
+        lot_rows_note_subtotal(&list->lots, list->rows[i].lots, &subtotals);
+    }
+    lot_rows_report(&list->lots, import, &subtotals);
+    return line_errors->count == 0;
+}
+
 bool count_list_read(struct count_list *list, const struct import *import, struct table_file *file,
                      struct line_errors *line_errors)
 {
     struct reader reader = {.list = list, .import = import};
     *list = (struct count_list){.rows = NULL};
+    list->lots.columns = lot_columns_choose(import, file, line_errors);
+    if (line_errors->count > 0) {
+        return false;
+    }
+    uint64_t left_out = 0;
+    const struct row_reader rows = {&reader, take_row, skip_row, &left_out};
     import_report_columns(import, file, NULL);
-    if (!import_read_rows(import, file, take_row, &reader, line_errors)) {
+    if (!import_read_rows_with(import, file, &rows, line_errors) ||
+        !check_lots(list, import, line_errors)) {
         count_list_free(list);
         return false;
     }
@@ -116,6 +165,7 @@ bool count_list_read(struct count_list *list, const struct import *import, struc
 void count_list_free(struct count_list *list)
 {
     id_table_free(&list->skus);
+    lot_rows_free(&list->lots);
     free(list->rows);
     *list = (struct count_list){.rows = NULL};
 }

@@ -7,7 +7,7 @@
 #ifndef CLUSTER_COUNT_LIST_H
 #define CLUSTER_COUNT_LIST_H
 
-#include "commands/import/import.h"
+#include "commands/import/lots/lot_rows.h"
 
 struct count_row {
     uint32_t sku; /* the index in count_list.skus */
@@ -15,6 +15,7 @@ struct count_row {
     int64_t counted;
     int64_t counted_at_ms;
     uint32_t warehouse; /* 0 if the row has none */
+    uint32_t lots;      /* the row's group in count_list.lots */
 };
 
 struct count_list {
@@ -22,6 +23,7 @@ struct count_list {
     struct count_row *rows; /* one for each SKU */
     size_t row_count;
     size_t capacity;
+    struct lot_rows lots;
 };
 
 extern const struct table_layout *const count_layouts[];

@@ -177,11 +177,11 @@ static void submit(struct cli *cli)
         }
         submit_operands(cli);
     } else if (lot_options_are_given()) {
-        cli_usage_error(
-            cli,
-            "--lot, --scan and --by-lot cannot be used with --file; give the file a lot column");
+        cli_usage_error(cli, "--lot and --scan cannot be used with --file; give the file a "
+                             "lot column and use --by-lot");
     } else {
         input.import.as_of_ms = request.counted_at_ms;
+        input.import.by_lot = request.by_lot;
         count_file_submit(&(struct counted_file){.cli = cli,
                                                  .command = &request.command,
                                                  .input = &input,
@@ -220,7 +220,8 @@ const struct subcommand count_submit_subcommand = {
                "A file needs the columns sku and counted. Optional columns are counted_at and "
                "warehouse (see Files in holdfast(1)). If any row lacks counted_at, you must "
                "give --counted-at. Rows with the same SKU are summed. Submitting the same file "
-               "again changes nothing.",
+               "again changes nothing. With the columns lot and expires, or with --by-lot, the "
+               "file is a count by lot.",
     .examples = "holdfast count submit aisle-7 apple=96 pear=0 --counted-at 14:05:30\n"
                 "holdfast count submit fridge milk=30 --lot L1=12 --lot L2=18\n"
                 "holdfast count submit year-end --file counted.csv\n",

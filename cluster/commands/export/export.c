@@ -1,5 +1,5 @@
 /*
- * export.c - `holdfast export stock`, and the code that all exports share. An export writes its
+ * export.c - the code that all exports share. An export writes its
  * rows page by page, as CSV or JSON Lines, to a file or to standard output.
  *
  * An export is not a snapshot. Each page shows the ledger at the time it was read, and is never
@@ -80,45 +80,34 @@ void export_read_stocks(struct export *export,
     }
 }
 
-/* ---- stock ---- */
+/* ---- lots ---- */
 
-static const char *const stock_columns[] = {
-    "sku",       "warehouse",           "on_hand",         "reserved",    "available",
-    "version",   "low_stock_threshold", "created_at",      "updated_at",  "last_index",
-    "log_index", "safety_stock",        "backorder_limit", "backordered", "confirmed",
-    "damaged",   "inspection",          "retired",         "shortfall",   "in_quotas",
-    NULL};
-
-static bool write_stocks(struct export *export, const hf_stock_list *page)
+bool export_detect_lots(struct cli *cli, bool *has_lots)
 {
-    struct sheet *sheet = &export->sheet;
-    for (size_t i = 0; i < page->count; i++) {
-        const hf_stock *stock = &page->items[i].stock;
-        sheet_text(sheet, stock->sku);
-        sheet_uint(sheet, stock->warehouse);
-        sheet_int(sheet, stock->on_hand);
-        sheet_int(sheet, stock->reserved);
-        sheet_int(sheet, stock->available);
-        sheet_uint(sheet, stock->version);
-        sheet_int(sheet, stock->low_stock_threshold);
-        sheet_time(sheet, stock->created_at_ms);
-        sheet_time(sheet, stock->updated_at_ms);
-        sheet_uint(sheet, stock->last_index);
-        sheet_uint(sheet, page->log_index);
-        const hf_stock_details *details = hf_stock_list_details(page, i);
-        sheet_int(sheet, details->safety_stock);
-        sheet_int(sheet, details->backorder_limit);
-        sheet_int(sheet, details->backordered);
-        const hf_v1_stock *stock_message = hf_stock_message_at(page, i);
-        sheet_int(sheet, stock_message->confirmed);
-        sheet_int(sheet, stock_message->damaged);
-        sheet_int(sheet, stock_message->inspection);
-        sheet_uint(sheet, stock_message->retired);
-        sheet_int(sheet, stock_message->shortfall);
-        sheet_int(sheet, stock_message->in_quotas);
+    struct pages pages = pages_of(NULL, NULL);
+    hf_v1_list_lots_request list = {
+        .size = sizeof list, .page_size = 1, .sku_prefix = export_filter.sku_prefix};
+    *has_lots = false;
+    while (pages_next(&pages)) {
+        hf_v1_list_lots_response *page;
+        list.page_token = pages.token;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_lots(cli->client, &list, &cli->reading.options, &page));
+        if (pages_accept(&pages, verdict, page)) {
+            *has_lots = page->count > 0;
+            pages.more = pages.more && !*has_lots;
+        } else if (verdict != HF_UNSUPPORTED && verdict != HF_DENIED) {
+            /* An older ledger has no lots. A denial is reported for the export's own read. */
+            cli_fail_call(cli, verdict, page->message, NULL);
+        }
     }
-    export->rows += (int64_t)page->count;
-    return export_can_write(export);
+    return cli->exit_code == EXIT_CODE_DONE;
+}
+
+bool export_refuse_new_lots(struct cli *cli)
+{
+    return cli_fail(cli, EXIT_CODE_REFUSED,
+                    "the ledger has lots that were not listed when the export began; run it again");
 }
 
 /* ---- the subcommands ---- */
@@ -178,30 +167,3 @@ void export_run(struct cli *cli, void *user, const char *const *columns,
         export.finished(&export);
     }
 }
-
-static void write_all(struct export *export)
-{
-    export->with_retired = true;
-    export_read_stocks(export, write_stocks);
-}
-
-static void run_export(struct cli *cli)
-{
-    export_run(cli, NULL, stock_columns, write_all);
-}
-
-const struct subcommand export_stock_subcommand = {
-    .name = "export stock",
-    .title = "Export stock levels",
-    .operands = "[FILE]",
-    .summary = "Export all stock levels, including retired ones, sorted by SKU and warehouse, to "
-               "FILE or standard output.",
-    .details =
-        "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
-        "The log_index column is the index at which a row was read; it is the same within each "
-        "page of 1,000 rows. FILE is replaced only when the export is complete.",
-    .examples = "holdfast export stock stock.csv\n",
-    .options = OPTIONS(EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS),
-    .reads = true,
-    .run = run_export,
-};

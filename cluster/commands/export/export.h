@@ -50,6 +50,12 @@ void export_run(struct cli *cli, void *user, const char *const *columns,
 void export_read_stocks(struct export *export,
                         bool (*take)(struct export *export, const hf_stock_list *page));
 
+/* Sets *has_lots to whether the ledger has a lot that matches export_filter's SKU prefix. Only then
+ * does an export have columns for lots. Returns false after reporting a failed call. */
+bool export_detect_lots(struct cli *cli, bool *has_lots);
+/* Fails an export that finds lots, but has no columns for them. Returns false. */
+bool export_refuse_new_lots(struct cli *cli);
+
 void export_show_progress(const struct export *export);
 /* Returns false after a write error, such as a closed pipe or a full disk. */
 bool export_can_write(const struct export *export);

@@ -28,6 +28,8 @@ static const char *const columns[] = {
 static struct id_table overcommitted_levels;
 static struct buffer overcommitted_units; /* an int64_t for each key in overcommitted_levels */
 
+static bool has_pins;
+
 /* Returns the overcommitted units of the line's stock level, or 0 if there are none. */
 static int64_t overcommitted(const hf_v1_order_line *line)
 {
@@ -105,6 +107,9 @@ static void write_line(struct export *export, const hf_v1_order *order, size_t a
     sheet_int(sheet, overcommitted(line));
     sheet_text(sheet, order->channel);
     write_limits(sheet, order);
+    for (size_t i = 0; i < line->lots_count; i++) {
+        has_pins = has_pins || line->lots[i]->pinned > 0;
+    }
     export->rows++;
 }
 
@@ -145,6 +150,10 @@ static bool include_closed;
 static void run_export(struct cli *cli)
 {
     export_run(cli, &include_closed, columns, write_all);
+    if (has_pins) {
+        cli_note(cli, "warning: pinned lots are not exported; after an import, pin them again with "
+                      "holdfast order reserve --lot");
+    }
 }
 
 const struct subcommand export_orders_subcommand = {

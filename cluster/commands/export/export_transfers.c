@@ -1,13 +1,17 @@
 /*
  * export_transfers.c - `holdfast export transfers`: writes a row for each transfer line in transit.
  * The list of transfers omits their lines, so each transfer is read separately.
+ * If the ledger has lots, a line has a row for each lot, and one for its unassigned units.
  */
 #include "cli/subcommand.h"
 #include "export.h"
 
-static const char *const columns[] = {"transfer_id", "sku",        "from_warehouse", "to_warehouse",
-                                      "in_transit",  "created_at", "expected_at",    "actor",
-                                      "reason",      "log_index",  "condition",      NULL};
+#define LINE_COLUMNS                                                                               \
+    "transfer_id", "sku", "from_warehouse", "to_warehouse", "in_transit", "created_at",            \
+        "expected_at", "actor", "reason", "log_index", "condition"
+
+static const char *const plain_columns[] = {LINE_COLUMNS, NULL};
+static const char *const lot_columns[] = {LINE_COLUMNS, "lot", NULL};
 
 static const char *condition_name(hf_v1_condition condition)
 {
@@ -17,12 +21,78 @@ static const char *condition_name(hf_v1_condition condition)
     return condition == HF_V1_CONDITION_INSPECTION ? "INSPECTION" : "SELLABLE";
 }
 
+static void write_row(struct export *export, const hf_v1_get_transfer_response *reply,
+                      const hf_v1_line *line, hf_v1_lot_units units)
+{
+    struct sheet *sheet = &export->sheet;
+    const hf_v1_transfer_on_its_way *transfer = reply->transfer;
+    sheet_text(sheet, transfer->transfer_id);
+    sheet_text(sheet, line->sku);
+    sheet_uint(sheet, transfer->from_outside ? 0 : line->warehouse);
+    sheet_uint(sheet, transfer->to_warehouse);
+    sheet_int(sheet, units.quantity);
+    sheet_time(sheet, transfer->created_at_ms);
+    sheet_time(sheet, transfer->expected_at_ms);
+    sheet_text(sheet, transfer->actor);
+    sheet_text(sheet, transfer->reason);
+    sheet_uint(sheet, reply->log_index);
+    sheet_text(sheet, condition_name(transfer->condition));
+    if (sheet->columns == lot_columns) {
+        sheet_text(sheet, units.lot);
+    }
+    export->rows++;
+}
+
+/* `shipped` is NULL if the line has no lots. */
+static bool write_line(struct export *export, const hf_v1_get_transfer_response *reply,
+                       const hf_v1_line *line, const hf_v1_transfer_progress *shipped)
+{
+    int64_t left = line->quantity;
+    if (shipped != NULL && export->sheet.columns != lot_columns) {
+        return export_refuse_new_lots(export->cli);
+    }
+    for (size_t i = 0; shipped != NULL && i < shipped->lots_count; i++) {
+        hf_v1_lot_units units = *shipped->lots[i];
+        units.quantity -= units.arrived;
+        left -= units.quantity;
+        if (units.quantity > 0) {
+            write_row(export, reply, line, units);
+        }
+    }
+    if (left > 0) {
+        write_row(export, reply, line, (hf_v1_lot_units){.lot = "", .quantity = left});
+    }
+    return true;
+}
+
+static const hf_v1_transfer_progress *find_lots(const hf_v1_transfer_on_its_way *transfer,
+                                                const hf_v1_line *line)
+{
+    for (size_t i = 0; i < transfer->progress_count; i++) {
+        const hf_v1_transfer_progress *shipped = transfer->progress[i];
+        if (shipped->lots_count > 0 && shipped->warehouse == line->warehouse &&
+            strcmp(shipped->sku, line->sku) == 0) {
+            return shipped;
+        }
+    }
+    return NULL;
+}
+
+static bool write_lines(struct export *export, const hf_v1_get_transfer_response *reply)
+{
+    bool good = true;
+    for (size_t i = 0; good && i < reply->transfer->lines_count; i++) {
+        const hf_v1_line *line = reply->transfer->lines[i];
+        good = write_line(export, reply, line, find_lots(reply->transfer, line));
+    }
+    return good;
+}
+
 /* Writes the lines of a transfer, or nothing if it was closed after it was listed. Returns false
  * after reporting a failed call. */
 static bool write_transfer(struct export *export, const char *id)
 {
     struct cli *cli = export->cli;
-    struct sheet *sheet = &export->sheet;
     const hf_v1_get_transfer_request get = {.size = sizeof get, .transfer_id = id};
     hf_v1_get_transfer_response *reply;
     hf_verdict verdict =
@@ -30,25 +100,11 @@ static bool write_transfer(struct export *export, const char *id)
     if (verdict < 0) {
         cli_fail_call(cli, verdict, reply->message, NULL);
     }
-    for (size_t i = 0; verdict == HF_OK && i < reply->transfer->lines_count; i++) {
-        const hf_v1_transfer_on_its_way *transfer = reply->transfer;
-        sheet_text(sheet, id);
-        sheet_text(sheet, transfer->lines[i]->sku);
-        sheet_uint(sheet, transfer->from_outside ? 0 : transfer->lines[i]->warehouse);
-        sheet_uint(sheet, transfer->to_warehouse);
-        sheet_int(sheet, transfer->lines[i]->quantity);
-        sheet_time(sheet, transfer->created_at_ms);
-        sheet_time(sheet, transfer->expected_at_ms);
-        sheet_text(sheet, transfer->actor);
-        sheet_text(sheet, transfer->reason);
-        sheet_uint(sheet, reply->log_index);
-        sheet_text(sheet, condition_name(transfer->condition));
-        export->rows++;
-    }
+    bool good = verdict != HF_OK || write_lines(export, reply);
     hf_free(reply);
     /* A negative verdict is a failed call. A positive one is HF_OK or a refusal, such as for a
      * closed transfer. */
-    return verdict > 0;
+    return good && verdict > 0;
 }
 
 static void write_all(struct export *export)
@@ -71,7 +127,10 @@ static void write_all(struct export *export)
 
 static void run_export(struct cli *cli)
 {
-    export_run(cli, NULL, columns, write_all);
+    bool has_lots;
+    if (export_detect_lots(cli, &has_lots)) {
+        export_run(cli, NULL, has_lots ? lot_columns : plain_columns, write_all);
+    }
 }
 
 const struct subcommand export_transfers_subcommand = {

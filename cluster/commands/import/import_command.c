@@ -57,6 +57,7 @@ static const char *stock_option(const struct import *import)
         {import->as_of_ms != 0, "--as-of"},
         {import->net.confirmed || import->net.unsellable, "--net-of"},
         {import->marks, "--marks"},
+        {import->by_lot, "--by-lot"},
     };
     for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
         if (options[i].is_given) {
@@ -127,6 +128,9 @@ const struct subcommand import_subcommand = {
         "damaged and inspection only with --marks. If it lists every stock level of its "
         "warehouses, use --complete to set the others to 0. An import of stock levels "
         "ends with its id, which holdfast undo takes.\n\n"
+        "With the columns lot and expires, or with --by-lot, the rows of a stock level state all "
+        "its lots. A row without a lot has its unassigned units. An omitted lot becomes 0, unless "
+        "it is blocked. Without --by-lot, --sum-duplicates imports only the totals.\n\n"
         "A file of open holds needs the columns order, sku and quantity. Optional columns are "
         "warehouse, since (the start time), and either until (the expiry time) or ttl (the "
         "duration). The rows of an order need not be adjacent. If their expiry times differ, "

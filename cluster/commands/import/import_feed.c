@@ -15,6 +15,7 @@
 #include "base/quantities.h"
 #include "feed.h"
 #include "import_send.h"
+#include "lots/lot_records.h"
 #include "missing_levels.h"
 #include "output/readable.h"
 
@@ -51,7 +52,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     if (is_policy) {
         import_policy_fill(row->policy, request);
     } else {
-        request->command.quantity = row->on_hand;
+        stock_list_set_quantity(feed->list, row, attempt.lots, request);
         request->as_of_ms = row->as_of_ms;
         net_figure_apply(&feed->import->net, request);
 /* For each kind of mark, such as damaged, copy the quantity if the row states one. */
@@ -102,6 +103,7 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
     }
     add_removed_marks(&feed->removed_marks, attempt.reply->removed_marks);
     note_removed_marks(FEED_LEVEL(feed, notes, attempt.item), attempt.reply->removed_marks);
+    note_lots_exceed_total(FEED_LEVEL(feed, notes, attempt.item), stock);
     if (!result->replayed && stock->shortfall > 0) {
         FEED_NOTE(feed, notes, attempt.item,
                   "is set to 0, with a shortfall of %" PRId64
@@ -312,7 +314,8 @@ void import_feed(const struct import *import, struct stock_list *list)
     bool zeroes_missing = zeroing_option != NULL && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
     if (!cli_connect(cli) || !read_rules(&feed) ||
-        (zeroes_missing && !missing_levels_add(import, list))) {
+        (zeroes_missing && !missing_levels_add(import, list)) ||
+        !import_lot_records(import, list)) {
         return;
     }
     allocate_outcomes(&feed);

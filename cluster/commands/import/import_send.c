@@ -23,6 +23,8 @@
 #define PROGRESS_MS 200
 
 #define ID_BYTES 64
+/* An upper bound for an encoded lot: its SKU, its id, and its numbers and dates. */
+#define LOT_BYTES (LIMIT_ID_BYTES + LIMIT_LOT_BYTES + 64)
 /* The request time of a probe (see is_probe in import_send.h). It lies in 1970, so the request
  * has expired whatever the setting request_retention is. */
 #define PROBE_TIME_MS 1000
@@ -47,6 +49,7 @@ struct slot {
     struct attempt item_attempts[SENDING_CALL_COMMANDS];
     hf_request requests[SENDING_CALL_COMMANDS];
     char ids[SENDING_CALL_COMMANDS][ID_BYTES];
+    struct buffer lots[SENDING_CALL_COMMANDS];
 };
 
 /* ---- filling a call ---- */
@@ -100,6 +103,8 @@ static bool fill_call(struct slot *slot)
     while (slot->count < SENDING_CALL_COMMANDS && next_attempt(slot->run, &attempt)) {
         hf_request *request = &slot->requests[slot->count];
         *request = (hf_request)HF_REQUEST(HF_SET_STOCK);
+        attempt.lots = &slot->lots[slot->count];
+        buffer_clear(attempt.lots);
         struct hash128 content_hash = sending->make(sending->user, attempt, request);
         hf_command_kind kind = request->command.kind;
         if ((kind == HF_SET_STOCK || kind == HF_SET_POLICY) && !attempt.lacks_import_id) {
@@ -108,6 +113,8 @@ static bool fill_call(struct slot *slot)
         if (sending->is_probe) {
             request->command.requested_at_ms = PROBE_TIME_MS;
         }
+        call_size.lines += request->lots_count;
+        call_size.bytes += request->lots_count * LOT_BYTES;
         if (!batch_size_add(&call_size, &request->command, SENDING_CALL_COMMANDS)) {
             requeue(slot->run, attempt);
             break;
@@ -216,6 +223,11 @@ bool sending_run(const struct sending *sending)
     wait_for_calls(&run);
     completion_destroy(&run.completion);
     buffer_free(&run.requeued);
+    for (size_t i = 0; i < SLOT_COUNT; i++) {
+        for (size_t k = 0; k < SENDING_CALL_COMMANDS; k++) {
+            buffer_free(&slots[i].lots[k]);
+        }
+    }
     free(slots);
     bool may_be_denied = sending->is_probe || sending->is_optional;
     if (!run.failed || (may_be_denied && run.failure_verdict == HF_DENIED)) {

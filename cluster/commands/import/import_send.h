@@ -18,7 +18,8 @@
 struct attempt {
     size_t item;
     uint32_t try;
-    bool lacks_import_id;              /* private */
+    bool lacks_import_id; /* private */
+    struct buffer *lots;  /* for `make`: an empty buffer that can hold the command's lots */
     const hf_v1_command_result *reply; /* passed to `handle_result` if needs_replies is set */
 };
 /* The number of tries after which a replayed refusal is final. The limit is far above the number of

@@ -18,7 +18,9 @@
 #include "import_id.h"
 #include "import_send.h"
 #include "level_notes.h"
+#include "lots/lot_records.h"
 #include "output/readable.h"
+#include "predict/predict_lots.h"
 
 /* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */
 enum __attribute__((packed)) outcome {
@@ -56,8 +58,24 @@ struct stocks_import {
 
 #define LEVEL(run, notes, row) ((struct noted_level){(run)->import, &(run)->list, (row), (notes)})
 
+static bool has_negative_remainder(const struct stocks_import *run, size_t row)
+{
+    return lot_rows_totals(&run->list.lots, stock_list_row(&run->list, row)->lots).unassigned < 0;
+}
+
 static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
+    if (has_negative_remainder(run, row)) {
+        NOTE(run, &run->refused, row,
+             "already exists, and cannot be given negative unassigned units; correct its lots, and "
+             "set the row without a lot to 0 or more");
+        return;
+    }
+    if (stock->on_hand == stock_list_row(&run->list, row)->on_hand) {
+        NOTE(run, &run->refused, row,
+             "already has other lots or dates; to set the lots, use --overwrite");
+        return;
+    }
     NOTE(run, &run->refused, row,
          "already has %" PRId64 " on hand; to set it to %" PRId64 ", use --overwrite",
          stock->on_hand, stock_list_row(&run->list, row)->on_hand);
@@ -116,10 +134,12 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 /* ---- sending ---- */
 
 /* Returns true if the row may overwrite an existing stock level. Returns false for a row that is
- * marked as retired, because SetStock would put the level back on sale. */
+ * marked as retired, because SetStock would put the level back on sale. Negative unassigned units
+ * can be restored only in a new level. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
-    return run->import->overwrite && !stock_list_row(&run->list, item)->retired;
+    return run->import->overwrite && !stock_list_row(&run->list, item)->retired &&
+           !has_negative_remainder(run, item);
 }
 
 /* Returns true if the row must not create its stock level. With --overwrite, a row that has a
@@ -168,11 +188,11 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
         .kind = HF_SET_STOCK,
         .sku = key.sku,
         .warehouse = key.warehouse,
-        .quantity = row->on_hand,
         .has_expected_version = create_only || checks_version,
         .expected_version = checks_version ? (uint64_t)row->version : 0,
         .reason = IMPORT_REASON,
     };
+    stock_list_set_quantity(&run->list, row, attempt.lots, request);
     const uint64_t list[] = {run->list.content.low, run->list.content.high, create_only};
     const char *text = stock_list_key_text(&run->list, attempt.item);
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
@@ -281,16 +301,21 @@ static bool handle_applied(struct stocks_import *run, struct attempt attempt,
     if (attempt.reply != NULL) {
         add_removed_marks(&run->removed_marks, attempt.reply->removed_marks);
         note_removed_marks(LEVEL(run, &run->changes, attempt.item), attempt.reply->removed_marks);
+        note_lots_exceed_total(LEVEL(run, &run->changes, attempt.item), attempt.reply->stock);
     }
     return finish_stock(run, attempt, outcome);
+}
+
+static bool has_row_quantities(const struct stock_row *row, const hf_stock *stock)
+{
+    return stock != NULL && stock->on_hand == row->on_hand && !row->has_other_lots;
 }
 
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct stocks_import *run = user;
     const hf_stock *stock = result->stock;
-    bool equal =
-        stock != NULL && stock->on_hand == stock_list_row(&run->list, attempt.item)->on_hand;
+    bool equal = has_row_quantities(stock_list_row(&run->list, attempt.item), stock);
     if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
         return handle_policy_result(run, attempt, result);
     }
@@ -352,17 +377,20 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
 }
 
 static struct level_prediction predict_set_stock(const struct stocks_import *run, size_t item,
-                                                 const hf_v1_stock *stock)
+                                                 const hf_v1_stock *stock,
+                                                 const struct lot_prediction *lots)
 {
     const struct observed_level observed = {.quantity = stock_list_row(&run->list, item)->on_hand,
                                             .damaged = MARK_NOT_STATED,
-                                            .inspection = MARK_NOT_STATED};
+                                            .inspection = MARK_NOT_STATED,
+                                            .lots = lots};
     return predict_level(&run->rules, stock, &observed);
 }
 
-static void predict_new_level(struct stocks_import *run, size_t item)
+static void predict_new_level(struct stocks_import *run, size_t item,
+                              const struct lot_prediction *lots)
 {
-    const struct level_prediction level = predict_set_stock(run, item, &(hf_v1_stock){0});
+    const struct level_prediction level = predict_set_stock(run, item, &(hf_v1_stock){0}, lots);
     if (must_exist(run, item)) {
         refuse_version_mismatch(run, item, NULL);
     } else if (level.verdict != HF_OK) {
@@ -375,17 +403,17 @@ static void predict_new_level(struct stocks_import *run, size_t item)
 
 /* `at` is the position of the row's stock level in `levels`. */
 static void predict_row(struct stocks_import *run, size_t item, const hf_stock_list *levels,
-                        size_t at)
+                        size_t at, const struct lot_prediction *lots)
 {
     if (levels->items[at].verdict != HF_OK) {
-        predict_new_level(run, item);
+        predict_new_level(run, item, lots);
         return;
     }
     const struct stock_row *row = stock_list_row(&run->list, item);
     const hf_stock *stock = &levels->items[at].stock;
     const hf_v1_stock *message = hf_stock_message_at(levels, at);
-    struct level_prediction level = predict_set_stock(run, item, message);
-    bool equal = stock->on_hand == row->on_hand;
+    struct level_prediction level = predict_set_stock(run, item, message, lots);
+    bool equal = has_row_quantities(row, stock);
     bool has_other_version = row->version >= 0 && stock->version != (uint64_t)row->version;
     if (equal && !overwrites(run, item)) {
         check_existing(run, item, stock, hf_stock_list_details(levels, at));
@@ -414,6 +442,10 @@ static void note_applied(struct stocks_import *run, size_t item, const hf_stock 
              " on hand; to set it to %" PRId64
              " again, use --as-of, or --overwrite with a new --request-id",
              stock->on_hand, stock_list_row(&run->list, item)->on_hand);
+    } else if (stock_list_row(&run->list, item)->has_other_lots) {
+        NOTE(run, &run->changes, item,
+             "was applied earlier from the same file, and now has other lots; to set them again, "
+             "use --as-of, or --overwrite with a new --request-id");
     }
 }
 
@@ -467,7 +499,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
         const hf_stock *stock = &levels->items[i].stock;
         const hf_stock_details *details = hf_stock_list_details(levels, i);
         if (levels->items[i].verdict == HF_OK &&
-            (stock->on_hand != row->on_hand || details->retired ||
+            (!has_row_quantities(row, stock) || details->retired ||
              hf_stock_message_at(levels, i)->shortfall > 0 ||
              !import_policy_is_met(row->policy, import_policy_of(stock, details)))) {
             probe.rows[sending.count++] = first + i;
@@ -478,20 +510,48 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     return good;
 }
 
+/* Sets has_other_lots in each row. Returns a prediction for each, which the caller frees, or NULL
+ * after reporting a failed call. */
+static struct lot_prediction *compare_lots(struct stocks_import *run, size_t first,
+                                           const hf_stock_list *levels)
+{
+    struct lot_prediction *lots = memory_alloc(levels->count * sizeof *lots);
+    for (size_t i = 0; i < levels->count; i++) {
+        bool exists = levels->items[i].verdict == HF_OK;
+        if (!predict_lots(run->import, &run->list, first + i,
+                          exists ? hf_stock_message_at(levels, i) : NULL, &lots[i])) {
+            free(lots);
+            return NULL;
+        }
+        if (lots[i].differs) {
+            stock_list_row(&run->list, first + i)->has_other_lots = true;
+        }
+    }
+    return lots;
+}
+
+static bool find_other_lots(void *user, size_t first, const hf_stock_list *levels)
+{
+    struct lot_prediction *lots = compare_lots(user, first, levels);
+    bool good = lots != NULL;
+    free(lots);
+    return good;
+}
+
 static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 {
     struct stocks_import *run = user;
-    if (!probe_differences(run, first, levels)) {
-        return false;
-    }
-    for (size_t i = 0; i < levels->count; i++) {
+    struct lot_prediction *lots = compare_lots(run, first, levels);
+    bool good = lots != NULL && probe_differences(run, first, levels);
+    for (size_t i = 0; good && i < levels->count; i++) {
         if (run->was_applied[first + i]) {
             run->unchanged++;
         } else {
-            predict_row(run, first + i, levels, i);
+            predict_row(run, first + i, levels, i, &lots[i]);
         }
     }
-    return note_all_applied(run, first, levels);
+    free(lots);
+    return good && note_all_applied(run, first, levels);
 }
 
 /* Reads the ledger version and derives the import id. Returns false after reporting that a row
@@ -567,9 +627,13 @@ static bool send_rows(struct stocks_import *run)
     if (has_side_effects && !stock_list_read_shortfalls(&run->list, sending.cli, 0, count)) {
         return false;
     }
+    if (run->list.lots.columns.is_by_lot &&
+        !stock_list_look_up(&run->list, sending.cli, NULL, find_other_lots, run)) {
+        return false;
+    }
     return count == 0 ||
            (sending_run(&sending) &&
-            restore_conditions(run->import, &run->list, is_signed, &run->refused) &&
+            restore_conditions(run->import, &run->list, run->id, is_signed, &run->refused) &&
             stock_list_look_up(&run->list, sending.cli, run->was_applied, note_all_applied, run));
 }
 
@@ -608,7 +672,7 @@ void import_stocks(const struct import *import, struct table_file *file)
     run.was_applied = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.was_applied);
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
-    if (cli_connect(import->cli) && inspect_ledger(&run) &&
+    if (cli_connect(import->cli) && inspect_ledger(&run) && import_lot_records(import, &run.list) &&
         (import->dry_run ? stock_list_look_up(&run.list, import->cli, NULL, predict_batch, &run)
                          : send_rows(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);

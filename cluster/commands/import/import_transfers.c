@@ -14,6 +14,7 @@
 #include "files/cell.h"
 #include "files/cell_time.h"
 #include "import.h"
+#include "lots/lot_rows.h"
 #include "output/summary.h"
 
 enum column {
@@ -24,7 +25,8 @@ enum column {
     COLUMN_UNITS,
     COLUMN_SHIPPED,
     COLUMN_EXPECTED,
-    COLUMN_CONDITION
+    COLUMN_CONDITION,
+    COLUMN_LOT
 };
 
 static const struct table_column columns[] = {
@@ -36,6 +38,7 @@ static const struct table_column columns[] = {
     [COLUMN_SHIPPED] = {.name = "created_at"},
     [COLUMN_EXPECTED] = {.name = "expected_at", .optional = true},
     [COLUMN_CONDITION] = {.name = "condition", .optional = true},
+    [COLUMN_LOT] = {.name = "lot", .optional = true},
     {.name = NULL},
 };
 static const struct table_layout layout = {.name = "goods in transit",
@@ -53,6 +56,7 @@ struct transfer {
     int64_t expected_ms;
     hf_v1_condition condition; /* 0 for sellable units; other values need ledger version 5 */
     struct buffer lines;       /* hf_line; each owns its SKU string */
+    struct buffer lots; /* hf_named_lot; each owns its id, and points to the SKU of its line */
 };
 
 struct transfers_import {
@@ -106,17 +110,39 @@ static bool take_condition(const struct table_file *file, struct transfer *row, 
                              "requires a from_warehouse other than 0, and an empty expected_at");
 }
 
+static char *copy_id(struct bytes id)
+{
+    char *copy = memory_zalloc(id.len + 1);
+    memcpy(copy, id.data, id.len);
+    return copy;
+}
+
+/* The ledger adds up the lines of one stock level. */
+static void add_line(struct transfer *transfer, hf_line line, struct bytes lot)
+{
+    buffer_append(&transfer->lines, &line, sizeof line);
+    if (lot.len > 0) {
+        const hf_named_lot named = {.lot = copy_id(lot),
+                                    .quantity = line.quantity,
+                                    .sku = line.sku,
+                                    .warehouse = line.warehouse};
+        buffer_append(&transfer->lots, &named, sizeof named);
+    }
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct transfers_import *run = user;
     struct transfer row = {.line = table_file_line(file)};
     struct bytes id;
     struct bytes sku;
+    struct bytes lot;
     int64_t from;
     int64_t to;
     int64_t units;
     if (!table_file_id(file, COLUMN_ID, &id, error) ||
         !table_file_id(file, COLUMN_SKU, &sku, error) ||
+        !lot_id_read(file, COLUMN_LOT, &lot, error) ||
         !table_file_number(file, COLUMN_FROM, 0, UINT32_MAX, &from, error) ||
         !table_file_number(file, COLUMN_TO, 1, UINT32_MAX, &to, error) ||
         !table_file_number(file, COLUMN_UNITS, 1, LIMIT_QUANTITY, &units, error) ||
@@ -146,9 +172,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     if (transfer->lines.len == LIMIT_LINES * sizeof(hf_line)) {
         return table_file_refuse(file, COLUMN_ID, error, "has more than %d lines", LIMIT_LINES);
     }
-    char *own_sku = memory_zalloc(sku.len + 1);
-    memcpy(own_sku, sku.data, sku.len);
-    buffer_append(&transfer->lines, &(hf_line){own_sku, (uint32_t)from, units}, sizeof(hf_line));
+    add_line(transfer, (hf_line){copy_id(sku), (uint32_t)from, units}, lot);
     run->rows++;
     return true;
 }
@@ -187,6 +211,13 @@ static void add_mark(struct restoration *restoration, const struct transfer *tra
                      const hf_line *line)
 {
     hf_request mark = HF_REQUEST(HF_MARK_STOCK);
+    const hf_named_lot *lots = (const void *)transfer->lots.data;
+    for (size_t i = 0; i < transfer->lots.len / sizeof *lots; i++) {
+        if (lots[i].sku == line->sku) { /* the same string, so the same row */
+            mark.lots = &lots[i];
+            mark.lots_count = 1;
+        }
+    }
     mark.command.sku = line->sku;
     mark.command.warehouse = line->warehouse;
     mark.command.quantity = line->quantity;
@@ -197,7 +228,7 @@ static void add_mark(struct restoration *restoration, const struct transfer *tra
     restoration_add(restoration, &mark);
 }
 
-static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *transfer,
+static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *transfer, bool force,
                        struct error *why)
 {
     struct restoration restoration = {0};
@@ -208,7 +239,8 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
     request.to_warehouse = transfer->to_warehouse;
     request.from_outside = transfer->from_outside;
     request.from_condition = transfer->condition;
-    request.force = transfer->condition != 0; /* the source may have fewer units than it shipped */
+    request.force = force;
+    request_set_lots(&request, &transfer->lots);
     request.expected_at_ms = transfer->expected_ms;
     request.occurred_at_ms = transfer->from_outside ? 0 : transfer->shipped_ms;
     for (size_t i = 0; !transfer->from_outside && i < request.command.line_count; i++) {
@@ -222,6 +254,29 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
     }
     restoration_add(&restoration, &request);
     return restoration_send(&restoration, cli, why);
+}
+
+/* Ships the transfer even if a recall or the policy lots_required came after its departure. */
+static hf_verdict restore_transfer(struct cli *cli, const char *id, const struct transfer *exported,
+                                   struct error *why)
+{
+    struct transfer transfer = *exported;
+    bool force = transfer.condition != 0; /* the source may have fewer units than it shipped */
+    hf_verdict verdict = ship(cli, id, &transfer, force, why);
+    while ((verdict == HF_LOT_REQUIRED && !force) ||
+           (verdict == HF_LOT_BLOCKED && transfer.expected_ms != 0)) {
+        if (verdict == HF_LOT_REQUIRED) {
+            force = true;
+        } else {
+            transfer.expected_ms = 0;
+        }
+        verdict = ship(cli, id, &transfer, force, why);
+    }
+    if (verdict == HF_OK && transfer.expected_ms != exported->expected_ms) {
+        cli_note(cli, "transfer %.100s has a blocked lot, so it is imported without expected_at",
+                 id);
+    }
+    return verdict;
 }
 
 /* Imports one transfer, or records its refusal. Returns false after reporting a failed call. */
@@ -238,7 +293,8 @@ static bool import_one(struct transfers_import *run, uint32_t number)
     if (verdict == HF_OK) {
         run->unchanged++;
     } else if (verdict == HF_TRANSFER_STATE) { /* not imported yet */
-        verdict = run->import->dry_run ? HF_OK : ship(cli, id, transfer_at(run, number), &why);
+        verdict = run->import->dry_run ? HF_OK
+                                       : restore_transfer(cli, id, transfer_at(run, number), &why);
         if (verdict == HF_OK) {
             run->created++;
         }
@@ -276,6 +332,9 @@ void import_transfers(const struct import *import, struct table_file *file)
 {
     struct transfers_import run = {.import = import};
     struct line_errors bad = {0};
+    if (!table_file_is_export(file)) { /* another system's lots may be unknown to the ledger */
+        table_file_move(file, COLUMN_LOT, TABLE_NO_CELL);
+    }
     import_report_columns(import, file, NULL);
     if (import_read_rows(import, file, take_row, &run, &bad)) {
         run_import(&run);
@@ -289,6 +348,11 @@ void import_transfers(const struct import *import, struct table_file *file)
             free((void *)lines[--count].sku);
         }
         buffer_free(&transfer_at(&run, i)->lines);
+        struct buffer *lots = &transfer_at(&run, i)->lots;
+        for (size_t k = 0; k < lots->len / sizeof(hf_named_lot); k++) {
+            free((void *)((const hf_named_lot *)(const void *)lots->data)[k].lot);
+        }
+        buffer_free(lots);
     }
     id_table_free(&run.ids);
     buffer_free(&run.transfers);

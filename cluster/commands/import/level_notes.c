@@ -17,6 +17,26 @@ static void append_difference(struct buffer *text, const char *name, int64_t bef
     }
 }
 
+static void append_lots(struct buffer *text, const hf_v1_stock *stock,
+                        const struct level_prediction *prediction)
+{
+    const struct lot_prediction *lots = prediction->lots;
+    if (lots->changed_lots > 0) {
+        buffer_printf(text, "; %s", lots->change);
+    }
+    if (lots->changed_lots > 1) {
+        buffer_printf(text, ", and %zu more %s too", lots->changed_lots - 1,
+                      readable_plural(lots->changed_lots - 1, "lot", "lots"));
+    }
+    if (lots->kept > 0) {
+        buffer_printf(text, "; omitted blocked lots would keep %" PRId64, lots->kept);
+    }
+    if (!lots->is_by_lot && stock->has_lots) {
+        append_difference(text, "unassigned", stock->unassigned,
+                          stock->unassigned + prediction->on_hand - stock->on_hand);
+    }
+}
+
 void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
                            const struct level_prediction *prediction)
 {
@@ -28,6 +48,8 @@ void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
     append_difference(&text, "shortfall", stock->shortfall, prediction->shortfall);
     append_difference(&text, "damaged", stock->damaged, prediction->damaged);
     append_difference(&text, "inspection", stock->inspection, prediction->inspection);
+    append_difference(&text, "blocked", stock->blocked, prediction->blocked);
+    append_lots(&text, stock, prediction);
     NOTE(level, "%.*s", (int)text.len, (const char *)text.data);
     buffer_free(&text);
 }
@@ -35,12 +57,25 @@ void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
 void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
                           const struct level_prediction *prediction)
 {
+    if (prediction->verdict == HF_LOT_CONFLICT) {
+        NOTE(level, "would be refused: LOT_CONFLICT: %s; to change the date, run: holdfast lot put",
+             prediction->lots->conflict);
+        return;
+    }
     NOTE(level,
          "would %s: the change of %+" PRId64 " exceeds the setting largest_adjustment (%" PRId64
          ")",
          prediction->verdict == HF_AWAITS_APPROVAL ? "wait for approval"
                                                    : "be refused: LIMIT_EXCEEDED",
          prediction->size, rules->largest_adjustment);
+}
+
+void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock)
+{
+    if (stock != NULL && stock->unassigned < 0) {
+        NOTE(level, "has %" PRId64 " on hand, but %" PRId64 " in lots; count it by lot",
+             stock->on_hand, stock->on_hand - stock->unassigned);
+    }
 }
 
 void note_removed_marks(struct noted_level level, int64_t units)

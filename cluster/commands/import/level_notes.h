@@ -34,4 +34,7 @@ void note_removed_marks(struct noted_level level, int64_t units);
 /* Prints a warning if the import removed marks. `advice` ends the message. */
 void warn_of_removed_marks(const struct import *import, int64_t units, const char *advice);
 
+/* Adds a note if the level's lots add up to more than on_hand. `stock` may be NULL. */
+void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock);
+
 #endif

@@ -62,13 +62,15 @@ static struct stock_row empty_row(const struct search *search)
 }
 
 /* Returns true if a row with quantity 0 would lower the stock level. With --net-of, the ledger adds
- * confirmed or unsellable units to the row's 0, so those units would remain. */
+ * confirmed or unsellable units to the row's 0, so those units would remain. So would the blocked
+ * lots in a feed by lot. */
 static bool has_units(const struct search *search, const hf_v1_stock *stock)
 {
     const struct net_figure *net = &search->import->net;
     int64_t unstated_marks = (search->list->states_damaged ? 0 : stock->damaged) +
                              (search->list->states_inspection ? 0 : stock->inspection);
-    return stock->on_hand >
+    bool keeps_blocked = net->unsellable || search->list->lots.columns.is_by_lot;
+    return stock->on_hand - (keeps_blocked ? stock->blocked : 0) >
            (net->confirmed ? stock->confirmed : 0) + (net->unsellable ? unstated_marks : 0);
 }
 

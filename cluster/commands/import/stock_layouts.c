@@ -8,6 +8,7 @@
 
 #include "files/cell.h"
 #include "import.h"
+#include "lots/lot_columns.h"
 #include "shop_columns.h"
 
 /* clang-format off */
@@ -41,6 +42,7 @@
         [STOCK_SHORTFALL] = PLAIN("shortfall"),                                                    \
         [STOCK_ITEM_NAME] = ITEM_NAME(.optional = true, .is_auxiliary = true),                     \
         [STOCK_BARCODE] = ITEM_BARCODE(.optional = true, .is_auxiliary = true),                    \
+        [STOCK_LOT] = STOCK_LOT_COLUMNS,                                                           \
         {.name = NULL}}
 #define COLUMNS(...)       COLUMNS_WITH(STOCK_SKU, __VA_ARGS__)
 #define THREE_COLUMNS(...) COLUMNS(__VA_ARGS__, NONE, NONE, NONE, NONE, NONE)

@@ -30,6 +30,17 @@ void stock_list_add_error(const struct stock_list *list, const struct import *im
     buffer_free(&name);
 }
 
+void stock_list_set_quantity(const struct stock_list *list, const struct stock_row *row,
+                             struct buffer *named, hf_request *request)
+{
+    const struct lot_totals totals = lot_rows_totals(&list->lots, row->lots);
+    /* A SetStock cannot state negative unassigned units. restore_conditions subtracts them. */
+    request->command.quantity = totals.unassigned < 0 ? totals.in_lots : row->on_hand;
+    request->by_lot = list->lots.columns.is_by_lot;
+    lot_rows_append(&list->lots, row->lots, named);
+    request_set_lots(request, named);
+}
+
 bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user)
 {

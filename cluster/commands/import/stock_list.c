@@ -3,7 +3,8 @@
  *
  * The file has either the quantity on hand or the available quantity. Held units are added to an
  * available quantity, from another column or from the --held file. A row gives one stock level, or
- * one for each location column. Rows that are skipped or adjusted are reported at the end.
+ * one for each location column. In a file by lot, the rows of a stock level are added up. Rows that
+ * are skipped or adjusted are reported at the end.
  *
  * The file is refused for an invalid cell, or for a stock level that occurs twice without
  * --sum-duplicates. An invalid name or barcode is left out, and does not cause a refusal.
@@ -50,6 +51,7 @@ struct reader {
     struct noted_rows negative;
     struct noted_rows warned[2];
     struct noted_rows summed;
+    struct noted_rows subtotals;
     struct noted_rows with_invalid_item;
     struct error first_item_error;
     bool may_spill;        /* true if rows may be moved to disk */
@@ -118,6 +120,18 @@ static bool keeps_negative(struct reader *reader)
     return reader->has_rules && ledger_rules_have(&reader->rules, IMPORT_SIGNED_VERSION);
 }
 
+static bool is_export_by_lot(const struct reader *reader)
+{
+    return reader->list->lots.columns.is_by_lot && table_file_is_export(reader->file);
+}
+
+/* In an export by lot, the row without a lot has the marks of the whole stock level, and its
+ * quantity may be negative. check_lot_totals validates both. */
+static bool is_exported_remainder(const struct reader *reader)
+{
+    return is_export_by_lot(reader) && table_file_lacks_id(reader->file, STOCK_LOT);
+}
+
 /* Reads the row's quantity, and adds the held units if the file excludes them. */
 static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t warehouse,
                          int64_t *on_hand, struct error *error)
@@ -133,7 +147,8 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
         held += held_units_mark_listed(reader->held, sku, warehouse);
     }
     *on_hand += held;
-    if (*on_hand < 0 && keeps_negative(reader)) {
+    if (*on_hand < 0 &&
+        (keeps_negative(reader) || (is_exported_remainder(reader) && !reader->list->is_feed))) {
         return true;
     }
     if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
@@ -183,7 +198,8 @@ static bool take_stated_marks(const struct reader *reader, struct stock_row *row
     }
     int64_t marked =
         (row->damaged > 0 ? row->damaged : 0) + (row->inspection > 0 ? row->inspection : 0);
-    return marked <= row->on_hand || import->net.confirmed || import->net.unsellable ||
+    return marked <= row->on_hand || is_exported_remainder(reader) || import->net.confirmed ||
+           import->net.unsellable ||
            table_file_refuse(file, quantity_column(file), error,
                              "is less than the %" PRId64 " damaged and inspection units; if it "
                              "leaves them out, use --net-of unsellable",
@@ -210,9 +226,9 @@ static bool take_conditions(const struct reader *reader, struct stock_row *row, 
         !take_optional(file, STOCK_SHORTFALL, LIMIT_QUANTITY, &row->exported_shortfall, error)) {
         return false;
     }
-    return take_optional(file, STOCK_DAMAGED, row->on_hand, &row->damaged, error) &&
-           take_optional(file, STOCK_INSPECTION, row->on_hand - row->damaged, &row->inspection,
-                         error);
+    int64_t max_marks = is_exported_remainder(reader) ? LIMIT_QUANTITY : row->on_hand;
+    return take_optional(file, STOCK_DAMAGED, max_marks, &row->damaged, error) &&
+           take_optional(file, STOCK_INSPECTION, max_marks - row->damaged, &row->inspection, error);
 }
 
 static bool take_as_of(const struct reader *reader, int64_t *as_of_ms, struct error *error)
@@ -262,11 +278,16 @@ static bool refuse_duplicate(const struct reader *reader, uint64_t first_line, s
         remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("warehouse"),
                            REMEDY_NEEDS_COLUMN);
     }
+    bool has_lots = reader->list->lots.columns.has_unread_lots;
+    if (has_lots) {
+        remedies_add(table_file_remedies(file), "by-lot", NULL);
+    }
     return error_set(
         error,
         "is a duplicate of line %" PRIu64 "; keep only one row, or use --sum-duplicates if the "
-        "rows are for different lots or shelves%s",
-        first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "");
+        "rows are for different lots or shelves%s%s",
+        first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "",
+        has_lots ? "; to keep the lots, use --by-lot" : "");
 }
 
 /* Merges a value that duplicate rows must agree on, such as a version. A negative value means
@@ -286,8 +307,7 @@ static void add_marks(int64_t *sum, int64_t units)
     }
 }
 
-static bool add_to_row(struct reader *reader, struct stock_row *sum, const struct stock_row *row,
-                       struct error *error)
+static bool add_to_row(struct stock_row *sum, const struct stock_row *row, struct error *error)
 {
     if (!merge_value(&sum->version, row->version) ||
         !merge_value(&sum->policy.low_stock_threshold, row->policy.low_stock_threshold) ||
@@ -310,15 +330,37 @@ static bool add_to_row(struct reader *reader, struct stock_row *sum, const struc
     sum->lacks_quantity = sum->lacks_quantity && row->lacks_quantity;
     add_marks(&sum->damaged, row->damaged);
     add_marks(&sum->inspection, row->inspection);
-    noted_rows_add_line(&reader->summed, row->line);
     return true;
+}
+
+static bool add_lots_to_row(struct reader *reader, struct stock_row *sum, struct stock_row row,
+                            struct error *why)
+{
+    /* A stock level with units has no shortfall. */
+    int64_t shortfall =
+        sum->exported_shortfall != 0 ? sum->exported_shortfall : row.exported_shortfall;
+    sum->exported_shortfall = 0;
+    row.exported_shortfall = 0;
+    if (add_to_row(sum, &row, why) && lot_rows_merge(&reader->list->lots, &sum->lots, row.lots,
+                                                     reader->import->sum_duplicates, why)) {
+        sum->exported_shortfall = sum->on_hand == 0 ? shortfall : 0;
+        return true;
+    }
+    if (why->kind == ERROR_PRECONDITION) {
+        remedies_add(table_file_remedies(reader->file), "sum-duplicates", NULL);
+    }
+    return false;
 }
 
 /* Handles a further row of one stock level. The text of `why` is meant to follow the SKU. */
 static bool take_duplicate(struct reader *reader, struct stock_row *first,
                            const struct stock_row *duplicate, struct error *why)
 {
-    return reader->import->sum_duplicates ? add_to_row(reader, first, duplicate, why)
+    if (reader->list->lots.columns.is_by_lot) {
+        return add_lots_to_row(reader, first, *duplicate, why);
+    }
+    noted_rows_add_line(&reader->summed, duplicate->line);
+    return reader->import->sum_duplicates ? add_to_row(first, duplicate, why)
                                           : refuse_duplicate(reader, first->line, why);
 }
 
@@ -394,6 +436,49 @@ static void take_item(struct reader *reader, struct bytes sku)
     remedies_free(table_file_remedies(reader->file));
 }
 
+/* Hashes the row's lot together with its stock level and quantity, so that two files differ if they
+ * swap the quantities of two lots. */
+static void hash_lot(struct stock_list *list, const struct lot_row *lot, uint32_t warehouse)
+{
+    const uint64_t parts[] = {lot->hash.low, lot->hash.high, warehouse, (uint64_t)lot->quantity};
+    list->content =
+        hash128_add(list->content, hash128_of_pair(lot->sku, bytes_of(parts, sizeof parts)));
+}
+
+static bool take_lot(struct reader *reader, struct bytes sku, uint32_t warehouse,
+                     struct stock_row *row, struct error *error)
+{
+    struct stock_list *list = reader->list;
+    struct lot_row lot = {.sku = sku,
+                          .quantity = row->on_hand,
+                          .marked = list->is_feed ? 0 : row->damaged + row->inspection};
+    if (!lot_rows_take(&list->lots, reader->import, reader->file, &lot, error)) {
+        return false;
+    }
+    row->lots = lot.group;
+    hash_lot(list, &lot, warehouse);
+    return true;
+}
+
+/* An export ends with the lots that no stock level has. Their rows have no warehouse. */
+static bool is_lot_record(const struct reader *reader)
+{
+    return is_export_by_lot(reader) && !table_file_lacks_id(reader->file, STOCK_LOT) &&
+           table_file_text(reader->file, STOCK_WAREHOUSE).len == 0 &&
+           table_file_text(reader->file, STOCK_QUANTITY).len == 0;
+}
+
+static bool take_lot_record(struct reader *reader, struct error *error)
+{
+    struct lot_row lot = {.quantity = 0};
+    if (!table_file_id(reader->file, STOCK_SKU, &lot.sku, error) ||
+        !lot_rows_take_record(&reader->list->lots, reader->file, &lot, error)) {
+        return false;
+    }
+    hash_lot(reader->list, &lot, 0);
+    return true;
+}
+
 /* Reads one stock level from the current row. `location` is NULL unless the file has a column per
  * location. */
 static bool take_level(struct reader *reader, const struct location_column *location,
@@ -409,7 +494,8 @@ static bool take_level(struct reader *reader, const struct location_column *loca
         !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
-        !take_policy(file, &row.policy, error)) {
+        !take_policy(file, &row.policy, error) ||
+        (reader->list->lots.columns.is_by_lot && !take_lot(reader, sku, warehouse, &row, error))) {
         return false;
     }
     take_item(reader, sku);
@@ -441,6 +527,7 @@ static bool take_catalog_row(struct reader *reader, struct error *error)
     struct bytes sku;
     uint32_t warehouse;
     if (!table_file_id(file, STOCK_SKU, &sku, error) ||
+        !lot_rows_skip(&reader->list->lots, reader->import, file, error) ||
         !take_warehouse(reader, NULL, &warehouse, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
         !take_policy(file, &row.policy, error)) {
@@ -501,7 +588,9 @@ static bool skip_row(struct reader *reader, struct noted_rows *reason, struct er
 {
     noted_rows_add(reason, reader->file);
     reader->list->left_out++;
-    return remember_skipped(reader, error);
+    return remember_skipped(reader, error) &&
+           (reason == &reader->deleted ||
+            lot_rows_skip(&reader->list->lots, reader->import, reader->file, error));
 }
 
 static bool take_locations(struct reader *reader, struct error *error)
@@ -546,16 +635,16 @@ static void remember_sku(struct reader *reader)
 static bool take_skipped_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
-    (void)file;
     if (import_zeroing_option(reader->import) != NULL) {
         remember_sku(reader);
     }
-    return remember_skipped(reader, error);
+    return remember_skipped(reader, error) &&
+           lot_rows_skip(&reader->list->lots, reader->import, file, error);
 }
 
-static bool take_row(void *user, const struct table_file *file, struct error *error)
+static bool take_stock_row(struct reader *reader, const struct table_file *file,
+                           struct error *error)
 {
-    struct reader *reader = user;
     bool has_sku = !table_file_lacks_id(file, STOCK_SKU);
     if (import_zeroing_option(reader->import) != NULL) {
         remember_sku(reader);
@@ -593,6 +682,14 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     }
     return reader->location_count > 0 ? take_locations(reader, error)
                                       : take_level(reader, NULL, error);
+}
+
+static bool take_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct reader *reader = user;
+    lot_columns_watch(&reader->list->lots.columns, reader->import, file);
+    return is_lot_record(reader) ? take_lot_record(reader, error)
+                                 : take_stock_row(reader, file, error);
 }
 
 /* ---- the header ---- */
@@ -673,6 +770,9 @@ static void choose_columns(struct reader *reader)
     if (reader->list->is_feed) {
         choose_mark_columns(reader);
         table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
+        for (size_t i = LOT_COLUMN_MARKED; i < LOT_COLUMNS; i++) {
+            table_file_move(reader->file, STOCK_LOT + i, TABLE_NO_CELL);
+        }
     }
     if (reader->list->is_feed && !reader->import->edits_catalog) {
         table_file_move(reader->file, STOCK_ITEM_NAME, TABLE_NO_CELL);
@@ -804,6 +904,7 @@ static bool check_header(const struct reader *reader, struct line_errors *line_e
 
 static void report(const struct reader *reader)
 {
+    lot_rows_report(&reader->list->lots, reader->import, &reader->subtotals);
     locations_report(reader->import->locations);
     noted_rows_report(&reader->deleted, reader->import,
                       "skipped, because the row is marked as deleted");
@@ -851,6 +952,30 @@ static void merge_runs(struct reader *reader)
     list->is_sorted = true;
 }
 
+/* Applies the checks that need all rows of a stock level. */
+static void check_lot_totals(struct reader *reader)
+{
+    const struct stock_list *list = reader->list;
+    for (size_t i = 0; i < stock_list_count(list); i++) {
+        const struct stock_row *row = stock_list_row(list, i);
+        hf_stock_key key = stock_list_key(list, i);
+        uint32_t number;
+        int64_t marked =
+            (row->damaged > 0 ? row->damaged : 0) + (row->inspection > 0 ? row->inspection : 0);
+        if (!row->lacks_quantity &&
+            stock_keys_find(&list->lots.incomplete, key.sku, key.warehouse, &number)) {
+            lot_rows_refuse_incomplete(&list->lots, reader->import, number, reader->line_errors);
+        } else if (row->on_hand < marked) {
+            stock_list_add_error(list, reader->import, reader->line_errors, i,
+                                 "adds up to %" PRId64 " on hand, with %" PRId64
+                                 " damaged or in inspection; correct the quantities",
+                                 row->on_hand, marked);
+        } else if (!is_export_by_lot(reader)) {
+            lot_rows_note_subtotal(&list->lots, row->lots, &reader->subtotals);
+        }
+    }
+}
+
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
                      struct line_errors *line_errors)
 {
@@ -868,6 +993,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         .adds_held = table_file_column_name(file, STOCK_HELD) != NULL,
     };
     *list = (struct stock_list){.rows = NULL};
+    list->lots.columns = lot_columns_choose(import, file, line_errors);
     choose_columns(&reader);
     if (check_header(&reader, line_errors) &&
         (import->held == NULL || held_units_read(&held, import, import->held, line_errors))) {
@@ -880,6 +1006,9 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         }
         if (!line_errors->is_partial && list->spilled != NULL) {
             merge_runs(&reader);
+        }
+        if (line_errors->count == 0 && list->lots.columns.is_by_lot) {
+            check_lot_totals(&reader);
         }
     }
     if (line_errors->count > 0) {
@@ -899,6 +1028,7 @@ void stock_list_free(struct stock_list *list)
     id_table_free(&list->keys);
     id_table_free(&list->skus);
     id_table_free(&list->skipped);
+    lot_rows_free(&list->lots);
     item_list_free(&list->items);
     free(list->rows);
     *list = (struct stock_list){.rows = NULL};

@@ -12,6 +12,7 @@
 #include "files/stock_keys.h"
 #include "import.h"
 #include "item_list.h"
+#include "lots/lot_rows.h"
 
 /* Rows may be stored in a file, so they must not own memory. */
 struct stock_row {
@@ -30,6 +31,8 @@ struct stock_row {
     bool retired;
     bool lacks_quantity; /* only with import->edits_catalog; on_hand is then 0 */
     bool is_created;     /* true if this import, or an earlier run of it, created the level */
+    bool has_other_lots; /* true if the level's lots differed from the row's before the import */
+    uint32_t lots;       /* the row's group in stock_list.lots */
 };
 
 struct stock_list {
@@ -51,6 +54,7 @@ struct stock_list {
     struct id_table skipped; /* with --complete: the stock levels of skipped rows */
     /* The line of the first row whose SKU is unreadable, or 0. */
     uint64_t unidentified_line;
+    struct lot_rows lots;
     struct item_list items; /* the names and barcodes in the file; empty for a feed */
     uint64_t left_out;      /* the number of skipped rows */
     struct hash128 content; /* a hash of the rows, independent of their order and format */
@@ -88,11 +92,15 @@ void stock_list_sort(struct stock_list *list);
  * the list is unchanged. */
 bool stock_list_spill(struct stock_list *list, struct error *error);
 
-/* Applies the damaged, inspection, retired and shortfall columns to the stock levels that the
- * import created. `can_force` is false below ledger version 5. Returns false after reporting an
- * error. */
-bool restore_conditions(const struct import *import, const struct stock_list *list, bool can_force,
-                        struct line_errors *refused);
+/* Sets the quantity and the lots of the row's SetStock. `named` receives the lots. */
+void stock_list_set_quantity(const struct stock_list *list, const struct stock_row *row,
+                             struct buffer *named, hf_request *request);
+
+/* Applies the damaged, inspection, retired and shortfall columns, and the policies for lots, to the
+ * stock levels that the import created. `can_force` is false below ledger version 5. Returns false
+ * after reporting an error. */
+bool restore_conditions(const struct import *import, const struct stock_list *list,
+                        const char *import_id, bool can_force, struct line_errors *refused);
 
 /* Adds a message to `line_errors` with a prefix such as "FILE: line 5: apple in warehouse 2 ". */
 void stock_list_add_error(const struct stock_list *list, const struct import *import,

@@ -71,6 +71,8 @@ struct table_input {
         NET_FIGURE_OPTIONS((input).net_options),                                                   \
         FLAG_OPTION("marks", &(input).import.marks,                                                \
                     "Read the columns damaged and inspection in a feed"),                          \
+        FLAG_OPTION("by-lot", &(input).import.by_lot,                                              \
+                    "Read the file's lots (default: if it has the columns lot and expires)"),      \
         FLAG_OPTION("negative-as-zero", &(input).import.negative_as_zero,                          \
                     "Import a negative stock quantity as 0"),                                      \
         DURATION_OPTION("ttl", &(input).import.ttl_ms, 1, (INT64_C(86400000) * LIMIT_TTL_DAYS),    \

@@ -75,7 +75,7 @@ const struct command_option *lot_options_of(hf_command_kind kind)
 
 bool lot_options_are_given(void)
 {
-    return lot_values.count > 0 || scan_values.count > 0 || request.by_lot;
+    return lot_values.count > 0 || scan_values.count > 0;
 }
 
 static bool is_observation(void)
@@ -281,7 +281,7 @@ static bool parse_named_lots(struct cli *cli, struct lines lines)
 /* Refuses combinations that the node would refuse with the names of API fields. */
 static bool check_conflicts(struct cli *cli)
 {
-    if (!lot_options_are_given() && request.expires_after == NULL) {
+    if (!lot_options_are_given() && !request.by_lot && request.expires_after == NULL) {
         return true;
     }
     if (request.from_outside) {

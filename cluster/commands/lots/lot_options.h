@@ -10,7 +10,7 @@
 /* Returns the options for a kind of command, or NULL if it cannot name lots. */
 const struct command_option *lot_options_of(hf_command_kind kind);
 
-/* Returns true if --lot, --scan or --by-lot was given. */
+/* Returns true if --lot or --scan was given. */
 bool lot_options_are_given(void);
 
 /* Sets the lots of the global `request`, whose SKU, quantity and lines must already be set. Returns

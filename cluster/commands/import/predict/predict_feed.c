@@ -7,6 +7,7 @@
 #include <inttypes.h>
 
 #include "commands/import/feed.h"
+#include "predict_lots.h"
 
 struct prediction {
     struct feed *feed;
@@ -34,7 +35,8 @@ static enum feed_outcome predict_limit(struct prediction *run, size_t item,
     struct feed *feed = run->feed;
     hf_stock_key key = stock_list_key(feed->list, item);
     uint32_t found;
-    if (stock_keys_find(&run->contested, key.sku, key.warehouse, &found)) {
+    if (level->verdict != HF_LOT_CONFLICT &&
+        stock_keys_find(&run->contested, key.sku, key.warehouse, &found)) {
         FEED_NOTE(feed, notes, item,
                   "would wait for approval, or be skipped if the observation that is already "
                   "pending is newer");
@@ -46,13 +48,14 @@ static enum feed_outcome predict_limit(struct prediction *run, size_t item,
 }
 
 /* `stock` is NULL if the stock level does not exist. */
-static enum feed_outcome predict_row(struct prediction *run, size_t item, const hf_v1_stock *stock)
+static enum feed_outcome predict_row(struct prediction *run, size_t item, const hf_v1_stock *stock,
+                                     const struct lot_prediction *lots)
 {
     static const hf_v1_stock no_stock;
     struct feed *feed = run->feed;
     const struct stock_row *row = stock_list_row(feed->list, item);
-    const struct observed_level observed = {row->on_hand, row->as_of_ms, row->damaged,
-                                            row->inspection, feed->import->net};
+    const struct observed_level observed = {row->on_hand,    row->as_of_ms,     row->damaged,
+                                            row->inspection, feed->import->net, lots};
     const struct level_prediction level =
         predict_level(&feed->rules, stock != NULL ? stock : &no_stock, &observed);
     if (level.verdict == HF_COUNT_STALE) {
@@ -90,8 +93,12 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
     struct prediction *run = user;
     for (size_t i = 0; i < levels->count; i++) {
         bool exists = levels->items[i].verdict == HF_OK;
-        run->feed->outcomes[first + i] =
-            predict_row(run, first + i, exists ? hf_stock_message_at(levels, i) : NULL);
+        const hf_v1_stock *stock = exists ? hf_stock_message_at(levels, i) : NULL;
+        struct lot_prediction lots;
+        if (!predict_lots(run->feed->import, run->feed->list, first + i, stock, &lots)) {
+            return false;
+        }
+        run->feed->outcomes[first + i] = predict_row(run, first + i, stock, &lots);
     }
     return true;
 }

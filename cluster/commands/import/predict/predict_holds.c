@@ -54,7 +54,8 @@ static bool read_stock_levels(struct holds_import *run, struct stocks *stocks)
             stocks->backorderable[first + i] = is_for_sale && backorderable > 0 ? backorderable : 0;
             if (item->verdict == HF_OK && run->list.exported != NULL) {
                 const hf_v1_stock *stock = hf_stock_message_at(list, i);
-                stocks->unheld[first + i] = STOCK_SELLABLE(stock) - stock->reserved;
+                stocks->unheld[first + i] =
+                    (stock->has_lots ? stock->sellable : STOCK_SELLABLE(stock)) - stock->reserved;
                 /* For an export, `available` only records that the level exists. */
                 stocks->available[first + i] = 0;
             }

@@ -2,16 +2,34 @@
  * restore_conditions.c - applies the damaged, inspection, retired and shortfall columns of a stock
  * list. The commands that set these quantities add to the current values, so these columns apply
  * only to stock levels that the import created.
+ * So do the policies for lots, which an undo could not reverse.
+ *
+ * In a stock level with lots, MarkStock marks only the units whose lot is known. A second SetStock
+ * then states the totals, if there are further marks or negative unassigned units.
  */
 #include <holdfast/messages.h>
 
 #include "commands/import/import_send.h"
 #include "commands/import/stock_list.h"
 
-enum step { STEP_DAMAGED, STEP_INSPECTION, STEP_RETIRE, STEP_SHORTFALL };
+/* These numbers are part of request ids, and must not change. */
+enum step {
+    STEP_DAMAGED,
+    STEP_INSPECTION,
+    STEP_RETIRE,
+    STEP_SHORTFALL,
+    STEP_TOTALS,
+    STEP_LOT_POLICY
+};
+
+static const enum step step_order[] = {STEP_DAMAGED,    STEP_INSPECTION, STEP_TOTALS,
+                                       STEP_LOT_POLICY, STEP_RETIRE,     STEP_SHORTFALL};
+#define STEP_COUNT (sizeof step_order / sizeof *step_order)
 
 static const char *const step_results[] = {[STEP_DAMAGED] = "marked",
                                            [STEP_INSPECTION] = "marked",
+                                           [STEP_TOTALS] = "given its marks and unassigned units",
+                                           [STEP_LOT_POLICY] = "given its policies for lots",
                                            [STEP_RETIRE] = "retired",
                                            [STEP_SHORTFALL] = "given its shortfall"};
 
@@ -28,16 +46,79 @@ static size_t row_of(const struct pass *pass, struct attempt attempt)
     return ((const size_t *)(const void *)pass->rows.data)[attempt.item];
 }
 
-/* Returns the row's quantity for this step. For STEP_RETIRE, returns 1 if the row is retired. */
-static int64_t amount_of(const struct stock_row *row, enum step step)
+static int64_t smaller(int64_t a, int64_t b)
 {
-    if (step == STEP_RETIRE) {
-        return row->retired ? 1 : 0;
+    return a < b ? a : b;
+}
+
+/* Returns the row's quantity for this step. If the step has no quantity, returns 1 if it applies.
+ */
+static int64_t amount_of(const struct stock_list *list, const struct stock_row *row, enum step step)
+{
+    const struct lot_totals totals = lot_rows_totals(&list->lots, row->lots);
+    int64_t marked = row->damaged + row->inspection;
+    int64_t markable = totals.lots > 0 ? smaller(totals.marked, marked) : marked;
+    switch (step) {
+    case STEP_DAMAGED:
+        return smaller(row->damaged, markable);
+    case STEP_INSPECTION:
+        return markable - smaller(row->damaged, markable);
+    case STEP_TOTALS:
+        return markable < marked || totals.unassigned < 0;
+    case STEP_LOT_POLICY:
+        return lot_policy_is_set(totals.policy);
+    case STEP_RETIRE:
+        return row->retired;
+    case STEP_SHORTFALL:
+        break;
     }
-    if (step == STEP_SHORTFALL) {
-        return row->exported_shortfall;
+    return row->exported_shortfall;
+}
+
+/* A lot's marks have no condition, so the damaged units are simply taken from the first lots. */
+static void name_marked_lots(const struct pass *pass, const struct stock_row *row,
+                             struct buffer *named)
+{
+    const struct lot_rows *lots = &pass->list->lots;
+    int64_t earlier = pass->step == STEP_INSPECTION ? row->damaged : 0;
+    int64_t left = amount_of(pass->list, row, pass->step);
+    for (const struct lot_share *share = lot_rows_share(lots, row->lots); share != NULL;
+         share = lot_rows_share(lots, share->next)) {
+        int64_t skipped = smaller(share->marked, earlier);
+        int64_t units = smaller(share->marked - skipped, left);
+        earlier -= skipped;
+        left -= units;
+        if (units > 0) {
+            const hf_named_lot lot = {.lot = lot_rows_name(lots, share->lot).lot,
+                                      .quantity = units};
+            buffer_append(named, &lot, sizeof lot);
+        }
     }
-    return step == STEP_DAMAGED ? row->damaged : row->inspection;
+}
+
+static void make_totals(const struct stock_row *row, hf_request *request)
+{
+    request->command.kind = HF_SET_STOCK;
+    request->command.quantity = row->on_hand;
+    /* The version of a new stock level, so that no sale is overwritten. */
+    request->command.has_expected_version = true;
+    request->command.expected_version = 1;
+    request->force = true;
+    request->has_damaged = row->damaged > 0;
+    request->damaged = row->damaged;
+    request->has_inspection = row->inspection > 0;
+    request->inspection = row->inspection;
+}
+
+static void make_lot_policy(struct lot_policy policy, hf_request *request)
+{
+    request->command.kind = HF_SET_POLICY;
+    request->has_min_shelf_life_ms = true;
+    request->min_shelf_life_ms = policy.min_shelf_life_ms;
+    request->has_shipping_window_ms = true;
+    request->shipping_window_ms = policy.shipping_window_ms;
+    request->has_lots_required = true;
+    request->lots_required = policy.lots_required != 0;
 }
 
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
@@ -45,14 +126,21 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     const struct pass *pass = user;
     size_t row = row_of(pass, attempt);
     hf_stock_key key = stock_list_key(pass->list, row);
-    int64_t amount = amount_of(stock_list_row(pass->list, row), pass->step);
+    const struct stock_row *values = stock_list_row(pass->list, row);
+    int64_t amount = amount_of(pass->list, values, pass->step);
     request->command = (hf_command){
         .kind = HF_RETIRE_SKU, .sku = key.sku, .warehouse = key.warehouse, .reason = IMPORT_REASON};
     if (pass->step == STEP_SHORTFALL) {
         request->command.kind = HF_ADJUST_STOCK;
         request->command.quantity = -amount;
         request->force = true;
+    } else if (pass->step == STEP_TOTALS) {
+        make_totals(values, request);
+    } else if (pass->step == STEP_LOT_POLICY) {
+        make_lot_policy(lot_rows_totals(&pass->list->lots, values->lots).policy, request);
     } else if (pass->step != STEP_RETIRE) {
+        name_marked_lots(pass, values, attempt.lots);
+        request_set_lots(request, attempt.lots);
         request->command.kind = HF_MARK_STOCK;
         request->command.quantity = amount;
         request->condition =
@@ -80,32 +168,11 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     return true;
 }
 
-bool restore_conditions(const struct import *import, const struct stock_list *list, bool can_force,
-                        struct line_errors *refused)
+static void report_unapplied(const struct import *import, const bool has_unapplied[STEP_COUNT],
+                             bool can_force)
 {
-    struct pass pass = {.import = import, .list = list, .refused = refused};
-    bool good = true;
-    bool has_unapplied[STEP_SHORTFALL + 1] = {false};
-    for (pass.step = STEP_DAMAGED; good && pass.step <= STEP_SHORTFALL; pass.step++) {
-        bool is_supported = can_force || pass.step != STEP_SHORTFALL;
-        buffer_clear(&pass.rows);
-        for (size_t row = 0; row < stock_list_count(list); row++) {
-            bool has_amount = amount_of(stock_list_row(list, row), pass.step) > 0;
-            if (has_amount && stock_list_row(list, row)->is_created && is_supported) {
-                buffer_append(&pass.rows, &row, sizeof row);
-            } else if (has_amount) {
-                has_unapplied[pass.step] = true;
-            }
-        }
-        const struct sending sending = {.cli = import->cli,
-                                        .count = pass.rows.len / sizeof(size_t),
-                                        .what = "stock levels to mark, retire or adjust",
-                                        .user = &pass,
-                                        .make = make,
-                                        .handle_result = handle_result};
-        good = sending.count == 0 || sending_run(&sending);
-    }
-    if (has_unapplied[STEP_DAMAGED] || has_unapplied[STEP_INSPECTION]) {
+    if (has_unapplied[STEP_DAMAGED] || has_unapplied[STEP_INSPECTION] ||
+        has_unapplied[STEP_TOTALS]) {
         cli_note(import->cli,
                  "%s: damaged and inspection were not applied to stock levels that already "
                  "existed; to change them, use holdfast stock mark",
@@ -117,6 +184,42 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
                              "stock adjust --force"
                            : ", because that requires ledger version 5");
     }
+    if (has_unapplied[STEP_LOT_POLICY]) {
+        cli_note(import->cli,
+                 "%s: the policies for lots were applied only to stock levels that the import "
+                 "created; to change others, use holdfast stock policy",
+                 import->name);
+    }
+}
+
+bool restore_conditions(const struct import *import, const struct stock_list *list,
+                        const char *import_id, bool can_force, struct line_errors *refused)
+{
+    struct pass pass = {.import = import, .list = list, .refused = refused};
+    bool good = true;
+    bool has_unapplied[STEP_COUNT] = {false};
+    for (size_t i = 0; good && i < STEP_COUNT; i++) {
+        pass.step = step_order[i];
+        bool is_supported = can_force || pass.step != STEP_SHORTFALL;
+        buffer_clear(&pass.rows);
+        for (size_t row = 0; row < stock_list_count(list); row++) {
+            bool has_amount = amount_of(list, stock_list_row(list, row), pass.step) > 0;
+            if (has_amount && stock_list_row(list, row)->is_created && is_supported) {
+                buffer_append(&pass.rows, &row, sizeof row);
+            } else if (has_amount) {
+                has_unapplied[pass.step] = true;
+            }
+        }
+        const struct sending sending = {.cli = import->cli,
+                                        .count = pass.rows.len / sizeof(size_t),
+                                        .what = "stock levels to mark, retire or adjust",
+                                        .import_id = pass.step == STEP_TOTALS ? import_id : NULL,
+                                        .user = &pass,
+                                        .make = make,
+                                        .handle_result = handle_result};
+        good = sending.count == 0 || sending_run(&sending);
+    }
+    report_unapplied(import, has_unapplied, can_force);
     buffer_free(&pass.rows);
     return good;
 }

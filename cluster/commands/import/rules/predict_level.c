@@ -67,8 +67,9 @@ static hf_verdict verdict_of(const struct ledger_rules *rules, const hf_v1_stock
     if (is_large && !rules->larger_adjustments_wait) {
         return HF_LIMIT_EXCEEDED;
     }
-    if (observed->as_of_ms == 0 && level->on_hand != stock->on_hand &&
-        STOCK_SELLABLE(level) < stock->reserved) {
+    if (observed->as_of_ms == 0 &&
+        (level->on_hand != stock->on_hand || level->blocked > stock->blocked) &&
+        positive_part(STOCK_SELLABLE(level) - level->blocked) < stock->reserved) {
         return HF_BELOW_RESERVED;
     }
     return is_large ? HF_AWAITS_APPROVAL : HF_OK;
@@ -86,19 +87,50 @@ static struct level_prediction unchanged_level(const hf_v1_stock *stock)
     return level;
 }
 
+/* Derives the new quantities from level->found. */
+static void apply_found(const struct ledger_rules *rules, const hf_v1_stock *stock,
+                        const struct observed_level *observed, struct level_prediction *level)
+{
+    const struct lot_prediction *lots = level->lots;
+    level->on_hand = positive_part(level->found);
+    level->shortfall = positive_part(-level->found);
+    level->size = level->on_hand - stock->on_hand;
+    int64_t removed_marks = fit_marks(level, observed);
+    level->changes = level->size != 0 || lots->differs || level->damaged != stock->damaged ||
+                     level->inspection != stock->inspection;
+    if (ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
+        level->removed_marks = removed_marks;
+        level->changes = level->changes || level->shortfall != stock->shortfall;
+        if (rules->larger_adjustments_wait) { /* replacing a shortfall creates units too */
+            level->size += stock->shortfall - level->shortfall;
+            if (llabs(lots->largest_change) > llabs(level->size)) {
+                level->size = lots->largest_change;
+            }
+        }
+    }
+}
+
 struct level_prediction predict_level(const struct ledger_rules *rules, const hf_v1_stock *stock,
                                       const struct observed_level *observed)
 {
-    struct level_prediction level = {.verdict = HF_OK};
+    static const struct lot_prediction no_lots;
+    const struct lot_prediction *lots = observed->lots != NULL ? observed->lots : &no_lots;
+    struct level_prediction level = {.verdict = HF_OK,
+                                     .lots = lots,
+                                     .blocked = lots->is_by_lot ? lots->blocked : stock->blocked};
     if (observed->as_of_ms != 0 && stock->observed_at_ms > observed->as_of_ms) {
         return (struct level_prediction){.verdict = HF_COUNT_STALE};
+    }
+    if (lots->conflict[0] != '\0') {
+        return (struct level_prediction){.verdict = HF_LOT_CONFLICT, .lots = lots};
     }
 #define X(name, unused)                                                                            \
     level.name = observed->name != MARK_NOT_STATED ? observed->name : stock->name;
     STOCK_MARKS(X, )
 #undef X
     level.found = observed->quantity + (observed->net.confirmed ? stock->confirmed : 0) +
-                  (observed->net.unsellable ? STOCK_UNSELLABLE(&level) : 0);
+                  (observed->net.unsellable ? STOCK_UNSELLABLE(&level) + stock->blocked : 0) +
+                  lots->kept;
     level.unknown = find_unknown(stock, observed);
     if (level.unknown != NULL) {
         return level;
@@ -112,19 +144,7 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
         ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
         return unchanged_level(stock);
     }
-    level.on_hand = positive_part(level.found);
-    level.shortfall = positive_part(-level.found);
-    level.size = level.on_hand - stock->on_hand;
-    int64_t removed_marks = fit_marks(&level, observed);
-    level.changes =
-        level.size != 0 || level.damaged != stock->damaged || level.inspection != stock->inspection;
-    if (ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
-        level.removed_marks = removed_marks;
-        level.changes = level.changes || level.shortfall != stock->shortfall;
-        if (rules->larger_adjustments_wait) { /* replacing a shortfall creates units too */
-            level.size += stock->shortfall - level.shortfall;
-        }
-    }
+    apply_found(rules, stock, observed, &level);
     level.verdict = verdict_of(rules, stock, observed, &level);
     return level;
 }

@@ -12,16 +12,32 @@
 /* The value of `damaged` or `inspection` if the row does not give that quantity. */
 #define MARK_NOT_STATED (-1)
 
+#define LOT_NOTE_BYTES (LIMIT_LOT_BYTES + 80)
+
+/* What a row does to the lots of its stock level (predict/predict_lots.h). */
+struct lot_prediction {
+    bool is_by_lot;
+    bool differs; /* the quantity or the date of a lot differs from the ledger's */
+    size_t changed_lots;
+    int64_t largest_change;
+    int64_t kept;    /* the units of omitted blocked lots that the ledger adds to the row */
+    int64_t blocked; /* the blocked units afterwards */
+    char change[LOT_NOTE_BYTES];   /* describes largest_change */
+    char conflict[LOT_NOTE_BYTES]; /* describes a date that differs; otherwise empty */
+};
+
 struct observed_level {
     int64_t quantity;
     int64_t as_of_ms; /* 0: now */
     int64_t damaged;
     int64_t inspection;
     struct net_figure net;
+    const struct lot_prediction *lots; /* may be NULL if the row is not by lot */
 };
 
 struct level_prediction {
-    /* HF_OK, HF_COUNT_STALE, HF_BELOW_RESERVED, HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
+    /* HF_OK, HF_COUNT_STALE, HF_LOT_CONFLICT, HF_BELOW_RESERVED, HF_LIMIT_EXCEEDED or
+     * HF_AWAITS_APPROVAL. */
     hf_verdict verdict;
     /* NULL if the result can be predicted. Otherwise the ledger would correct `found` by an
      * amount that the stock level's fields do not show. This text then describes the correction,
@@ -31,15 +47,17 @@ struct level_prediction {
     int64_t found; /* the row's quantity, plus the units that --net-of adds back */
     /* The size of the change, which is compared with the setting largest_adjustment. */
     int64_t size;
-    /* True if any of the next four quantities differs from its current value. */
+    /* True if any of the next five quantities, or a lot, differs from its current value. */
     bool changes;
     int64_t on_hand;
     int64_t shortfall;
     int64_t damaged;
     int64_t inspection;
+    int64_t blocked;
     /* The units that lose their damaged or inspection mark. This is 0 below IMPORT_SIGNED_VERSION,
      * because the ledger does not report the number in those versions. */
     int64_t removed_marks;
+    const struct lot_prediction *lots;
 };
 
 /* For a stock level that does not exist, pass a zeroed `stock`. */

@@ -13,7 +13,8 @@
 #include "files/stock_keys.h"
 #include "output/summary.h"
 
-static const char *const list_keys[UNDO_LISTS] = {"corrections", "overcommitted", "not_restored"};
+static const char *const list_keys[UNDO_LISTS] = {"corrections", "lots", "overcommitted",
+                                                  "not_restored"};
 
 /* Begins a JSON object about a stock level in one of the lists. */
 static struct json begin_entry(struct undo_report *report, enum undo_list list, const char *sku,
@@ -47,6 +48,25 @@ static void report_correction(struct undo_report *report, const hf_v1_line *line
     table_change(&report->table, line->quantity);
 }
 
+static void report_lot(struct undo_report *report, const hf_v1_lot_units *lot)
+{
+    if (report->cli->output == OUTPUT_JSON) {
+        struct json json = begin_entry(report, UNDO_LOTS, lot->sku, lot->warehouse);
+        json_field_text(&json, "lot", lot->lot);
+        json_field_int(&json, "change", lot->quantity);
+        json_object_end(&json);
+        return;
+    }
+    struct buffer name = {0};
+    append_name(&name, bytes_of_string(lot->lot));
+    buffer_printf(&name, " of ");
+    append_name(&name, bytes_of_string(lot->sku));
+    cli_note(report->cli, "lot %.*s in warehouse %" PRIu32 " %s by %+" PRId64, (int)name.len,
+             (const char *)name.data, lot->warehouse,
+             report->is_dry_run ? "would change" : "changes", lot->quantity);
+    buffer_free(&name);
+}
+
 static void list_warning(struct undo_report *report, const hf_v1_failed_line *line)
 {
     bool is_overcommitted = line->reason == HF_INSUFFICIENT_STOCK;
@@ -64,7 +84,7 @@ static void list_warning(struct undo_report *report, const hf_v1_failed_line *li
 }
 
 static void print_warning(const struct undo_report *report, const hf_v1_failed_line *line,
-                          bool is_corrected)
+                          bool is_corrected, bool has_lots)
 {
     struct cli *cli = report->cli;
     const char *stays = report->is_dry_run ? "would stay" : "stays";
@@ -83,6 +103,10 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "%s cannot be restored (%s) and %s at %" PRId64 " on hand; count it", level,
                  hf_verdict_name(line->reason), stays, line->available);
+    } else if (has_lots) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "%s %s back at %" PRId64 " on hand, but may be inexact; count it by lot", level,
+                 is, line->available);
     } else if (is_corrected) {
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "%s %s back at %" PRId64
@@ -103,6 +127,7 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
 void undo_report_page(struct undo_report *report, const hf_v1_command_result *page)
 {
     struct id_table corrected = {0};
+    struct id_table with_lots = {0};
     report->pages++;
     for (size_t i = 0; i < page->corrected_lines_count; i++) {
         const hf_v1_line *line = page->corrected_lines[i];
@@ -113,16 +138,22 @@ void undo_report_page(struct undo_report *report, const hf_v1_command_result *pa
         table_flush(&report->table);
         stdout_flush();
     }
+    for (size_t i = 0; i < page->lots_count; i++) {
+        const hf_v1_lot_units *lot = page->lots[i];
+        report_lot(report, lot);
+        stock_keys_add(&with_lots, bytes_of_string(lot->sku), lot->warehouse);
+    }
     for (size_t i = 0; i < page->failed_lines_count; i++) {
         const hf_v1_failed_line *line = page->failed_lines[i];
         uint32_t found;
-        print_warning(report, line,
-                      stock_keys_find(&corrected, line->sku, line->warehouse, &found));
+        print_warning(report, line, stock_keys_find(&corrected, line->sku, line->warehouse, &found),
+                      stock_keys_find(&with_lots, line->sku, line->warehouse, &found));
         if (report->cli->output == OUTPUT_JSON) {
             list_warning(report, line);
         }
     }
     id_table_free(&corrected);
+    id_table_free(&with_lots);
 }
 
 /* ---- the end ---- */

@@ -13,7 +13,7 @@
 #include "cli/cli.h"
 #include "output/table.h"
 
-enum undo_list { UNDO_CORRECTIONS, UNDO_OVERCOMMITTED, UNDO_NOT_RESTORED, UNDO_LISTS };
+enum undo_list { UNDO_CORRECTIONS, UNDO_LOTS, UNDO_OVERCOMMITTED, UNDO_NOT_RESTORED, UNDO_LISTS };
 
 struct undo_report {
     struct cli *cli;

@@ -27,9 +27,10 @@ static bool read_list(struct stock_list *list, struct import import, const char 
     import.locations = &locations;
     import.name = "x";
     import.form = &form;
-    buffer_printf(&text, "sku,warehouse,on_hand,safety_stock\n");
+    buffer_printf(&text, "sku,warehouse,on_hand,safety_stock%s\n", import.by_lot ? ",lot" : "");
     for (int i = 0; i < 2 * SKUS; i++) {
-        buffer_printf(&text, "s%d,%d,%d,1\n", i * 7 % SKUS, i < SKUS ? 10 : 2, i);
+        buffer_printf(&text, "s%d,%d,%d,1%s\n", i * 7 % SKUS, i < SKUS ? 10 : 2, i,
+                      import.by_lot ? ",L2" : "");
     }
     buffer_printf(&text, "%s", last_rows);
     struct memory_source source = {buffer_bytes(&text), 4096};
@@ -91,6 +92,26 @@ static void duplicates_in_different_runs_are_refused(void **state)
     import.sum_duplicates = true;
     assert_false(read_list(&list, import, "s0,10,5,2\n"));
     assert_only_error("x: line 1204: sku \"s0\" cannot be added to line 2,");
+}
+
+static void lots_in_different_runs_are_merged(void **state)
+{
+    (void)state;
+    struct stock_list list;
+    const struct import import = {
+        .run_bytes = 100 * ROW_BYTES, .by_lot = true, .ledger_version = IMPORT_LOTS_VERSION};
+    assert_false(read_list(&list, import, "s7,10,5,,L2\n"));
+    assert_only_error("line 1204: sku \"s7\" repeats the lot of line 3;");
+    assert_true(read_list(&list, import, "s7,10,30,,L3\ns7,10,500,,L1\n"));
+    struct buffer named = {0};
+    hf_request request = HF_REQUEST(HF_SET_STOCK);
+    stock_list_set_quantity(&list, stock_list_find(&list, "s7", 10), &named, &request);
+    assert_int_equal(request.command.quantity, 531);
+    assert_int_equal(request.lots_count, 3);
+    assert_string_equal(request.lots[1].lot, "L2");
+    assert_int_equal(request.lots[1].quantity, 1);
+    buffer_free(&named);
+    stock_list_free(&list);
 }
 
 static void spilled_and_skipped_skus_are_not_missing(void **state)
@@ -170,6 +191,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_run_size_gives_the_same_list),
         cmocka_unit_test(duplicates_in_different_runs_are_refused),
+        cmocka_unit_test(lots_in_different_runs_are_merged),
         cmocka_unit_test(spilled_and_skipped_skus_are_not_missing),
         cmocka_unit_test(rows_can_be_changed_and_added),
         cmocka_unit_test(the_number_of_runs_is_limited),

@@ -1,0 +1,245 @@
+/*
+ * export_stock.c - `holdfast export stock`.
+ *
+ * In an export by lot, a stock level has a row with its unassigned units and its other values,
+ * followed by a row for each lot. Every column of quantities therefore still adds up. A release
+ * that does not know lots refuses these rows as duplicates, instead of selling recalled units. The
+ * lots that no exported stock level has come last, without a warehouse and a quantity.
+ */
+#include "base/amount.h"
+#include "cli/subcommand.h"
+#include "commands/import/lots/lot_reads.h"
+#include "export.h"
+#include "files/id_table.h"
+
+#define LEVEL_COLUMNS                                                                              \
+    "sku", "warehouse", "on_hand", "reserved", "available", "version", "low_stock_threshold",      \
+        "created_at", "updated_at", "last_index", "log_index", "safety_stock", "backorder_limit",  \
+        "backordered", "confirmed", "damaged", "inspection", "retired", "shortfall", "in_quotas"
+
+static const char *const plain_columns[] = {LEVEL_COLUMNS, NULL};
+static const char *const lot_columns[] = {
+    LEVEL_COLUMNS,   "lot",        "expires",        "lot_expires_at",
+    "recalled",      "lot_marked", "min_shelf_life", "shipping_window",
+    "lots_required", NULL};
+
+struct stock_export {
+    bool is_by_lot;
+    bool omits_policies;
+    struct id_table written; /* the lots that have a row */
+};
+
+/* ---- rows ---- */
+
+static void skip_to(struct sheet *sheet, const char *column)
+{
+    while (strcmp(sheet->columns[sheet->column], column) != 0) {
+        sheet_none(sheet);
+    }
+}
+
+static void end_row(struct export *export)
+{
+    while (export->sheet.column != 0) {
+        sheet_none(&export->sheet);
+    }
+    export->rows++;
+}
+
+static void write_period(struct sheet *sheet, int64_t period_ms)
+{
+    char text[32] = "";
+    if (period_ms != 0) {
+        amount_print((uint64_t)period_ms, amount_ms, text, sizeof text);
+    }
+    sheet_text(sheet, text);
+}
+
+static void write_lot_cells(struct sheet *sheet, const hf_v1_lot *lot)
+{
+    skip_to(sheet, "lot");
+    sheet_text(sheet, lot->lot);
+    sheet_text(sheet, lot->expires);
+    sheet_time(sheet, lot->expires_at_ms);
+    sheet_uint(sheet, lot->recalled);
+}
+
+static void write_level(struct export *export, const hf_v1_stock *stock, int64_t on_hand,
+                        uint64_t log_index)
+{
+    const struct stock_export *run = export->user;
+    struct sheet *sheet = &export->sheet;
+    sheet_text(sheet, stock->sku);
+    sheet_uint(sheet, stock->warehouse);
+    sheet_int(sheet, on_hand);
+    sheet_int(sheet, stock->reserved);
+    sheet_int(sheet, stock->available);
+    sheet_uint(sheet, stock->version);
+    sheet_int(sheet, stock->low_stock_threshold);
+    sheet_time(sheet, stock->created_at_ms);
+    sheet_time(sheet, stock->updated_at_ms);
+    sheet_uint(sheet, stock->last_index);
+    sheet_uint(sheet, log_index);
+    sheet_int(sheet, stock->safety_stock);
+    sheet_int(sheet, stock->backorder_limit);
+    sheet_int(sheet, stock->backordered);
+    sheet_int(sheet, stock->confirmed);
+    sheet_int(sheet, stock->damaged);
+    sheet_int(sheet, stock->inspection);
+    sheet_uint(sheet, stock->retired);
+    sheet_int(sheet, stock->shortfall);
+    sheet_int(sheet, stock->in_quotas);
+    if (run->is_by_lot) {
+        write_lot_cells(sheet, &(hf_v1_lot){.lot = "", .expires = ""});
+        skip_to(sheet, "min_shelf_life");
+        write_period(sheet, stock->min_shelf_life_ms);
+        write_period(sheet, stock->shipping_window_ms);
+        sheet_uint(sheet, stock->lots_required);
+    }
+    end_row(export);
+}
+
+/* Records that the lot has a row. Returns true if it had none before. */
+static bool remember_lot(struct stock_export *run, const char *sku, const char *lot)
+{
+    struct buffer key = {0};
+    uint32_t previous_count = run->written.count;
+    buffer_printf(&key, "%zu/%s%s", strlen(sku), sku, lot);
+    id_table_add(&run->written, buffer_bytes(&key));
+    buffer_free(&key);
+    return run->written.count > previous_count;
+}
+
+static void write_lot(struct export *export, const hf_v1_stock *stock, const hf_v1_lot_stock *lot,
+                      uint64_t log_index)
+{
+    struct sheet *sheet = &export->sheet;
+    remember_lot(export->user, stock->sku, lot->lot);
+    sheet_text(sheet, stock->sku);
+    sheet_uint(sheet, stock->warehouse);
+    sheet_int(sheet, lot->quantity);
+    skip_to(sheet, "version");
+    sheet_uint(sheet, stock->version);
+    skip_to(sheet, "log_index");
+    sheet_uint(sheet, log_index);
+    skip_to(sheet, "retired");
+    sheet_uint(sheet, stock->retired);
+    write_lot_cells(sheet, &(hf_v1_lot){.lot = lot->lot,
+                                        .expires = lot->expires,
+                                        .expires_at_ms = lot->expires_at_ms,
+                                        .recalled = lot->recalled});
+    sheet_int(sheet, lot->marked);
+    end_row(export);
+}
+
+/* The lots and the unassigned units come from one read, so that their sum is a true on_hand. */
+static bool write_level_by_lot(struct export *export, const hf_v1_stock *stock, uint64_t log_index)
+{
+    struct cli *cli = export->cli;
+    hf_v1_list_lot_stock_response *page = read_level_lots(cli, stock, &cli->reading.options);
+    if (page == NULL) {
+        return false;
+    }
+    bool has_unassigned = page->count > 0 && page->items[page->count - 1]->lot[0] == '\0';
+    size_t lot_count = page->count - (has_unassigned ? 1 : 0);
+    write_level(export, stock, has_unassigned ? page->items[lot_count]->quantity : 0, log_index);
+    for (size_t i = 0; i < lot_count; i++) {
+        write_lot(export, stock, page->items[i], page->log_index);
+    }
+    hf_free(page);
+    return true;
+}
+
+/* ---- pages ---- */
+
+static bool write_page(struct export *export, const hf_stock_list *page)
+{
+    struct stock_export *run = export->user;
+    bool good = true;
+    for (size_t i = 0; good && i < page->count; i++) {
+        const hf_v1_stock *stock = hf_stock_message_at(page, i);
+        if (!stock->has_lots || stock->unassigned == stock->on_hand) {
+            write_level(export, stock, stock->on_hand, page->log_index);
+        } else {
+            good = run->is_by_lot ? write_level_by_lot(export, stock, page->log_index)
+                                  : export_refuse_new_lots(export->cli);
+        }
+        if (stock->min_shelf_life_ms != 0 || stock->shipping_window_ms != 0 ||
+            stock->lots_required) {
+            run->omits_policies = !run->is_by_lot;
+        }
+    }
+    return good && export_can_write(export);
+}
+
+/* A lot without units must keep its date and its recall, for returns and goods in transit. */
+static void write_other_lots(struct export *export)
+{
+    struct cli *cli = export->cli;
+    struct sheet *sheet = &export->sheet;
+    struct pages pages = pages_of(cli, sheet->out);
+    hf_v1_list_lots_request list = {
+        .size = sizeof list, .page_size = LIMIT_PAGE_ROWS, .sku_prefix = export_filter.sku_prefix};
+    while (pages_next(&pages)) {
+        hf_v1_list_lots_response *page;
+        list.page_token = pages.token;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_lots(cli->client, &list, &cli->reading.options, &page));
+        bool is_read = pages_accept(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            const hf_v1_lot *lot = page->items[i];
+            if (remember_lot(export->user, lot->sku, lot->lot)) {
+                sheet_text(sheet, lot->sku);
+                skip_to(sheet, "log_index");
+                sheet_uint(sheet, page->log_index);
+                write_lot_cells(sheet, lot);
+                end_row(export);
+            }
+        }
+    }
+}
+
+static void write_all(struct export *export)
+{
+    const struct stock_export *run = export->user;
+    export->with_retired = true;
+    export_read_stocks(export, write_page);
+    if (run->is_by_lot && export->cli->exit_code == EXIT_CODE_DONE) {
+        write_other_lots(export);
+    }
+}
+
+static bool by_lot;
+
+static void run_export(struct cli *cli)
+{
+    struct stock_export run = {.is_by_lot = by_lot};
+    if (by_lot || export_detect_lots(cli, &run.is_by_lot)) {
+        export_run(cli, &run, run.is_by_lot ? lot_columns : plain_columns, write_all);
+    }
+    if (run.omits_policies) {
+        cli_note(cli, "warning: the policies for lots are not exported, because the ledger has no "
+                      "lot yet; to include them, use --by-lot");
+    }
+    id_table_free(&run.written);
+}
+
+const struct subcommand export_stock_subcommand = {
+    .name = "export stock",
+    .title = "Export stock levels",
+    .operands = "[FILE]",
+    .summary = "Export all stock levels, including retired ones, sorted by SKU and warehouse, to "
+               "FILE or standard output.",
+    .details =
+        "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
+        "The log_index column is the index at which a row was read; it is the same within each "
+        "page of 1,000 rows. FILE is replaced only when the export is complete.\n\n"
+        "If the ledger has lots, each lot has a row of its own, and on_hand in the row of a stock "
+        "level is only its unassigned units.",
+    .examples = "holdfast export stock stock.csv\n",
+    .options = OPTIONS(EXPORT_JSON_OPTION, EXPORT_FILTER_OPTIONS,
+                       FLAG_OPTION("by-lot", &by_lot,
+                                   "Write the columns for lots even if the ledger has no lot yet")),
+    .reads = true,
+    .run = run_export,
+};

@@ -1,0 +1,260 @@
+/* lot_columns.c - see lot_columns.h. */
+#include "lot_columns.h"
+
+#include <stdio.h>
+
+#include "base/amount.h"
+#include "commands/import/rules/ledger_rules.h"
+#include "files/cell_time.h"
+
+#define CELL_BYTES 64
+#define HOUR_MS    INT64_C(3600000)
+
+/* ---- the header ---- */
+
+static bool has_own_name(const struct table_file *file, size_t column)
+{
+    const char *name = table_file_column_name(file, column);
+    return name != NULL && strcmp(name, table_file_layout(file)->columns[column].name) == 0;
+}
+
+static bool is_requested(const struct import *import, const struct table_file *file, size_t first)
+{
+    struct bytes heading;
+    /* Without its lots, an export's recalled units would be for sale. */
+    bool is_export_by_lot =
+        table_file_is_export(file) && has_own_name(file, first + LOT_COLUMN_RECALLED);
+    return import->by_lot || is_export_by_lot ||
+           column_is_mapped(&import->form->choices, "lot", &heading) ||
+           column_is_mapped(&import->form->choices, "expires", &heading);
+}
+
+static bool is_net(const struct import *import)
+{
+    return import->net.confirmed || import->net.unsellable || import->held != NULL;
+}
+
+/* Scripts that predate lots add up a file's lots with --sum-duplicates, and must keep doing so. In
+ * the console, that option is the answer to a question about two rows of one lot. */
+static bool is_implied(const struct import *import, const struct table_file *file, size_t first)
+{
+    bool wants_totals = is_net(import) || (import->sum_duplicates && !import->edits_catalog);
+    return has_own_name(file, first) && has_own_name(file, first + LOT_COLUMN_EXPIRES) &&
+           !wants_totals;
+}
+
+static bool ledger_has_lots(const struct import *import)
+{
+    struct ledger_rules rules = {.version = import->ledger_version};
+    if (rules.version == 0 && cli_connect(import->cli)) {
+        ledger_rules_read_version(&rules, import->cli);
+    }
+    return ledger_rules_have(&rules, IMPORT_LOTS_VERSION);
+}
+
+static void check_request(const struct import *import, const struct table_file *file, size_t first,
+                          struct line_errors *errors)
+{
+    if (table_file_column_name(file, first) == NULL) {
+        remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("lot"),
+                           REMEDY_NEEDS_COLUMN);
+        import_add_error(import, errors, 0, "a file by lot needs a lot column; %s",
+                         table_file_is_json(file) ? "give the first object a lot, even an empty one"
+                                                  : "name it with --map lot=COLUMN");
+    } else if (is_net(import)) {
+        import_add_error(
+            import, errors, 0,
+            "a file by lot must include all units of each lot; omit --net-of and --held");
+    } else if (!ledger_has_lots(import)) {
+        import_add_error(import, errors, 0,
+                         "a file by lot requires ledger version %d; run holdfast cluster upgrade",
+                         IMPORT_LOTS_VERSION);
+    }
+}
+
+struct lot_columns lot_columns_choose(const struct import *import, struct table_file *file,
+                                      struct line_errors *errors)
+{
+    struct lot_columns columns = {.first = layout_column(table_file_layout(file), "lot")};
+    if (is_requested(import, file, columns.first)) {
+        check_request(import, file, columns.first, errors);
+        columns.is_by_lot = true;
+    } else {
+        columns.is_by_lot = is_implied(import, file, columns.first) && ledger_has_lots(import);
+    }
+    if (!columns.is_by_lot) {
+        columns.has_unread_lots = table_file_column_name(file, columns.first) != NULL;
+        for (size_t i = 0; i < LOT_COLUMNS; i++) {
+            table_file_move(file, columns.first + i, TABLE_NO_CELL);
+        }
+    }
+    return columns;
+}
+
+void lot_columns_watch(struct lot_columns *columns, const struct import *import,
+                       const struct table_file *file)
+{
+    if (columns->is_by_lot || columns->name_changes == table_file_name_changes(file)) {
+        return;
+    }
+    columns->name_changes = table_file_name_changes(file);
+    struct column_names names = table_file_names(file);
+    for (size_t i = 0; i < names.count; i++) {
+        if (column_is_named(names.each[i], "lot") &&
+            !column_is_ignored(&import->form->choices, names.each[i])) {
+            columns->has_unread_lots = true;
+        }
+    }
+}
+
+void lot_columns_report(const struct lot_columns *columns, const struct import *import)
+{
+    if (columns->is_by_lot) {
+        cli_note(import->cli, "%s is read by lot, and a row without a lot has unassigned units",
+                 import->name);
+    } else if (columns->has_unread_lots) {
+        cli_note(import->cli,
+                 "warning: the lots in %s are not read; use --by-lot to read them, or --ignore "
+                 "their column",
+                 import->name);
+    }
+}
+
+/* ---- cells ---- */
+
+/* Text that is too long for any valid value stays invalid when it is cut off. */
+static void copy_cell(struct bytes cell, char text[CELL_BYTES])
+{
+    snprintf(text, CELL_BYTES, "%.*s", (int)cell.len, cell.len > 0 ? (const char *)cell.data : "");
+}
+
+/* Removes the time that spreadsheets and databases append to a date, and separates the digits of
+ * YYYYMMDD. A time with a zone is kept, and refused later, because its day depends on the zone. */
+static void normalize_date(struct bytes cell, char text[CELL_BYTES])
+{
+    static const char *const times[] = {" 00:00:00", "T00:00:00", " 00:00:00.000", " 0:00:00",
+                                        " 00:00",    " 0:00",     " 23:59:59",     "T23:59:59"};
+    copy_cell(cell, text);
+    size_t len = strlen(text);
+    for (size_t i = 0; i < sizeof times / sizeof *times; i++) {
+        if (len > strlen(times[i]) && strcmp(text + len - strlen(times[i]), times[i]) == 0) {
+            text[len - strlen(times[i])] = '\0';
+            return;
+        }
+    }
+    if (len == strlen("YYYYMMDD") && strspn(text, "0123456789") == len) {
+        const char *digits = (const char *)cell.data;
+        snprintf(text, CELL_BYTES, "%.4s-%.2s-%.2s", digits, digits + 4, digits + 6);
+    }
+}
+
+static bool read_date(const struct table_file *file, size_t column, struct expiry_date *date,
+                      struct error *error)
+{
+    char text[CELL_BYTES];
+    struct error why;
+    normalize_date(table_file_text(file, column), text);
+    /* ERP systems write the last possible date for goods that do not expire. */
+    if (text[0] == '\0' || strcmp(text, "9999-12-31") == 0 || strcmp(text, "31.12.9999") == 0 ||
+        expiry_date_parse(bytes_of_string(text), date, &why)) {
+        return true;
+    }
+    if (why.kind != ERROR_PRECONDITION) {
+        return table_file_refuse(file, column, error, "%s", why.text);
+    }
+    remedies_add(table_file_remedies(file), "dates", "day-first");
+    remedies_add(table_file_remedies(file), "dates", "month-first");
+    return table_file_refuse(file, column, error,
+                             "%s; or use --dates day-first or --dates month-first", why.text);
+}
+
+/* An export states the instant of expiry, so that it does not depend on the importer's zone. */
+static bool read_instant(const struct table_file *file, size_t column, struct expiry_date *date,
+                         struct error *error)
+{
+    char midnight[CELL_BYTES];
+    int64_t start_ms;
+    if (table_file_text(file, column).len == 0) {
+        return true;
+    }
+    if (!table_file_time(file, column, &date->ends_at_ms, error)) {
+        return false;
+    }
+    snprintf(midnight, sizeof midnight, "%s 00:00Z", date->text);
+    /* Time zones range from UTC+14 to UTC-12. */
+    return (cell_time(bytes_of_string(midnight), &start_ms, error) &&
+            date->ends_at_ms >= start_ms - 14 * HOUR_MS &&
+            date->ends_at_ms <= start_ms + (24 + 12) * HOUR_MS) ||
+           table_file_refuse(file, column, error, "is not on the date in expires; leave it empty");
+}
+
+static bool read_flag(const struct table_file *file, size_t column, bool *flag, struct error *error)
+{
+    struct bytes cell = table_file_text(file, column);
+    *flag = column_matches(cell, COLUMN_NAMES("1", "y", "yes", "true"));
+    return *flag || cell.len == 0 || column_matches(cell, COLUMN_NAMES("0", "n", "no", "false")) ||
+           table_file_refuse(file, column, error, "is neither yes nor no; write 1 or 0");
+}
+
+static bool read_period(const struct table_file *file, size_t column, int64_t *period_ms,
+                        struct error *error)
+{
+    char text[CELL_BYTES];
+    uint64_t ms = 0;
+    copy_cell(table_file_text(file, column), text);
+    /* A number without a unit could mean days or months. This multiplier makes it invalid. */
+    const uint64_t too_long_ms = LIMIT_SHELF_LIFE_MS + 1;
+    if (text[0] != '\0' &&
+        (!amount_parse(text, amount_ms, too_long_ms, &ms) || ms >= too_long_ms)) {
+        return table_file_refuse(
+            file, column, error,
+            "is not a period of at most %d days; write it with a unit, as in 30d",
+            LIMIT_SHELF_LIFE_DAYS);
+    }
+    *period_ms = (int64_t)ms;
+    return true;
+}
+
+static bool read_policy(const struct table_file *file, size_t first, struct lot_policy *policy,
+                        struct error *error)
+{
+    bool is_required = false;
+    bool good =
+        read_period(file, first + LOT_COLUMN_MIN_SHELF_LIFE, &policy->min_shelf_life_ms, error) &&
+        read_period(file, first + LOT_COLUMN_SHIPPING_WINDOW, &policy->shipping_window_ms, error) &&
+        read_flag(file, first + LOT_COLUMN_LOTS_REQUIRED, &is_required, error);
+    policy->lots_required = is_required;
+    return good;
+}
+
+bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot,
+                 struct error *error)
+{
+    *lot = BYTES_LITERAL("");
+    return table_file_lacks_id(file, column) ||
+           (table_file_id(file, column, lot, error) &&
+            (lot->len <= LIMIT_LOT_BYTES ||
+             table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_LOT_BYTES)));
+}
+
+bool lot_cells_read(const struct lot_columns *columns, const struct table_file *file,
+                    struct lot_cells *cells, struct error *error)
+{
+    size_t first = columns->first;
+    *cells = (struct lot_cells){.marked = 0};
+    if (!lot_id_read(file, first, &cells->lot, error) ||
+        !read_date(file, first + LOT_COLUMN_EXPIRES, &cells->date, error) ||
+        !read_instant(file, first + LOT_COLUMN_EXPIRES_AT, &cells->date, error) ||
+        !read_flag(file, first + LOT_COLUMN_RECALLED, &cells->is_recalled, error) ||
+        !read_policy(file, first, &cells->policy, error)) {
+        return false;
+    }
+    if (cells->lot.len == 0 && (cells->date.ends_at_ms != 0 || cells->is_recalled)) {
+        return table_file_refuse(
+            file, first + (cells->is_recalled ? LOT_COLUMN_RECALLED : LOT_COLUMN_EXPIRES), error,
+            "has no lot, and unassigned units are never blocked; fill in the lot");
+    }
+    return table_file_text(file, first + LOT_COLUMN_MARKED).len == 0 ||
+           table_file_number(file, first + LOT_COLUMN_MARKED, 0, LIMIT_QUANTITY, &cells->marked,
+                             error);
+}

@@ -1,0 +1,85 @@
+/*
+ * lot_columns.h - the columns for lots in stock lists and count sheets. Decides whether a file is
+ * read by lot, and parses the cells of one row.
+ */
+#ifndef CLUSTER_LOT_COLUMNS_H
+#define CLUSTER_LOT_COLUMNS_H
+
+#include "cli/expiry_date.h"
+#include "commands/import/import.h"
+
+#define IMPORT_LOTS_VERSION 5
+
+/* A layout ends with these columns. A count sheet has only the first two. */
+enum lot_column {
+    LOT_COLUMN_ID,
+    LOT_COLUMN_EXPIRES,
+    LOT_COLUMN_EXPIRES_AT,
+    LOT_COLUMN_RECALLED,
+    LOT_COLUMN_MARKED,
+    LOT_COLUMN_MIN_SHELF_LIFE,
+    LOT_COLUMN_SHIPPING_WINDOW,
+    LOT_COLUMN_LOTS_REQUIRED,
+    LOT_COLUMNS
+};
+
+/* The aliases are also listed in docs/reference/file-formats.md. */
+/* clang-format off */
+#define LOT_COLUMN(...) {.optional = true, .is_auxiliary = true, .name = __VA_ARGS__}
+#define COUNT_LOT_COLUMNS                                                                          \
+    LOT_COLUMN("lot", .ranked = COLUMN_NAMES("lot_no", "lot_number", "batch", "batch_no",          \
+                                             "batch_number", "批号", "批次号", "批次")),           \
+    LOT_COLUMN("expires", .ranked = COLUMN_NAMES("expiry", "expiry_date", "expiration_date",       \
+                                                 "use_by", "best_before", "有效期至", "到期日期"))
+#define STOCK_LOT_COLUMNS                                                                          \
+    COUNT_LOT_COLUMNS, LOT_COLUMN("lot_expires_at"), LOT_COLUMN("recalled"),                       \
+    LOT_COLUMN("lot_marked"), LOT_COLUMN("min_shelf_life"), LOT_COLUMN("shipping_window"),         \
+    LOT_COLUMN("lots_required")
+/* clang-format on */
+
+struct lot_columns {
+    bool is_by_lot;
+    bool has_unread_lots;  /* the file has a lot column, but is not read by lot */
+    size_t first;          /* the index of LOT_COLUMN_ID in the layout */
+    uint64_t name_changes; /* private */
+};
+
+/* 0 is the default of each policy. */
+struct lot_policy {
+    int64_t min_shelf_life_ms;
+    int64_t shipping_window_ms;
+    int64_t lots_required;
+};
+
+static inline bool lot_policy_is_set(struct lot_policy policy)
+{
+    return policy.min_shelf_life_ms != 0 || policy.shipping_window_ms != 0 ||
+           policy.lots_required != 0;
+}
+
+struct lot_cells {
+    struct bytes lot;        /* empty for unassigned units; valid until the next row is read */
+    struct expiry_date date; /* zeroed if the row has none */
+    bool is_recalled;
+    int64_t marked;
+    struct lot_policy policy;
+};
+
+/* Decides whether the file is by lot, and turns off the columns that are not read. May connect to
+ * the cluster to read the ledger version. Adds an error if lots are requested, but cannot be read.
+ */
+struct lot_columns lot_columns_choose(const struct import *import, struct table_file *file,
+                                      struct line_errors *errors);
+/* Updates has_unread_lots for the current row, because JSON objects may differ in their members. */
+void lot_columns_watch(struct lot_columns *columns, const struct import *import,
+                       const struct table_file *file);
+/* Prints that the file is read by lot, or warns that its lots are not read. */
+void lot_columns_report(const struct lot_columns *columns, const struct import *import);
+
+/* Reads a lot id from any column. An empty cell gives an empty id. */
+bool lot_id_read(const struct table_file *file, size_t column, struct bytes *lot,
+                 struct error *error);
+bool lot_cells_read(const struct lot_columns *columns, const struct table_file *file,
+                    struct lot_cells *cells, struct error *error);
+
+#endif

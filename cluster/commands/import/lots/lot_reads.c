@@ -1,0 +1,41 @@
+/* lot_reads.c - see lot_reads.h. A page may be empty, but a stock level is never split. */
+#include "lot_reads.h"
+
+hf_v1_list_lots_response *read_lot_record(struct cli *cli, const char *sku, const char *lot)
+{
+    hf_v1_list_lots_request list = {.size = sizeof list, .sku = sku, .lot = lot};
+    hf_v1_list_lots_response *page = NULL;
+    do {
+        hf_v1_list_lots_response *previous = page; /* owns the page token */
+        hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lots(cli->client, &list, NULL, &page));
+        hf_free(previous);
+        if (verdict != HF_OK) {
+            cli_fail_call(cli, verdict, page->message, NULL);
+            hf_free(page);
+            return NULL;
+        }
+        list.page_token = page->next_page_token;
+    } while (page->count == 0 && list.page_token[0] != '\0');
+    return page;
+}
+
+hf_v1_list_lot_stock_response *read_level_lots(struct cli *cli, const hf_v1_stock *stock,
+                                               const hf_call_options *options)
+{
+    hf_v1_list_lot_stock_request list = {
+        .size = sizeof list, .sku = stock->sku, .warehouse = stock->warehouse};
+    hf_v1_list_lot_stock_response *page = NULL;
+    do {
+        hf_v1_list_lot_stock_response *previous = page; /* owns the page token */
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_lot_stock(cli->client, &list, options, &page));
+        hf_free(previous);
+        if (verdict != HF_OK) {
+            cli_fail_call(cli, verdict, page->message, NULL);
+            hf_free(page);
+            return NULL;
+        }
+        list.page_token = page->next_page_token;
+    } while (page->count == 0 && list.page_token[0] != '\0');
+    return page;
+}

@@ -1,0 +1,123 @@
+/* lot_records.c - see lot_records.h. */
+#include "lot_records.h"
+
+#include "commands/import/import_send.h"
+#include "lot_reads.h"
+
+struct pass {
+    const struct import *import;
+    const struct stock_list *list;
+    hf_command_kind kind;
+    struct buffer lots; /* the uint32_t numbers of the lots that need this command */
+    struct line_errors refused;
+    struct noted_rows applied;
+};
+
+static uint32_t lot_at(const struct pass *pass, size_t item)
+{
+    return ((const uint32_t *)(const void *)pass->lots.data)[item];
+}
+
+static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
+{
+    const struct pass *pass = user;
+    hf_named_lot lot = lot_rows_name(&pass->list->lots, lot_at(pass, attempt.item));
+    request->command = (hf_command){.kind = pass->kind, .sku = lot.sku, .reason = IMPORT_REASON};
+    request->lot = lot.lot;
+    if (pass->kind == HF_PUT_LOT) {
+        request->expires = lot.expires;
+        request->expires_at_ms = lot.expires_at_ms;
+    }
+    struct hash128 key = hash128_of_pair(bytes_of_string(lot.sku), bytes_of_string(lot.lot));
+    const uint64_t parts[] = {pass->list->content.low, pass->list->content.high, pass->kind,
+                              key.low, key.high};
+    return hash128_of(bytes_of(parts, sizeof parts));
+}
+
+static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
+{
+    struct pass *pass = user;
+    uint64_t line = lot_rows_lot(&pass->list->lots, lot_at(pass, attempt.item))->line;
+    if (is_replayed_refusal(attempt, result)) {
+        return false;
+    }
+    if (result->verdict != HF_OK) {
+        import_add_error(pass->import, &pass->refused, line, "the lot was refused: %s: %s",
+                         hf_verdict_name(result->verdict), result->message);
+    } else if (!result->replayed || result->attempts > 1) {
+        noted_rows_add_line(&pass->applied, line);
+    }
+    return true;
+}
+
+static bool send_pass(struct pass *pass)
+{
+    const struct sending sending = {.cli = pass->import->cli,
+                                    .count = pass->lots.len / sizeof(uint32_t),
+                                    .what = pass->kind == HF_PUT_LOT ? "lots to create"
+                                                                     : "lots to recall",
+                                    .user = pass,
+                                    .make = make,
+                                    .handle_result = handle_result};
+    if (pass->import->dry_run) {
+        for (size_t i = 0; i < sending.count; i++) {
+            noted_rows_add_line(&pass->applied,
+                                lot_rows_lot(&pass->list->lots, lot_at(pass, i))->line);
+        }
+        return true;
+    }
+    bool good = (sending.count == 0 || sending_run(&sending)) && pass->refused.count == 0;
+    import_report_refused(pass->import, &pass->refused);
+    line_errors_free(&pass->refused);
+    if (!good) {
+        cli_note(sending.cli, "no quantities were imported, because their lots must come first");
+    }
+    return good;
+}
+
+/* Compares one lot with the ledger. Returns false after reporting a failed call. */
+static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
+                     struct noted_rows *other_dates)
+{
+    const struct file_lot *lot = lot_rows_lot(&put->list->lots, number);
+    if (lot->is_in_group && !lot->is_recalled) {
+        return true;
+    }
+    hf_named_lot name = lot_rows_name(&put->list->lots, number);
+    hf_v1_list_lots_response *known = read_lot_record(put->import->cli, name.sku, name.lot);
+    if (known == NULL) {
+        return false;
+    }
+    if (known->count == 0) {
+        buffer_append(&put->lots, &number, sizeof number);
+    } else if (name.expires != NULL && strcmp(name.expires, known->items[0]->expires) != 0) {
+        noted_rows_add_line(other_dates, lot->line);
+    }
+    if (lot->is_recalled && (known->count == 0 || !known->items[0]->recalled)) {
+        buffer_append(&block->lots, &number, sizeof number);
+    }
+    hf_free(known);
+    return true;
+}
+
+bool import_lot_records(const struct import *import, const struct stock_list *list)
+{
+    struct pass put = {.import = import, .list = list, .kind = HF_PUT_LOT};
+    struct pass block = {.import = import, .list = list, .kind = HF_BLOCK_LOT};
+    struct noted_rows other_dates = {0};
+    bool good = true;
+    for (uint32_t i = 0; good && i < lot_rows_count(&list->lots); i++) {
+        good = plan_lot(i, &put, &block, &other_dates);
+    }
+    good = good && send_pass(&put) && send_pass(&block);
+    noted_rows_report(&other_dates, import,
+                      "warning: the lot has another date in the ledger; to change it, run: "
+                      "holdfast lot put");
+    noted_rows_report(&block.applied, import,
+                      import->dry_run ? "the lot would be recalled in all warehouses"
+                                      : "the lot was recalled in all warehouses; undo does not "
+                                        "lift that");
+    buffer_free(&put.lots);
+    buffer_free(&block.lots);
+    return good;
+}

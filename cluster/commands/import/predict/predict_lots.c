@@ -1,0 +1,158 @@
+/* predict_lots.c - see predict_lots.h. It follows the ledger's rule for an observation by lot. */
+#include "predict_lots.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "commands/import/lots/lot_reads.h"
+
+struct comparison {
+    const struct import *import;
+    const struct lot_rows *rows;
+    const hf_v1_stock *stock;
+    const hf_v1_list_lot_stock_response *present;
+    hf_request stated; /* only its lots are set */
+    struct lot_prediction *prediction;
+};
+
+static bool is_blocked_in_ledger(const hf_v1_lot_stock *lot)
+{
+    return lot->state == HF_V1_LOT_STOCK_STATE_EXPIRED ||
+           lot->state == HF_V1_LOT_STOCK_STATE_RECALLED;
+}
+
+/* The file's recalls are applied before its quantities. */
+static bool will_be_blocked(const struct comparison *comparison, const hf_v1_lot_stock *lot)
+{
+    const struct file_lot *in_file = lot_rows_find(comparison->rows, lot->sku, lot->lot);
+    return is_blocked_in_ledger(lot) || (in_file != NULL && in_file->is_recalled);
+}
+
+static void set_quantity(struct comparison *comparison, const hf_v1_lot_stock *lot,
+                         int64_t quantity)
+{
+    struct lot_prediction *prediction = comparison->prediction;
+    int64_t change = quantity - lot->quantity;
+    if (will_be_blocked(comparison, lot) && quantity > lot->marked) {
+        prediction->blocked += quantity - lot->marked;
+    }
+    prediction->changed_lots += change != 0;
+    prediction->differs = prediction->differs || change != 0;
+    if (llabs(change) > llabs(prediction->largest_change)) {
+        prediction->largest_change = change;
+        snprintf(prediction->change, sizeof prediction->change,
+                 "lot %s would change from %" PRId64 " to %" PRId64, lot->lot, lot->quantity,
+                 quantity);
+    }
+}
+
+static void compare_dates(struct lot_prediction *prediction, const hf_named_lot *stated,
+                          const char *known)
+{
+    if (stated->expires != NULL && strcmp(stated->expires, known) != 0) {
+        prediction->differs = true;
+        snprintf(prediction->conflict, sizeof prediction->conflict,
+                 "lot %s already exists with %s%s", stated->lot,
+                 known[0] != '\0' ? "the expiry date " : "no expiry date", known);
+    }
+}
+
+static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *stated)
+{
+    const struct import *import = comparison->import;
+    hf_v1_lot_stock lot = {
+        .sku = stated->sku, .lot = stated->lot, .expires_at_ms = stated->expires_at_ms};
+    if (import->dry_run) {
+        hf_v1_list_lots_response *known = read_lot_record(import->cli, stated->sku, stated->lot);
+        if (known == NULL) {
+            return false;
+        }
+        if (known->count > 0) {
+            compare_dates(comparison->prediction, stated, known->items[0]->expires);
+            lot.expires_at_ms = known->items[0]->expires_at_ms;
+            lot.recalled = known->items[0]->recalled;
+        }
+        hf_free(known);
+    }
+    if (lot.recalled) {
+        lot.state = HF_V1_LOT_STOCK_STATE_RECALLED;
+    } else if (lot.expires_at_ms != 0 &&
+               lot.expires_at_ms - comparison->stock->min_shelf_life_ms <= import->now_ms) {
+        lot.state = HF_V1_LOT_STOCK_STATE_EXPIRED;
+    }
+    set_quantity(comparison, &lot, stated->quantity);
+    return true;
+}
+
+static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot *stated)
+{
+    for (size_t i = 0; i < comparison->present->count; i++) {
+        const hf_v1_lot_stock *lot = comparison->present->items[i];
+        if (strcmp(lot->lot, stated->lot) == 0) {
+            compare_dates(comparison->prediction, stated, lot->expires);
+            set_quantity(comparison, lot, stated->quantity);
+            return true;
+        }
+    }
+    return compare_new_lot(comparison, stated);
+}
+
+static bool is_stated(const struct comparison *comparison, const char *lot)
+{
+    for (size_t i = 0; i < comparison->stated.lots_count; i++) {
+        if (strcmp(comparison->stated.lots[i].lot, lot) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void compare_omitted_lots(struct comparison *comparison, int64_t stated_unassigned)
+{
+    int64_t kept = 0;
+    for (size_t i = 0; i < comparison->present->count; i++) {
+        const hf_v1_lot_stock *lot = comparison->present->items[i];
+        if (lot->lot[0] != '\0' && !is_stated(comparison, lot->lot)) {
+            int64_t quantity = will_be_blocked(comparison, lot) ? lot->quantity : 0;
+            set_quantity(comparison, lot, quantity);
+            kept += quantity;
+        }
+    }
+    /* The ledger takes a rise of the unassigned units for the omitted lots without their names. */
+    int64_t unassigned = comparison->stock->unassigned;
+    int64_t rise = stated_unassigned - (unassigned > 0 ? unassigned : 0);
+    kept -= rise > 0 ? rise : 0;
+    comparison->prediction->kept = kept > 0 ? kept : 0;
+}
+
+bool predict_lots(const struct import *import, const struct stock_list *list, size_t row,
+                  const hf_v1_stock *stock, struct lot_prediction *prediction)
+{
+    static const hf_v1_stock no_stock;
+    static const hf_v1_list_lot_stock_response no_lots;
+    *prediction = (struct lot_prediction){.is_by_lot = list->lots.columns.is_by_lot};
+    if (!prediction->is_by_lot) {
+        return true;
+    }
+    bool has_lots = stock != NULL && stock->has_lots;
+    hf_v1_list_lot_stock_response *page =
+        has_lots ? read_level_lots(import->cli, stock, NULL) : NULL;
+    struct comparison comparison = {.import = import,
+                                    .rows = &list->lots,
+                                    .stock = stock != NULL ? stock : &no_stock,
+                                    .present = page != NULL ? page : &no_lots,
+                                    .prediction = prediction};
+    uint32_t group = stock_list_row(list, row)->lots;
+    struct buffer named = {0};
+    lot_rows_append(&list->lots, group, &named);
+    request_set_lots(&comparison.stated, &named);
+    bool good = !has_lots || page != NULL;
+    for (size_t i = 0; good && i < comparison.stated.lots_count; i++) {
+        good = compare_stated_lot(&comparison, &comparison.stated.lots[i]);
+    }
+    compare_omitted_lots(&comparison, lot_rows_totals(&list->lots, group).unassigned);
+    buffer_free(&named);
+    hf_free(page);
+    return good;
+}

@@ -1,0 +1,68 @@
+// The lots of a file that is read by lot: how they differ from the ledger's, and what the console cannot import.
+import { readNow } from "../calls.js";
+import { Slip } from "../forms/fields.js";
+import { subject } from "../tasks/levels.js";
+import { nameText, number } from "../words.js";
+
+/** @typedef {import('./entries.js').Pair} Pair */
+/** @typedef {import('./upload.js').FileLot} FileLot */
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+
+export const UNREAD_LOTS = "The lots in this file are not read. To read them, choose “Read by lot” under More options.";
+
+/** @param {{lot: string, expires?: string}} lot */
+export const lotText = ({ lot, expires }) => `Lot ${nameText(lot)}${expires ? `, expires ${expires}` : ""}`;
+
+/** @param {FileLot[]} lots */
+export const unitsIn = (lots) => lots.reduce((sum, { quantity }) => sum + quantity, 0);
+
+/** Adds the current lots to the pairs whose rows are by lot. One stock level fits one page. @param {Pair[]} pairs */
+export async function loadLots(pairs) {
+  for (const pair of pairs.filter(({ row, stock }) => row.lots && stock?.hasLots)) {
+    /** @type {import('../messages.d.ts').ListLotStockResponse} */
+    const { rows } = await readNow("ListLotStock", { sku: pair.row.sku, warehouse: pair.row.warehouse });
+    pair.lots = rows.filter(({ lot }) => lot !== "");
+  }
+}
+
+/**
+ * The commands of an import succeed or fail one by one, so a recall among them could fail while its units go on sale.
+ * @param {import('./upload.js').Reading} reading @param {Pair[]} pairs
+ */
+export async function refuseNewRecalls({ recalls = [] }, pairs) {
+  const skus = new Set(pairs.map(({ row }) => row.sku));
+  for (const { line, sku, lot } of recalls.filter((recall) => skus.has(recall.sku))) {
+    /** @type {import('../messages.d.ts').ListLotsResponse} */
+    const { lots } = await readNow("ListLots", { sku, lot });
+    if (!lots[0]?.recalled) {
+      throw new Slip(
+        `Line ${line}: lot ${nameText(lot)} of ${nameText(sku)} is recalled in the file, but not in the ledger. Recall it first, or use the command holdfast import.`,
+      );
+    }
+  }
+}
+
+/** @param {Pair} pair @param {boolean} blocked */
+export function omittedLots({ row, lots = [] }, blocked) {
+  return lots.filter(
+    ({ lot, quantity, state }) =>
+      quantity > 0 &&
+      (state === "RECALLED" || state === "EXPIRED") === blocked &&
+      !row.lots?.some((stated) => stated.lot === lot),
+  );
+}
+
+/** A row of the preview for each lot whose quantity or date differs. @param {Pair} pair @returns {Change[]} */
+export function lotChanges(pair) {
+  const { row, lots = [] } = pair;
+  const emptied = omittedLots(pair, false).map((lot) => ({ ...lot, quantity: 0 }));
+  /** @type {Change[]} */
+  const changes = [];
+  for (const stated of [...(row.lots ?? []), ...emptied]) {
+    const { quantity = 0, expires = stated.expires } = lots.find(({ lot }) => lot === stated.lot) ?? {};
+    if (quantity !== stated.quantity || expires !== (stated.expires ?? expires)) {
+      changes.push([subject(row, lotText(stated)), number(quantity), number(stated.quantity)]);
+    }
+  }
+  return changes;
+}

@@ -1,0 +1,283 @@
+#!/usr/bin/python3
+"""Stock lists, feeds, count sheets and exports by lot."""
+
+import shlex
+
+import harness
+from holdfast.v1.ledger_pb2 import Grant
+from import_case import REFUSED, USAGE, FeedCase
+from test_access import AccessCase
+from uploads import read_table
+from workbooks import DAY, number, row, workbook
+
+HEADER = "sku,lot,expires,on_hand\n"
+MILK = HEADER + "MILK,L2,2099-02-20,20\nMUG,,,7\nMILK,,,3\nMILK,L1,2099-01-20,10\n"
+MILK_LOTS = {"L1": 10, "L2": 20, "": 3}
+SWAPPED = HEADER + "MILK,L2,2099-02-20,10\nMUG,,,7\nMILK,,,3\nMILK,L1,2099-01-20,20\n"
+INCIDENTAL = {"created_at", "updated_at", "last_index", "log_index", "version", "actor", "reason"}
+
+
+class LotCase(FeedCase):
+    def do(self, *commands):
+        for command in commands:
+            self.holdfast(*shlex.split(command))
+
+    def lots(self, field="on_hand", sku="MILK"):
+        rows = self.json_lines("export", "stock")
+        return {each.get("lot", ""): each.get(field) for each in rows if each["sku"] == sku and each.get("on_hand")}
+
+
+class Reading(LotCase):
+    def test_the_rows_of_a_stock_level_are_one_observation(self):
+        self.assertEqual(self.agreed(MILK), {"created": 2})
+        self.assertEqual(self.lots(), MILK_LOTS)
+        self.assertFalse(self.level("MUG").get("has_lots"))
+        self.do("order sell o MILK=1")
+        shuffled = HEADER + "".join(sorted(MILK.splitlines(keepends=True)[1:]))
+        self.assertIn("is read by lot", self.load(shuffled))
+        self.assertEqual(self.lots(), MILK_LOTS | {"L1": 9})
+
+    def test_other_files_with_a_lot_column_keep_their_meaning(self):
+        for content, levels, *options in (
+            (MILK, {"MILK": 33, "MUG": 7}, "--sum-duplicates"),
+            ("sku,lot,on_hand\nA,L1,4\n", {"A": 4}),
+            ("sku,batch,expiry,on_hand\nB,L1,soon,4\n", {"B": 4}),
+            (HEADER + "C,L1,soon,4\n", {"C": 4}, "--as-of", "now", "--net-of", "confirmed"),
+            ('{"sku":"D","on_hand":1}\n{"sku":"E","on_hand":2,"lot":"L1"}\n', {"D": 1, "E": 2}),
+        ):
+            self.assertIn("are not read; use --by-lot", self.assert_imports(content, levels, *options))
+        self.assertNotIn("--by-lot", self.assert_imports(HEADER + "F,L1,soon,4\n", {"F": 4}, "--ignore", "lot"))
+        self.assertTrue(self.holdfast("export", "stock").stdout.splitlines()[0].endswith(",shortfall,in_quotas"))
+        self.assertTrue(self.holdfast("export", "transfers").stdout.endswith(",log_index,condition\n"))
+
+    def test_options_request_lots(self):
+        content = "sku,Batch No,Best before,qty\nMILK,L1,,4\nMILK,L1,2099-01-20,5\n"
+        self.assert_stops(content, "to keep the lots, use --by-lot")
+        self.load(content, "--by-lot", "--sum-duplicates")
+        self.assertEqual((self.lots(), self.lots("expires")), ({"L1": 9}, {"L1": "2099-01-20"}))
+        messages = self.load("sku,Charge,qty\nTEA,T1,4\nTEA,,4\n", "--map", "lot=Charge")
+        self.assertIn("line 2: the lot has no date", messages)
+        self.assertIn("line 3: warning: the row without a lot equals the sum", messages)
+        self.assertEqual(self.lots(sku="TEA"), {"T1": 4, "": 4})
+
+    def test_date_formats(self):
+        dates = ("2099-03-31", "31.03.2099", "3/31/2099", "20990331", "2099-03", "2099年3月31日", "2099-03-31 00:00:00")
+        self.load(HEADER + "".join(f"MILK,L{i},{date},1\n" for i, date in enumerate(dates)), "--zone", "+08:00")
+        self.assertEqual(list(self.lots("expires").values()), ["2099-03-31"] * len(dates))
+        self.assertRegex(self.lots("lot_expires_at")["L0"], "^2099-03-31T16:00:00")
+        self.load(HEADER + "A,L1,01/02/2099,1\nA,L2,9999-12-31,1\n", "--dates", "day-first")
+        self.assertEqual(self.lots("expires", "A"), {"L1": "2099-02-01", "L2": ""})
+        self.load(workbook({"Stock": row("sku", "lot", "expires", "on_hand") + row("B", 17, number(73050, DAY), 2)}))
+        self.assertEqual(self.lots("expires", "B"), {"17": "2099-12-31"})
+
+    def test_bad_input_changes_nothing(self):
+        for rows, message, *options in (
+            ("A,L1,01/02/2099,1", "--dates day-first"),
+            ("A,L1,13/02/99,1", "not a valid date"),
+            ("A,L1,73050,1", "not a valid date"),
+            ("A,L1,2099-02-30,1", "not a valid date"),
+            ("A,L1,2099-02-20T23:00:00Z,1", "not a valid date"),
+            ("A,,2099-02-20,1", "has no lot"),
+            ("A,L1,,-1", "is negative"),
+            ("MILK,Total,,33", "looks like a total"),
+            ("A,1.2E+11,,1", "--exact-ids"),
+            (f"A,{'L' * 65},,1", "longer than 64 bytes"),
+            ("MILK,L1,2099-01-21,1", "but on 2099-01-20 in line 5"),
+            ("MILK,L1,2099-01-20,1", "repeats the lot of line 5"),
+            ("MILK,L3,,", "would become 0", "--skip-empty"),
+            (",L3,,1", "would become 0", "--skip-no-sku"),
+            ("\n".join(f"A,L{i},,1" for i in range(129)), "too many lots"),
+            ("", "omit --net-of", "--by-lot", "--as-of", "now", "--net-of", "unsellable"),
+            ("", "needs a lot column", "--by-lot", "--ignore", "lot"),
+        ):
+            with self.subTest(rows[:30]):
+                self.assertIn(message, self.load(f"{MILK}{rows}\n", *options, status=USAGE))
+        self.assert_stops("sku,lot,expires,on_hand,recalled\nA,L1,,1,1\nA,L2,,1,maybe\n", "neither yes nor no")
+        self.assert_stops("sku,lot,expires,on_hand,min_shelf_life\nA,L1,,1,30\n", "with a unit")
+        self.assertEqual(self.json_lines("export", "stock"), [])
+
+    def test_the_console_gets_the_lots(self):
+        reading = read_table(self.cluster.nodes[0].client_address, MILK.encode())
+        lots = {each["sku"]: [(lot["lot"], lot["quantity"]) for lot in each["lots"]] for each in reading["levels"]}
+        self.assertEqual(lots, {"MILK": [("L1", 10), ("L2", 20)], "MUG": []})
+
+
+class Updating(LotCase):
+    def setUp(self):
+        super().setUp()
+        self.load(MILK)
+
+    def test_the_same_total_with_other_lots_is_a_change(self):
+        self.assertEqual(self.agreed(MILK, "--request-id", "again"), {"unchanged": 2})
+        self.assertEqual(self.agreed(SWAPPED, status=REFUSED), {"refused": 1, "unchanged": 1})
+        self.assertIn("lot L1 would change from 10 to 20", self.load(SWAPPED, "--overwrite", "--dry-run"))
+        self.assertEqual(self.agreed(SWAPPED, "--overwrite"), {"changed": 1, "unchanged": 1})
+        self.assertEqual(self.lots(), {"L1": 20, "L2": 10, "": 3})
+
+    def test_a_feed_keeps_later_sales_and_can_be_undone(self):
+        moment = self.moment()
+        self.do("order sell o MILK=2")
+        import_id = self.summary(SWAPPED, "--as-of", moment)["import_id"]
+        self.assertEqual(self.lots(), {"L1": 18, "L2": 10, "": 3})
+        preview = self.holdfast("undo", import_id, "--dry-run").stderr
+        self.assertIn("lot L1 of MILK in warehouse 1 would change by -10", preview)
+        changes = {each["lot"]: each["change"] for each in self.json_lines("undo", import_id)[0]["lots"]}
+        self.assertEqual(changes, {"L1": -10, "L2": 10})
+        self.assertEqual(self.lots(), MILK_LOTS | {"L1": 8})
+
+    def test_a_conflicting_date_refuses_its_stock_level(self):
+        content = "sku,warehouse,lot,expires,on_hand\nMILK,1,L1,2099-01-21,1\nMILK,2,L1,,1\nMUG,1,,,8\n"
+        self.assertEqual(self.apply(content, status=REFUSED), {"refused": 2, "changed": 1})
+        self.assertEqual(self.lots(), MILK_LOTS)
+
+    def test_a_file_recalls_a_lot_but_never_lifts_a_recall(self):
+        content = "sku,lot,expires,on_hand,recalled\nMILK,L1,,10,{}\nMILK,L2,,21,no\n"
+        self.assertIn("would be recalled", self.load(content.format("yes"), "--overwrite", "--dry-run"))
+        self.assertEqual(self.level("MILK")["available"], 33)
+        for value in ("yes", "no"):
+            self.apply(content.format(value))
+            self.assertEqual(self.level("MILK")["available"], 21)
+
+    def test_predictions_include_blocked_units(self):
+        self.do("lot block MILK L1", "order reserve o MILK=15")
+        self.assertEqual(self.apply(HEADER + "MILK,L2,,20\nMILK,,,3\n"), {"unchanged": 1})
+        self.assertEqual(self.apply("sku,on_hand\nMILK,23\n", "--net-of", "unsellable"), {"unchanged": 1})
+        for content in ("sku,on_hand\nMILK,24\n", SWAPPED, HEADER + "MILK,OLD,2020-01-20,50\n"):
+            self.assertEqual(self.agreed(content, "--overwrite", status=REFUSED)["refused"], 1)
+        self.assertEqual(self.lots(), MILK_LOTS)
+        self.assertIn("but 30 in lots", self.load("sku,on_hand\nMILK,28\n", "--as-of", self.moment()))
+
+    def test_a_large_change_of_one_lot_awaits_approval(self):
+        self.do("settings largest_adjustment=5 larger_adjustments_wait=yes")
+        self.environment = {"HOLDFAST_ACTOR": "erp"}
+        self.assertEqual(self.apply(SWAPPED, status=REFUSED)["pending_approval"], 1)
+
+    def test_missing_levels_lose_all_but_their_blocked_lots(self):
+        self.do("lot block MILK L1")
+        for option in ("--complete", "--zero-missing"):
+            self.apply(MILK)
+            self.assertEqual(self.apply(HEADER + "MUG,,,7\n", option), {"zeroed": 1, "unchanged": 1})
+            self.assertEqual(self.lots(), {"L1": 10})
+        # Only blocked units are left, so nothing would be emptied and --force is not needed.
+        self.do("stock set MUG 0")
+        self.assertEqual(self.apply(HEADER + "MUG,,,0\n", "--complete"), {"unchanged": 2})
+
+    def submit(self, rows, *options, status=0):
+        path = self.write("sku,lot,expires,counted\n" + rows)
+        arguments = ("count", "submit", "c", "--file", path, "--counted-at", self.counted_at)
+        return self.holdfast(*arguments, *options, status=status).stderr
+
+    def test_a_count_sheet(self):
+        self.load(HEADER + "TEA,T1,2099-01-20,5\n")
+        self.do("count open c")
+        self.counted_at = self.moment()
+        self.assertIn("would become 0", self.submit("MILK,L1,,4\nMILK,L2,,\n", "--skip-empty", status=USAGE))
+        self.submit("MILK,L1,,4\nMILK,L2,,6\nTEA,T1,,\n", "--skip-empty")
+        refusal = self.submit("TEA,T1,2099-01-21,5\nMILK,L1,,3\nMILK,L3,2099-03-20,2\nMILK,L1,,5\n", status=REFUSED)
+        self.assertRegex(refusal, "line 2: TEA: LOT_CONFLICT.*2099-01-20")
+        self.submit("TEA,,,2\n", "--by-lot", "--sum-duplicates")
+        self.do("count post c MILK TEA")
+        self.assertEqual((self.lots(), self.lots(sku="TEA")), ({"L1": 8, "L3": 2}, {"": 2}))
+
+    def test_a_count_with_more_lots_than_fit_in_one_command(self):
+        skus = [f"S{i}" for i in range(9)]
+        self.load("sku,on_hand\n" + "".join(f"{sku},0\n" for sku in skus))
+        self.holdfast("count", "open", "c", *skus)
+        self.counted_at = self.moment()
+        self.submit("".join(f"{sku},L{i},2099-01-20,1\n" for sku in skus for i in range(128)))
+        self.do("count post c")
+        self.assertEqual(len(self.lots(sku="S8")), 128)
+
+
+class RoundTrip(LotCase):
+    def state(self):
+        return [
+            {key: value for key, value in each.items() if key not in INCIDENTAL}
+            for kind in ("stock", "transfers")
+            for each in self.json_lines("export", kind)
+        ]
+
+    def move_to_new_cluster(self, *options, kinds=("stock", "transfers", "orders")):
+        files = [self.holdfast("export", kind, *options).stdout for kind in kinds]
+        self.endpoints = self.open_cluster(1).endpoints
+        return "".join(self.load(content) for content in files * 2)
+
+    def test_lots_dates_recalls_marks_and_policies_return(self):
+        more = "TEA,=T1,2099-01-20,9\nTEA,Old,2020-01-20,4\nJAM,J1,2099-01-20,6\nOIL,O1,2099-01-20,6\n"
+        self.load(MILK + more, "--zone", "+08:00", "--exact-ids")
+        self.do(
+            "order reserve o MILK=22 OIL=2",
+            "stock mark MILK 2 --as damaged --lot L1",
+            "stock mark MILK 1 --as inspection --lot L2",
+            "stock mark MILK 1 --as inspection",
+            "stock mark OIL 1 --as damaged",
+            "transfer ship t MILK=5@1 JAM=6@1 MUG=1@1 --to 2 --lot MILK:L1=3 --lot MILK:L2=2",
+            "transfer receive t MILK=1@1 --lot L1",
+            "lot block MILK L1",
+            "lot block JAM J1",
+            "lot block OIL O1",
+            "lot put NEW N1 --expires 2099-05-20",
+            "lot block NEW N1",
+            "stock set TEA 11",
+            "stock retire TEA",
+            "stock policy MILK --min-shelf-life 3d --shipping-window 36h",
+            "stock policy MUG --lots-required",
+        )
+        expected = self.state()
+        for options in ((), ("--json",)):
+            self.move_to_new_cluster(*options)
+            self.assertEqual(self.state(), expected)
+        self.do("transfer receive t")
+        available = self.levels("available")
+        self.assertEqual((available["MILK@2"], available["JAM@2"]), (2, 0))
+
+    def test_a_lot_that_was_recalled_in_transit(self):
+        self.load(MILK)
+        self.do("stock mark MILK 3 --as damaged --lot L2", "transfer ship d MILK=2@1 --to 2 --from damaged")
+        self.do("transfer ship t MILK=10@1 --to 2 --expected 3d", "lot block MILK L1")
+        self.assertIn("without expected_at", self.move_to_new_cluster())
+        self.assertEqual((self.lots(), self.lots("lot_marked")["L2"]), ({"L2": 18, "": 3}, 1))
+        self.do("transfer receive t", "transfer receive d")
+        self.assertEqual(self.levels("available"), {"MILK": 20, "MILK@2": 0, "MUG": 7})
+
+    def test_an_export_is_not_imported_without_its_lots(self):
+        self.load(MILK)
+        self.do("lot block MILK L1", "stock set MILK 28")
+        export = self.holdfast("export", "stock").stdout
+        self.assertEqual(self.agreed(export, "--overwrite"), {"unchanged": 2})
+        self.endpoints = self.open_cluster(1).endpoints
+        self.assert_stops(export, "needs a lot column", "--ignore", "lot", "--sum-duplicates")
+        self.assert_stops(export.replace(",2099-02-20,", ",2099-03-20,"), "is not on the date")
+        import_id = self.summary(export, "--sum-duplicates")["import_id"]
+        self.assertEqual(self.level("MILK")["available"], 18)
+        self.holdfast("undo", import_id)
+        self.assertEqual(self.lots(), {})
+
+    def test_an_export_warns_of_what_it_omits(self):
+        self.do("stock set TEA 5", "stock policy TEA --min-shelf-life 3d")
+        self.assertIn("use --by-lot", self.holdfast("export", "stock").stderr)
+        self.move_to_new_cluster("--by-lot", kinds=["stock"])
+        self.load(MILK)
+        self.assertEqual(self.lots("min_shelf_life", "TEA"), {"": "3d"})
+        self.do("order reserve o MILK=1 --lot L2")
+        self.assertIn("pinned lots are not exported", self.holdfast("export", "orders").stderr)
+
+
+class Roles(AccessCase):
+    size = 1
+
+    def test_no_units_are_imported_if_their_recall_is_denied(self):
+        self.set_user("kim", Grant(role=Grant.STOCK, warehouse=2))
+        as_kim = {"endpoints": self.cluster.endpoints, "environment": {"HOLDFAST_TOKEN": self.add_token("kim")}}
+        content = "sku,warehouse,lot,expires,on_hand,recalled\nMILK,2,L1,2099-01-20,5,"
+        denied = harness.holdfast("import", "-", input=content + "1\n", **as_kim)
+        self.assertNotEqual(denied.returncode, 0)
+        self.assertIn("no quantities were imported", denied.stderr)
+        self.assertNotIn("MILK", harness.holdfast("export", "stock", **as_kim).stdout)
+        allowed = harness.holdfast("import", "-", input=content + "0\n", **as_kim)
+        self.assertEqual(allowed.returncode, 0, allowed.stderr)
+        self.assertIn(",L1,2099-01-20,", harness.holdfast("export", "stock", **as_kim).stdout)
+
+
+if __name__ == "__main__":
+    harness.main()
