@@ -144,6 +144,29 @@ class Shelf:
         self.test.assertEqual(sale["placedLines"][0]["warehouse"], 2)
         self.send("RemovePool", pool="all")
 
+    def lots(self):
+        early = {"lot": "L1", "quantity": "4", "expires": "2099-03-31", "expiresAt": "2099-03-31T22:00:00Z"}
+        self.send("PutLot", sku="MILK", lot="L2", expires="2099-06-30")
+        self.send("SetStock", sku="MILK", onHand="10", lots=[early, {"lot": "L2", "quantity": "6"}])
+        [sold] = self.send("DeductNow", orderId="milk", lines=lines("MILK", 1))["lots"]
+        self.test.assertEqual((sold["lot"], sold["quantity"], sold["assumed"]), ("L1", "-1", True))
+        self.send("BlockLot", sku="MILK", lot="L1")
+        self.expect("MILK", onHand=9, blocked=3, available=6)
+        self.send("DeductNow", "LOT_BLOCKED", orderId="recalled", lines=lines("MILK", 1), lots=[{"lot": "L1"}])
+        [lot] = self.read("ListLots", recalledOnly=True)["lots"]
+        self.test.assertEqual((lot["lot"], lot["expiresAt"][:19]), ("L1", "2099-03-31T22:00:00"))
+        rows = self.read("ListLotStock", sku="MILK")["rows"]
+        self.test.assertEqual(
+            [(row["state"], row["quantity"]) for row in rows], [("RECALLED", "3"), ("AVAILABLE", "6")]
+        )
+        rows = self.read("TraceLot", sku="MILK", lot="L1")["rows"]
+        self.test.assertEqual([(row["op"], row.get("orderId", "")) for row in rows], [("SET", ""), ("DEDUCT", "milk")])
+        self.send("UnblockLot", sku="MILK", lot="L1")
+        self.send("SetPolicy", sku="MILK", lotsRequired=True)
+        self.send("DeductNow", "LOT_REQUIRED", orderId="unnamed", lines=lines("MILK", 1))
+        self.send("SetPolicy", sku="MILK", lotsRequired=False)  # false is stated, and not omitted
+        self.send("DeductNow", orderId="rest", lines=lines("MILK", 9))
+
     def events(self):
         self.send("SetStock", sku="LAST", warehouse=2, onHand="1")
         self.send("DeductNow", orderId="last", lines=lines("LAST", 1, warehouse=2))
@@ -173,6 +196,7 @@ def run(test, *command):
         shelf.complete_feed,
         shelf.flash_sale,
         shelf.pools,
+        shelf.lots,
         shelf.events,
     ):
         with test.subTest(case.__name__):

@@ -44,8 +44,14 @@ def fields_of(method, request):
     message = json_format.ParseDict(request, getattr(pb, f"{method}Request")())
     if "resent" in request:
         return [message], {}
-    named = {field.name for field in message.DESCRIPTOR.fields if field.json_name in request}
-    return [], {name: getattr(message, name) for name in named}
+    fields = given_fields(message, request)
+    if "lots" in fields:
+        fields["lots"] = list(map(given_fields, message.lots, request["lots"]))
+    return [], fields
+
+
+def given_fields(message, given):
+    return {field.name: getattr(message, field.name) for field in message.DESCRIPTOR.fields if field.json_name in given}
 
 
 def answer(result):
