@@ -33,7 +33,12 @@ RELEASED_ENUMS = {
     "ListCountLinesRequest.Which": "hf_count_lines",
 }
 # Requests hold plain arrays of these hand-written structs, which therefore cannot grow.
-INPUTS = {"Line": "hf_line", "NamedLot": "hf_named_lot", "PurchaseLimit": "hf_purchase_limit", "StockKey": "hf_stock_key"}
+INPUTS = {
+    "Line": "hf_line",
+    "NamedLot": "hf_named_lot",
+    "PurchaseLimit": "hf_purchase_limit",
+    "StockKey": "hf_stock_key",
+}
 # The element types of the lists that encode_command.c can write.
 REQUEST_LISTS = {"uint32_t", "hf_named_lot", "hf_purchase_limit"}
 # Every response begins with these, as the released ones do.

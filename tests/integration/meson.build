@@ -49,7 +49,7 @@ gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
   'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
-  'allocation', 'cli_allocation',
+  'allocation', 'cli_allocation', 'lots',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -90,6 +90,9 @@ foreach each : [
     ['released_programs', 600, 2],
     ['released_interfaces', 600, 1],
     ['released_consumers', 600, 1],
+    ['released_lots', 600, 1],
+    ['recall', 240, 1],
+    ['lots', 120, 1],
     ['released_data', 600, 1],
     ['released_secured', 600, 1],
     ['released_repair', 600, 1],
