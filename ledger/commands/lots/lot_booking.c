@@ -185,21 +185,30 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
     bool is_plain_return = posting->op == HISTORY_RETURN && !plan->effect.is_included;
     int64_t exempt =
         is_plain_return ? plan->after.on_hand - posting->stock->record.on_hand : plan->reassignable;
+    int64_t removed = -plan->effect.quantity;
     lot_list_clear(&offsets);
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
         enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
         int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
-        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return) {
+        bool is_late_blocked_sale = plan->effect.is_included && posting->op == HISTORY_DEDUCT &&
+                                    lot_is_blocked(ledger, lots, lot);
+        if (is_late_blocked_sale && inclusion == LOT_NOT_INCLUDED) {
+            /* on_hand falls only by the units that the lot had at the time of the observation. */
+            int64_t matched = clamp(removed, 0, -change.quantity);
+            removed -= matched;
+            exempt += matched;
+        }
+        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_late_blocked_sale) {
             /* Without their blocked lot, these units would be sellable once the shortfall ends. */
             bool must_book = is_plain_return && lot_is_blocked(ledger, lots, lot);
-            offset = limit_reassignment(ledger, posting, after.quantity - lot->balance.quantity,
-                                        must_book, &exempt);
-            lot_balance_add(&after, -offset, ledger_now_ms(ledger));
+            int64_t excess = limit_reassignment(
+                ledger, posting, after.quantity - lot->balance.quantity, must_book, &exempt);
+            lot_balance_add(&after, -excess, ledger_now_ms(ledger));
+            offset += excess;
         }
-        if (plan->effect.is_included && posting->op == HISTORY_DEDUCT &&
-            lot_is_blocked(ledger, lots, lot)) {
+        if (is_late_blocked_sale) {
             /* A deficit takes units out of the lot later, when an arrival makes up for it. */
             int64_t excess = limit_reassignment(
                 ledger, posting, lot->balance.deficit - after.deficit, false, &exempt);

@@ -75,6 +75,14 @@ static const struct fixture_case cases[] = {
             "sell p A=100 lot=BAD occurred=-1h force till => OK ...\n"
             "return o occurred=-1m till => OK ...\n"
             "lots A => BAD=95 GOOD=100 unassigned=5\n"},
+    {"a sale before a feed cannot take blocked units that arrived after it",
+     RECALL "sell o A=100 lot=BAD force => OK ...\n"
+            "wait 2h\n"
+            "set A 100 net-unsellable => OK 100/0 ...\n"
+            "wait 1m\n"
+            "return o => OK ...\n"
+            "sell p A=100 lot=BAD occurred=-1h force till => OK ...\n"
+            "sum A => 200/0 available=105 ...\n"},
     {"an offset sale is not returned in place of blocked units",
      RECALL "reserve o A=200 confirm force => OK ...\n"
             "wait 4h\n"

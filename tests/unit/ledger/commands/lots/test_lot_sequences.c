@@ -206,6 +206,7 @@ static void orders_cannot_make_recalled_units_sellable(void **state)
                               "set A (200|100 net-unsellable|100 lot=GOOD:100|"
                               "200 lot=BAD:100 lot=GOOD:100) => OK 200/...\n"
                               "wait 1h\n"
+                              "(adjust A +100 lot=BAD => OK ...|)\n"
                               "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n";
     for (int seed = 1; seed <= 10 * sequence_count; seed++) {
         struct random_commands random;
