@@ -108,6 +108,22 @@ static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct
     return was_blocked ? observed->lots_counted_ms : observed->lots_ms;
 }
 
+/* Observations do not update the records of empty lots, so that is done here. After an undo, a
+ * deficit can be newer than the observation. */
+static void apply_omission(const struct level_lots *lots, struct level_lot *lot)
+{
+    lot->balance = *lot->stored_empty;
+    lot->has_lost_deficit = false;
+    int64_t stated_ms = stated_by_omission_ms(lots, lot);
+    if (stated_ms > lot->balance.stated_ms) {
+        lot->balance.stated_ms = stated_ms;
+        lot->has_lost_deficit =
+            lot->balance.deficit != 0 &&
+            lot->balance.deficit_ms <= lots->level->record.observed.lots_booked_ms;
+        lot->balance.deficit = lot->has_lost_deficit ? 0 : lot->balance.deficit;
+    }
+}
+
 static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots *lots,
                                         struct bytes id)
 {
@@ -122,16 +138,9 @@ static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots
     }
     balance.lot = id;
     struct level_lot *lot = insert_lot(ledger, lots, balance);
-    /* Observations do not update the records of empty lots, so that is done here. After an undo, a
-     * deficit can be newer than the observation. */
-    int64_t stated_ms = stated_by_omission_ms(lots, lot);
-    if (stated_ms > lot->balance.stated_ms) {
-        lot->balance.stated_ms = stated_ms;
-        lot->has_lost_deficit =
-            lot->balance.deficit != 0 &&
-            lot->balance.deficit_ms <= lots->level->record.observed.lots_booked_ms;
-        lot->balance.deficit = lot->has_lost_deficit ? 0 : lot->balance.deficit;
-    }
+    lot->stored_empty = record_cache_allocate(&ledger->cache, sizeof *lot->stored_empty);
+    *lot->stored_empty = lot->balance;
+    apply_omission(lots, lot);
     return lot;
 }
 
@@ -152,8 +161,8 @@ void level_lots_set_date(struct level_lots *lots, struct level_lot *lot,
     lot->record.expires = named->expires;
     lot->record.expires_ms = lot_expiry_ms(named->expires, named->expires_ms);
     lot->is_record_changed = true;
-    if (!lot->has_record) { /* no observation can have listed it */
-        lot->balance.stated_ms = stated_by_omission_ms(lots, lot);
+    if (lot->stored_empty != NULL && !lot->is_balance_changed) {
+        apply_omission(lots, lot); /* by this date, the lot may have been blocked */
     }
     while (*link != lot) {
         link = &(*link)->next;
@@ -198,6 +207,9 @@ static void save_lot(struct ledger *ledger, struct stock_key level, struct level
         write_balance(ledger, value, lot->balance);
         ledger_overwrite(ledger, ledger_key_empty_lot(&key, level, lot->balance.lot),
                          buffer_bytes(value));
+    }
+    if (lot->is_balance_changed) {
+        lot->stored_empty = NULL;
     }
     lot->is_record_changed = false;
     lot->is_balance_changed = false;

@@ -13,6 +13,8 @@
 struct level_lot {
     struct level_lot *next;
     struct lot_balance balance;
+    /* If the lot was loaded as empty and not saved since: the balance as it is in the store. */
+    struct lot_balance *stored_empty;
     struct lot_record record;
     bool has_record;
     bool is_record_changed;

@@ -20,6 +20,12 @@ static const struct fixture_case cases[] = {
                                                               "lots A => NEW=9 unassigned=1\n"
                                                               "set A 10 by-lot => OK ...\n"
                                                               "lots A => unassigned=10\n"},
+    {"a feed did not state a provisional lot that turns out to have been expired",
+     TWO_LOTS "adjust A@2 -1 force lot=X => OK ...\n"
+              "set A 10 lot=NEW:5 lot=OLD:5 => OK ...\n"
+              "wait 1m\n"
+              "adjust A +4 lot=X:4:1h occurred=-90m => OK ...\n"
+              "lots A => NEW=5 OLD=5 X=4\n"},
     {"by_lot does not give lots to a stock level that has none",
      "set A 5 by-lot => OK 5/0 v1\n"
      "reserve o A=1 after=2002-01-31 => OK ACTIVE\n"},
