@@ -92,7 +92,7 @@ void limits_wait_or_refuse(struct ledger *ledger, const struct ledger_command *c
     if (result->verdict == LEDGER_AWAITS_APPROVAL) {
         ledger_add_pending(ledger, command, slot, ledger->excess.change, result);
     }
-    if (command->kind == LEDGER_MARK_STOCK) {
+    if (command->kind == LEDGER_MARK_STOCK || command->kind == LEDGER_ADJUST_STOCK) {
         ledger_result_stock(result, command, slot);
     }
 }

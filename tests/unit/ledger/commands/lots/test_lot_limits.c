@@ -25,6 +25,11 @@ static const struct fixture_case cases[] = {
             "undo i actor=tom => AWAITS_APPROVAL #2\n"
             "approve 2 actor=mia => OK ...\n"
             "lots A => BAD=95 GOOD=103\n"},
+    {"an adjustment that waits because of its lot shows the stock level",
+     RECALL "set A 200 => OK ...\n"
+            "wait 1m\n"
+            "adjust A -4 lot=BAD occurred=-1h actor=tom => OK ...\n"
+            "adjust A -4 lot=BAD occurred=-1h actor=tom => AWAITS_APPROVAL #1 200/0 ...\n"},
     {"a count that moves units between lots needs a second person",
      RECALL "open c => OK ...\n"
             "submit c A=200 lot=GOOD:200 actor=tom => OK ...\n"
