@@ -97,7 +97,8 @@ static bool compare_balance(const struct comparison *run, const struct stocked_l
     for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &actual);) {
         if (bytes_equal(actual.lot, expected->lot)) {
             return SAME(quantity) && SAME(marked) && SAME(pinned) && SAME(deficit) &&
-                   SAME_TIME(deficit_ms) && SAME_TIME(arrived_ms) &&
+                   SAME_TIME(deficit_ms) && SAME_TIME(arrived_ms) && SAME(unsettled_marks) &&
+                   SAME_TIME(unsettled_ms) &&
                    same(run, "stated_ms", lesser(expected->stated_ms, lots_ms),
                         lesser(times_from_stored(run->model, actual.stated_ms), lots_ms));
         }

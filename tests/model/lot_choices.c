@@ -102,7 +102,8 @@ static void pick_unnamed(struct picker *picker, const struct moved *by)
         pick(picker, MARKED_BLOCKED);
         pick(picker, MARKED);
     }
-    if (by->on_hand < 0) {
+    if (by->on_hand < 0 && picker->missing > 0) {
+        picker->model->considered_lots = picker->corrections;
         pick(picker, OWN_PINS);
         pick(picker, SELLABLE_THEN);
     }
@@ -132,7 +133,9 @@ static void ship(struct picker *picker, const struct booking *booking, struct lo
     item.pinned = -lesser(own, item.quantity);
     lots_add(picker->model, booking->by.line_lots, item);
     lot->balance.pinned += item.pinned;
-    lots_store_balance(picker->model, LEVEL_OF(booking), lot);
+    if (item.pinned != 0) {
+        lots_store_balance(picker->model, LEVEL_OF(booking), lot);
+    }
 }
 
 struct bytes lots_choose_leaving(struct model *model, const struct booking *booking)
@@ -144,6 +147,7 @@ struct bytes lots_choose_leaving(struct model *model, const struct booking *book
                             .outcome = movements_foresee(model, booking),
                             .line = by->line_lots != NULL ? *by->line_lots : NO_LOTS};
     struct lot_units item;
+    model->considered_lots = NO_LOTS;
     picker.picked = lots_take_named(model, booking->command, level, level, units);
     picker.missing = units - lots_quantity(picker.picked);
     require_names(model, booking, picker.missing);
@@ -276,6 +280,7 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
     const struct level line = {booking->sku,
                                origin != NULL ? origin->warehouse : booking->warehouse};
     struct bytes chosen = NO_LOTS;
+    model->considered_lots = origin != NULL ? *origin->lots : NO_LOTS;
     if (command->kind != LEDGER_TRANSFER) {
         chosen = lots_take_named(model, command, line, LEVEL_OF(booking), booking->by.on_hand);
     }

@@ -23,9 +23,19 @@ enum lot_sight lots_sight(const struct shelf *shelf, const struct lot *lot,
                                                                                   : SAW_TOTAL;
 }
 
-static bool moves_all_marks(const struct booking *booking, const struct outcome *outcome)
+/* Returns whether a later observation has stated or removed marks, and so changed the effect. */
+static bool were_marks_seen(const struct shelf *shelf, const struct booking *booking,
+                            const struct outcome *outcome)
 {
-    return outcome->effect.marked == booking->by.damaged + booking->by.inspection;
+    const struct stock_observed *observed = &shelf->stock.observed;
+    const int64_t changes[MARKS] = {booking->by.damaged, booking->by.inspection};
+    bool were_seen = false;
+    for (int i = 0; i < MARKS; i++) {
+        were_seen |= changes[i] != 0 && outcome->time_ms <= observed->marks[i].stated_ms;
+        were_seen |= observed->marks[i].assumed < 0 && outcome->time_ms <= observed->assumed_ms;
+    }
+    return were_seen && outcome->effect.was_seen &&
+           outcome->effect.marked != changes[DAMAGED] + changes[INSPECTION];
 }
 
 static struct lot_balance moved_balance(const struct shelf *shelf, const struct booking *booking,
@@ -42,13 +52,48 @@ static struct lot_balance moved_balance(const struct shelf *shelf, const struct 
             lesser(outcome->time_ms, balance.quantity != 0 ? balance.arrived_ms : INT64_MAX);
     }
     balance.deficit -= repaid;
-    balance.marked += moves_all_marks(booking, outcome) ? change.marked : 0;
+    if (outcome->time_ms <= lesser(balance.unsettled_ms, shelf->now_ms - 1)) {
+        balance.marked += balance.unsettled_marks;
+        balance.unsettled_marks = 0;
+    }
+    balance.marked +=
+        change.marked > 0 && were_marks_seen(shelf, booking, outcome) ? 0 : change.marked;
     lots_set_quantity(&balance, balance.quantity + units - repaid, shelf->now_ms);
     return balance;
 }
 
-int64_t lots_foresee(const struct model *model, const struct booking *booking,
-                     struct outcome *outcome)
+/* Returns how the `left_out` part of the movement changes what was added to the observed figure. */
+static int64_t change_of_added_units(struct model *model, const struct booking *booking,
+                                     const struct outcome *outcome, struct bytes left_out,
+                                     int64_t explained)
+{
+    const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
+    bool is_net = (now.observed.net_of & NET_OF_UNSELLABLE) != 0;
+    struct moved later;
+    lots_moved_since(model, LEVEL_OF(booking), stock_basis_ms(&now), observations_here(model),
+                     &later);
+    lots_add_all(model, &model->considered_lots, later.lots);
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), model->considered_lots);
+    struct lot_units change;
+    int64_t units = 0;
+    FOR_EACH_LOT (change, left_out) {
+        const struct lot_balance *before = &lots_on(&shelf, change.lot)->balance;
+        const struct lot_balance after = moved_balance(&shelf, booking, outcome, change);
+        units +=
+            is_net ? lots_unmarked_before(&after, later.lots) -
+                         lots_unmarked_before(before, later.lots)
+                   : lots_units_before(&after, later.lots) - lots_units_before(before, later.lots);
+    }
+    /* A feed by lot may have reported the arriving units as an unassigned surplus. */
+    int64_t surplus = is_net ? 0 : balance_of(&now).quantity - later.on_hand;
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        surplus -= lots_units_before(&shelf.lots.items[i].balance, later.lots);
+    }
+    lots_free(&shelf);
+    return units - greater(lesser(units, lesser(explained, surplus)), 0);
+}
+
+int64_t lots_foresee(struct model *model, const struct booking *booking, struct outcome *outcome)
 {
     if (!outcome->effect.was_seen) {
         return 0;
@@ -57,25 +102,22 @@ int64_t lots_foresee(const struct model *model, const struct booking *booking,
     int64_t unassigned = shelf.stock.on_hand - shelf.stock.in_lots;
     int64_t explained =
         limits_explain(&shelf.stock.allowance, booking->by.on_hand, outcome->time_ms);
-    int64_t unseen = 0;
+    struct bytes left_out = NO_LOTS;
     struct lot_units change;
     outcome->reassignable = greater(explained, booking->by.on_hand > 0 ? unassigned : -unassigned);
+    lots_add_all(model, &model->considered_lots, booking->by.lots);
     FOR_EACH_LOT (change, booking->by.lots) {
         const struct lot *lot = lots_on(&shelf, change.lot);
-        const struct lot_balance after = moved_balance(&shelf, booking, outcome, change);
         if (booking->op == HISTORY_DEDUCT && lots_is_blocked(&shelf, lot)) {
             outcome->reassignable = explained;
         }
-        bool is_unseen = lots_sight(&shelf, lot, outcome) == SAW_NOTHING;
-        unseen += is_unseen ? after.quantity - lot->balance.quantity : 0;
-        unseen -= was_subtracted(&shelf, lot) ? after.marked - lot->balance.marked : 0;
+        if (was_subtracted(&shelf, lot) || lots_sight(&shelf, lot, outcome) == SAW_NOTHING) {
+            lots_append(model, &left_out, change);
+        }
     }
     lots_free(&shelf);
-    /* A feed by lot may have reported the arriving units as an unassigned surplus. */
-    if ((shelf.stock.observed.net_of & NET_OF_UNSELLABLE) == 0) {
-        unseen -= greater(lesser(unseen, lesser(explained, unassigned)), 0);
-    }
-    return unseen;
+    return left_out.len != 0 ? change_of_added_units(model, booking, outcome, left_out, explained)
+                             : 0;
 }
 
 /* Spends the allowance on a change of a lot that leaves on_hand as it is. If may_ignore is set,
@@ -122,13 +164,15 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
             ignored += excess;
         }
         lots_store_balance(model, shelf.level, lot);
+        outcome->observed.lossy_lot_observations += lot->has_lost_deficit;
         if (ignored != 0) {
             lots_append(model, &corrections,
                         (struct lot_units){.lot = lot->id, .quantity = -ignored});
         }
     }
-    if (!moves_all_marks(booking, outcome)) {
-        lots_forget_marks(model, shelf.level, -outcome->effect.marked);
+    if (were_marks_seen(&shelf, booking, outcome)) {
+        outcome->observed.lossy_lot_observations +=
+            lots_forget_marks(model, shelf.level, model->considered_lots, -outcome->effect.marked);
     }
     lots_report(model, shelf.level, booking->by.lots);
     lots_free(&shelf);

@@ -77,12 +77,16 @@ static void set_balance(const struct shelf *shelf, struct lot *lot,
     *balance = stocked != NULL ? stocked->balance : (struct lot_balance){.lot = lot->id};
     balance->stated_ms = lesser(balance->stated_ms, observed->lots_ms);
     /* An observation also states the empty lots that it omits. */
-    int64_t omitted_ms = lots_was_blocked_since(shelf, lot, observed->lots_ms)
+    bool was_recalled = lot->record.recalled_ms <= observed->lots_booked_ms &&
+                        observed->lots_ms < lot->record.unblocked_ms;
+    int64_t omitted_ms = was_recalled || lots_was_blocked_at(shelf, lot, observed->lots_booked_ms)
                              ? observed->lots_counted_ms
                              : observed->lots_ms;
     if (balance->quantity == 0 && balance->pinned == 0 && balance->stated_ms < omitted_ms) {
         balance->stated_ms = omitted_ms;
-        balance->deficit = 0;
+        lot->has_lost_deficit =
+            balance->deficit != 0 && balance->deficit_ms <= observed->lots_booked_ms;
+        balance->deficit *= !lot->has_lost_deficit;
     }
 }
 
@@ -187,6 +191,7 @@ void lots_store_balance(struct model *model, struct level level, const struct lo
     *stocked = (struct stocked_lot){state_text(model, level.sku), level.warehouse, lot->balance};
     stocked->balance.lot = state_text(model, lot->id);
     stocked->balance.deficit_ms *= lot->balance.deficit != 0;
+    stocked->balance.unsettled_ms *= lot->balance.unsettled_marks != 0;
 }
 
 void lots_store_records(struct model *model, const struct shelf *shelf)
@@ -219,17 +224,48 @@ void lots_set_quantity(struct lot_balance *balance, int64_t quantity, int64_t no
     balance->deficit = within_limit(balance->deficit + greater(-quantity, 0));
     balance->deficit_ms = quantity < 0 ? now_ms : balance->deficit_ms;
     balance->quantity = between(0, quantity, LIMIT_QUANTITY);
-    balance->marked = between(0, balance->marked, balance->quantity);
+    int64_t fitting = between(0, balance->marked, balance->quantity);
+    balance->unsettled_marks = within_limit(balance->unsettled_marks + balance->marked - fitting);
+    balance->unsettled_ms = balance->marked != fitting ? now_ms : balance->unsettled_ms;
+    balance->marked = fitting;
 }
 
-void lots_forget_marks(struct model *model, struct level level, int64_t units)
+int64_t lots_units_before(const struct lot_balance *balance, struct bytes later)
 {
-    for (uint32_t i = 0; i < model->stocked_lots.count; i++) {
-        struct stocked_lot *stocked = &model->stocked_lots.items[i];
-        if (is_in(stocked, level)) {
-            stocked->balance.marked -= between(0, units, stocked->balance.marked);
+    int64_t units = balance->quantity - balance->deficit - lots_item(later, balance->lot).quantity;
+    return between(0, units, LIMIT_QUANTITY);
+}
+
+int64_t lots_unmarked_before(const struct lot_balance *balance, struct bytes later)
+{
+    int64_t marks =
+        balance->marked + balance->unsettled_marks - lots_item(later, balance->lot).marked;
+    return greater(lots_units_before(balance, later) - greater(marks, 0), 0);
+}
+
+void lots_drop_marks(struct lot_balance *balance, int64_t units)
+{
+    if (units > 0) {
+        balance->marked -= lesser(units, balance->marked);
+        balance->unsettled_marks = lesser(balance->unsettled_marks, 0);
+    }
+}
+
+int64_t lots_forget_marks(struct model *model, struct level level, struct bytes others,
+                          int64_t units)
+{
+    struct shelf shelf = lots_load(model, level, others);
+    int64_t lost = 0;
+    for (uint32_t i = 0; units > 0 && i < shelf.lots.count; i++) {
+        struct lot *lot = &shelf.lots.items[i];
+        if (lot->balance.marked > 0 || lot->balance.unsettled_marks > 0) {
+            lots_drop_marks(&lot->balance, units);
+            lots_store_balance(model, level, lot);
+            lost += lot->has_lost_deficit;
         }
     }
+    lots_free(&shelf);
+    return lost;
 }
 
 void lots_sum(const struct model *model, struct level level, int64_t time_ms,

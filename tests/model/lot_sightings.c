@@ -4,33 +4,35 @@
  */
 #include "lots.h"
 
-static bool sum_later_movements(struct model *model, const struct stock *stock,
-                                struct sighting *sighting)
+bool lots_moved_since(struct model *model, struct level level, int64_t time_ms,
+                      struct row_link from, struct moved *sum)
 {
+    const struct stock *stock = state_stock(model, level.sku, level.warehouse);
     uint32_t first;
-    if (stock == NULL || state_stock_now(stock)->has_lots == 0) {
-        return true;
-    }
-    if (!observations_first_after(model, stock, sighting->time_ms, sighting->from, &first)) {
+    *sum = (struct moved){0};
+    if (!observations_first_after(model, stock, time_ms, from, &first)) {
         return false;
     }
     for (uint32_t i = first; i < stock->changes.count; i++) {
         const struct history_record *row = &stock->changes.items[i].row;
         if (!observations_corrects(row) && row->op != HISTORY_BLOCKED_SALE &&
-            (row->occurred_ms == 0 || row->occurred_ms > sighting->time_ms)) {
-            lots_add_all(model, &sighting->later_lots, row->lots);
+            (row->occurred_ms == 0 || row->occurred_ms > time_ms)) {
+            sum->on_hand += observations_change(row).on_hand;
+            lots_add_all(model, &sum->lots, row->lots);
         }
     }
-    return lots_length(sighting->later_lots) <= LIMIT_LISTED_LOTS;
+    if (lots_length(sum->lots) > LIMIT_LISTED_LOTS) {
+        *sum = (struct moved){0};
+        return false;
+    }
+    return true;
 }
 
 static struct shelf load_observed(struct model *model, const struct ledger_command *command,
                                   struct level level, const struct sighting *sighting)
 {
-    struct bytes involved = sighting->lots;
     struct lot_units stated;
-    lots_add_all(model, &involved, sighting->later_lots);
-    struct shelf shelf = lots_load(model, level, involved);
+    struct shelf shelf = lots_load(model, level, sighting->involved_lots);
     FOR_EACH_LOT (stated, sighting->lots) {
         lots_introduce(model, command, &shelf, &stated);
     }
@@ -61,9 +63,8 @@ static int64_t blocked_units_then(const struct shelf *shelf, const struct sighti
     int64_t units = 0;
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
         const struct lot *lot = &shelf->lots.items[i];
-        const struct lot_units later = lots_item(sighting->later_lots, lot->id);
         if (lots_was_blocked_at(shelf, lot, sighting->time_ms)) {
-            units += greater(lots_unmarked(lot) - (later.quantity - later.marked), 0);
+            units += lots_unmarked_before(&lot->balance, sighting->later_lots);
         }
     }
     return units;
@@ -76,8 +77,7 @@ static int64_t omitted_units(const struct shelf *shelf, const struct sighting *s
     int64_t omitted = 0;
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
         const struct lot *lot = &shelf->lots.items[i];
-        int64_t later = lots_item(sighting->later_lots, lot->id).quantity;
-        int64_t then = between(0, lot->balance.quantity - later, LIMIT_QUANTITY);
+        int64_t then = lots_units_before(&lot->balance, sighting->later_lots);
         in_lots_then += then;
         omitted += is_stated(shelf, lot, sighting) ? 0 : then;
     }
@@ -115,9 +115,13 @@ bool lots_measure(struct model *model, const struct ledger_command *command, str
     if (!sighting->is_by_lot && (sighting->net_of & NET_OF_UNSELLABLE) == 0) {
         return true;
     }
-    if (!sum_later_movements(model, state_stock(model, level.sku, level.warehouse), sighting)) {
+    struct moved later = {0};
+    if (state_record(model, level.sku, level.warehouse).has_lots != 0 &&
+        !lots_moved_since(model, level, sighting->time_ms, sighting->from, &later)) {
         return false;
     }
+    sighting->later_lots = sighting->involved_lots = later.lots;
+    lots_add_all(model, &sighting->involved_lots, sighting->lots);
     struct shelf shelf = load_observed(model, command, level, sighting);
     int64_t left_out = sighting->is_by_lot ? omitted_units(&shelf, sighting)
                                            : blocked_units_then(&shelf, sighting);
@@ -144,6 +148,7 @@ void lots_observe(struct model *model, const struct ledger_command *command, str
             lot->balance.deficit = 0;
             lots_set_quantity(&lot->balance, stated_quantity(lot, sighting), model->time_ms);
             lots_store_balance(model, level, lot);
+            observed->lossy_lot_observations += lot->has_lost_deficit;
             is_lossy = is_lossy || before.stated_ms < observed->lots_ms ||
                        before.deficit != lot->balance.deficit ||
                        before.marked != lot->balance.marked;
@@ -151,7 +156,10 @@ void lots_observe(struct model *model, const struct ledger_command *command, str
     }
     stock->has_lots = 1;
     observed->lossy_lot_observations += is_lossy;
-    observed->lots_ms = greater(sighting->time_ms, overrules ? 0 : observed->lots_ms);
+    if (overrules || observed->lots_ms <= sighting->time_ms) {
+        observed->lots_ms = sighting->time_ms;
+        observed->lots_booked_ms = model->time_ms;
+    }
     if (command->kind == LEDGER_POST_COUNT) {
         observed->lots_counted_ms = sighting->time_ms;
     }
@@ -234,17 +242,18 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
         withdrawn->verdict = LEDGER_TIME_OUT_OF_RANGE;
         return;
     }
-    struct shelf shelf = lots_load(model, LEVEL_OF(stock), corrections);
     withdrawn->involved_lots = corrections;
     withdrawn->by.lots = lots_without_zeros(model, lots_negated(model, corrections));
-    withdrawn->is_incomplete = may_have_omitted(model, shelf.level, seen, withdrawn) ||
-                               shelf.stock.observed.lossy_lot_observations !=
+    withdrawn->is_incomplete = may_have_omitted(model, LEVEL_OF(stock), seen, withdrawn) ||
+                               state_stock_now(stock)->observed.lossy_lot_observations !=
                                    withdrawn->oldest.before.lossy_lot_observations;
+    struct shelf shelf = lots_load(model, LEVEL_OF(stock), withdrawn->involved_lots);
     for (uint32_t i = 0; i < shelf.lots.count; i++) {
         const struct lot_balance *balance = &shelf.lots.items[i].balance;
         int64_t change = lots_item(withdrawn->by.lots, balance->lot).quantity;
         remaining += balance->quantity + change > 0 || balance->pinned > 0;
         withdrawn->is_incomplete |= change > 0 ? balance->deficit > 0 : -change > balance->quantity;
+        withdrawn->is_incomplete |= shelf.lots.items[i].has_lost_deficit;
         withdrawn->size = farther_from_zero(withdrawn->size, change);
     }
     withdrawn->verdict = remaining > LIMIT_LEVEL_LOTS ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
@@ -261,9 +270,9 @@ void lots_undo(struct model *model, struct level level, const struct withdrawn *
         balance->deficit -= repaid;
         balance->stated_ms = lesser(balance->stated_ms, withdrawn->stock.observed.lots_ms);
         lots_set_quantity(balance, balance->quantity + change - repaid, model->time_ms);
+        lots_drop_marks(balance, -withdrawn->by.damaged - withdrawn->by.inspection);
         lots_store_balance(model, level, &shelf.lots.items[i]);
     }
-    lots_forget_marks(model, level, -withdrawn->by.damaged - withdrawn->by.inspection);
     lots_report(model, level, withdrawn->by.lots);
     lots_free(&shelf);
 }

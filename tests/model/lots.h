@@ -73,6 +73,7 @@ struct lot {
     struct lot_balance balance;
     bool exists;
     bool has_new_record;
+    bool has_lost_deficit; /* the stored balance has one, which an observation has replaced */
 };
 
 struct shelf {
@@ -99,9 +100,15 @@ bool lots_is_short_dated(const struct shelf *shelf, const struct lot *lot);
 bool lots_was_blocked_at(const struct shelf *shelf, const struct lot *lot, int64_t time_ms);
 bool lots_was_blocked_since(const struct shelf *shelf, const struct lot *lot, int64_t time_ms);
 int64_t lots_unmarked(const struct lot *lot);
-/* A negative quantity becomes a deficit. */
+/* A negative quantity becomes a deficit, and marks that do not fit become unsettled. */
 void lots_set_quantity(struct lot_balance *balance, int64_t quantity, int64_t now_ms);
-void lots_forget_marks(struct model *model, struct level level, int64_t units);
+/* These two return what the lot had before the `later` movements. */
+int64_t lots_units_before(const struct lot_balance *balance, struct bytes later);
+int64_t lots_unmarked_before(const struct lot_balance *balance, struct bytes later);
+void lots_drop_marks(struct lot_balance *balance, int64_t units);
+/* Takes `units` marks from each lot that lots_load finds. Returns the number of lost deficits. */
+int64_t lots_forget_marks(struct model *model, struct level level, struct bytes others,
+                          int64_t units);
 /* Sets the totals in `stock`, from its marks and policies. */
 void lots_sum(const struct model *model, struct level level, int64_t time_ms,
               struct stock_record *stock);
@@ -159,8 +166,7 @@ enum lot_sight { SAW_NOTHING, SAW_TOTAL, SAW_LOT };
 enum lot_sight lots_sight(const struct shelf *shelf, const struct lot *lot,
                           const struct outcome *outcome);
 /* Sets outcome->reassignable. Returns the moved units that the observation had left out. */
-int64_t lots_foresee(const struct model *model, const struct booking *booking,
-                     struct outcome *outcome);
+int64_t lots_foresee(struct model *model, const struct booking *booking, struct outcome *outcome);
 /* Changes the balances, and returns the corrections for what was not applied. */
 struct bytes lots_move(struct model *model, const struct booking *booking, struct outcome *outcome);
 /* Judges a departure after its rows are written. */
@@ -176,6 +182,10 @@ void lots_fit_pins(struct model *model, struct order_line *line);
 
 /* ---- lot_sightings.c ---- */
 
+/* Sums on_hand and the lots of the later movements. If they are unknown, sets zeros and returns
+ * false. */
+bool lots_moved_since(struct model *model, struct level level, int64_t time_ms,
+                      struct row_link from, struct moved *sum);
 /* Completes a measured observation. Returns false if the history no longer tells its lots. */
 bool lots_measure(struct model *model, const struct ledger_command *command, struct level level,
                   struct sighting *sighting);

@@ -212,7 +212,8 @@ static void book(struct model *model, const struct ledger_command *command, stru
     }
     now.allowance.used = 0;
     const struct level level = {sku, warehouse};
-    lots_forget_marks(model, level, -plan->change.damaged - plan->change.inspection);
+    now.observed.lossy_lot_observations += lots_forget_marks(
+        model, level, sighting->involved_lots, -plan->change.damaged - plan->change.inspection);
     if (sighting->is_by_lot) {
         lots_observe(model, command, level, sighting, plan->changes, &now);
     }

@@ -209,7 +209,8 @@ struct sighting {
     bool is_by_lot;
     struct bytes lots;
     /* The results of lots_measure: */
-    struct bytes later_lots; /* the sums of the later movements */
+    struct bytes later_lots;    /* the sums of the later movements */
+    struct bytes involved_lots; /* stated, or moved later */
     struct bytes lot_changes;
     int64_t largest_lot_change;
     int64_t more_blocked;
@@ -447,6 +448,7 @@ struct model {
     struct bytes named_lots;
     ARRAY_OF(struct ledger_line) served_lines; /* those that have taken their named lots */
     struct bytes reported_lots;
+    struct bytes considered_lots; /* those that the current movement has looked at */
     struct ledger_failed_line lot_refusal;
     struct stock_allowance first_allowance; /* of the stock level that an arrival creates */
     bool in_batch;

@@ -229,6 +229,7 @@ static void fix_observed(const struct leap *rewind, struct stock_observed *obser
     fix(rewind, &observed->skipped_ms);
     fix(rewind, &observed->assumed_ms);
     fix(rewind, &observed->lots_ms);
+    fix(rewind, &observed->lots_booked_ms);
     fix(rewind, &observed->lots_counted_ms);
     fix(rewind, &observed->marks[DAMAGED].stated_ms);
     fix(rewind, &observed->marks[INSPECTION].stated_ms);
@@ -340,6 +341,7 @@ static void fix_lots(struct model *model, const struct leap *rewind)
         struct lot_balance *balance = &model->stocked_lots.items[i].balance;
         fix(rewind, &balance->deficit_ms);
         fix(rewind, &balance->stated_ms);
+        fix(rewind, &balance->unsettled_ms);
         fix(rewind, &balance->arrived_ms);
     }
     lots_refresh_later(model, (struct bytes){0});
