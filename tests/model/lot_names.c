@@ -109,7 +109,9 @@ void lots_introduce(struct model *model, const struct ledger_command *command, s
     bool finds_units = command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_SUBMIT_COUNT ||
                        command->kind == LEDGER_RECEIVE_TRANSFER ||
                        (command->kind == LEDGER_ADJUST_STOCK && command->quantity > 0);
-    if (lot->exists && (named->expires == 0 || named->expires == lot->record.expires)) {
+    bool is_first_receipt = finds_units && lot->record.is_provisional != 0;
+    if (lot->exists && !is_first_receipt &&
+        (named->expires == 0 || named->expires == lot->record.expires)) {
         return;
     }
     if (lot->exists ? lot->record.is_provisional == 0 : !finds_units && !command->force) {

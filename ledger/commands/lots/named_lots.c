@@ -100,7 +100,8 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
                       "there is no " LOT_FORMAT
                       "; check its name, or create it with: holdfast lot put",
                       LOT_ARGUMENTS(level.sku, named->lot));
-    } else if (is_new || (record->is_provisional != 0 && named->expires != 0)) {
+    } else if (is_new ||
+               (record->is_provisional != 0 && (named->expires != 0 || introduces_lots(command)))) {
         level_lots_set_date(lots, lot, named);
         record->is_provisional = named->expires == 0 && !introduces_lots(command);
     } else if (named->expires != 0 && named->expires != record->expires) {

@@ -65,6 +65,11 @@ static const struct fixture_case cases[] = {
      "adjust A +1 lot=L:1:-1d => OK ...\n"
      "tick\n"
      "stock A@2 => 5/0 v1 blocked=5\n"},
+    {"only the first receipt dates a provisional lot, so one warehouse cannot block another's",
+     "sell o A=2 lot=L force => OK ...\n"
+     "adjust A +7 lot=L => OK ...\n"
+     "set A@2 1 lot=L:1:-1d => LOT_CONFLICT ...\n"
+     "lot-record A L => undated\n"},
     {"available to promise counts the lots as of the promised date",
      "set A 7 lot=OLD:1:10d lot=NEW:2:20d lot=BAD:4 => OK ...\n"
      "block A BAD => OK existed\n"
