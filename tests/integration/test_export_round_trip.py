@@ -3,6 +3,7 @@
 
 import collections
 import csv
+import datetime
 import json
 import os
 import pathlib
@@ -115,7 +116,28 @@ def random_commands(seed: int, count: int) -> Iterator[str]:
         yield draw.choice(obstacles if step > count * 0.8 or draw.random() < 0.05 else usual + usual[:1] * 4)
 
 
+def random_lot_commands(seed: int, count: int) -> Iterator[str]:
+    """Mixes commands for lots into random_commands. Lot L0 has expired."""
+    draw = random.Random(seed)  # noqa: S311
+    for step, command in enumerate(random_commands(seed, count)):
+        yield command
+        sku, number = draw.choice("ABC"), draw.randrange(3)
+        level = f"{sku} --warehouse {draw.randint(1, 2)}"
+        expires = datetime.datetime.now(datetime.UTC).date() + datetime.timedelta(days=20 * number - 10)
+        receipt = f"stock adjust {level} +4 --reason RECEIVE --lot L{number} --expires {expires}"
+        others = [
+            f"stock mark {level} 1 --as {draw.choice(['damaged', 'inspection'])} --lot L{number} --force",
+            f"transfer ship lots{step} {sku}=2@1 --to 2 --lot L{number}={draw.randint(1, 2)}",
+            f"transfer ship lots{step} {sku}=1@1 --to 2 --from damaged",
+            f"lot {draw.choice(['block', 'unblock'])} {sku} L{number}",
+            f"stock policy {level} {draw.choice(['--min-shelf-life 15d', '--shipping-window 15d', '--lots-required'])}",
+        ]
+        yield draw.choice([receipt, receipt, *others])
+
+
 class RoundTrip(CommandCase):
+    maxDiff = None
+
     def copy(self, source: Ledger, *options: str, names: Sequence[str] = EXPORTS) -> Ledger:
         """Also checks that the dry run agrees, and that a second import changes nothing."""
         files = source.export(*options)
@@ -264,6 +286,17 @@ class RoundTrip(CommandCase):
                     run = harness.holdfast(*shlex.split(command), endpoints=source.endpoints)
                     self.assertIn(run.returncode, (DONE, REFUSED), (command, run.stderr))
                 self.assertTrue(source.state()["queues"], "no order waits")
+                names = EXPORTS if seed % 2 == 0 else ("stock", "orders", "transfers", "items", "warehouses")
+                self.copy(source, *(["--json"] if seed % 2 else []), names=names)
+
+    def test_random_ledgers_with_lots(self) -> None:
+        for seed in range(SEEDS):
+            with self.subTest(seed=seed):
+                source = Ledger(self)
+                for command in random_lot_commands(seed, 60):
+                    run = harness.holdfast(*shlex.split(command), endpoints=source.endpoints)
+                    self.assertIn(run.returncode, (DONE, REFUSED), (command, run.stderr))
+                self.assertTrue(any(each.get("blocked") for each in source.read("stock", "list")))
                 names = EXPORTS if seed % 2 == 0 else ("stock", "orders", "transfers", "items", "warehouses")
                 self.copy(source, *(["--json"] if seed % 2 else []), names=names)
 

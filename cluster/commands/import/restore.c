@@ -67,9 +67,7 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
     /* This is negative if the blocked lots exceed on_hand. The added units are unassigned. */
     int64_t sellable = STOCK_SELLABLE(stock) - stock->blocked;
     int64_t missing = stock->reserved + need.held - (sellable > 0 ? sellable : 0);
-    /* Lots that exceed on_hand may hide further short-dated units. */
-    int64_t short_dated = stock->short_dated - (stock->unassigned < 0 ? stock->unassigned : 0);
-    int64_t extra_units = stock->reserved + need.held - sellable + short_dated +
+    int64_t extra_units = stock->reserved + need.held - sellable + stock->short_dated +
                           stock->safety_stock + stock->backordered;
     if (need.held <= 0 || missing > need.overcommitted) {
         return 0;
