@@ -2,6 +2,7 @@ package holdfast
 
 import (
 	"context"
+	"reflect"
 	"runtime"
 	"sync"
 	"time"
@@ -131,8 +132,8 @@ func (b *batcher) attempt(ctx context.Context, call *call, token string, reply a
 		// If a batch is refused, one of its calls is at fault and none was executed. Each call then gets its own answer.
 		if w.batch != nil && w.outcome.result != refused {
 			if w.outcome.result == answered {
-				proto.Reset(reply.(proto.Message))
-				proto.Merge(reply.(proto.Message), w.reply)
+				// A shallow copy is enough, because nothing else uses this part of the batch's reply.
+				reflect.ValueOf(reply).Elem().Set(reflect.ValueOf(w.reply).Elem())
 			}
 			return w.outcome
 		}
@@ -266,7 +267,11 @@ func (b *batcher) begin(q *queue, waiters []*waiter) bool {
 
 func (b *batcher) run(ctx context.Context, q *queue, sent *batch) {
 	defer sent.cancel()
-	var items []byte
+	size := 0
+	for _, w := range sent.waiters {
+		size += len(w.item)
+	}
+	items := make([]byte, 0, size)
 	for _, w := range sent.waiters {
 		items = append(items, w.item...)
 	}

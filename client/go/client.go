@@ -33,6 +33,9 @@ import (
 // What a reply may have: a refusal repeats its lines, so it may outgrow the request.
 const mostReplyBytes = 16 << 20
 
+// With a fixed flow-control window, gRPC does not follow each reply with a ping to estimate the bandwidth.
+const windowBytes = 4 << 20
+
 // Options configures a Client. The zero value suits a cluster without TLS or tokens.
 type Options struct {
 	// The timeout of a call, including retries, if its context has no deadline. Default: 10 s.
@@ -123,6 +126,8 @@ func (options *Options) dial(address string) (*grpc.ClientConn, error) {
 		grpc.WithDisableRetry(), // we do it, and say so
 		grpc.WithDisableServiceConfig(),
 		grpc.WithNoProxy(),
+		grpc.WithInitialWindowSize(windowBytes),
+		grpc.WithInitialConnWindowSize(windowBytes),
 		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(mostReplyBytes)),
 		// A machine that is gone closes no connection: it is asked for a sign of life.
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: 10 * time.Second, Timeout: 3 * time.Second}),
