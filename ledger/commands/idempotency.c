@@ -245,6 +245,11 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
     ledger_explain_adjustment(ledger, record, result);
     if (record->has_stock) {
         struct stock_slot slot = {.found = true, .record = record->stock};
+        /* The next read invalidates the record's bytes, into which these SKUs point. */
+        for (uint32_t i = 0; i < record->failed_line_count; i++) {
+            ledger->failed.items[i].sku =
+                record_cache_copy(&ledger->cache, record->failed_lines[i].sku);
+        }
         slot.record.disabled = ledger_is_disabled(ledger, ledger_warehouse(command->warehouse));
         ledger_result_stock(result, command, &slot);
     }
