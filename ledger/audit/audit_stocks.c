@@ -214,7 +214,10 @@ static void check_overcommitted(struct audit_run *run, struct level_totals *tota
             total->overcommitted = missing;
         }
     }
-    if (missing > 0 && missing > total->overcommitted) {
+    /* A late departure is offset after its row if doing so before it would overflow. */
+    bool awaits_offset = row->occurred_ms != 0 && row->lots.len != 0 &&
+                         before.on_hand - after.on_hand > LIMIT_QUANTITY - before.on_hand;
+    if (missing > 0 && missing > total->overcommitted && !awaits_offset) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
                         " leaves on_hand "
