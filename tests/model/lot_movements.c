@@ -141,6 +141,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
     bool is_unseen_return = booking->op == HISTORY_RETURN && !outcome->effect.was_seen;
     struct bytes corrections = NO_LOTS;
     struct lot_units change;
+    int64_t fall = -outcome->effect.quantity;
     if (is_unseen_return) {
         outcome->reassignable = greater(outcome->shown.on_hand - shelf.stock.on_hand, 0);
     }
@@ -152,12 +153,19 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
         bool may_ignore = booking->command->order_id.len != 0 && !(is_unseen_return && is_blocked);
         int64_t ignored = sight == SAW_LOT ? change.quantity : 0;
         lot->balance = moved_balance(&shelf, booking, outcome, change);
-        if (sight == SAW_TOTAL || is_unseen_return) {
+        bool is_seen_blocked_sale =
+            outcome->effect.was_seen && booking->op == HISTORY_DEDUCT && is_blocked;
+        if (is_seen_blocked_sale &&
+            sight == SAW_NOTHING) { /* units that lower on_hand are exempt */
+            outcome->reassignable += between(0, fall, -change.quantity);
+            fall += change.quantity;
+        }
+        if (sight == SAW_TOTAL || is_unseen_return || (is_seen_blocked_sale && sight != SAW_LOT)) {
             ignored = reassign(model, booking, outcome, lot->balance.quantity - before.quantity,
                                may_ignore);
             lots_set_quantity(&lot->balance, lot->balance.quantity - ignored, model->time_ms);
         }
-        if (outcome->effect.was_seen && booking->op == HISTORY_DEDUCT && is_blocked) {
+        if (is_seen_blocked_sale) {
             int64_t excess =
                 reassign(model, booking, outcome, before.deficit - lot->balance.deficit, true);
             lot->balance.deficit += excess;
