@@ -78,6 +78,13 @@ static inline bool lot_was_blocked_since(const struct ledger *ledger, const stru
     return lot_is_blocked(ledger, lots, lot) || lot->record.unblocked_ms > time_ms;
 }
 
+/* Call lot_balance_add afterwards, which sets aside the marks that still do not fit. */
+static inline void lot_balance_settle_marks(struct lot_balance *balance)
+{
+    balance->marked += balance->unsettled_marks;
+    balance->unsettled_marks = 0;
+}
+
 /* Adds a signed change to the quantity. Missing units become a deficit as of now_ms, and marks that
  * do not fit become unsettled. */
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms);

@@ -65,8 +65,7 @@ static struct lot_balance balance_after(const struct ledger *ledger, const struc
         }
     }
     if (movement->is_late && movement->time_ms <= balance.unsettled_ms) {
-        balance.marked += balance.unsettled_marks;
-        balance.unsettled_marks = 0;
+        lot_balance_settle_marks(&balance);
     }
     balance.marked += are_marks_observed(&lots->level->record, plan) ? smaller(change->marked, 0)
                                                                      : change->marked;
@@ -138,12 +137,19 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         has_left_out_lot = has_left_out_lot || is_left_out(lots, lot, plan);
-        /* Orders can make `unassigned` negative themselves, by naming a lot that has no units. */
-        if (posting->op == HISTORY_DEDUCT && lot_is_blocked(ledger, lots, lot)) {
+        /* Any sender can make `unassigned` negative, by naming a lot that has no units. A made-up
+         * return must not block all unassigned units either. */
+        if ((posting->change.on_hand < 0 || posting->op == HISTORY_RETURN) &&
+            lot_is_blocked(ledger, lots, lot)) {
             plan->reassignable = explained;
         }
     }
-    return has_left_out_lot ? change_of_left_out_units(ledger, posting, plan, explained) : 0;
+    int64_t left_out =
+        has_left_out_lot ? change_of_left_out_units(ledger, posting, plan, explained) : 0;
+    /* As far as the movement still changes the quantity, its lots may follow. */
+    plan->reassignable += larger(
+        posting->change.on_hand > 0 ? plan->effect.quantity : -plan->effect.quantity - left_out, 0);
+    return left_out;
 }
 
 /*
@@ -185,22 +191,21 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
     bool is_plain_return = posting->op == HISTORY_RETURN && !plan->effect.is_included;
     int64_t exempt =
         is_plain_return ? plan->after.on_hand - posting->stock->record.on_hand : plan->reassignable;
-    int64_t removed = -plan->effect.quantity;
+    bool is_late_departure = plan->effect.is_included && posting->change.on_hand < 0;
+    /* The ledger may assume that a net figure left out the marked units that depart. */
+    bool is_assumed =
+        !plan->effect.is_included && posting->change.on_hand < smaller(plan->effect.quantity, 0);
+    if (is_assumed) {
+        exempt = larger(-plan->effect.quantity, 0);
+    }
     lot_list_clear(&offsets);
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
         enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
         int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
-        bool is_late_blocked_sale = plan->effect.is_included && posting->op == HISTORY_DEDUCT &&
-                                    lot_is_blocked(ledger, lots, lot);
-        if (is_late_blocked_sale && inclusion == LOT_NOT_INCLUDED) {
-            /* on_hand falls only by the units that the lot had at the time of the observation. */
-            int64_t matched = clamp(removed, 0, -change.quantity);
-            removed -= matched;
-            exempt += matched;
-        }
-        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_late_blocked_sale) {
+        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_assumed ||
+            is_late_departure) {
             /* Without their blocked lot, these units would be sellable once the shortfall ends. */
             bool must_book = is_plain_return && lot_is_blocked(ledger, lots, lot);
             int64_t excess = limit_reassignment(
@@ -208,7 +213,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
             lot_balance_add(&after, -excess, ledger_now_ms(ledger));
             offset += excess;
         }
-        if (is_late_blocked_sale) {
+        if (is_late_departure && lot_is_blocked(ledger, lots, lot)) {
             /* A deficit takes units out of the lot later, when an arrival makes up for it. */
             int64_t excess = limit_reassignment(
                 ledger, posting, lot->balance.deficit - after.deficit, false, &exempt);
@@ -259,6 +264,12 @@ static void check_blocked_lots(struct ledger *ledger, const struct posting *post
                           : "omit expected_at, which would promise its units to customers");
 }
 
+/* Returns the blocked units that exceed the unmarked units on hand. */
+static int64_t missing_blocked_units(const struct stock_record *stock)
+{
+    return larger(stock->blocked - STOCK_SELLABLE(stock), 0);
+}
+
 void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting)
 {
     const struct stock_record *stock = &posting->stock->record;
@@ -274,8 +285,13 @@ void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting)
      * But if the observation left the lot out, the units do leave, and must not be held ones. */
     bool is_unchecked = posting->change.on_hand < 0 && !posting->command->force &&
                         ledger_movement_is_included(ledger, posting->command, stock);
+    int64_t missing = missing_blocked_units(stock);
     int64_t overcommitted = stock_overcommitted(stock);
     ledger_post_movement(ledger, &chosen);
+    if (posting->departure != NULL) {
+        /* Units that leave their block behind are limited like those that leave their marks. */
+        posting->departure->marked += larger(missing_blocked_units(stock) - missing, 0);
+    }
     if (posting->op == HISTORY_DEDUCT || posting->command->expected_at_ms != 0) {
         check_blocked_lots(ledger, &chosen);
     }

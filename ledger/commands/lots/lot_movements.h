@@ -16,7 +16,7 @@ void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting
 struct units_away {
     struct stock_key source;
     int64_t units;
-    int64_t off_the_books; /* those whose departure did not lower the source's quantity */
+    int64_t off_the_books; /* those that would arrive without having left the books */
 };
 
 /* Chooses the lots of arriving units, and counts them in posting->line_lots (lot_arrivals.c). */

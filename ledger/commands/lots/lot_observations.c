@@ -164,7 +164,7 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     struct level_lots *lots = ledger_load_lots(ledger, level);
     struct stock_observed *observed = &level->record.observed;
     int64_t time_ms = observation->time_ms;
-    level_lots_forget_marks(lots, -STOCK_UNSELLABLE(&observation->change));
+    level_lots_forget_marks(lots, -observation->marks_change);
     if (!observation->is_by_lot) {
         return;
     }

@@ -48,6 +48,20 @@ static bool moved_omitted_lot(const struct lot_undo *undo, struct level_lots *lo
     return false;
 }
 
+/* Returns whether the import has stated or removed marks. The undo restores their number, but not
+ * their lots. */
+static bool restores_marks(const struct stock_record *stock, const struct withdrawal *withdrawal)
+{
+    bool were_observed = false;
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        const struct mark_state *now = &stock->observed.marks[i];
+        const struct mark_state *restored = &withdrawal->observed.marks[i];
+        were_observed = were_observed || now->stated_ms != restored->stated_ms ||
+                        now->assumed != restored->assumed;
+    }
+    return were_observed && stock_unsellable(stock) + STOCK_UNSELLABLE(&withdrawal->change) != 0;
+}
+
 void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
                                 struct withdrawal *withdrawal)
 {
@@ -59,7 +73,7 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
         return;
     }
     bool is_inexact =
-        moved_omitted_lot(&undo, lots) ||
+        moved_omitted_lot(&undo, lots) || restores_marks(&level->record, withdrawal) ||
         level->record.observed.lossy_lot_observations != undo.restored->lossy_lot_observations;
     for (uint32_t i = 0; i < undo.corrections.count; i++) {
         (void)level_lots_get(ledger, lots, undo.corrections.items[i].lot);
@@ -89,13 +103,18 @@ void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         int64_t repaid = clamp(change.quantity, 0, lot->balance.deficit);
         lot->balance.deficit -= repaid;
+        if (lot->balance.unsettled_ms >= stock_basis_ms(&level->record)) {
+            lot_balance_settle_marks(&lot->balance);
+        }
         lot_balance_add(&lot->balance, change.quantity - repaid, ledger_now_ms(ledger));
     }
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         lot->balance.stated_ms = smaller(lot->balance.stated_ms, withdrawal->observed.lots_ms);
         lot->is_balance_changed = true;
     }
-    level_lots_forget_marks(lots, -STOCK_UNSELLABLE(&withdrawal->change));
+    level_lots_forget_marks(lots, observed_hidden_marks(&level->record.observed) -
+                                      observed_hidden_marks(&withdrawal->observed) -
+                                      STOCK_UNSELLABLE(&withdrawal->change));
     ledger_save_lots(ledger, lots);
     ledger_report_lots(ledger, level->key, withdrawal->lot_changes);
 }

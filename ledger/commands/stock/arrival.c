@@ -267,7 +267,10 @@ static struct units_away units_away_of(struct ledger *ledger, const struct arriv
         return (struct units_away){.source = arrival->posting.stock->key};
     }
     struct units_away away = {.source = arrival->source, .units = arrival->away};
-    if (arrival->departure->unmatched != 0) {
+    if (!is_at_source(arrival)) {
+        /* The source keeps the shortfall, marks and blocks that the units left behind. */
+        away.off_the_books = arrival->departure->unmatched + arrival->departure->marked;
+    } else if (arrival->departure->unmatched != 0) {
         away.off_the_books = units_off_the_books(arrival->departure,
                                                  &ledger_load_stock(ledger, away.source)->record);
     }

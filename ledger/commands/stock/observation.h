@@ -44,6 +44,7 @@ struct observation {
     struct stock_quantities change;
     int64_t signed_change; /* like change.on_hand, but includes changes below zero */
     bool changes_marks;    /* including hidden marks */
+    int64_t marks_change;  /* the sum, including hidden marks */
     int64_t removed_marks;
     struct stock_observed observed; /* with the new marks, but still the old times */
 };

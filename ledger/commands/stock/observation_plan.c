@@ -223,6 +223,7 @@ void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *lev
     observation->change = quantities_subtract(after, stock_quantities_of(record));
     observation->observed = stock.observed;
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        observation->marks_change += stock.marks[i] - before.marks[i];
         observation->changes_marks =
             observation->changes_marks || stock.marks[i] != before.marks[i];
     }

@@ -7,6 +7,13 @@
     "set A 7 lot=X:2 lot=Y:5 => OK ...\n"                                                          \
     "wait 1h\n"
 
+#define RECALLED                                                                                   \
+    "set A 100 lot=X:100 lot=Y:0 => OK ...\n"                                                      \
+    "set A@2 100 => OK ...\n"                                                                      \
+    "block A X => OK ...\n"                                                                        \
+    "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"                              \
+    "wait 1h\n"
+
 static const struct fixture_case cases[] = {
     {"a deficit does not add blocked units to a net figure",
      TWO_LOTS "block A X => OK ...\n"
@@ -69,6 +76,45 @@ static const struct fixture_case cases[] = {
               "undo f => OK ...\n"
               "adjust A +3 lot=Z occurred=-20m => OK ...\n"
               "lots A => X=2 Y=5 Z=1\n"},
+    {"a late shipment takes lots if the feed was net of its order",
+     TWO_LOTS "reserve o A=3 confirm => OK ...\n"
+              "wait 1h\n"
+              "set A 4 net-confirmed as-of=-10m => OK ...\n"
+              "deduct o occurred=-20m => OK ...\n"
+              "lots A => Y=4\n"},
+    {"an undo gives a lot the marks that the import had no room for",
+     TWO_LOTS "set A 6 lot=X:1 lot=Y:5 as-of=-10m import=f => OK ...\n"
+              "mark A 2 as=damaged lot=X => OK ...\n"
+              "undo f => OK restored=1 ...\n"
+              "lots A => X=2!2 Y=5\n"},
+    {"an undo names a stock level whose marks have lost their lots",
+     TWO_LOTS "mark A 2 as=damaged lot=X occurred=-20m => OK ...\n"
+              "set A 7 damaged=0 as-of=-10m import=f => OK ...\n"
+              "undo f => OK restored=0 skipped=1 ...\n"},
+    {"marks keep their lot if an observation only hides them",
+     TWO_LOTS "mark A 2 as=damaged lot=X => OK ...\n"
+              "set A 1 as-of=-10m => OK ...\n"
+              "lots A => X=2!2 Y=5 unassigned=-6\n"},
+    {"units that left their block behind cannot be returned elsewhere as sellable",
+     RECALLED "sell o A=100 force lot=Y till => OK ...\n"
+              "return o into=2 till => LIMIT_EXCEEDED ...\n"
+              "return o till => OK ...\n"},
+    {"a return elsewhere cannot restock a shortfall in place of blocked units",
+     RECALLED "sell o A=200 force till => OK ...\n"
+              "return o A=100 into=2 lot=Y till => LIMIT_EXCEEDED ...\n"},
+    {"a made-up late return does not block the unassigned units",
+     RECALLED "sell o A@2=100 force lot=X occurred=-3h till => OK ...\n"
+              "cancel o occurred=-2h till => OK ...\n"
+              "lots A@2 => unassigned=100\n"},
+    {"assumed marks do not take units out of a blocked lot",
+     RECALLED "set A 0 net-unsellable => OK ...\n"
+              "wait 1m\n"
+              "ship t to=2 A=100 from=damaged lot=X force actor=bob => AWAITS_APPROVAL ...\n"},
+    {"a late transfer of a blocked lot is limited although unassigned is negative",
+     RECALLED "set A 100 as-of=-1m => OK ...\n"
+              "sell o A=100 force lot=Y => OK ...\n"
+              "cancel o => OK ...\n"
+              "ship t to=2 A=100 lot=X force occurred=-10m actor=bob => AWAITS_APPROVAL ...\n"},
 };
 
 int main(void)
