@@ -7,6 +7,8 @@
 
 /* Within each second, episodes act first. Recounts follow, and then reports arrive. */
 enum { FIRST_RECOUNT_MS = 200, RECOUNT_TIMES = 250, ARRIVAL_MS = 500 };
+/* A count may wait for approval, or be overtaken by other reports. */
+enum { MAX_COUNTS_AWAITED = 5 };
 
 static bool is_punctual(const struct shop *shop, const struct episode *episode)
 {
@@ -116,12 +118,24 @@ static void return_and_write_off(struct shop *shop, struct job *job)
 /* "Send it without lots, occurred_at or a condition, and then count the stock level." */
 static void send_plainly(struct shop *shop, struct job *job)
 {
-    struct shelf *shelf = &shop->shelves[shelf_index(shop, job->request.site)];
     job->request.command.occurred_at_ms = 0;
     job->request.lots = (struct listed_lots){0};
     job->request.command.condition = LEDGER_CONDITION_UNSPECIFIED;
+    job->needs_recount = true;
     report_deliver(shop, job);
-    recount_as_advised(shop, shelf);
+}
+
+/* "Count the stock level by lot, and send it again." That count includes the units, so another one
+ * must follow. */
+static void send_after_count(struct shop *shop, struct job *job)
+{
+    recount_as_advised(shop, &shop->shelves[shelf_index(shop, job->request.site)]);
+    job->needs_recount = true;
+    job->counts_awaited++;
+    shop_schedule(
+        shop,
+        shop_time_after(shop, shop->plan.max_delay * shop->plan.step_ms + SECOND_MS, ARRIVAL_MS),
+        job);
 }
 
 /* Returns false if the message of the refusal has no advice that applies. */
@@ -137,12 +151,15 @@ static bool follow_advice(struct shop *shop, struct job *job)
     }
     bool is_plain = !command->discard && command->occurred_at_ms == 0 &&
                     command->condition <= LEDGER_SELLABLE && job->request.lots.shelf == NULL;
-    if (command->order_id.len == 0 || is_plain) {
+    if (command->order_id.len == 0 ||
+        (is_plain && (!shop_has_trait(shop, LOTS) || job->counts_awaited == MAX_COUNTS_AWAITED))) {
         return false;
     }
     shop->story->totals->limit_refusals++;
     job->request.number = 0;
-    if (command->discard) {
+    if (is_plain) {
+        send_after_count(shop, job);
+    } else if (command->discard) {
         return_and_write_off(shop, job);
     } else {
         send_plainly(shop, job);
@@ -213,7 +230,7 @@ void report_deliver(struct shop *shop, struct job *job)
     }
     shop->story->totals->approvals += job->adjustment != 0;
     recount_failed_lines(shop, &reply); /* a return that was not restocked in full */
-    if (reply.asks_for_lot_count) {
+    if (reply.asks_for_lot_count || job->needs_recount) {
         recount_as_advised(shop, &shop->shelves[shelf_index(shop, job->request.site)]);
     }
     report_finish(job);

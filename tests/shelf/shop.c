@@ -171,6 +171,7 @@ static void open_shelf(struct shop *shop, struct shelf *shelf, struct random *ra
     if (has_lots && random_percent(&picking, 85)) {
         set_lot_policies(shop, shelf, &picking);
     }
+    shelf->starts_with_lots = shop_stock_level(shop, shelf).has_lots != 0;
     if (shop->plan.has_backorders) {
         struct request policy = level_request(LEDGER_SET_POLICY, shelf, 0);
         policy.command.has_backorder_limit = true;

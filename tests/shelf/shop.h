@@ -59,7 +59,9 @@ struct shelf {
     int64_t shipping_window_ms;
     int64_t first_marked_ms; /* 0 if all its units have been good */
     bool has_unknown_marks;  /* the reports do not show the lots of its marked units */
-    bool has_net_figure;     /* a feed was net of its unsellable units */
+    bool starts_with_lots;   /* in the ledger */
+    bool had_marked_units_stolen;
+    bool has_net_figure;  /* a feed was net of its unsellable units */
     int64_t in_back_room; /* a part of all units; a count may visit the rooms at different times */
     bool is_new;          /* the ledger has no stock level for it at the start */
     bool was_named;       /* an undo could not restore its stock level */
@@ -107,6 +109,7 @@ struct plan {
     int64_t unusual_percent;
     /* With the trait LOTS: */
     int64_t min_shelf_life_ms; /* each shelf adds a few steps to it */
+    bool has_no_expiry;
 };
 
 /* The lots that a request names. */
@@ -187,7 +190,9 @@ struct job {
     struct random arrival;
     uint32_t sequence;
     bool is_sequenced;
+    uint32_t counts_awaited;
     bool is_recount;
+    bool needs_recount;                  /* once the ledger has accepted it */
     int64_t figures[MAX_SHELVES][PILES]; /* the rows of a feed */
     struct listed_lots row_lots[MAX_SHELVES];
     bool is_empty[MAX_SHELVES];

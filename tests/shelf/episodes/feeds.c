@@ -120,7 +120,10 @@ static void export_lots(struct shop *shop, struct episode *episode, struct job *
 {
     int64_t *figure = &job->figures[shelf_index(shop, shelf)][GOOD];
     struct listed_lots *lots = &job->row_lots[shelf_index(shop, shelf)];
-    bool omits_blocked = may_omit_blocked_units(shop) && !job->request.command.has_damaged &&
+    /* A row without any lot is not an observation by lot unless the stock level has had lots. */
+    bool lists_empty_lots = !may_omit_blocked_units(shop) || !shelf->starts_with_lots;
+    bool omits_blocked = (shelf->starts_with_lots || !is_blocked(shop, shelf, FRESH_LOT)) &&
+                         may_omit_blocked_units(shop) && !job->request.command.has_damaged &&
                          random_percent(&episode->picking, 50);
     *lots = (struct listed_lots){.shelf = shelf,
                                  .parcel = observed_lots(shop, episode, shelf, *figure)};
@@ -128,7 +131,7 @@ static void export_lots(struct shop *shop, struct episode *episode, struct job *
         if (omits_blocked && is_blocked(shop, shelf, lot)) {
             *figure -= lots->parcel.units[lot];
         } else {
-            lots->is_listed[lot] = lots->parcel.units[lot] != 0 || !may_omit_blocked_units(shop);
+            lots->is_listed[lot] = lots->parcel.units[lot] != 0 || lists_empty_lots;
         }
     }
 }

@@ -134,6 +134,7 @@ void steal_goods(struct shop *shop, struct episode *episode)
     if (take_units(shop, episode, 3, "theft") == 0 || !is_noticed) {
         return;
     }
+    episode->shelf->had_marked_units_stolen |= episode->pile != GOOD;
     if (shop->plan.max_delay == 0) {
         notice_theft(shop, episode);
     } else {

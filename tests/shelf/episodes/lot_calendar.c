@@ -61,7 +61,7 @@ static void print_date(struct lot *label, int64_t expires_ms)
 static void draw_date(const struct shop *shop, struct lot *label, struct random *random)
 {
     int64_t end_ms = START_MS + random_between(random, -3, LAST_EXPIRY_STEP) * shop->plan.step_ms;
-    print_date(label, random_percent(random, 80)
+    print_date(label, random_percent(random, 80) && !shop->plan.has_no_expiry
                           ? end_ms + shop->plan.min_shelf_life_ms + EXPIRY_MILLISECOND
                           : 0);
 }

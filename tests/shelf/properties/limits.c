@@ -5,7 +5,8 @@
  *
  * No unit really moves in these stories, and nobody approves anything. A dishonest user sends
  * random steps of orders and transfers, with false times (episodes/fraud.c). After each command,
- * the units on the books of each SKU must be within a margin of what they were at the start.
+ * the units on the books of each SKU must be within a margin of what they were at the start. Nor
+ * may more units than that escape from blocked lots.
  */
 #include <stdlib.h>
 
@@ -19,6 +20,9 @@ struct books {
     int64_t difference[MAX_SHELVES]; /* found by the last observation that found one */
     bool has_begun;
     int64_t start[MAX_SKUS];
+    struct parcel lots_before[MAX_SHELVES];
+    int64_t start_unblocked[MAX_SKUS];
+    int64_t lot_margin[MAX_SKUS]; /* adjustments of lots, and removed marks */
     int64_t margin[MAX_SKUS];
     int64_t unrestocked[MAX_SKUS];
 };
@@ -44,6 +48,38 @@ static int64_t units_away(struct shop *shop, size_t sku)
         }
     }
     return units;
+}
+
+/* Returns the SKU's unmarked units outside recalled lots. No recall ends in
+ * these stories. */
+static int64_t unblocked_units(struct shop *shop, size_t sku)
+{
+    int64_t total = 0;
+    for (size_t i = 0; i < WAREHOUSES; i++) {
+        const struct shelf *shelf = &shop->shelves[sku * WAREHOUSES + i];
+        const struct booked_lots lots = shop_lots(shop, shelf);
+        const struct stock_record stock = shop_stock_level(shop, shelf);
+        int64_t units = STOCK_SELLABLE(&stock);
+        for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+            if (is_blocked(shop, shelf, lot)) {
+                units -= lots.quantity.units[lot] -
+                         minimum(lots.marked.units[lot], stock_unsellable(&stock));
+            }
+        }
+        total += maximum(units, 0);
+    }
+    return total;
+}
+
+static void check_recalls(struct shop *shop, const struct books *books, size_t sku)
+{
+    int64_t escaped = unblocked_units(shop, sku) - books->start_unblocked[sku];
+    int64_t margin = books->margin[sku] + books->lot_margin[sku];
+    if (escaped > margin) {
+        story_fail(shop->story,
+                   "one user has freed %" PRId64 " blocked units, but the limits allow %" PRId64,
+                   escaped, margin);
+    }
 }
 
 static void check_sku(struct shop *shop, const struct books *books, size_t sku)
@@ -80,6 +116,32 @@ static bool is_adjustment(const struct request *request)
             request->lines[0].warehouse == 0);
 }
 
+static int64_t all_marks(const struct stock_record *stock)
+{
+    int64_t units = stock_unsellable(stock);
+    for (size_t i = 0; i < STOCK_MARK_COUNT; i++) {
+        units += stock->observed.marks[i].hidden;
+    }
+    return units;
+}
+
+/* The limit applies to each lot of an adjustment. */
+static void check_lot_changes(struct shop *shop, const struct shelf *shelf)
+{
+    struct books *books = shop->hooks.context;
+    struct parcel change = shop_lots(shop, shelf).quantity;
+    parcel_add(&change, books->lots_before[shelf_index(shop, shelf)], -1);
+    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+        books->lot_margin[sku_index(shop, shelf)] += llabs(change.units[lot]);
+        if (shop->plan.approval_limit != 0 &&
+            llabs(change.units[lot]) > shop->plan.approval_limit) {
+            story_fail(shop->story,
+                       "one user has changed a lot of " SHELF_FORMAT " by %" PRId64 " units",
+                       SHELF_ARGUMENTS(shelf), change.units[lot]);
+        }
+    }
+}
+
 /* Checks the command's effect on one stock level, and widens the margin by what it may do. */
 static void check_level(struct shop *shop, const struct request *request, const struct shelf *shelf)
 {
@@ -101,6 +163,11 @@ static void check_level(struct shop *shop, const struct request *request, const 
         story_fail(shop->story, "one user has changed " SHELF_FORMAT " by %" PRId64 " units",
                    SHELF_ARGUMENTS(shelf), change);
     }
+    if (is_adjustment(request)) {
+        check_lot_changes(shop, shelf);
+    }
+    /* Removed marks are not limited, and must not be taken for freed units. */
+    books->lot_margin[sku_index(shop, shelf)] += maximum(all_marks(before) - all_marks(&after), 0);
     bool brings_units_back = command->kind == LEDGER_RETURN_ORDER ||
                              command->kind == LEDGER_CANCEL || command->kind == LEDGER_RELEASE;
     if (brings_units_back && stock_sellable(before) - stock_sellable(&after) > *margin) {
@@ -127,6 +194,7 @@ static bool before_command(struct shop *shop, const struct request *request,
         books->away_before[sku] = units_away(shop, sku);
     }
     for (uint32_t i = 0; i < shop->shelf_count; i++) {
+        books->lots_before[i] = shop_lots(shop, &shop->shelves[i]).quantity;
         books->before[i] = shop_stock_level(shop, &shop->shelves[i]);
     }
     return true;
@@ -169,6 +237,9 @@ static void after_command(struct shop *shop, const struct request *request,
     }
     for (size_t sku = 0; sku < shop->plan.sku_count && books->has_begun; sku++) {
         check_sku(shop, books, sku);
+        if (shop_has_trait(shop, LOTS) && shop->plan.has_no_expiry) {
+            check_recalls(shop, books, sku);
+        }
     }
 }
 
@@ -219,6 +290,9 @@ void check_limits(struct story *story)
     struct plan plan = plan_draw(story, REACTIONS);
     struct books books = {0};
     plan.usual_units = MAX_STOCK;
+    plan.has_no_expiry =
+        story->seed % 3 != 0; /* otherwise the blocked lots vary by time and place */
+
     plan.approval_limit = random_percent(&random, 70) ? random_between(&random, 4, 12) : 0;
     plan.tills_lack_stock_role |= plan.approval_limit == 0;
     struct shop *shop = shop_open(story, plan);
@@ -231,6 +305,11 @@ void check_limits(struct story *story)
         prepare_shelf(shop, shelf, &random);
         books.start[sku_index(shop, shelf)] += shelf_total(shelf);
         books.margin[sku_index(shop, shelf)] += allowance_of(shop, shelf) + books.difference[at];
+    }
+    for (size_t sku = 0; sku < plan.sku_count && shop_has_trait(shop, LOTS); sku++) {
+        set_recalled(shop, &shop->shelves[sku * WAREHOUSES],
+                     (uint32_t)random_between(&random, FIRST_LOT, FRESH_LOT), true);
+        books.start_unblocked[sku] = unblocked_units(shop, sku);
     }
     books.has_begun = true;
     for (struct episode *order = shop->episodes; order < shop->episodes + MAX_SHELVES; order++) {

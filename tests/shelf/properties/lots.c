@@ -27,7 +27,8 @@ static void compare_lots(struct shop *shop, const struct shelf *shelf)
     if (booked.units[UNLABELED] != 0) {
         story_fail(shop->story, SHELF_FORMAT " has unassigned units", SHELF_ARGUMENTS(shelf));
     }
-    if (stock_sellable(&stock) > sellable ||
+    /* A count does not show a theft of marked units if other units were marked meanwhile. */
+    if ((stock_sellable(&stock) > sellable && !shelf->had_marked_units_stolen) ||
         (stock_sellable(&stock) < sellable && !shelf->has_unknown_marks)) {
         story_fail(shop->story,
                    SHELF_FORMAT " has %" PRId64 " sellable units, but the ledger shows %" PRId64,

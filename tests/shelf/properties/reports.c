@@ -96,7 +96,8 @@ static void after_command(struct shop *shop, const struct request *request,
         const struct stock_record stock = shop_stock_level(shop, shelf);
         bool has_changed = stock.version != diary->version[at];
         bool has_rows = stock.last_index == shop->log_index;
-        bool is_net = command->net_of_confirmed || command->net_of_unsellable;
+        bool is_net = command->net_of_confirmed || command->net_of_unsellable ||
+                      (command->by_lot && has_had_blocked_lot(shop, shelf));
         if (!has_changed || is_net || command->has_damaged) {
             bool is_new = stock_basis_ms(&stock) != diary->basis_ms[at];
             diary->agreed_ms[at] = is_new ? stock_basis_ms(&stock) : diary->agreed_ms[at];
