@@ -96,8 +96,9 @@ bool export_detect_lots(struct cli *cli, bool *has_lots)
         if (pages_accept(&pages, verdict, page)) {
             *has_lots = page->count > 0;
             pages.more = pages.more && !*has_lots;
-        } else if (verdict != HF_UNSUPPORTED && verdict != HF_DENIED) {
-            /* An older ledger has no lots. A denial is reported for the export's own read. */
+        } else if (verdict != HF_UNSUPPORTED && verdict != HF_REFUSED && verdict != HF_DENIED) {
+            /* An older node or ledger version has no lots. A denial is reported for the export's
+             * own read. */
             cli_fail_call(cli, verdict, page->message, NULL);
         }
     }
