@@ -119,6 +119,7 @@ def random_commands(seed: int, count: int) -> Iterator[str]:
 def random_lot_commands(seed: int, count: int) -> Iterator[str]:
     """Mixes commands for lots into random_commands. Lot L0 has expired."""
     draw = random.Random(seed)  # noqa: S311
+    yield "item put A --name Apple"  # an empty export in JSON cannot be imported
     for step, command in enumerate(random_commands(seed, count)):
         yield command
         sku, number = draw.choice("ABC"), draw.randrange(3)
