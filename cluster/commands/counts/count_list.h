@@ -7,7 +7,7 @@
 #ifndef CLUSTER_COUNT_LIST_H
 #define CLUSTER_COUNT_LIST_H
 
-#include "commands/import/lots/lot_rows.h"
+#include "commands/import/lot_rows.h"
 
 struct count_row {
     uint32_t sku; /* the index in count_list.skus */

@@ -35,7 +35,7 @@ struct import {
     int64_t as_of_ms;      /* the time of feed rows that have none; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
     bool marks;            /* --marks: read a feed's damaged and inspection units */
-    bool by_lot;           /* --by-lot; lots/lot_columns.h decides whether a file is by lot */
+    bool by_lot;           /* --by-lot; lot_columns.h decides whether a file is by lot */
     /* Set by the console. If true, policies, names and barcodes are also imported from a feed, and
      * from a row whose quantity is skipped. */
     bool edits_catalog;

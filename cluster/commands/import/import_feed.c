@@ -15,7 +15,7 @@
 #include "base/quantities.h"
 #include "feed.h"
 #include "import_send.h"
-#include "lots/lot_records.h"
+#include "lot_records.h"
 #include "missing_levels.h"
 #include "output/readable.h"
 

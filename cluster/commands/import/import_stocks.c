@@ -18,9 +18,9 @@
 #include "import_id.h"
 #include "import_send.h"
 #include "level_notes.h"
-#include "lots/lot_records.h"
+#include "lot_records.h"
 #include "output/readable.h"
-#include "predict/predict_lots.h"
+#include "predict_lots.h"
 
 /* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */
 enum __attribute__((packed)) outcome {

@@ -14,7 +14,7 @@
 #include "files/cell.h"
 #include "files/cell_time.h"
 #include "import.h"
-#include "lots/lot_rows.h"
+#include "lot_rows.h"
 #include "output/summary.h"
 
 enum column {

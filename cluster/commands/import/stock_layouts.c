@@ -8,7 +8,7 @@
 
 #include "files/cell.h"
 #include "import.h"
-#include "lots/lot_columns.h"
+#include "lot_columns.h"
 #include "shop_columns.h"
 
 /* clang-format off */

@@ -16,9 +16,9 @@
 
 #include "base/limits.h"
 #include "commands/import/rules/predict_level.h"
-#include "commands/import/sort/sorted_rows.h"
 #include "held_units.h"
 #include "output/readable.h"
+#include "sorted_rows.h"
 #include "stock_layouts.h"
 
 #define SHOWN_SKU_BYTES 60

@@ -1,5 +1,5 @@
 /* lot_columns.c - see lot_columns.h. */
-#include "lot_columns.h"
+#include "commands/import/lot_columns.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* lot_records.c - see lot_records.h. */
-#include "lot_records.h"
+#include "commands/import/lot_records.h"
 
 #include "commands/import/import_send.h"
 #include "lot_reads.h"

@@ -2,7 +2,7 @@
  * lot_rows.c - see lot_rows.h. A lot's key in `ids` has the format of stock_keys.h, with the SKU's
  * number plus 1 as the warehouse, and the lot as the SKU.
  */
-#include "lot_rows.h"
+#include "commands/import/lot_rows.h"
 
 #include <inttypes.h>
 

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 
 #include "commands/import/feed.h"
-#include "predict_lots.h"
+#include "commands/import/predict_lots.h"
 
 struct prediction {
     struct feed *feed;

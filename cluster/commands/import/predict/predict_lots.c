@@ -1,5 +1,5 @@
 /* predict_lots.c - see predict_lots.h. It follows the ledger's rule for an observation by lot. */
-#include "predict_lots.h"
+#include "commands/import/predict_lots.h"
 
 #include <inttypes.h>
 #include <stdio.h>

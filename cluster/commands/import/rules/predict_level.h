@@ -14,7 +14,7 @@
 
 #define LOT_NOTE_BYTES (LIMIT_LOT_BYTES + 80)
 
-/* What a row does to the lots of its stock level (predict/predict_lots.h). */
+/* What a row does to the lots of its stock level (predict_lots.h). */
 struct lot_prediction {
     bool is_by_lot;
     bool differs; /* the quantity or the date of a lot differs from the ledger's */

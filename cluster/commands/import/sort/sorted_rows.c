@@ -4,7 +4,7 @@
  * Each run is a file of records. One pass merges all runs into a file of records and a file of
  * their offsets, which are then mapped into memory.
  */
-#include "sorted_rows.h"
+#include "commands/import/sorted_rows.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -5,7 +5,8 @@
 #include <stdlib.h>
 
 #include "commands/import/import_send.h"
-#include "sorted_rows.h"
+#include "commands/import/sorted_rows.h"
+#include "commands/import/stock_list.h"
 
 /* ---- sorting ---- */
 

@@ -6,7 +6,7 @@
 #ifndef CLUSTER_LOT_RECORDS_H
 #define CLUSTER_LOT_RECORDS_H
 
-#include "commands/import/stock_list.h"
+#include "stock_list.h"
 
 /* A dry run only announces the recalls. Returns false after reporting a failure, and the quantities
  * must then not be sent. */

@@ -8,7 +8,8 @@
 #ifndef CLUSTER_SORTED_ROWS_H
 #define CLUSTER_SORTED_ROWS_H
 
-#include "commands/import/stock_list.h"
+#include "files/stock_keys.h"
+#include "stock_row.h"
 
 #define SORTED_ROWS_RUNS_MAX 256
 

@@ -3,7 +3,7 @@
 #define CLUSTER_PREDICT_LOTS_H
 
 #include "commands/import/rules/predict_level.h"
-#include "commands/import/stock_list.h"
+#include "stock_list.h"
 
 /* `stock` is NULL if the stock level does not exist. The result is zeroed unless the list is by
  * lot. Outside a dry run, only `differs` is reliable, which saves a read for each new lot. Returns

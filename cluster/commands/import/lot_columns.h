@@ -6,7 +6,7 @@
 #define CLUSTER_LOT_COLUMNS_H
 
 #include "cli/expiry_date.h"
-#include "commands/import/import.h"
+#include "import.h"
 
 #define IMPORT_LOTS_VERSION 5
 
