@@ -3,6 +3,7 @@ import { href } from './address.js';
 import { actorColumn, itemColumn, warehouseColumn } from './columns.js';
 import { el } from './dom.js';
 import { hasLedgerVersion } from './live.js';
+import { lotsColumn } from './lots/records.js';
 import { Table } from './table.js';
 import { change, name, nameText, number, word } from './words.js';
 
@@ -22,8 +23,9 @@ function policyText(row) {
 }
 
 /** @param {HistoryRow} row */
-function conditionText({ damagedChange, inspectionChange }) {
-  return [damagedChange !== 0 && `damaged ${change(damagedChange)}`, inspectionChange !== 0 && `inspection ${change(inspectionChange)}`].filter(Boolean).join(', ');
+function conditionText(row) {
+  const changes = { damaged: row.damagedChange, inspection: row.inspectionChange, blocked: row.blockedChange, 'short-dated': row.shortDatedChange };
+  return Object.entries(changes).flatMap(([what, by]) => (by ? `${what} ${change(by)}` : [])).join(', ');
 }
 
 /** A removed quota has the quantity 0. @param {HistoryRow} row */
@@ -52,6 +54,10 @@ function told(row) {
       return `unusually large change of ${change(row.requested)}`;
     case 'POLICY':
       return policyText(row);
+    case 'LOT':
+      return row.blockedChange || row.shortDatedChange ? '' : 'a lot or a policy for lots changed';
+    case 'BLOCKED_SALE':
+      return 'the sale included blocked or expired units';
     case 'CONFIRM':
       return `confirmed ${change(row.confirmedAfter - row.confirmedBefore)}`;
     case 'LOST':
@@ -71,7 +77,13 @@ export function pageOf(row) {
   return row.op.startsWith('TRANSFER') || row.op === 'LOST' || row.op === 'CREATE' ? 'transfer' : row.op === 'COUNT' ? 'count' : 'order';
 }
 
-const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED', 'UNUSUAL']);
+/** @param {HistoryRow} row */
+export function referenceOf(row) {
+  // These rows follow an order or a transfer, and do not say which.
+  return ['WRITE_OFF', 'CORRECTION', 'UNUSUAL'].includes(row.op) ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId));
+}
+
+const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED', 'UNUSUAL', 'BLOCKED_SALE']);
 
 /** @type {Column<HistoryRow>[]} */
 const columns = [
@@ -90,14 +102,14 @@ const columns = [
   { head: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reservedChange, show: (row) => change(row.reservedChange) },
   { head: 'After', csv: 'Reserved after', kind: 'number', joined: true, value: (row) => row.reservedAfter, still: (row) => row.reservedChange === 0 },
   { head: 'Available', csvLast: true, kind: 'number', value: (row) => row.availableAfter, still: (row) => row.availableAfter === row.availableBefore },
+  lotsColumn('Lots', (row) => row.lots, ({ quantity, marked }) => [change(quantity), marked !== 0 && `marked ${change(marked)}`]),
   { head: 'Occurred', csvLast: true, kind: 'time', quiet: true, value: (row) => row.occurredAt },
   {
     head: 'Reference',
     csv: 'Order',
     quiet: true,
     value: (row) => row.orderId,
-    // These rows follow an order or a transfer, and do not say which.
-    show: (row) => (['WRITE_OFF', 'CORRECTION', 'UNUSUAL'].includes(row.op) ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId))),
+    show: referenceOf,
   },
   { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [row.forced && 'forced', told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
   { head: 'Import', csv: null, quiet: true, value: (row) => row.importId, show: (row) => name(row.importId) },

@@ -12,12 +12,14 @@ import { expireItems } from './items.js';
 import { listenToKeys, showKeys } from './keys.js';
 import { noteLeader } from './leadership.js';
 import { follow, health, ledgerNow, loadStatus } from './live.js';
-import { countApprovals, listenToMenu, markPage } from './menu.js';
+import { countApprovals, listenToMenu, markPage, offerPages } from './menu.js';
 import { warn } from './notices.js';
 import { approvalsPage } from './pages/approvals.js';
 import { changesPage } from './pages/changes.js';
 import { countPage, countsPage } from './pages/counts.js';
 import { importsPage } from './pages/imports.js';
+import { lotPage } from './pages/lot.js';
+import { lotsPage } from './pages/lots.js';
 import { nodesPage } from './pages/nodes.js';
 import { orderPage } from './pages/order.js';
 import { ordersPage } from './pages/orders.js';
@@ -56,6 +58,8 @@ const pages = {
   transfer: [transferPage, 'transfers'],
   counts: [countsPage, 'counts'],
   count: [countPage, 'counts'],
+  lots: [lotsPage, 'lots'],
+  lot: [lotPage, 'lots'],
   approvals: [approvalsPage, 'approvals'],
   warehouses: [warehousesPage, 'warehouses'],
   nodes: [nodesPage, 'nodes'],
@@ -220,6 +224,7 @@ function onNews(news) {
     noteLeader(health.status);
   }
   showHealth();
+  offerPages();
   void countApprovals();
   if (page !== undefined && (news.began || !health.live || page.heeds?.(news))) {
     refresher.soon();
@@ -255,6 +260,7 @@ setInterval(() => countDown(ledgerNow()), 1000);
 offerUnconfirmed();
 // Pages need the warehouses' names, the user's scope and the ledger version. If they cannot be read, the first refresh reports the failure.
 void Promise.allSettled([loadWarehouses(), loadScope(), loadStatus()]).then(() => {
+  offerPages();
   addEventListener('hashchange', open);
   return open();
 });

@@ -1,6 +1,7 @@
 // The menu: the current page, the number of pending approvals, and the button that opens it on a narrow screen.
 import { CallError } from "./calls.js";
 import { byId, el, fill, set } from "./dom.js";
+import { supportsLots } from "./lots/records.js";
 import { readAll } from "./paging.js";
 
 const MAX_COUNTED = 99;
@@ -21,6 +22,11 @@ export function markPage(page) {
   for (const link of byId("pages").querySelectorAll("a")) {
     set(link, { "aria-current": link.hash === `#/${page}` && "page" });
   }
+}
+
+/** Hides the pages that the ledger version lacks. */
+export function offerPages() {
+  byId("lots").hidden = !supportsLots();
 }
 
 export function listenToMenu() {

@@ -2,7 +2,7 @@
 import { stockHref } from "./address.js";
 import { el } from "./dom.js";
 import { inWarehouse } from "./warehouse_names.js";
-import { counted, name, number } from "./words.js";
+import { counted, name, nameText, number } from "./words.js";
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {import('./messages.d.ts').FailedLine} FailedLine */
@@ -24,6 +24,14 @@ export function warningText({ reason, requested, available }) {
 /** The ledger's message, if it says more than that the command succeeded. @param {{message: string}} result */
 export function noteOf({ message }) {
   return message !== "" && message !== "done" && `Note: ${message}.`;
+}
+
+/** Names the lots that the ledger chose by itself. @param {import('./calls.js').Outcome} outcome */
+export function assumedLotsText(outcome) {
+  const assumed = (outcome.results ?? [outcome]).flatMap(({ lots }) => lots).filter((units) => units?.assumed);
+  const names = [...new Set(assumed.map(({ sku, lot }) => `${nameText(lot)} of ${nameText(sku)}`))];
+  const end = names.length > MAX_LINES_SHOWN ? ", …" : ".";
+  return names.length > 0 && ` Assumed lots: ${names.slice(0, MAX_LINES_SHOWN).join(", ")}${end}`;
 }
 
 /** Empty if the command has none. @param {import('./calls.js').Outcome} outcome @returns {Child[]} */

@@ -2,7 +2,8 @@
 // quantities for the lines of a transfer or an order.
 import { el } from "../dom.js";
 import { itemLabel } from "../items.js";
-import { unitsIn } from "../scanning/draft.js";
+import { enteredLots, LotRows } from "../lots/rows.js";
+import { lineKeyOf, unitsIn, unitsOfLine } from "../scanning/draft.js";
 import { enteredQuantity, ScanList } from "../scanning/scan_list.js";
 import { nameText, number } from "../words.js";
 import { Slip } from "./fields.js";
@@ -13,7 +14,7 @@ import { Slip } from "./fields.js";
 
 /** Each scan adds a line with one unit, or one more unit to its line. Quantities can be edited. */
 export class LineEditor extends ScanList {
-  /** @type {Map<string, {input: HTMLInputElement, row: HTMLElement}>} */
+  /** @type {Map<string, {input: HTMLInputElement, row: HTMLElement, lots: LotRows}>} */
   #rows = new Map();
   #list = el("ul", { class: "lines plain" });
   /** A SKU that is listed with one unit until it is scanned, edited or removed. @type {string | undefined} */
@@ -31,21 +32,47 @@ export class LineEditor extends ScanList {
     this.start(this.#list, this.#suggested === undefined ? [] : [this.#suggested]);
   }
 
-  /** @param {Entry[]} entries @returns {Pick<Entry, 'sku' | 'quantity' | 'at'>[]} */
-  #withSuggested(entries) {
+  /** One line for each SKU, the latest last. `text` is the quantity without a lot. @param {Entry[]} entries */
+  #linesOf(entries) {
+    /** @type {Map<string, {sku: string, text: string, at: number, entries: Entry[]}>} */
+    const lines = new Map();
+    for (const entry of entries) {
+      const line = lines.get(entry.sku) ?? { sku: entry.sku, text: "0", at: 0, entries: [] };
+      line.text = entry.lot ? line.text : entry.quantity;
+      line.at = Math.max(line.at, entry.at);
+      line.entries.push(entry);
+      lines.delete(entry.sku);
+      lines.set(entry.sku, line);
+    }
     const sku = this.#suggested;
-    return sku === undefined || entries.some((entry) => entry.sku === sku)
-      ? entries
-      : [{ sku, quantity: "1", at: 0 }, ...entries];
+    const suggested = sku === undefined || lines.has(sku) ? [] : [{ sku, text: "1", at: 0, entries: [] }];
+    return [...suggested, ...lines.values()];
   }
 
-  /** The lines for a preview. */
-  async lines() {
-    return this.#withSuggested(await this.review()).map(({ sku, quantity, at }) => ({
-      sku,
-      at,
-      quantity: enteredQuantity(quantity, `Quantity of ${nameText(sku)}`),
-    }));
+  /** The lines for a preview. `quantity` includes the units in `lots`. @param {number} [warehouse] of the lots */
+  async lines(warehouse = 0) {
+    return this.#linesOf(await this.review()).map(({ sku, text, at, entries }) => {
+      const lots = enteredLots(entries, [sku]).map(({ values, ...lot }) => ({
+        ...lot,
+        sku,
+        warehouse,
+        quantity: values[0],
+      }));
+      const rest = lots.length > 0 && text.trim() === "" ? 0 : enteredQuantity(text, `Quantity of ${nameText(sku)}`);
+      return { sku, at, lots, quantity: lots.reduce((sum, lot) => sum + lot.quantity, rest) };
+    });
+  }
+
+  /** The lines and lots of a movement, without those that have no units. @param {number} warehouse */
+  async movement(warehouse) {
+    const entered = (await this.lines(warehouse)).filter(({ quantity }) => quantity > 0);
+    if (entered.length === 0) {
+      throw new Slip("Add at least one SKU with a quantity.");
+    }
+    return {
+      lines: entered.map(({ sku, quantity }) => ({ sku, warehouse, quantity })),
+      lots: entered.flatMap(({ lots }) => lots).filter(({ quantity }) => quantity > 0),
+    };
   }
 
   /** Adds a line without a quantity, unless the SKU has one, and moves the focus there. @param {string} sku */
@@ -56,14 +83,14 @@ export class LineEditor extends ScanList {
     this.#rows.get(sku)?.input.focus();
   }
 
-  /** @param {Entry} entry */
-  scannedText(entry) {
-    return this.#hasQuantities ? super.scannedText(entry) : `${nameText(entry.sku)}: added`;
+  /** @param {Entry} entry @param {number} units */
+  scannedText(entry, units) {
+    return this.#hasQuantities ? super.scannedText(entry, units) : `${nameText(entry.sku)}: added`;
   }
 
   /** The latest scan comes first. */
   showEntries() {
-    const lines = this.#withSuggested(this.draft.read().entries).toReversed();
+    const lines = this.#linesOf(this.draft.read().entries).toReversed();
     const skus = new Set(lines.map(({ sku }) => sku));
     for (const [sku, { row }] of this.#rows) {
       if (!skus.has(sku)) {
@@ -72,9 +99,10 @@ export class LineEditor extends ScanList {
       }
     }
     let next = this.#list.firstElementChild;
-    for (const { sku, quantity } of lines) {
-      const { input, row } = this.#rows.get(sku) ?? this.#addRow(sku);
-      this.showQuantity(input, quantity);
+    for (const { sku, text, entries } of lines) {
+      const { input, row, lots } = this.#rows.get(sku) ?? this.#addRow(sku);
+      this.showQuantity(input, text);
+      lots.show(entries);
       if (row === next) {
         next = row.nextElementSibling;
       } else if (!row.contains(document.activeElement)) {
@@ -101,7 +129,12 @@ export class LineEditor extends ScanList {
       { type: "button", class: "quiet", "aria-label": `Remove ${nameText(sku)}`, onclick },
       "✕",
     );
-    const made = { input, row: el("li", {}, itemLabel(sku), input, remove) };
+    const lots = new LotRows(this, { sku, warehouse: 0 }, [{ key: sku, head: "Quantity", input }]);
+    const made = {
+      input,
+      lots,
+      row: el("li", {}, itemLabel(sku), lots.button, lots.captioned(input), remove, lots.node),
+    };
     this.#rows.set(sku, made);
     return made;
   }
@@ -121,6 +154,7 @@ export class QuantityGrid extends ScanList {
   #columns;
   /** @type {HTMLInputElement[][]} */
   #inputs;
+  #lots;
 
   /**
    * Call loadItems first.
@@ -128,10 +162,11 @@ export class QuantityGrid extends ScanList {
    * @param {Line[]} lines `quantity` is the maximum of a line's first field
    * @param {string} limitHead
    * @param {GridColumn[]} columns
+   * @param {'named' | 'dated'} lots
    * @param {(line: Line) => string} [detail] shown below the SKU
    */
-  constructor(draft, lines, limitHead, columns, detail) {
-    super(draft, {});
+  constructor(draft, lines, limitHead, columns, lots, detail) {
+    super(draft, { lots });
     this.#lines = lines;
     this.#columns = columns;
     this.#inputs = lines.map((line, i) =>
@@ -143,15 +178,33 @@ export class QuantityGrid extends ScanList {
         }),
       ),
     );
-    const rows = lines.map((line, i) =>
+    this.#lots = lines.map((line, i) => {
+      const fields = columns.map((column, k) => ({
+        key: fieldKey(column, line),
+        head: column.head,
+        input: this.#inputs[i][k],
+      }));
+      return new LotRows(this, line, fields);
+    });
+    const rows = lines.flatMap((line, i) => [
       el(
         "tr",
         {},
-        el("th", { scope: "row" }, itemLabel(line.sku), detail && el("small", {}, detail(line))),
+        el(
+          "th",
+          { scope: "row" },
+          el(
+            "div",
+            { class: "line-head" },
+            el("div", {}, itemLabel(line.sku), detail && el("small", {}, detail(line))),
+            this.#lots[i].button,
+          ),
+        ),
         el("td", {}, number(line.quantity)),
-        this.#inputs[i].map((input) => el("td", {}, input)),
+        this.#inputs[i].map((input) => el("td", {}, this.#lots[i].captioned(input))),
       ),
-    );
+      this.takesLots && el("tr", {}, el("td", { colspan: 2 + columns.length }, this.#lots[i].node)),
+    ]);
     const heads = ["SKU", limitHead, ...columns.map(({ head }) => head)].map((head) =>
       el("th", { scope: "col" }, head),
     );
@@ -163,17 +216,19 @@ export class QuantityGrid extends ScanList {
   #texts(entries) {
     const entered = new Map(entries.map(({ key, quantity }) => [key, quantity]));
     const hasScans = entries.some(({ isScanned }) => isScanned);
+    const edited = new Set(entries.map(lineKeyOf));
     return this.#lines.map((line) =>
-      this.#columns.map(
-        (column) => entered.get(fieldKey(column, line)) ?? String(column.isFull && !hasScans ? line.quantity : 0),
-      ),
+      this.#columns.map((column) => {
+        const key = fieldKey(column, line);
+        return entered.get(key) ?? String(column.isFull && !hasScans && !edited.has(key) ? line.quantity : 0);
+      }),
     );
   }
 
   showEntries() {
-    this.#texts(this.draft.read().entries).forEach((texts, i) =>
-      texts.forEach((text, k) => this.showQuantity(this.#inputs[i][k], text)),
-    );
+    const { entries } = this.draft.read();
+    this.#lots.forEach((lots) => lots.show(entries));
+    this.#texts(entries).forEach((texts, i) => texts.forEach((text, k) => this.showQuantity(this.#inputs[i][k], text)));
   }
 
   /** If several lines have the SKU, they are filled one after the other. @param {string} sku */
@@ -183,32 +238,48 @@ export class QuantityGrid extends ScanList {
     if (lines.length === 0) {
       throw new Slip(`${nameText(sku)} is not among these lines. Set it aside, and book it separately.`);
     }
-    const entered = new Map(entries.map((entry) => [entry.key, unitsIn(entry)]));
-    const open = lines.find((line) => (entered.get(fieldKey(this.#columns[0], line)) ?? 0) < line.quantity);
+    const open = lines.find((line) => unitsOfLine(entries, fieldKey(this.#columns[0], line)) < line.quantity);
     return fieldKey(this.#columns[0], open ?? lines[0]);
   }
 
-  /** @param {Entry} entry */
-  scannedText(entry) {
-    const line = this.#lines.find((each) => fieldKey(this.#columns[0], each) === entry.key);
-    return `${super.scannedText(entry)} of ${number(line?.quantity ?? 0)}`;
+  /** @param {Entry} entry @param {number} units */
+  scannedText(entry, units) {
+    const line = this.#lines.find((each) => fieldKey(this.#columns[0], each) === lineKeyOf(entry));
+    return `${super.scannedText(entry, units)} of ${number(line?.quantity ?? 0)}`;
   }
 
-  /** For each line, the values of its fields. A blank field is 0. */
+  /** For each line, the values of its fields, which include those of its lots. A blank field is 0. */
   async values() {
     const entries = await this.review();
     const keys = new Set(this.#lines.flatMap((line) => this.#columns.map((column) => fieldKey(column, line))));
-    const stray = entries.find((entry) => !keys.has(entry.key) && unitsIn(entry) > 0);
+    const stray = entries.find((entry) => !keys.has(lineKeyOf(entry)) && unitsIn(entry) > 0);
     if (stray) {
       throw new Slip(
         `${number(unitsIn(stray))} × ${nameText(stray.sku)} were entered, but someone has completed that line since. Close this form, discard its list, and enter the rest again.`,
       );
     }
-    return this.#texts(entries).map((texts, i) => ({
-      line: this.#lines[i],
-      values: texts.map((text, k) =>
-        enteredQuantity(text.trim() || "0", `${this.#columns[k].head}: ${nameText(this.#lines[i].sku)}`),
-      ),
-    }));
+    return this.#texts(entries).map((texts, i) => {
+      const line = this.#lines[i];
+      const lots = enteredLots(
+        entries,
+        this.#columns.map((column) => fieldKey(column, line)),
+      );
+      const values = texts.map((text, k) => {
+        const rest = enteredQuantity(text.trim() || "0", `${this.#columns[k].head}: ${nameText(line.sku)}`);
+        return lots.reduce((sum, lot) => sum + lot.values[k], rest);
+      });
+      return { line, values, lots };
+    });
   }
+}
+
+/** @typedef {Awaited<ReturnType<QuantityGrid['values']>>} GridValues */
+
+/** The lines and lots that have units. @param {GridValues} entered @param {(values: number[]) => number} pick the quantity */
+export function gridPart(entered, pick) {
+  const lines = entered.map(({ line, values }) => ({ ...line, quantity: pick(values) }));
+  const lots = entered.flatMap(({ line: { sku, warehouse }, lots: rows }) =>
+    rows.map(({ values, ...lot }) => ({ ...lot, sku, warehouse, quantity: pick(values) })),
+  );
+  return { lines: lines.filter(({ quantity }) => quantity > 0), lots: lots.filter(({ quantity }) => quantity > 0) };
 }

@@ -4,7 +4,7 @@ import { CallError, forget, send, unanswered } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { tell, warn } from "../notices.js";
 import { Draft, drafts } from "../scanning/draft.js";
-import { noteOf, warningsOf } from "../warnings.js";
+import { assumedLotsText, noteOf, warningsOf } from "../warnings.js";
 import { nameText, word } from "../words.js";
 
 /** @typedef {import('../calls.js').Command} Command */
@@ -36,7 +36,10 @@ export function failureText(error, command) {
 }
 
 /** @param {Outcome} outcome */
-export function refusalText({ message, failedLines }) {
+export function refusalText({ verdict, message, failedLines }) {
+  if (verdict === "LOT_REQUIRED" && failedLines.length > 0) {
+    return `${nameText(failedLines[0].sku)} requires a lot for every unit. Scan the label, or enter the lot.`;
+  }
   const lines = failedLines
     .slice(0, MAX_FAILED_LINES_SHOWN)
     .map(({ sku, reason }) => `${nameText(sku)} (${word(reason)})`);
@@ -51,6 +54,7 @@ export function finish(outcome, plan, command) {
   const note = outcome.results === undefined && noteOf(outcome);
   (warnings.length > 0 ? warn : tell)(
     ...plan.done(outcome),
+    assumedLotsText(outcome),
     note && ` ${note}`,
     ...warnings,
     isRetry && " An earlier attempt had already succeeded, so the change was applied only once.",

@@ -64,6 +64,7 @@ import { doubtsAbout } from "./review.js";
  * @property {string[]} reasons suggestions
  * @property {string} [reason] the default; without one, the user must enter a reason
  * @property {import('../scanning/scan_list.js').ScanList} [list] its lines, among the fields or on the page
+ * @property {(code: string) => boolean} [takeScan] for a form without a list; returns whether it took the scan
  * @property {boolean} [wide]
  * @property {boolean} [canForce] after a shortage, the form offers the fields that `forcing` reads
  * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
@@ -182,7 +183,9 @@ class TaskDialog {
   /** @param {string} code @param {number} at */
   #takeScan(code, at) {
     const barcode = /** @type {HTMLInputElement | null} */ (this.form.querySelector("[data-barcode]"));
-    if (this.ownList) {
+    if (!this.form.hidden && this.task.takeScan?.(code)) {
+      fill(this.told);
+    } else if (this.ownList) {
       const mayGoBack = !this.#isSending && !(this.#unanswered && needsRetry(this.#unanswered.command));
       if (this.form.hidden && mayGoBack) {
         this.#back();
@@ -455,7 +458,7 @@ class TaskDialog {
       tellPending(command);
     } else {
       this.#back();
-      if (outcome.verdict === "INSUFFICIENT_STOCK") {
+      if (outcome.verdict === "INSUFFICIENT_STOCK" || outcome.verdict === "LOT_BLOCKED") {
         this.#offerForce();
       }
       this.#fail(plan.refused?.(outcome) || refusalText(outcome), command);

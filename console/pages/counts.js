@@ -8,6 +8,7 @@ import { Slip } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { itemLabel } from "../items.js";
 import { List } from "../list.js";
+import { lotsColumn } from "../lots/records.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { Draft } from "../scanning/draft.js";
 import { Table } from "../table.js";
@@ -75,6 +76,7 @@ function entryForm(count) {
   const submit = primaryAction("Submit", "", () => submitCount(countId, editor));
   const editor = new LineEditor(draftOf(count), {
     outlivesTask: true,
+    lots: "dated",
     async check(sku) {
       /** @type {import('../messages.d.ts').GetStockResponse} */
       const { stock } = await read("GetStock", { sku, warehouse });
@@ -85,8 +87,8 @@ function entryForm(count) {
       }
     },
     onChange() {
-      const { entries } = editor.draft.read();
-      fill(submit, entries.length > 0 ? `Submit ${counted(entries.length, "SKU")}` : "Submit");
+      const { size } = new Set(editor.draft.read().entries.map(({ sku }) => sku));
+      fill(submit, size > 0 ? `Submit ${counted(size, "SKU")}` : "Submit");
     },
   });
   editor.scanner.toggleAttribute("data-takes-keys");
@@ -115,6 +117,16 @@ function lineColumns({ warehouse }, editor, isOpen) {
       value: (line) => line.difference,
       show: ({ difference }) => difference !== 0 && mark(change(difference), difference < 0 ? "bad" : "warn"),
     },
+    lotsColumn(
+      "Lots counted",
+      (line) => line.lots,
+      ({ quantity }) => [number(quantity)],
+    ),
+    lotsColumn(
+      "Lot differences",
+      (line) => line.lotDifferences,
+      ({ quantity }) => [change(quantity)],
+    ),
     { head: "On hand now", kind: "number", value: (line) => line.onHand },
     { head: "Status", csv: "State", quiet: true, value: note },
     { head: "Counted at", csv: "When", kind: "time", value: (line) => line.countedAt },

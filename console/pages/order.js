@@ -4,11 +4,12 @@ import { itemColumn, warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { purchaseLimitText } from '../forms/order_terms.js';
 import { historyTable } from '../history.js';
+import { lotsColumn } from '../lots/records.js';
 import { action, facts, heading, resumable, section } from '../page.js';
 import { readAll } from '../paging.js';
 import { Table } from '../table.js';
 import * as tasks from '../tasks/orders.js';
-import { left, name, nameText, time } from '../words.js';
+import { left, name, nameText, number, time } from '../words.js';
 import { stateMark } from './orders.js';
 
 /** @typedef {import('../messages.d.ts').Order} Order */
@@ -27,6 +28,11 @@ const columns = [
   { head: 'Released', kind: 'number', quiet: true, value: (line) => line.released },
   { head: 'Expired', kind: 'number', quiet: true, value: (line) => line.expired },
   { head: 'Returned', kind: 'number', quiet: true, value: (line) => line.returned },
+  lotsColumn('Lots', (line) => line.lots, ({ pinned, quantity, arrived }) => [
+    pinned > 0 && `${number(pinned)} pinned`,
+    quantity > 0 && `${number(quantity)} shipped`,
+    arrived > 0 && `${number(arrived)} returned`,
+  ]),
 ];
 
 /** @param {Order} order */

@@ -4,10 +4,14 @@ import { href, stockHref } from "../address.js";
 import { CallError, read } from "../calls.js";
 import { itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
+import { Slip } from "../forms/fields.js";
 import { pageOf } from "../history.js";
 import { hasItems } from "../items.js";
+import { supportsLots } from "../lots/records.js";
 import { heading, section } from "../page.js";
 import { readAll } from "../paging.js";
+import { matchLabel } from "../scanning/codes.js";
+import { GROUP_SEPARATOR, looksLikeGs1 } from "../scanning/gs1.js";
 import { readSums } from "../stock_sums.js";
 import { Table } from "../table.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -75,8 +79,28 @@ async function findTransfer(transferId, signal) {
 /** Ids are case-sensitive, but people type them in lower case. @param {string} text */
 const spellings = (text) => [...new Set([text, text.trim(), text.trim().toUpperCase(), text.trim().toLowerCase()])];
 
-/** The address of the SKU, barcode, order or transfer that is exactly this text, in that order. @param {string} text */
+/** The address of a GS1 barcode's lot, or else of its SKU, or the reason why it has neither. @param {string} code */
+async function lookUpLabel(code) {
+  try {
+    const { sku, label: { lot = "" } = {} } = await matchLabel(code);
+    const isKnown = lot !== "" && supportsLots() && (await skusOf("ListLots", "lots", { sku, lot })).length > 0;
+    return { address: isKnown ? href(["lot", sku, lot]) : stockHref(sku, 0) };
+  } catch (error) {
+    if (error instanceof Slip) {
+      return { problem: error.message };
+    }
+    throw error;
+  }
+}
+
+/** The address of the page that a scan or a search opens directly. @param {string} text */
 export async function exactMatch(text) {
+  const address = text.includes(GROUP_SEPARATOR) ? undefined : await matchId(text);
+  return address ?? (looksLikeGs1(text) ? (await lookUpLabel(text)).address : undefined);
+}
+
+/** The address of the SKU, barcode, order or transfer that is exactly this text, in that order. @param {string} text */
+async function matchId(text) {
   if (!isSearchable(text)) {
     return undefined;
   }
@@ -142,10 +166,11 @@ export function searchPage(address) {
     async refresh(signal) {
       const text = address.query.get("q") ?? "";
       const ids = isSearchable(text) ? spellings(text) : [];
-      const [found, foundOrders, foundTransfers] = await Promise.all([
+      const [found, foundOrders, foundTransfers, label] = await Promise.all([
         ids.length > 0 ? findSkus(text, signal) : { sums: [], hasMore: false },
         findOrders(ids, signal),
         Promise.all(ids.map((each) => findTransfer(each, signal))),
+        looksLikeGs1(text) ? lookUpLabel(text) : undefined,
       ]);
       await Promise.all([
         skus.show(found.sums),
@@ -163,7 +188,7 @@ export function searchPage(address) {
         text === ""
           ? advice
           : isEmpty
-            ? ["Nothing matches “", name(text), `”. ${advice}`]
+            ? ["Nothing matches “", name(text), `”. ${label?.problem ?? advice}`]
             : ["Results for “", name(text), "”.", more],
         text !== "" && [" ", el("a", { href: href(["orders"], { state: "any", find: text }) }, "Look in older orders")],
       );

@@ -6,6 +6,7 @@ import { Graph } from '../graph.js';
 import { activityChoice, activityFilter, historyTable } from '../history.js';
 import { hasItems, readItems } from '../items.js';
 import { hasLedgerVersion } from '../live.js';
+import { durationText } from '../lots/policies.js';
 import { action, facts, heading, section } from '../page.js';
 import { readAll } from '../paging.js';
 import { drawPast } from '../past.js';
@@ -20,6 +21,7 @@ import { expectDelivery, moveStock } from '../tasks/transfers.js';
 import { inWarehouse, isImplied, warehouseName } from '../warehouse_names.js';
 import { counted, name, nameText, number, time } from '../words.js';
 import { MAX_PENDING, pendingTable } from './approvals.js';
+import { lotsSection } from './lots.js';
 import { linesWith, orderColumns } from './orders.js';
 import { quotasSection } from './quotas.js';
 import { marks, stockNumbers } from './stocks.js';
@@ -38,7 +40,7 @@ const SEARCHED_ROWS = 1000;
 
 /** Why so many are available. @param {Stock} stock */
 function sum(stock) {
-  const offSale = stock.sellable - stock.reserved - stock.safetyStock - stock.backordered - stock.inQuotas - stock.available;
+  const offSale = stock.sellable - stock.shortDated - stock.reserved - stock.safetyStock - stock.backordered - stock.inQuotas - stock.available;
   /** @param {string} sign @param {number} value @param {string} what */
   const part = (sign, value, what) => el('div', {}, el('dt', {}, what), el('dd', {}, sign && el('span', { class: 'sign' }, sign), number(value)));
   return el(
@@ -47,6 +49,8 @@ function sum(stock) {
     part('', stock.onHand, 'On hand'),
     stock.damaged > 0 && part('−', stock.damaged, 'Damaged'),
     stock.inspection > 0 && part('−', stock.inspection, 'In inspection'),
+    stock.blocked > 0 && part('−', stock.blocked, 'Blocked or expired'),
+    stock.shortDated > 0 && part('−', stock.shortDated, 'Short-dated'),
     part('−', stock.reserved, 'Reserved'),
     stock.safetyStock > 0 && part('−', stock.safetyStock, 'Safety stock'),
     stock.backordered > 0 && part('−', stock.backordered, 'Backordered'),
@@ -65,6 +69,9 @@ function factsOf(stock, item) {
     ['Incoming', stock.incoming > 0 && el('a', { href: href(['transfers'], { sku: stock.sku, warehouse: stock.warehouse }) }, number(stock.incoming))],
     ['Low-stock threshold', stock.lowStockThreshold > 0 && number(stock.lowStockThreshold)],
     ['Backorder limit', stock.backorderLimit > 0 && number(stock.backorderLimit)],
+    ['Minimum shelf life', durationText(stock.minShelfLife)],
+    ['Shipping window', durationText(stock.shippingWindow)],
+    ['Lots required', stock.lotsRequired && 'yes'],
     ['Last counted', time(stock.countedAt)],
     ['Last updated', time(stock.updatedAt)],
   ]);
@@ -77,10 +84,11 @@ function factsOf(stock, item) {
 /** @param {Sum} sum @returns {Stock[]} each warehouse, and all together where there are several */
 function placesOf({ places, onHand, reserved, available, incoming }) {
   const stocks = places.flatMap(({ stock }) => stock ?? []);
-  /** @param {'confirmed' | 'damaged' | 'inspection' | 'inQuotas'} part */
+  /** @param {'confirmed' | 'damaged' | 'inspection' | 'inQuotas' | 'blocked' | 'shortDated' | 'unassigned'} part */
   const total = (part) => stocks.reduce((units, stock) => units + stock[part], 0);
   const parts = { confirmed: total('confirmed'), damaged: total('damaged'), inspection: total('inspection'), inQuotas: total('inQuotas') };
-  const all = { onHand, reserved, available, incoming, ...parts, warehouse: 0, lowStockThreshold: 0, safetyStock: 0, backordered: 0, overcommitted: 0, retired: false };
+  const byLot = { blocked: total('blocked'), shortDated: total('shortDated'), unassigned: total('unassigned') };
+  const all = { onHand, reserved, available, incoming, ...parts, ...byLot, warehouse: 0, lowStockThreshold: 0, safetyStock: 0, backordered: 0, overcommitted: 0, retired: false };
   return stocks.length > 1 ? [...stocks, /** @type {Stock} */ (/** @type {unknown} */ (all))] : stocks;
 }
 
@@ -150,6 +158,7 @@ export function stockPage(address, again) {
   activity.addEventListener('input', again);
   fill(history.noMatch, `None among the last ${number(SEARCHED_ROWS)} changes.`);
   const quotas = quotasSection(key);
+  const lots = lotsSection(sku);
   const addQuota = action('Add quota', 'q', () => editQuota(key));
   const past = section('History', [days, activity, allChanges, history.saver], graph.node, history.node);
   const set = action('Set', 's', () => setStock(key, stock));
@@ -157,7 +166,7 @@ export function stockPage(address, again) {
     action('Adjust', 'a', () => stock && adjustStock(stock)),
     action('Move', 'm', () => moveStock(key)),
     action('Expect delivery', 'd', () => expectDelivery(key)),
-    action('Condition', 'c', () => markStock(key)),
+    action('Condition', 'c', () => stock && markStock(stock)),
     action('Policy', 'p', () => stock && editPolicy(stock)),
   ];
   const edit = action('Edit item', 'e', () => editItem(sku, item));
@@ -184,7 +193,7 @@ export function stockPage(address, again) {
     addQuota.hidden = !stock || !hasLedgerVersion(5) || !mayStock(sku, key.warehouse);
     edit.hidden = !hasItems() || !mayStock(sku, 0);
     fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Use Set to add it.`));
-    await quotas.refresh(stock !== undefined, signal);
+    await Promise.all([lots.refresh(stock, signal), quotas.refresh(stock !== undefined, signal)]);
     if (stock) {
       history.only = activityFilter(activity.value);
       await history.show(rows);
@@ -203,6 +212,7 @@ export function stockPage(address, again) {
       heading([name(sku), ' ', subtitle], set, ...ifStocked, addQuota, edit),
       head,
       awaiting,
+      lots.node,
       quotas.node,
       byWarehouse,
       holders,

@@ -39,6 +39,9 @@ function marksOf(stock) {
   if (stock.shortfall > 0) {
     marks.push([`shortfall of ${number(stock.shortfall)}`, 'bad']);
   }
+  if (stock.unassigned < 0) {
+    marks.push(['needs a count by lot', 'warn']);
+  }
   return marks;
 }
 
@@ -55,6 +58,9 @@ export const stockNumbers = [
   { head: 'Confirmed', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.confirmed },
   { head: 'Damaged', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.damaged },
   { head: 'Inspection', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.inspection },
+  { head: 'Blocked or expired', csv: null, kind: 'number', quiet: true, value: (stock) => stock.blocked },
+  { head: 'Short-dated', csv: null, kind: 'number', quiet: true, value: (stock) => stock.shortDated },
+  { head: 'Unassigned', csv: null, kind: 'number', quiet: true, value: (stock) => stock.unassigned },
   { head: 'Safety stock', csv: 'Kept back', kind: 'number', quiet: true, value: (stock) => stock.safetyStock },
   { head: 'In quotas', csvLast: true, kind: 'number', quiet: true, value: (stock) => stock.inQuotas },
   { head: 'Incoming', csv: 'Coming', kind: 'number', quiet: true, value: (stock) => stock.incoming },

@@ -7,6 +7,7 @@ import { choice, filterForm } from "../filter.js";
 import { hasItems } from "../items.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
+import { lotsColumn } from "../lots/records.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { deliver, takeScans } from "../scanning/scanner.js";
@@ -189,6 +190,11 @@ const lineColumns = [
   { head: "Lost", csvLast: true, kind: "number", quiet: true, value: (line) => line.lost },
   { head: "Cancelled", csvLast: true, kind: "number", quiet: true, value: (line) => line.cancelled },
   { head: "In transit", csv: "On its way", kind: "number", main: true, value: inTransit },
+  lotsColumn(
+    "Lots shipped",
+    (line) => line.lots,
+    ({ quantity }) => [number(quantity)],
+  ),
 ];
 
 /** Before ledger version 4, a transfer has only the lines that are in transit. @param {Transfer} transfer @param {Map<string, number>} damaged by SKU @returns {LineRow[]} */
@@ -196,7 +202,7 @@ function lineRows({ progress, lines, toWarehouse }, damaged) {
   const all =
     progress.length > 0
       ? progress
-      : lines.map((line) => ({ ...line, shipped: line.quantity, received: 0, lost: 0, cancelled: 0 }));
+      : lines.map((line) => ({ ...line, shipped: line.quantity, received: 0, lost: 0, cancelled: 0, lots: [] }));
   const rest = new Map(damaged); // the history does not say from which source they came
   return all.map((line) => {
     const units = Math.min(rest.get(line.sku) ?? 0, line.received);

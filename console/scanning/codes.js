@@ -5,9 +5,11 @@ import { Slip } from "../forms/fields.js";
 import { hasItems } from "../items.js";
 import { readAll } from "../paging.js";
 import { nameText } from "../words.js";
+import { GROUP_SEPARATOR, labelText, looksLikeGs1, parseGs1 } from "./gs1.js";
 
 /** @typedef {import('../messages.d.ts').Item} Item */
 /** @typedef {{sku: string, label: string}} Choice */
+/** `label` is the content of a GS1 barcode. @typedef {{sku: string, label?: import('./gs1.js').Label}} Match */
 
 const MAX_MATCHES = 8;
 
@@ -55,8 +57,30 @@ async function isItem(code) {
   return reply?.item !== undefined;
 }
 
-/** A SKU wins over a barcode. Throws UnclearCode. @param {string} code @param {boolean} acceptsNew offers the code as a new SKU */
-export async function skuOf(code, acceptsNew) {
+/** The items with this barcode, apart from leading zeros. @param {string} gtin 14 digits */
+export async function itemsWithGtin(gtin) {
+  const forms = [14, 13, 12, 8].map((length) => gtin.slice(-length)).filter((form) => Number(form) === Number(gtin));
+  return (await Promise.all(forms.map((barcode) => searchItems({ barcode })))).flat();
+}
+
+/** @param {string} code a GS1 barcode @returns {Promise<Match>} */
+export async function matchLabel(code) {
+  const label = parseGs1(code);
+  if (label.gtin === undefined) {
+    throw new Slip(`This barcode names no item (${labelText(label)}). Scan the item, and type its lot.`);
+  }
+  const items = await itemsWithGtin(label.gtin);
+  if (items.length === 0) {
+    throw new Slip(`No SKU has the barcode ${label.gtin} (${labelText(label)}). Add it with Edit item.`);
+  }
+  if (items.length > 1) {
+    throw new UnclearCode(`Several SKUs have the barcode ${label.gtin}. Choose one.`, choicesOf(items));
+  }
+  return { sku: items[0].sku, label };
+}
+
+/** A SKU wins over a barcode. @param {string} code */
+async function exactSku(code) {
   const [first] = await stockedWith(code, 1);
   if (first?.sku === code) {
     return code;
@@ -68,8 +92,27 @@ export async function skuOf(code, acceptsNew) {
   if (items.length === 1) {
     return items[0].sku;
   }
-  if (await isItem(code)) {
-    return code;
+  return (await isItem(code)) ? code : undefined;
+}
+
+/**
+ * Throws a Slip unless the scan stands for one SKU.
+ * @param {import('./draft.js').Scan} scan
+ * @param {boolean} acceptsNew offers the code as a new SKU
+ * @returns {Promise<Match>}
+ */
+export async function matchScan({ code, sku: chosen }, acceptsNew) {
+  if (chosen !== undefined) {
+    const isLabel =
+      looksLikeGs1(code) && (code.includes(GROUP_SEPARATOR) || (await searchItems({ barcode: code })).length === 0);
+    return { sku: chosen, label: isLabel ? parseGs1(code) : undefined };
+  }
+  const sku = code.includes(GROUP_SEPARATOR) ? undefined : await exactSku(code);
+  if (sku !== undefined) {
+    return { sku };
+  }
+  if (looksLikeGs1(code)) {
+    return matchLabel(code);
   }
   const matches = await matchesOf(code);
   throw new UnclearCode(`“${code}” is not a known SKU or barcode.${matches.length > 0 ? " Did you mean:" : ""}`, [

@@ -25,14 +25,17 @@ import { userName } from "../session.js";
  * @property {{sku: string, label: string}[]} [choices] SKUs that the user may have meant
  */
 
+/** `row` stays the same while the user edits the lot. @typedef {{row: string, name: string, expires: string}} EntryLot */
+
 /**
  * @typedef {object} Entry
- * @property {string} id changes whenever the quantity does, except by a further scan
+ * @property {string} id changes whenever the quantity or the lot does, except by a further scan
  * @property {string} key names the quantity field
  * @property {string} sku
  * @property {string} quantity the text of the field
  * @property {number} at the time of the last scan or edit
  * @property {boolean} [isScanned]
+ * @property {EntryLot} [lot]
  */
 
 /**
@@ -88,6 +91,22 @@ export function whenDraftsChange(listener, signal) {
 
 /** A field with invalid text counts as 0. @param {Entry} entry */
 export const unitsIn = (entry) => Number(entry.quantity.replace(/\s/g, "")) || 0;
+
+/** The key of a quantity field in the row of a lot. @param {string} key of that field in the line @param {string} row */
+export const lotKey = (key, row) => `${key}\nlot ${row}`;
+
+/** The key of the line's field that an entry adds to, with or without a lot. @param {Entry} entry */
+export const lineKeyOf = (entry) => entry.key.replace(/\nlot [\w-]+$/, "");
+
+/** @param {Entry[]} entries @param {string} key */
+export function unitsOfLine(entries, key) {
+  return entries.reduce((sum, entry) => sum + (lineKeyOf(entry) === key ? unitsIn(entry) : 0), 0);
+}
+
+/** The entries of a line that have a lot. @param {Entry[]} entries @param {string} key */
+export function lotEntries(entries, key) {
+  return /** @type {(Entry & {lot: EntryLot})[]} */ (entries.filter((entry) => entry.lot && lineKeyOf(entry) === key));
+}
 
 /** @param {Content} content @param {Change} change */
 function replay(content, change) {

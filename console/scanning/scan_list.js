@@ -5,21 +5,25 @@ import { el, fill } from "../dom.js";
 import { parseQuantity, Slip } from "../forms/fields.js";
 import { loadItems } from "../items.js";
 import { ledgerNow } from "../live.js";
+import { supportsLots } from "../lots/records.js";
 import { counted, nameText } from "../words.js";
-import { matchesOf, skuOf, UnclearCode } from "./codes.js";
-import { whenDraftsChange } from "./draft.js";
+import { matchesOf, matchScan, UnclearCode } from "./codes.js";
+import { lotEntries, lotKey, unitsOfLine, whenDraftsChange } from "./draft.js";
+import { expiryOf, labelText } from "./gs1.js";
 import { isUndecided, takeScans, unlessScanned } from "./scanner.js";
 
 /** @typedef {import('./draft.js').Content} Content */
 /** @typedef {import('./draft.js').Draft} Draft */
 /** @typedef {import('./draft.js').Entry} Entry */
 /** @typedef {import('./draft.js').Scan} Scan */
+/** @typedef {import('./codes.js').Match} Match */
 
 /**
  * @typedef {object} Options
  * @property {boolean} [acceptsNew] an unknown code is offered as a new SKU
  * @property {boolean} [outlivesTask] the list is on a page, so unrecognized scans can stay in it after a submission
  * @property {(sku: string) => Promise<void>} [check] throws a Slip to reject a SKU
+ * @property {'named' | 'dated'} [lots] lines can name lots; a dated lot can be a new one
  * @property {() => void} [onChange]
  */
 
@@ -41,8 +45,8 @@ export function enteredQuantity(text, label) {
 export class ScanList {
   /** The entries that review() has last returned. @type {Entry[]} */
   reviewed = [];
-  /** Codes that were accepted before need no node. @type {Map<string, string>} */
-  #skus = new Map();
+  /** Codes that were accepted before need no node. @type {Map<string, Match>} */
+  #matches = new Map();
   #matching = Promise.resolve();
   #retryTimer = 0;
   /** Why the waiting scans could not be looked up. */
@@ -53,6 +57,7 @@ export class ScanList {
   constructor(draft, options) {
     this.draft = draft;
     this.options = options;
+    this.takesLots = options.lots !== undefined && supportsLots();
     this.suggestions = el("datalist", { id: `suggestions-${++lists}` });
     this.scanner = el("input", {
       name: "scan",
@@ -116,9 +121,9 @@ export class ScanList {
   /** Brings the rows up to date with the draft. */
   showEntries() {}
 
-  /** The confirmation of a scan. @param {Entry} entry */
-  scannedText(entry) {
-    return `${nameText(entry.sku)}: ${entry.quantity}`;
+  /** The confirmation of a scan. @param {Entry} entry @param {number} units of its whole line */
+  scannedText(entry, units) {
+    return `${nameText(entry.sku)}: ${units}`;
   }
 
   /** Stores a typed quantity. @param {string} key @param {string} sku @param {string} quantity */
@@ -264,13 +269,14 @@ export class ScanList {
   /** Throws a CallError if the scan has to wait for the node. @param {Scan} scan */
   async #match(scan) {
     try {
-      const known = this.#skus.get(scan.sku ?? scan.code);
-      const sku = known ?? scan.sku ?? (await skuOf(scan.code, this.options.acceptsNew ?? false));
+      const key = JSON.stringify([scan.code, scan.sku]);
+      const known = this.#matches.get(key);
+      const match = known ?? (await matchScan(scan, this.options.acceptsNew ?? false));
       if (known === undefined) {
-        await Promise.all([this.options.check?.(sku), loadItems([sku])]);
-        this.#skus.set(scan.sku ?? scan.code, sku);
+        await Promise.all([this.options.check?.(match.sku), loadItems([match.sku])]);
+        this.#matches.set(key, match);
       }
-      this.#count(scan, sku);
+      this.#count(scan, match);
     } catch (error) {
       const mayPass = error instanceof CallError && (error.isPassing || error.code === "unauthenticated");
       if (mayPass || !(error instanceof Slip || error instanceof CallError)) {
@@ -282,20 +288,42 @@ export class ScanList {
     }
   }
 
-  /** @param {Scan} scan @param {string} sku */
-  #count(scan, sku) {
+  /** The row for a scanned lot: one without a name, or else the lot's own. @param {Entry[]} entries @param {Match} match */
+  #lotRowFor(entries, { sku, label }) {
+    const lineKey = this.keyFor(sku);
+    if (!this.takesLots || !label?.lot) {
+      return { lineKey };
+    }
+    const [name, expires] = [label.lot, this.options.lots === "dated" ? expiryOf(label) : ""];
+    const lots = lotEntries(entries, lineKey).map(({ lot }) => lot);
+    const found =
+      lots.find((lot) => lot.name === "") ?? lots.find((lot) => lot.name === name && lot.expires === expires);
+    return { lineKey, lot: { row: found?.row ?? newId(), name, expires } };
+  }
+
+  /** @param {Scan} scan @param {Match} match */
+  #count(scan, match) {
+    const { sku, label } = match;
     this.draft.update((content) => {
       if (!content.scans.some(({ id }) => id === scan.id)) {
         return; // another tab has counted it, or it was discarded
       }
-      const key = this.keyFor(sku);
+      const { lineKey, lot } = this.#lotRowFor(content.entries, match);
+      const key = lot ? lotKey(lineKey, lot.row) : lineKey;
       const before = content.entries.find((each) => each.key === key);
-      const units = parseQuantity(before?.quantity.trim() || "0", `Quantity of ${nameText(sku)}`) + 1;
+      const earlier = parseQuantity(before?.quantity.trim() || "0", `Quantity of ${nameText(sku)}`);
+      // A scan that names the lot of units that were already entered does not add another one.
+      const units = before?.lot?.name === "" ? earlier || 1 : earlier + 1;
       const at = Math.max(scan.at, before?.at ?? 0);
-      const entry = { id: before?.id ?? newId(), key, sku, quantity: String(units), at, isScanned: true };
+      const entry = { id: before?.id ?? newId(), key, sku, quantity: String(units), at, isScanned: true, lot };
       content.entries = [...content.entries.filter((each) => each !== before), entry];
       content.scans = content.scans.filter(({ id }) => id !== scan.id);
-      fill(this.status, this.scannedText(entry));
+      fill(
+        this.status,
+        this.scannedText(entry, unitsOfLine(content.entries, lineKey)),
+        label && `. Read: ${labelText(label)}.`,
+        label?.lot && !lot && " This list does not record lots.",
+      );
     });
   }
 

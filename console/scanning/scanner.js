@@ -6,6 +6,7 @@
 //
 // Only the keys' own timestamps decide, so a busy page does not change the result.
 import { ledgerNow } from "../live.js";
+import { GROUP_SEPARATOR } from "./gs1.js";
 
 /** Takes a scan, or returns false to pass it on. `at` is ledger time. @typedef {(code: string, at: number) => boolean} Receiver */
 /** @typedef {HTMLInputElement | HTMLSelectElement} Field */
@@ -132,8 +133,11 @@ function isCharacter(event) {
   return event.key.length === 1 && !isCommand && !event.repeat;
 }
 
-/** @param {KeyboardEvent} event */
-function addCharacter(event) {
+/** A scanner types the separator of a GS1 barcode as Ctrl+]. @param {KeyboardEvent} event */
+const isSeparator = (event) => event.ctrlKey && (event.key === "]" || event.code === "BracketRight");
+
+/** @param {KeyboardEvent} event @param {string} character */
+function addCharacter(event, character) {
   const { target, timeStamp } = event;
   run ??= {
     text: "",
@@ -148,7 +152,7 @@ function addCharacter(event) {
   if (!isText && run.text !== "" && event.key === " ") {
     event.preventDefault(); // it would press the button, tick the box or open the calendar
   }
-  run.text += event.key;
+  run.text += character;
   run.lastKeyAt = timeStamp;
   clearTimeout(idleTimer);
   idleTimer = setTimeout(() => decide(), IDLE_MS);
@@ -166,7 +170,10 @@ function onKey(event) {
     decide();
   }
   if (isCharacter(event)) {
-    addCharacter(event);
+    addCharacter(event, event.key);
+  } else if (run && isSeparator(event)) {
+    event.preventDefault();
+    addCharacter(event, GROUP_SEPARATOR);
   } else if (event.key !== "Enter" && event.key !== "Tab") {
     decide();
   } else if (decide(event.timeStamp) || isWithin(event.timeStamp - scanEndedAt, MAX_SUFFIX_DELAY_MS)) {

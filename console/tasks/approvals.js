@@ -63,7 +63,7 @@ async function previewOf(waiting) {
   return {
     changes: [
       ["On hand", stock ? number(stock.onHand) : "not stocked", number(onHand)],
-      ["Available", stock ? number(stock.available) : "", number(available)],
+      ["Available", stock ? number(stock.available) : "", stock?.hasLots ? "depends on the lots" : number(available)],
     ],
   };
 }

@@ -8,11 +8,12 @@ import { approvalRules } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
+import { previewCountedLots } from "../lots/counts.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
 import { warehouseName } from "../warehouse_names.js";
-import { counted, name, nameText, number } from "../words.js";
+import { change, counted, name, nameText, number } from "../words.js";
 import { levelsNow, shift, suggestId } from "./levels.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
@@ -128,26 +129,35 @@ async function planSubmission(countId, editor, choice, data) {
     );
   }
   const add = textOf(data, "earlier") === "add";
+  const byLot = await previewCountedLots(lines, warehouse, add ? earlier : undefined);
   const unmatched = editor.draft.read().scans.length;
   return {
     warehouse,
     // Each line has the time of its own scan, so that sales since then are not taken for differences.
-    steps: lines.map(({ sku, quantity, at }) => ({
+    steps: lines.map(({ sku, quantity, at }, i) => ({
       method: "SubmitCount",
       request: {
         countId,
         lines: [{ sku, quantity }],
+        ...byLot[i].fields,
         add,
         countedAt: at > Date.parse(openedAt) ? new Date(at).toISOString() : openedAt,
       },
     })),
     words: `Submit ${counted(lines.length, "SKU")}`,
     heads: ["Counted before", "Counted"],
-    changes: lines.map(({ sku, quantity }) => {
+    changes: lines.flatMap(({ sku, quantity }, i) => {
       const before = earlier.get(sku)?.counted;
-      return [itemLabel(sku), before === undefined ? "" : number(before), number(quantity + (add ? (before ?? 0) : 0))];
+      /** @type {Change} */
+      const total = [
+        itemLabel(sku),
+        before === undefined ? "" : number(before),
+        number(quantity + (add ? (before ?? 0) : 0)),
+      ];
+      return [total, ...byLot[i].changes];
     }),
     cautions: [
+      ...byLot.flatMap(({ cautions }) => cautions),
       repeated > 0 && !add && `This replaces the earlier quantity of ${counted(repeated, "SKU")}.`,
       unmatched > 0 &&
         `This leaves out ${counted(unmatched, "unmatched scan")}, which you can still resolve on the page.`,
@@ -195,6 +205,17 @@ async function refuseUnsent(countId, editor) {
   }
 }
 
+/** Of the total, or of one lot. @param {CountedLine} line */
+const largestDifference = ({ difference, lotDifferences }) =>
+  Math.max(Math.abs(difference), ...lotDifferences.map(({ quantity }) => Math.abs(quantity)));
+
+/** @param {CountedLine} line */
+function postedRows({ sku, onHand, difference, lotDifferences }) {
+  /** @type {Change[]} */
+  const lots = lotDifferences.map(({ lot, quantity }) => [el("small", {}, "Lot ", name(lot)), "", change(quantity)]);
+  return [shift(itemLabel(sku), onHand, Math.max(difference, -onHand)), ...lots];
+}
+
 /** @param {string} countId @param {LineEditor} editor @returns {Promise<Plan>} */
 async function planPosting(countId, editor) {
   await refuseUnsent(countId, editor);
@@ -210,17 +231,17 @@ async function planPosting(countId, editor) {
       `Count these SKUs again first, because their stock changed after counting: ${stale.slice(0, 20).join(", ")}${stale.length > 20 ? ", …" : "."}`,
     );
   }
-  const different = unposted.filter((line) => line.difference !== 0);
+  const different = unposted.filter((line) => largestDifference(line) > 0);
   const short = different.filter((line) => line.onHand + line.difference < line.reserved);
   const [{ limit }] = await Promise.all([approvalRules(), loadItems(different.map(({ sku }) => sku))]);
-  const large = different.filter((line) => limit > 0 && Math.abs(line.difference) > limit);
+  const large = different.filter((line) => limit > 0 && largestDifference(line) > limit);
   await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
     steps: [{ method: "PostCount", request: { countId } }],
-    basis: JSON.stringify(different.map(({ sku, difference }) => [sku, difference])),
+    basis: JSON.stringify(different.map(({ sku, difference, lotDifferences }) => [sku, difference, lotDifferences])),
     words: `Post ${counted(different.length, "difference")}`,
     heads: ["On hand", "New"],
-    changes: different.map((line) => shift(itemLabel(line.sku), line.onHand, Math.max(line.difference, -line.onHand))),
+    changes: different.flatMap(postedRows),
     cautions: [
       all.next !== "" && `This preview covers only the first ${number(MAX_LINES_READ)} counted SKUs.`,
       uncounted.rows.length > 0 &&

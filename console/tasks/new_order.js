@@ -9,10 +9,11 @@ import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { hasLedgerVersion } from "../live.js";
+import { namedLots, previewLots } from "../lots/preview.js";
 import { warn } from "../notices.js";
 import { Draft } from "../scanning/draft.js";
 import { counted, name, nameText, number, word } from "../words.js";
-import { suggestId, unitsOf } from "./levels.js";
+import { subject, suggestId, unitsOf } from "./levels.js";
 import { membersText, readPools } from "./pools.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -60,8 +61,8 @@ async function requireUnusedId(orderId) {
   }
 }
 
-/** @param {Line[]} lines @param {ReturnType<typeof termsOf>} terms */
-async function checkStock(lines, terms) {
+/** @param {Line[]} lines @param {ReturnType<typeof termsOf>} terms @param {{sku: string}[]} lots */
+async function checkStock(lines, terms, lots) {
   /** @type {import('../messages.d.ts').CheckStockResponse} */
   let check;
   try {
@@ -70,7 +71,8 @@ async function checkStock(lines, terms) {
     const isInvalid = error instanceof CallError && error.code === "invalid_argument";
     throw isInvalid ? new Slip(`${error.message}.`) : error;
   }
-  if (check.failedLines.length > 0 && !terms.fill) {
+  // A named lot may be short-dated, and so have units that are not available otherwise.
+  if (check.failedLines.some(({ sku }) => !lots.some((lot) => lot.sku === sku)) && !terms.fill) {
     throw new Slip(`${listText(check.failedLines.map(shortageText))}.`);
   }
   return check;
@@ -83,19 +85,21 @@ async function planOrder(editor, data) {
   const terms = termsOf(data);
   const { placement, fill, purchaseLimits } = terms;
   const warehouse = placement.pool ? 0 : await warehouseOf(data, "warehouse");
-  const entered = (await editor.lines()).filter(({ quantity }) => quantity > 0);
-  const lines = entered.map(({ sku, quantity }) => ({ sku, warehouse, quantity }));
-  if (lines.length === 0) {
-    throw new Slip("Add at least one SKU with a quantity.");
+  const { lines, lots } = await editor.movement(warehouse);
+  if (lots.length > 0 && (placement.pool || fill)) {
+    throw new Slip("An order with a pool or a partial fill cannot name lots. Remove the lots, or that option.");
   }
+  const byLot = await previewLots(lots, "sell");
   await requireUnusedId(orderId);
-  const check = await checkStock(lines, terms);
+  const check = await checkStock(lines, terms, lots);
   await loadItems(lines.map(({ sku }) => sku));
   const short = new Set(check.failedLines.map(({ sku }) => sku));
   const places = warehouse ? [warehouse] : [...new Set(check.placedLines.map((line) => line.warehouse))];
   const link = () => el("a", { href: href(["order", orderId]) }, name(orderId));
   return {
-    steps: [{ method, request: { orderId, lines, confirm, ...placement, fill, purchaseLimits } }],
+    steps: [
+      { method, request: { orderId, lines, lots: namedLots(lots), confirm, ...placement, fill, purchaseLimits } },
+    ],
     warehouse: places[0] ?? 1,
     words: `${verb} ${fill ? "up to " : ""}${counted(unitsOf(lines), "unit")}`,
     heads: ["Available", "Order"],
@@ -108,10 +112,20 @@ async function planOrder(editor, data) {
             number(quantity),
           ]),
       ),
+      ...lots.map(
+        (lot) =>
+          /** @type {import('../forms/task_dialog.js').Change} */ ([
+            subject(lot, `Lot ${nameText(lot.lot)}`),
+            "",
+            number(lot.quantity),
+          ]),
+      ),
       ...terms.changes,
       ["From", "", membersText(places) || "any warehouse of the pool"],
     ],
     cautions: [
+      ...byLot.cautions,
+      lots.length > 0 && method === "Reserve" && "The order pins these lots, so other orders cannot take those units.",
       fill !== undefined && "Units that are not granted are dropped from the order. They are not backordered.",
     ],
     done({ placedLines }) {
@@ -122,13 +136,19 @@ async function planOrder(editor, data) {
       }
       return ["Order ", link(), ` ${result} ${counted(unitsOf(granted), "unit")}.`];
     },
-    refused: ({ failedLines }) => failedLines.length > 0 && `Refused. ${listText(failedLines.map(shortageText))}.`,
+    refused: ({ verdict, failedLines }) =>
+      lots.length === 0 &&
+      verdict !== "LOT_REQUIRED" &&
+      failedLines.length > 0 &&
+      `Refused. ${listText(failedLines.map(shortageText))}.`,
   };
 }
 
 /** @param {string[]} pools */
 function openForm(pools) {
-  const editor = new LineEditor(new Draft("order", "New order", href(["orders"], { task: "order" })));
+  const editor = new LineEditor(new Draft("order", "New order", href(["orders"], { task: "order" })), {
+    lots: "named",
+  });
   /** @type {[string, string][]} */
   const kinds = Object.entries(KINDS)
     .filter(([, { confirm }]) => !confirm || hasLedgerVersion(4))

@@ -4,11 +4,12 @@ import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { checkField, fieldRow, positiveQuantityOf, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
 import { canForce, forcing, occurredField } from "../forms/force.js";
-import { QuantityGrid } from "../forms/lines.js";
+import { gridPart, QuantityGrid } from "../forms/lines.js";
 import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { namedLots, previewLots } from "../lots/preview.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
@@ -231,25 +232,32 @@ export function cancelOrder(shown) {
   openOrderTask(shown, "Cancel", { fields, reasons }, planCancellation);
 }
 
+/** @param {import('../messages.d.ts').OrderLine} line */
+const pinTexts = ({ lots }) =>
+  lots.filter(({ pinned }) => pinned > 0).map(({ lot, pinned }) => `pick ${number(pinned)} of lot ${nameText(lot)}`);
+
 /**
  * Quantity fields for a part of an order.
  * @param {string} task its name in the order's address
  * @param {Order} shown @param {Part} partOf @param {string} limitHead @param {string} head @param {boolean} isFull
  */
 function partGrid(task, shown, partOf, limitHead, head, isFull) {
-  const detail = (/** @type {Line} */ line) => (isImplied(line.warehouse) ? "" : warehouseName(line.warehouse));
+  const pins = new Map(shown.lines.map((line) => [keyText(line), task === "return" ? [] : pinTexts(line)]));
+  /** @param {Line} line */
+  const detail = (line) =>
+    [...(isImplied(line.warehouse) ? [] : [warehouseName(line.warehouse)]), ...(pins.get(keyText(line)) ?? [])].join(
+      ", ",
+    );
   const { orderId, createdAt } = shown;
   const title = `${head}: order ${nameText(orderId)}`;
   const draft = new Draft(`${task} ${createdAt} ${orderId}`, title, href(["order", orderId], { task }));
-  const grid = new QuantityGrid(draft, partOf(shown), limitHead, [{ name: "units", head, isFull }], detail);
+  const grid = new QuantityGrid(draft, partOf(shown), limitHead, [{ name: "units", head, isFull }], "named", detail);
   return {
     list: grid,
-    /** The entered lines, checked against the current order. @param {Order} order */
+    /** The entered lines and lots, checked against the current order. @param {Order} order */
     async read(order) {
       const limits = new Map(partOf(order).map((line) => [keyText(line), line.quantity]));
-      const lines = (await grid.values()).flatMap(({ line, values: [quantity] }) =>
-        quantity > 0 ? [{ ...line, quantity }] : [],
-      );
+      const { lines, lots } = gridPart(await grid.values(), ([quantity]) => quantity);
       const excess = lines.find((line) => line.quantity > (limits.get(keyText(line)) ?? 0));
       if (excess) {
         throw new Slip(
@@ -259,20 +267,25 @@ function partGrid(task, shown, partOf, limitHead, head, isFull) {
       if (lines.length === 0) {
         throw new Slip("Enter a quantity for at least one SKU.");
       }
-      return lines;
+      return { lines, lots };
     },
   };
 }
 
-/** @param {Order} order @param {Line[]} lines @param {ReturnType<typeof forcing>} force @returns {Promise<Plan>} */
-async function planShipment(order, lines, force) {
+/** @param {Order} order @param {ReturnType<typeof gridPart>} entered @param {ReturnType<typeof forcing>} force @returns {Promise<Plan>} */
+async function planShipment(order, { lines, lots }, force) {
+  const byLot = await previewLots(lots, "sell", force.isForced);
   const rest = unitsOf(heldLines(order)) - unitsOf(lines);
   const units = counted(unitsOf(lines), "unit");
   return {
-    steps: [{ method: "Deduct", request: { orderId: order.orderId, lines, ...force.request } }],
+    steps: [{ method: "Deduct", request: { orderId: order.orderId, lines, lots: namedLots(lots), ...force.request } }],
     words: `Ship ${units}${force.suffix}`,
-    changes: await shifts(lines, "onHand", -1),
-    cautions: [rest > 0 && `${counted(rest, "unit stays", "units stay")} held for this order.`, ...force.cautions],
+    changes: [...(await shifts(lines, "onHand", -1)), ...byLot.changes],
+    cautions: [
+      rest > 0 && `${counted(rest, "unit stays", "units stay")} held for this order.`,
+      ...byLot.cautions,
+      ...force.cautions,
+    ],
     done: notice(order.orderId, `has shipped ${units}`),
   };
 }
@@ -300,6 +313,15 @@ export function recordShipment(shown) {
   );
 }
 
+/** @param {Order} order @param {import('../lots/preview.js').EnteredLot} returned */
+function otherLotCaution({ lines }, { sku, lot }) {
+  const shipped = lines.flatMap((line) => (line.sku === sku ? line.lots : []));
+  return (
+    !shipped.some((units) => units.lot === lot && units.quantity > 0) &&
+    `This order has no shipment of lot ${nameText(lot)} on record. Check the label.`
+  );
+}
+
 /** @param {Order} shown */
 export function returnOrder(shown) {
   const grid = partGrid(
@@ -324,14 +346,19 @@ export function returnOrder(shown) {
     reason: "RETURN",
   };
   openOrderTask(shown, "Take a return for", form, async (order, data) => {
-    const lines = await grid.read(order);
+    const { lines, lots } = await grid.read(order);
     const condition = textOf(data, "condition");
     const destination = Number(textOf(data, "to")) || undefined;
     const arriving = lines.map((line) => ({ ...line, warehouse: destination ?? line.warehouse }));
+    const byLot = await previewLots(
+      lots.map((lot) => ({ ...lot, warehouse: destination ?? lot.warehouse })),
+      "return",
+    );
     const marked = condition === "DAMAGED" ? "damaged" : condition === "INSPECTION" && "inspection";
     const request = {
       orderId: order.orderId,
       lines,
+      lots: namedLots(lots),
       destination,
       ...(condition !== "SELLABLE" && conditionFields(condition)),
     };
@@ -346,8 +373,13 @@ export function returnOrder(shown) {
           1,
         )),
         ...(marked ? await shifts(arriving, marked, 1) : []),
+        ...(condition === "DISCARD" ? [] : byLot.changes),
       ],
-      cautions: [condition === "DISCARD" && "The units count as returned, and are written off at once."],
+      cautions: [
+        condition === "DISCARD" && "The units count as returned, and are written off at once.",
+        ...byLot.cautions,
+        ...lots.map((lot) => otherLotCaution(order, lot)),
+      ],
       done: () => [
         `Returned ${units} of order `,
         el("a", { href: href(["order", order.orderId]) }, name(order.orderId)),

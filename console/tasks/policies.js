@@ -2,6 +2,7 @@
 import { hint, optionalQuantityOf, quantityField, quantityOf, Slip } from "../forms/fields.js";
 import { el } from "../dom.js";
 import { openTask } from "../forms/task_dialog.js";
+import { lotPolicyDifference, lotPolicyFields, lotPolicyOf } from "../lots/policies.js";
 import { counted, number } from "../words.js";
 import { levelNotice, levelsNow, subject } from "./levels.js";
 import { titleOf } from "./stock.js";
@@ -10,7 +11,7 @@ import { titleOf } from "./stock.js";
 /** @typedef {import('../messages.d.ts').Stock} Stock */
 /** @typedef {import('./levels.js').Key} Key */
 /** @typedef {'lowStockThreshold' | 'safetyStock' | 'backorderLimit'} Part */
-/** The values to set. Omitted ones stay. @typedef {Partial<Record<Part, number>>} Policy */
+/** The values to set. Omitted ones stay. @typedef {Partial<Record<Part, number>> & import('../lots/policies.js').LotPolicy} Policy */
 
 /** @type {{part: Part, label: string, about: string}[]} */
 export const policyParts = [
@@ -36,7 +37,10 @@ export function policyDifference(key, stock, policy) {
     number(stock?.[part] ?? 0),
     number(policy[part] ?? 0),
   ]);
-  return { fields: Object.fromEntries(parts.map(({ part }) => [part, policy[part]])), changes };
+  const forLots = lotPolicyDifference(key, stock, policy);
+  /** @type {Policy} */
+  const fields = { ...Object.fromEntries(parts.map(({ part }) => [part, policy[part]])), ...forLots.fields };
+  return { fields, changes: [...changes, ...forLots.changes] };
 }
 
 /**
@@ -70,6 +74,8 @@ export async function planPolicies(wanted, importId) {
     words: changed.length === 1 ? "Save policy" : `Save ${number(changed.length)} policies`,
     changes: changed.flatMap(({ changes }) => changes),
     cautions: [
+      changed.some(({ fields }) => fields.lotsRequired) &&
+        "Shipments and other movements that name no lot will be refused, including those of your shop and tills.",
       withheld.length > 0 &&
         `The new safety stock leaves nothing for sale in ${counted(withheld.length, "stock level")}.`,
     ],
@@ -84,13 +90,16 @@ const REASONS = ["SEASON", "SUPPLIER", "ADJUST"];
 export function editPolicy(stock) {
   openTask({
     ...titleOf(stock, "Edit policy for"),
-    fields: policyParts.map(({ part, label, about }) =>
-      quantityField(label, part, { value: stock[part] }, hint(about)),
-    ),
+    fields: [
+      ...policyParts.map(({ part, label, about }) => quantityField(label, part, { value: stock[part] }, hint(about))),
+      lotPolicyFields(stock),
+    ],
     reasons: REASONS,
     plan: (data) => {
       const policy = Object.fromEntries(policyParts.map(({ part, label }) => [part, quantityOf(data, part, label)]));
-      return planPolicies([{ sku: stock.sku, warehouse: stock.warehouse, policy }]);
+      return planPolicies([
+        { sku: stock.sku, warehouse: stock.warehouse, policy: { ...policy, ...lotPolicyOf(data, stock) } },
+      ]);
     },
   });
 }
@@ -103,12 +112,12 @@ export function editPolicies(scope, readKeys) {
     fields: [
       el("p", {}, scope),
       ...policyParts.map(({ part, label, about }) => quantityField(label, part, attributes, hint(about))),
+      lotPolicyFields(),
     ],
     reasons: REASONS,
     async plan(data) {
-      const policy = Object.fromEntries(
-        policyParts.map(({ part, label }) => [part, optionalQuantityOf(data, part, label)]),
-      );
+      const quantities = policyParts.map(({ part, label }) => [part, optionalQuantityOf(data, part, label)]);
+      const policy = { ...Object.fromEntries(quantities), ...lotPolicyOf(data) };
       return planPolicies((await readKeys()).map(({ sku, warehouse }) => ({ sku, warehouse, policy })));
     },
   });

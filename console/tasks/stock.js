@@ -20,6 +20,9 @@ import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasItems } from "../items.js";
 import { hasLedgerVersion } from "../live.js";
+import { singleLotFields, singleLotOf } from "../lots/fields.js";
+import { ASSUMED_CAUTION, namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
+import { isBlocked, readLotStock, supportsLots } from "../lots/records.js";
 import { mayEditSomeItems } from "../scope.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText, number } from "../words.js";
@@ -31,7 +34,8 @@ import { quotasNow } from "./quotas.js";
 /** @typedef {import('./levels.js').Key} Key */
 
 /** @param {Stock | undefined} stock @param {number} onHand */
-export const sellableWith = (stock, onHand) => Math.max(0, onHand - (stock?.damaged ?? 0) - (stock?.inspection ?? 0));
+export const sellableWith = (stock, onHand) =>
+  Math.max(0, onHand - (stock?.damaged ?? 0) - (stock?.inspection ?? 0) - (stock?.blocked ?? 0));
 
 /** The ledger's `available` for another sellable quantity. @param {Key} key @param {Stock | undefined} stock @param {number} sellable */
 export async function availableWith({ warehouse }, stock, sellable) {
@@ -42,8 +46,22 @@ export async function availableWith({ warehouse }, stock, sellable) {
     (sum, { active, quantity, used }) => sum + (active ? Math.max(0, quantity - used) : 0),
     0,
   );
-  const taken = stock ? stock.reserved + stock.safetyStock + stock.backordered + unused : 0;
+  const taken = stock ? stock.shortDated + stock.reserved + stock.safetyStock + stock.backordered + unused : 0;
   return response.warehouse?.enabled === false ? 0 : Math.max(0, sellable - taken);
+}
+
+/**
+ * The preview row for `available` after a movement. There is none with lots, because it depends on which ones move.
+ * @param {Stock} stock @param {number} sellable
+ * @returns {Promise<import('../forms/task_dialog.js').Change[]>}
+ */
+async function availableRows(stock, sellable) {
+  if (stock.hasLots) {
+    return [];
+  }
+  return [
+    ["Available", number(stock.available), number(stock.retired ? 0 : await availableWith(stock, stock, sellable))],
+  ];
 }
 
 /** @param {Key} key @param {string} verb */
@@ -79,6 +97,7 @@ function setCautions(stock, onHand) {
   const unmarked = markedUnits(stock) - onHand;
   const backorders = stock ? stock.backorderLimit - stock.backordered : 0;
   return [
+    Boolean(stock?.hasLots) && "This changes only the unassigned units. To correct a lot, use Adjust or count by lot.",
     unmarked > 0 &&
       `On hand includes damaged and inspection units. ${counted(unmarked, "unit")} will no longer be marked.`,
     onHand === 0 &&
@@ -204,16 +223,21 @@ async function planAdjust(key, data) {
   if (stock.onHand + by < 0 && !force.isForced) {
     throw new Shortage(`Only ${number(stock.onHand)} on hand.`);
   }
-  const available = stock.retired ? 0 : await availableWith(key, stock, sellableWith(stock, onHandAfter(stock, by)));
+  const lots = singleLotOf(data, key, units);
+  const byLot = await previewLots(lots, by > 0 ? "receive" : "remove", force.isForced);
+  const details =
+    lots.length > 0 ? byLot.changes : await availableRows(stock, sellableWith(stock, onHandAfter(stock, by)));
   const mayDouble = by > 0 && stock.incoming > 0;
   // No expected version: the movement is true regardless of the sales since the preview.
   return {
-    steps: [{ method: "AdjustStock", request: { ...key, change: by, ...force.request } }],
+    steps: [{ method: "AdjustStock", request: { ...key, change: by, lots: namedLots(lots), ...force.request } }],
     words: `${by > 0 ? "Add" : "Remove"} ${number(units)}${mayDouble ? " anyway" : force.suffix}`,
-    changes: [...movementRows((what) => what, stock, by), ["Available", number(stock.available), number(available)]],
+    changes: [...movementRows((what) => what, stock, by), ...details],
     cautions: [
       await approvalCaution([by]),
       mayDouble && incomingText(stock),
+      ...byLot.cautions,
+      stock.hasLots && lots.length === 0 && (by > 0 ? UNASSIGNED_CAUTION : ASSUMED_CAUTION),
       by < 0 &&
         markedUnits(stock) > 0 &&
         `This removes sellable units, and leaves the ${number(markedUnits(stock))} that are damaged or in inspection. To write those off, use Condition.`,
@@ -223,6 +247,7 @@ async function planAdjust(key, data) {
     refused: ({ verdict, stock: now }) =>
       verdict === "INSUFFICIENT_STOCK" &&
       now !== undefined &&
+      !now.hasLots &&
       `Not enough unreserved stock: ${number(now.onHand)} on hand, ${number(now.reserved)} reserved. Nothing was removed. To record a lower quantity anyway, use Set.`,
   };
 }
@@ -232,6 +257,7 @@ export function adjustStock(stock) {
   const key = { sku: stock.sku, warehouse: stock.warehouse };
   const leave = (/** @type {Event} */ event) => /** @type {Element} */ (event.target).closest("dialog")?.close();
   const link = el("a", { href: href(["transfers"], key), onclick: leave }, "Show its deliveries");
+  const lot = supportsLots() ? singleLotFields(stock, true) : undefined;
   openTask({
     ...titleOf(key, "Adjust"),
     fields: [
@@ -241,7 +267,9 @@ export function adjustStock(stock) {
         ["take", "Remove"],
       ]),
       quantityField("Quantity", "units", { autofocus: true }),
+      lot?.node,
     ],
+    takeScan: lot?.takeScan,
     reasons: ["RECEIVE", "RETURN", "FOUND", "DAMAGE", "LOST", "ADJUST"],
     canForce: true,
     plan: (data) => planAdjust(key, data),
@@ -261,27 +289,58 @@ export const conditions = [
 /** The fields of a request for a choice from `conditions`. @param {string} choice */
 export const conditionFields = (choice) => (choice === "DISCARD" ? { discard: true } : { condition: choice });
 
-/** @param {Key} key @param {FormData} data @returns {Promise<Plan>} */
-async function planMark(key, data) {
+/** The lot whose units change their condition, if one is named. @param {Stock} stock @param {string} lot @param {string} from @param {number} quantity */
+async function lotToMark({ sku, warehouse, lotsRequired }, lot, from, quantity) {
+  // The command may need `force` for an overcommitment, which would also skip the ledger's checks of the lot.
+  if (lot === "") {
+    if (lotsRequired) {
+      throw new Slip(`${nameText(sku)} requires a lot for every unit. Scan the label, or enter the lot.`);
+    }
+    return undefined;
+  }
+  const [row] = await readLotStock({ sku, warehouse, lot });
+  const units = row ? row.quantity - (from === "SELLABLE" ? row.marked : 0) : 0;
+  if (units < quantity) {
+    throw new Slip(
+      `Lot ${nameText(lot)} has only ${counted(units, "such unit")} here. Check its name and the quantity.`,
+    );
+  }
+  return row;
+}
+
+/** @param {Key} key @param {FormData} data @param {string} lot may be empty @returns {Promise<Plan>} */
+export async function planMark(key, data, lot) {
   const quantity = positiveQuantityOf(data, "units", "Quantity");
   const [from, to] = [textOf(data, "from"), textOf(data, "to")];
   if (from === to) {
     throw new Slip("The units are already in this condition. Choose another one.");
   }
   const stock = await existingLevel(key);
+  const row = await lotToMark(stock, lot, from, quantity);
   const labels = Object.fromEntries(conditions);
   /** @type {Record<string, number>} */
   const units = { SELLABLE: stock.sellable, DAMAGED: stock.damaged, INSPECTION: stock.inspection };
+  if (isBlocked(row)) {
+    labels.SELLABLE = "Blocked or expired";
+    units.SELLABLE = stock.blocked;
+  }
   if (units[from] < quantity) {
     throw new Slip(`Only ${counted(units[from], "unit is", "units are")} ${labels[from].toLowerCase()}.`);
   }
   const sellable = stock.sellable + (to === "SELLABLE" ? quantity : from === "SELLABLE" ? -quantity : 0);
-  const missing = from === "SELLABLE" ? Math.max(0, stock.reserved - sellable) : 0;
+  const missing = from === "SELLABLE" && !isBlocked(row) ? Math.max(0, stock.reserved - sellable) : 0;
   return {
     steps: [
       {
         method: "MarkStock",
-        request: { ...key, quantity, fromCondition: from, ...conditionFields(to), force: missing > 0 },
+        request: {
+          ...key,
+          quantity,
+          fromCondition: from,
+          ...conditionFields(to),
+          lots: row && [{ lot, quantity }],
+          force: missing > 0,
+        },
       },
     ],
     words:
@@ -289,22 +348,31 @@ async function planMark(key, data) {
     changes: [
       shift(labels[from], units[from], -quantity),
       to === "DISCARD" ? shift("On hand", stock.onHand, -quantity) : shift(labels[to], units[to], quantity),
-      ["Available", number(stock.available), number(stock.retired ? 0 : await availableWith(key, stock, sellable))],
+      ...(row ? [shift(`Lot ${nameText(lot)}`, row.quantity, to === "DISCARD" ? -quantity : 0)] : []),
+      ...(await availableRows(stock, sellable)),
     ],
-    cautions: [to === "DISCARD" && (await approvalCaution([quantity])), overcommitCaution(stock, missing)],
+    cautions: [
+      to === "DISCARD" && (await approvalCaution([quantity])),
+      overcommitCaution(stock, missing),
+      stock.hasLots && !row && ASSUMED_CAUTION,
+    ],
     done: levelNotice,
   };
 }
 
-/** @param {Key} key */
-export function markStock(key) {
+/** @param {Stock} stock */
+export function markStock(stock) {
+  const key = { sku: stock.sku, warehouse: stock.warehouse };
+  const lot = stock.hasLots ? singleLotFields(stock, false) : undefined;
   openTask({
     ...titleOf(key, "Change the condition of"),
     fields: [
       quantityField("Quantity", "units", { autofocus: true }),
       fieldRow(selectField("From", "from", conditions.slice(0, 3)), selectField("To", "to", conditions, "DAMAGED")),
+      lot?.node,
     ],
+    takeScan: lot?.takeScan,
     reasons: ["DAMAGE", "INSPECTED", "REPAIRED", "EXPIRED"],
-    plan: (data) => planMark(key, data),
+    plan: (data) => planMark(key, data, textOf(data, "lot").trim()),
   });
 }

@@ -4,11 +4,12 @@ import { readNow, unlessDenied } from "../calls.js";
 import { el } from "../dom.js";
 import { field, fieldRow, radioField, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
 import { forcing, Shortage } from "../forms/force.js";
-import { LineEditor, QuantityGrid } from "../forms/lines.js";
+import { gridPart, LineEditor, QuantityGrid } from "../forms/lines.js";
 import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasLedgerVersion } from "../live.js";
+import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
 import { Draft } from "../scanning/draft.js";
 import { mayStock } from "../scope.js";
 import { inWarehouse, warehouseName } from "../warehouse_names.js";
@@ -17,6 +18,7 @@ import { keyText, levelsNow, shift, shifts, subject, suggestId, unitsOf } from "
 import { conditions } from "./stock.js";
 
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../forms/lines.js').GridValues} GridValues */
 /** @typedef {import('../messages.d.ts').Line} Line */
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
 /** @typedef {import('./levels.js').Key} Key */
@@ -24,17 +26,8 @@ import { conditions } from "./stock.js";
 /** @param {string} transferId */
 const transferLink = (transferId) => el("a", { href: href(["transfer", transferId]) }, name(transferId));
 
-/** @param {Line[]} lines @param {number} warehouse */
+/** @template {Line} T @param {T[]} lines @param {number} warehouse */
 const at = (lines, warehouse) => lines.map((line) => ({ ...line, warehouse }));
-
-/** @param {LineEditor} editor @param {number} warehouse @returns {Promise<Line[]>} */
-async function linesOf(editor, warehouse) {
-  const lines = (await editor.lines()).filter(({ quantity }) => quantity > 0);
-  if (lines.length === 0) {
-    throw new Slip("Add at least one SKU with a quantity.");
-  }
-  return lines.map(({ sku, quantity }) => ({ sku, warehouse, quantity }));
-}
 
 /** @param {string} transferId @returns {Pick<Plan, 'refused'>} */
 const duplicateId = (transferId) => ({
@@ -71,7 +64,7 @@ async function markShifts(lines, condition, sign) {
 async function planDelivery(editor, data) {
   const transferId = textOf(data, "id");
   const toWarehouse = await warehouseOf(data, "to");
-  const lines = await linesOf(editor, toWarehouse);
+  const { lines } = await editor.movement(toWarehouse);
   const levels = await levelsNow(lines);
   const unknown = lines.filter((_, i) => levels[i] === undefined).map(({ sku }) => nameText(sku));
   const request = {
@@ -125,14 +118,15 @@ async function planMove(editor, data) {
   if (from === toWarehouse) {
     throw new Slip("The source and the destination are the same. Choose another destination.");
   }
-  const lines = await linesOf(editor, from);
+  const { lines, lots } = await editor.movement(from);
   const levels = await levelsNow(lines);
   const force = forcing(data);
   const condition = textOf(data, "condition");
   const mark = markOf(condition);
   lines.forEach(({ sku, quantity }, i) => {
     const available = levels[i]?.[mark ?? "availableIfEnabled"] ?? 0;
-    if (available < quantity && !force.isForced) {
+    // The ledger checks a line with lots, because blocked and short-dated units can move if they are named.
+    if (available < quantity && !lots.some((lot) => lot.sku === sku) && !force.isForced) {
       const what = mark === "inspection" ? "in inspection" : (mark ?? "available");
       throw new Shortage(`${nameText(sku)}: only ${number(available)} ${what} in ${warehouseName(from)}.`);
     }
@@ -142,20 +136,22 @@ async function planMove(editor, data) {
     throw new Slip(`Your role does not cover ${warehouseName(toWarehouse)}. Choose “Ship, and receive later”.`);
   }
   const arriving = at(lines, toWarehouse);
+  const byLot = await previewLots(lots, "remove", force.isForced);
   const changes = [
     ...(await shifts(lines, "onHand", -1)),
+    ...byLot.changes,
     ...(force.isForced ? [] : await markShifts(lines, condition, -1)),
     ...(await shifts(arriving, isShipped ? "incoming" : "onHand", 1)),
     ...(isShipped ? [] : await markShifts(arriving, condition, 1)),
   ];
-  const request = { lines, toWarehouse, fromCondition: mark && condition, ...force.request };
+  const request = { lines, lots: namedLots(lots), toWarehouse, fromCondition: mark && condition, ...force.request };
   const units = counted(unitsOf(lines), "unit");
   if (!isShipped) {
     return {
       steps: [{ method: "Transfer", request }],
       words: `Move ${units}${force.suffix}`,
       changes,
-      cautions: force.cautions,
+      cautions: [...byLot.cautions, ...force.cautions],
       done: () => [`Moved ${units} to ${warehouseName(toWarehouse)}.`],
     };
   }
@@ -169,7 +165,7 @@ async function planMove(editor, data) {
     steps: [{ method: "ShipTransfer", request: { ...request, transferId, expectedAt: timeOf(data, "expected") } }],
     words: `Ship ${units}${force.suffix}`,
     changes,
-    cautions: [await reusedIdCaution(transferId), ...force.cautions],
+    cautions: [await reusedIdCaution(transferId), ...byLot.cautions, ...force.cautions],
     done: () => ["Transfer ", transferLink(transferId), ` is in transit to ${warehouseName(toWarehouse)}.`],
     ...duplicateId(transferId),
   };
@@ -178,7 +174,7 @@ async function planMove(editor, data) {
 /** @param {Key} [key] the first line */
 export function moveStock(key) {
   const draft = new Draft("move", "Move stock", href(["transfers"], { task: "move" }));
-  const editor = new LineEditor(draft, { suggested: key?.sku });
+  const editor = new LineEditor(draft, { suggested: key?.sku, lots: "named" });
   const from = key?.warehouse ?? usualWarehouses()[0];
   const shipment = fieldRow(
     field("Reference", "id", { value: suggestId("transfer") }),
@@ -229,36 +225,47 @@ async function transferNow(transferId) {
   return transfer;
 }
 
-/** @param {string} transferId @param {{line: Line, values: number[]}[]} entered arrived and damaged units @returns {Promise<Plan>} */
+/** @param {GridValues[number]} entered arrived and damaged units @param {number} left in transit */
+function checkArrival({ line, values, lots }, left) {
+  if (values[0] > left) {
+    throw new Slip(
+      `${nameText(line.sku)}: only ${number(left)} in transit. Receive those, and book the surplus with Adjust.`,
+    );
+  }
+  const withoutLot = values.map((total, i) => lots.reduce((rest, lot) => rest - lot.values[i], total));
+  for (const [arrived, damaged] of [withoutLot, ...lots.map((lot) => lot.values)]) {
+    if (damaged > arrived) {
+      throw new Slip(
+        `${nameText(line.sku)}: ${number(damaged)} damaged, but only ${number(arrived)} arrived${lots.length > 0 ? " in that row" : ""}. Arrived includes the damaged units.`,
+      );
+    }
+  }
+}
+
+/** Warns of units that arrive without a lot in stock levels that have lots. @param {Line[]} lines @param {Line[]} lots */
+async function unassignedCaution(lines, lots) {
+  const unnamed = lines.filter(({ sku, quantity }) => quantity > unitsOf(lots.filter((lot) => lot.sku === sku)));
+  const skus = (await levelsNow(unnamed)).flatMap((stock) => (stock?.hasLots ? nameText(stock.sku) : []));
+  return skus.length > 0 && `${skus.join(", ")}: ${UNASSIGNED_CAUTION}`;
+}
+
+/** @param {string} transferId @param {GridValues} entered arrived and damaged units @returns {Promise<Plan>} */
 async function planReceipt(transferId, entered) {
   const transfer = await transferNow(transferId);
   const inTransit = new Map(transfer.lines.map((line) => [keyText(line), line.quantity]));
-  for (const {
-    line,
-    values: [arrived, damaged],
-  } of entered) {
-    const left = inTransit.get(keyText(line)) ?? 0;
-    if (arrived > left) {
-      throw new Slip(
-        `${nameText(line.sku)}: only ${number(left)} in transit. Receive those, and book the surplus with Adjust.`,
-      );
-    }
-    if (damaged > arrived) {
-      throw new Slip(
-        `${nameText(line.sku)}: ${number(damaged)} damaged, but only ${number(arrived)} arrived. Arrived includes the damaged units.`,
-      );
-    }
-  }
-  /** @param {(values: number[]) => number} pick */
-  const part = (pick) =>
-    entered.map(({ line, values }) => ({ ...line, quantity: pick(values) })).filter(({ quantity }) => quantity > 0);
-  const arrived = part(([all]) => all);
-  const damaged = part(([, bad]) => bad);
+  entered.forEach((each) => checkArrival(each, inTransit.get(keyText(each.line)) ?? 0));
+  const { lines: arrived, lots } = gridPart(entered, ([all]) => all);
+  const { lines: damaged, lots: damagedLots } = gridPart(entered, ([, bad]) => bad);
   if (arrived.length === 0) {
     throw new Slip("Enter the quantity that arrived for at least one SKU.");
   }
-  const unchanged = part(([all, bad]) => all - bad); // these keep the condition in which they were shipped
-  const receipts = [{ lines: unchanged }, { lines: damaged, condition: "DAMAGED" }];
+  // These keep the condition in which they were shipped.
+  const { lines: unchanged, lots: unchangedLots } = gridPart(entered, ([all, bad]) => all - bad);
+  const receipts = [
+    { lines: unchanged, lots: namedLots(unchangedLots) },
+    { lines: damaged, lots: namedLots(damagedLots), condition: "DAMAGED" },
+  ];
+  const byLot = await previewLots(at(lots, transfer.toWarehouse), "receive");
   const isAllDamaged = transfer.condition === "DAMAGED";
   const rest = unitsOf(transfer.lines) - unitsOf(arrived);
   const units = counted(unitsOf(arrived), "unit");
@@ -271,8 +278,11 @@ async function planReceipt(transferId, entered) {
       ...(await shifts(at(arrived, transfer.toWarehouse), "onHand", 1)),
       ...(await shifts(at(isAllDamaged ? arrived : damaged, transfer.toWarehouse), "damaged", 1)),
       ...(isAllDamaged ? [] : await markShifts(at(unchanged, transfer.toWarehouse), transfer.condition, 1)),
+      ...byLot.changes,
     ],
     cautions: [
+      ...byLot.cautions,
+      transfer.fromOutside && (await unassignedCaution(at(arrived, transfer.toWarehouse), lots)),
       rest > 0 && `${counted(rest, "unit stays", "units stay")} in transit. Receive or cancel the rest later.`,
       await reusedIdCaution(transferId),
       transfer.fromOutside &&
@@ -306,6 +316,7 @@ export function receiveTransfer({ transferId, createdAt, lines, fromOutside, toW
     lines,
     "In transit",
     inputs,
+    "dated",
     fromOutside ? undefined : (line) => `From ${warehouseName(line.warehouse)}`,
   );
   openTask({

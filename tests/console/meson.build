@@ -29,7 +29,13 @@ if 'console' not in not_sanitized
     env: gate_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 120)
-  foreach name : ['scanning', 'lists', 'daily', 'allocation']
+  test('smoke_console_lots', python,
+    args: [files('test_lots.py'), 'Desktop.test_a_scanned_lot_is_received'],
+    suite: ['console', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 120)
+  foreach name : ['scanning', 'lists', 'daily', 'allocation', 'lots']
     test('console-' + name, python,
       args: files('test_' + name + '.py'),
       suite: ['console', 'integration', 'full'],

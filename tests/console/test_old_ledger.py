@@ -25,6 +25,7 @@ PAGES = {
     "transfers": "No deliveries or transfers found",
     "transfer/truck": "Transfer not found",
     "counts": "No counts",
+    "lots": "Lots need ledger version 5",
     "approvals": "No pending adjustments",
     "changes": "TEAPOT",
     "search?q=tea": "TEAPOT",
@@ -58,6 +59,8 @@ class OldLedger(harness.TestCase):
         user.fill(id="order-2", actor="Ann")
         user.enter("TEAPOT")
         self.assertNotIn("More options", user.page.text("dialog"))
+        user.quantity("Quantity of TEAPOT", 1)
+        self.assertNotIn("Lot", user.page.text("dialog") + user.page.text("#pages"))
         user.press("Continue", "dialog")
         user.press("Hold 1 unit", "dialog .preview")
         user.sees("Order order-2 holds 1 unit", "#notices")

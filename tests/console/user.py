@@ -18,6 +18,7 @@ MAX_TAB_STOPS = 300
 SCANNER_GAP_SECONDS = 0.008
 TYPING_GAP_SECONDS = 0.12
 SUFFIXES = {"Enter": {"text": "\r", "windowsVirtualKeyCode": 13}, "Tab": {"windowsVirtualKeyCode": 9}}
+GROUP_SEPARATOR = {"key": "]", "code": "BracketRight", "modifiers": 2}  # Ctrl+]
 CHECK = """(async () => {
   const scope = document.querySelector('dialog[open]') ?? document.documentElement;
   const {violations} = await axe.run(scope, {resultTypes: ['violations'], preload: false});
@@ -29,7 +30,7 @@ CHECK = """(async () => {
 COMMANDS = (
     "Execute SetStock AdjustStock MarkStock SetPolicy PutItem PutWarehouse ApproveAdjustment RejectAdjustment "
     "Transfer ShipTransfer ReceiveTransfer CancelTransfer OpenCount SubmitCount PostCount CancelCount UndoImport "
-    "Confirm Extend Deduct Release Cancel ReturnOrder"
+    "Confirm Extend Deduct Release Cancel ReturnOrder PutLot BlockLot UnblockLot"
 )
 
 
@@ -129,7 +130,8 @@ class User:
     def keys(self, text: str, gap: float = TYPING_GAP_SECONDS, suffix: tuple[str, ...] = ()) -> None:
         """Presses keys wherever the focus is, with this many seconds between them."""
         self._key_time += 1
-        pressed = [{"key": key, "text": key} for key in text] + [{"key": key, **SUFFIXES[key]} for key in suffix]
+        pressed = [GROUP_SEPARATOR if key == "\x1d" else {"key": key, "text": key} for key in text]
+        pressed += [{"key": key, **SUFFIXES[key]} for key in suffix]
         self.page.run("window.scannerIsTyping = true")
         for i, key in enumerate(pressed, 1):
             if i == len(pressed):

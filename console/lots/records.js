@@ -1,0 +1,91 @@
+// What the pages and tasks for lots share: dates, reads and labels.
+import { href } from "../address.js";
+import { readNow } from "../calls.js";
+import { el } from "../dom.js";
+import { Slip } from "../forms/fields.js";
+import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { readAll } from "../paging.js";
+import { name, nameText } from "../words.js";
+
+/** @typedef {import('../messages.d.ts').Lot} Lot */
+/** @typedef {import('../messages.d.ts').LotStock} LotStock */
+/** @typedef {import('../messages.d.ts').LotUnits} LotUnits */
+
+export const DAY_MS = 86400000;
+export const MAX_LOT_ROWS = 10000;
+
+export const supportsLots = () => hasLedgerVersion(5);
+
+/** The request fields for a printed date, which ends at the next midnight in the browser's time zone. @param {string} expires YYYY-MM-DD, or empty */
+export function expiryFields(expires) {
+  if (expires === "") {
+    return {};
+  }
+  const [year, month, day] = expires.split("-").map(Number);
+  if (!(year >= 1970 && year <= 9999)) {
+    throw new Slip(`The expiry date ${expires} is not valid. Enter the year with four digits.`);
+  }
+  return { expires, expiresAt: new Date(year, month - 1, day + 1).toISOString() };
+}
+
+/** @param {{expiresAt?: string}} lot */
+export const hasExpired = ({ expiresAt }) => Date.parse(expiresAt ?? "") <= ledgerNow();
+
+/** @param {LotStock | undefined} row */
+export const isBlocked = (row) => row?.state === "EXPIRED" || row?.state === "RECALLED";
+
+/** Reads linearizably, which also brings this node up to date for readLotStock. @param {string} sku @param {string} lot @returns {Promise<Lot | undefined>} */
+export async function lotNow(sku, lot) {
+  /** @type {import('../messages.d.ts').ListLotsResponse} */
+  const { lots } = await readNow("ListLots", { sku, lot });
+  return lots[0];
+}
+
+/** @param {{sku: string, warehouse?: number, lot?: string}} filter @param {AbortSignal} [signal] @returns {Promise<LotStock[]>} */
+export async function readLotStock({ sku, warehouse, lot }, signal) {
+  return (await readAll("ListLotStock", "rows", { sku, warehouse, lot }, MAX_LOT_ROWS, signal)).rows;
+}
+
+/** @param {LotStock} row @returns {[text: string, look: '' | 'good' | 'warn' | 'bad']} */
+export function statusOf(row) {
+  if (row.lot === "") {
+    return row.quantity < 0 ? ["needs a count by lot", "bad"] : ["lot unknown", ""];
+  }
+  if (isBlocked(row)) {
+    return [row.recalled ? "blocked" : hasExpired(row) ? "expired" : "too close to expiry", "bad"];
+  }
+  return row.state === "SHORT_DATED" ? ["short-dated", "warn"] : ["available", "good"];
+}
+
+/** @param {{sku: string, lot: string}} key */
+export const lotText = ({ sku, lot }) => `${nameText(lot)} of ${nameText(sku)}`;
+
+/** @param {{sku: string, lot: string}} key */
+export const lotLink = ({ sku, lot }) => el("a", { href: href(["lot", sku, lot]) }, name(lot));
+
+/**
+ * A column that lists the lots of a line or a history row. It is hidden if no row has any.
+ * @template {{sku: string}} Row
+ * @param {string} head
+ * @param {(row: Row) => LotUnits[] | undefined} lotsOf
+ * @param {(units: LotUnits) => (string | false)[]} describe
+ * @returns {import('../table.js').Column<Row>}
+ */
+export function lotsColumn(head, lotsOf, describe) {
+  /** @param {LotUnits} units */
+  const detail = (units) => `: ${describe(units).filter(Boolean).join(", ") || 0}${units.assumed ? " (assumed)" : ""}`;
+  /** @param {string} sku @param {LotUnits} units */
+  const line = (sku, units) => el("div", {}, lotLink({ sku, lot: units.lot }), detail(units));
+  return {
+    head,
+    csv: null,
+    quiet: true,
+    value: (row) => (lotsOf(row) ?? []).map((units) => units.lot + detail(units)).join("; "),
+    show: (row) =>
+      el(
+        "div",
+        { class: "lot-list" },
+        lotsOf(row)?.map((units) => line(row.sku, units)),
+      ),
+  };
+}

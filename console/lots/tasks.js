@@ -1,0 +1,162 @@
+// Tasks on a lot: block it, unblock it, correct its date, and write off its units.
+import { el } from "../dom.js";
+import { hint, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
+import { openTask } from "../forms/task_dialog.js";
+import { readSums } from "../stock_sums.js";
+import { levelsNow } from "../tasks/levels.js";
+import { conditions, planMark } from "../tasks/stock.js";
+import { inWarehouse } from "../warehouse_names.js";
+import { counted, nameText } from "../words.js";
+import { expiryField } from "./fields.js";
+import { expiryFields, hasExpired, isBlocked, lotLink, lotNow, lotText, readLotStock, statusOf } from "./records.js";
+
+/** @typedef {import('../forms/task_dialog.js').Change} Change */
+/** @typedef {import('../forms/task_dialog.js').Plan} Plan */
+/** @typedef {import('../messages.d.ts').Lot} Lot */
+/** @typedef {import('../messages.d.ts').LotStock} LotStock */
+
+/** @param {Lot} key @param {string} verb */
+const titleOf = (key, verb) => ({ title: `${verb} lot ${lotText(key)}`, about: `Lot ${lotText(key)}` });
+
+/** @param {Lot} key @param {string} text */
+const notice = (key, text) => () => ["Lot ", lotLink(key), ` of ${nameText(key.sku)} ${text}.`];
+
+/** @param {LotStock} row @param {string} status @returns {Change} */
+const statusChange = (row, status) => [
+  `${counted(row.quantity, "unit")}${inWarehouse(row.warehouse)}`,
+  statusOf(row)[0],
+  status,
+];
+
+/** The reserved units that no other lot would cover. @param {LotStock[]} rows */
+async function uncoveredUnits(rows) {
+  const sellable = rows.filter((row) => !isBlocked(row));
+  const levels = await levelsNow(sellable);
+  return sellable.reduce((sum, { quantity, marked }, i) => {
+    const left = Math.max(0, (levels[i]?.sellable ?? 0) - (quantity - marked));
+    return sum + Math.max(0, (levels[i]?.reserved ?? 0) - left);
+  }, 0);
+}
+
+/** Includes the warehouses that do not track this SKU by lot. @param {string} sku */
+async function unitsWithoutLot(sku) {
+  const [{ places }] = await readSums([sku]);
+  const levels = places.flatMap(({ stock }) => stock ?? []);
+  return levels.reduce((sum, stock) => sum + (stock.hasLots ? Math.max(0, stock.unassigned) : stock.onHand), 0);
+}
+
+/** @param {Lot} shown @returns {Promise<Plan>} */
+async function planBlock(shown) {
+  const { sku, lot } = shown;
+  if ((await lotNow(sku, lot))?.recalled) {
+    throw new Slip("This lot is already blocked.");
+  }
+  const rows = await readLotStock({ sku, lot });
+  const uncovered = await uncoveredUnits(rows);
+  const unassigned = await unitsWithoutLot(sku);
+  return {
+    steps: [{ method: "BlockLot", request: { sku, lot } }],
+    words: "Block lot",
+    changes: rows.map((row) => statusChange(row, "blocked")),
+    cautions: [
+      "Shipping of this lot stops at once, in all warehouses. No order is cancelled.",
+      uncovered > 0 && `Other lots cannot cover ${counted(uncovered, "reserved unit")}.`,
+      rows.some(({ pinned }) => pinned > 0) && "Orders that have pinned this lot must name another one to ship.",
+      unassigned > 0 &&
+        `${counted(unassigned, "unit has no lot and stays", "units have no lot and stay")} on sale. Count by lot to include them.`,
+    ],
+    done: notice(shown, "is blocked"),
+  };
+}
+
+/** @param {Lot} shown */
+export function blockLot(shown) {
+  openTask({ ...titleOf(shown, "Block"), fields: [], reasons: ["RECALL", "QUARANTINE"], plan: () => planBlock(shown) });
+}
+
+/** @param {Lot} shown */
+export function unblockLot(shown) {
+  const { sku, lot } = shown;
+  openTask({
+    ...titleOf(shown, "Unblock"),
+    fields: [],
+    reasons: ["INSPECTED", "MISTAKE"],
+    async plan() {
+      if (!(await lotNow(sku, lot))?.recalled) {
+        throw new Slip("This lot is already unblocked.");
+      }
+      const rows = await readLotStock({ sku, lot });
+      return {
+        steps: [{ method: "UnblockLot", request: { sku, lot } }],
+        words: "Unblock lot",
+        changes: rows.map((row) =>
+          statusChange(row, hasExpired({ expiresAt: row.shipsUntil }) ? "too old to ship" : "can be shipped"),
+        ),
+        cautions: ["This ends the recall or quarantine in all warehouses."],
+        done: notice(shown, "is unblocked"),
+      };
+    },
+  });
+}
+
+/** @param {Lot} shown */
+export function correctDate(shown) {
+  const { sku, lot } = shown;
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  openTask({
+    ...titleOf(shown, "Correct the date of"),
+    fields: [
+      expiryField({ value: shown.expires, autofocus: true }),
+      hint(`The lot expires at the end of this day (${zone}), in all warehouses. Without a date, it never expires.`),
+    ],
+    reasons: ["CORRECTION"],
+    reason: "CORRECTION",
+    async plan(data) {
+      const wanted = { expires: "", ...expiryFields(textOf(data, "expires")) };
+      const current = (await lotNow(sku, lot)) ?? shown;
+      if (current.expires === wanted.expires) {
+        throw new Slip("There are no changes to save.");
+      }
+      return {
+        steps: [{ method: "PutLot", request: { sku, lot, ...wanted } }],
+        words: "Save date",
+        changes: [["Expiry date", current.expires || "none", wanted.expires || "none"]],
+        cautions: [
+          hasExpired(wanted)
+            ? "This date has passed, so the lot cannot be shipped."
+            : hasExpired(current) && "The lot will no longer count as expired, and may go back on sale.",
+        ],
+        done: notice(shown, wanted.expires ? `expires on ${wanted.expires}` : "does not expire"),
+      };
+    },
+  });
+}
+
+/** @param {LotStock} row */
+export function writeOffLot(row) {
+  const { sku, warehouse, lot, quantity, marked } = row;
+  const about = `${lotText(row)}${inWarehouse(warehouse)}`;
+  const from = selectField(
+    "Condition",
+    "from",
+    [["SELLABLE", "Not marked"], ...conditions.slice(1, 3)],
+    marked === quantity ? "DAMAGED" : "SELLABLE",
+  );
+  from.hidden = marked === 0;
+  openTask({
+    title: `Write off lot ${about}`,
+    about: `Lot ${about}`,
+    fields: [
+      quantityField("Quantity", "units", { autofocus: true, value: quantity - marked || marked }),
+      from,
+      marked > 0 &&
+        hint(
+          `${counted(marked, "unit is", "units are")} damaged or in inspection. Write off each condition separately.`,
+        ),
+      el("input", { type: "hidden", name: "to", value: "DISCARD" }),
+    ],
+    reasons: ["EXPIRED", "RECALL", "DAMAGE"],
+    reason: row.recalled ? "RECALL" : row.state === "EXPIRED" ? "EXPIRED" : undefined,
+    plan: (data) => planMark({ sku, warehouse }, data, lot),
+  });
+}

@@ -1,0 +1,177 @@
+// One lot: where its units are, where they came from, and which orders got them.
+import { href } from "../address.js";
+import { read } from "../calls.js";
+import { actorColumn, warehouseColumn } from "../columns.js";
+import { el, fill } from "../dom.js";
+import { referenceOf } from "../history.js";
+import { itemLabel, loadItems } from "../items.js";
+import { lotText, MAX_LOT_ROWS, readLotStock } from "../lots/records.js";
+import { blockLot, correctDate, unblockLot } from "../lots/tasks.js";
+import { action, facts, heading, mark, section } from "../page.js";
+import { mayRead, mayStock } from "../scope.js";
+import { Table } from "../table.js";
+import { unitsOf } from "../tasks/levels.js";
+import { change, name, number, time, timeText, word } from "../words.js";
+import { lotStockTable, recordStatus } from "./lots.js";
+
+/** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
+/** @typedef {import('../messages.d.ts').Lot} Lot */
+/** @typedef {{orderId: string, shipped: number, returned: number, isAssumed: boolean, time?: string}} Recipient */
+
+/** @param {HistoryRow} row */
+const isAssumed = (row) => row.lots.some(({ assumed }) => assumed);
+
+/** A BLOCKED_SALE row only repeats its sale. @param {HistoryRow} row */
+const movedUnits = (row) => (row.op === "BLOCKED_SALE" ? 0 : unitsOf(row.lots));
+
+/** @param {HistoryRow} row */
+const markedUnits = (row) => row.lots[0]?.marked ?? 0;
+
+/** @template Row @param {(row: Row) => boolean} test @returns {import('../table.js').Column<Row>} */
+const sourceColumn = (test) => ({
+  head: "Lot was",
+  csv: "Source",
+  value: (row) => (test(row) ? "assumed" : "reported"),
+  show: (row) => (test(row) ? mark("assumed", "warn") : "reported"),
+});
+
+/** @type {import('../table.js').Column<Recipient>[]} */
+const orderColumns = [
+  {
+    head: "Order",
+    main: "long",
+    value: (row) => row.orderId,
+    show: ({ orderId }) => el("a", { href: href(["order", orderId]) }, name(orderId)),
+  },
+  { head: "Shipped", kind: "number", value: (row) => row.shipped },
+  { head: "Returned", kind: "number", quiet: true, value: (row) => row.returned },
+  sourceColumn((row) => row.isAssumed),
+  { head: "Last shipment", kind: "time", value: (row) => row.time },
+];
+
+/** @type {import('../table.js').Column<HistoryRow>[]} */
+const traceColumns = [
+  { head: "Time", kind: "time", value: (row) => row.time },
+  warehouseColumn,
+  { head: "Activity", main: "long", value: (row) => word(row.op) },
+  { head: "Units", kind: "number", value: movedUnits, show: (row) => change(movedUnits(row)) },
+  { head: "Marked", kind: "number", quiet: true, value: markedUnits, show: (row) => change(markedUnits(row)) },
+  { head: "Reference", quiet: true, value: (row) => row.orderId, show: referenceOf },
+  sourceColumn(isAssumed),
+  {
+    head: "Reason",
+    quiet: true,
+    value: (row) => [row.forced && "forced", row.reason, row.remark].filter(Boolean).join(", "),
+  },
+  actorColumn,
+];
+
+/** @param {HistoryRow[]} rows oldest first */
+function recipientsOf(rows) {
+  /** @type {Map<string, Recipient>} */
+  const orders = new Map();
+  for (const row of rows) {
+    const order = orders.get(row.orderId) ?? { orderId: row.orderId, shipped: 0, returned: 0, isAssumed: false };
+    if (row.op === "DEDUCT" && movedUnits(row) < 0) {
+      order.shipped -= movedUnits(row);
+      order.isAssumed ||= isAssumed(row);
+      order.time = row.occurredAt ?? row.time;
+      orders.set(row.orderId, order);
+    } else if (row.op === "RETURN") {
+      order.returned += movedUnits(row);
+    }
+  }
+  return [...orders.values()];
+}
+
+/** The rows, oldest first, and the reasons why some may be missing. @param {Lot} record @param {AbortSignal} signal */
+async function readTrace({ sku, lot }, signal) {
+  /** @type {HistoryRow[]} */
+  const rows = [];
+  let pageToken = "";
+  let purgedUntil = "";
+  do {
+    /** @type {import('../messages.d.ts').TraceLotResponse} */
+    const page = await read("TraceLot", { sku, lot, pageToken, pageSize: 1000 }, signal);
+    rows.push(...page.rows);
+    pageToken = page.nextPageToken;
+    purgedUntil = page.incompleteUntil ?? purgedUntil;
+  } while (pageToken !== "" && rows.length < MAX_LOT_ROWS);
+  const gaps = [
+    pageToken && `Only ${number(rows.length)} movements are included. For all of them, run holdfast lot trace.`,
+    purgedUntil && `The history up to ${timeText(purgedUntil)} was purged, so earlier orders are missing.`,
+    !mayRead(sku, 0) && "Only your warehouses are included.",
+  ];
+  return { rows: rows.sort((a, b) => Number(a.logIndex) - Number(b.logIndex) || a.sub - b.sub), gaps };
+}
+
+/** @param {Lot} record @param {number} onHand */
+function factsOf(record, onHand) {
+  return facts([
+    ["SKU", itemLabel(record.sku, 0)],
+    ["Status", recordStatus(record) && mark(recordStatus(record), "bad")],
+    ["Blocked since", time(record.recalledAt)],
+    ["Expires", time(record.expiresAt, record.expires) || "never"],
+    ["On hand", number(onHand)],
+  ]);
+}
+
+/** @param {import('../address.js').Address} address @returns {import('../page.js').Page} */
+export function lotPage({ path: [, sku = "", lot = ""] }) {
+  /** @type {Lot | undefined} */
+  let record;
+  const about = lotText({ sku, lot });
+  const head = el("div", { class: "numbers card" });
+  const places = lotStockTable(`Stock of lot ${about}`, ["Lot", "SKU", "Expires"]);
+  const orders = new Table(`Orders with lot ${about}`, orderColumns, (row) => row.orderId, "No shipments on record.");
+  const trace = new Table(
+    `Trace of lot ${about}`,
+    traceColumns,
+    (row) => `${row.logIndex}.${row.sub}`,
+    "No movements.",
+  );
+  const cautions = el("div");
+  const advice =
+    "If a shipment names no lot, the ledger assumes one, and may be wrong. In a recall, check all such orders of this SKU, even those that are not listed here.";
+  const traced = el(
+    "div",
+    { hidden: true },
+    section("Stock", [], places.node),
+    section("Orders that got this lot", [orders.saver], el("p", { class: "note" }, advice), cautions, orders.node),
+    section("Trace", [trace.saver], trace.node),
+  );
+  const edit = action("Correct date", "e", () => record && correctDate(record));
+  const block = action("Block", "b", () => record && blockLot(record));
+  const unblock = action("Unblock", "u", () => record && unblockLot(record));
+  const offer = () => {
+    edit.hidden = !record || !mayStock(sku, 0); // all warehouses share a lot
+    block.hidden = edit.hidden || Boolean(record?.recalled);
+    unblock.hidden = edit.hidden || !record?.recalled;
+  };
+  offer();
+  return {
+    title: `Lot ${about}`,
+    node: el("div", {}, heading(["Lot ", name(lot)], edit, block, unblock), head, traced),
+    async refresh(signal) {
+      /** @type {import('../messages.d.ts').ListLotsResponse} */
+      const { lots } = await read("ListLots", { sku, lot }, signal);
+      const found = lots.find((each) => each.sku === sku && each.lot === lot);
+      const [stock] = await Promise.all([found ? readLotStock(found, signal) : [], loadItems([sku])]);
+      signal.throwIfAborted();
+      record = found;
+      offer();
+      traced.hidden = !found;
+      fill(head, found ? factsOf(found, unitsOf(stock)) : el("p", {}, "Lot not found."));
+      await places.show(stock);
+      if (found) {
+        const { rows, gaps } = await readTrace(found, signal);
+        fill(
+          cautions,
+          gaps.map((text) => text && el("p", { class: "caution" }, text)),
+        );
+        await Promise.all([orders.show(recipientsOf(rows).reverse()), trace.show(rows.toReversed())]);
+      }
+    },
+    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.sku === sku),
+  };
+}

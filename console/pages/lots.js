@@ -1,0 +1,232 @@
+// Lots: those in stock, those that expire soon, and those of one stock level.
+import { itemColumn, warehouseColumn } from "../columns.js";
+import { el, fill } from "../dom.js";
+import { choice, filterForm, warehouseChoice } from "../filter.js";
+import { List } from "../list.js";
+import { ledgerNow } from "../live.js";
+import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf, supportsLots } from "../lots/records.js";
+import { writeOffLot } from "../lots/tasks.js";
+import { action, heading, mark, panel, section } from "../page.js";
+import { mayStock } from "../scope.js";
+import { Table } from "../table.js";
+import { counted, dayText, nameText } from "../words.js";
+
+/** @typedef {import('../address.js').Address} Address */
+/** @typedef {import('../messages.d.ts').Lot} Lot */
+/** @typedef {import('../messages.d.ts').LotStock} LotStock */
+/** @template Row @typedef {import('../table.js').Column<Row>} Column */
+
+const DEFAULT_DAYS = 30;
+const MAX_DAYS = 3660;
+const NO_LOTS = "No lots found. To create one, enter or scan it when you receive a delivery, adjust or count.";
+
+/** @type {Column<{sku: string, lot: string}>} */
+const lotColumn = {
+  head: "Lot",
+  main: true,
+  value: (row) => row.lot,
+  show: (row) => (row.lot ? lotLink(row) : "Unassigned"),
+};
+
+/** @type {Column<{expires: string}>} */
+const expiresColumn = {
+  head: "Expires",
+  value: (row) => row.expires,
+  show: ({ expires }) => expires && el("time", {}, expires),
+};
+
+/** 0 on the last day. @param {LotStock} row */
+function daysLeft(row) {
+  const days = (Date.parse(row.expires) - Date.parse(dayText(ledgerNow()))) / DAY_MS;
+  return row.expires === "" || hasExpired(row) ? undefined : Math.max(0, days);
+}
+
+/** The last day of shipping, if a minimum shelf life makes it an earlier one. @param {LotStock} row */
+function lastShippingDay({ shipsUntil, expiresAt }) {
+  // A change of the clocks can move shipsUntil an hour past midnight.
+  return shipsUntil && shipsUntil !== expiresAt ? dayText(Date.parse(shipsUntil) - DAY_MS / 2) : "";
+}
+
+/** @type {Column<LotStock>[]} */
+const stockColumns = [
+  lotColumn,
+  itemColumn,
+  warehouseColumn,
+  { head: "Status", value: (row) => statusOf(row)[0], show: (row) => mark(...statusOf(row)) },
+  expiresColumn,
+  { head: "Days left", kind: "number", value: daysLeft },
+  { head: "Ship by", quiet: true, value: lastShippingDay, show: (row) => el("time", {}, lastShippingDay(row)) },
+  { head: "On hand", kind: "number", value: (row) => row.quantity },
+  { head: "Pinned by orders", csv: "Pinned", kind: "number", quiet: true, value: (row) => row.pinned },
+  { head: "Damaged or in inspection", csv: "Marked", kind: "number", quiet: true, value: (row) => row.marked },
+  {
+    head: "Actions",
+    csv: null,
+    kind: "actions",
+    main: true,
+    quiet: true,
+    // The button is drawn again when this value changes, so that it opens the current row.
+    value: (row) =>
+      row.lot && row.quantity > 0 && mayStock(row.sku, row.warehouse)
+        ? `${row.quantity} ${row.marked} ${row.state}`
+        : "",
+    show: (row) => action("Write off", "", () => writeOffLot(row)),
+  },
+];
+
+/** @param {Lot} lot */
+export const recordStatus = (lot) => (lot.recalled ? "blocked" : hasExpired(lot) ? "expired" : "");
+
+/** @type {Column<Lot>[]} */
+const recordColumns = [
+  lotColumn,
+  itemColumn,
+  { head: "Status", quiet: true, value: recordStatus, show: (lot) => mark(recordStatus(lot), "bad") },
+  expiresColumn,
+  { head: "Blocked since", kind: "time", quiet: true, value: (lot) => lot.recalledAt },
+];
+
+/** @param {string} title @param {string[]} known heads of columns in which all rows are the same @returns {Table<LotStock>} */
+export function lotStockTable(title, known) {
+  const [first, ...others] = stockColumns.filter(({ head }) => !known.includes(head));
+  /** @type {Column<LotStock>[]} */
+  const columns = [known.includes("SKU") ? { ...first, main: "long" } : first, ...others];
+  return new Table(title, columns, (row) => JSON.stringify([row.sku, row.warehouse, row.lot]), "No units on hand.");
+}
+
+/** A section of a stock level's page, hidden unless it has lots. @param {string} sku */
+export function lotsSection(sku) {
+  const table = lotStockTable(`Lots of ${nameText(sku)}`, ["SKU", "Warehouse"]);
+  const note = el("p", { class: "note" });
+  const node = section("Lots", [table.saver], note, table.node);
+  node.hidden = true;
+  return {
+    node,
+    /** @param {import('../messages.d.ts').Stock | undefined} stock @param {AbortSignal} signal */
+    async refresh(stock, signal) {
+      const rows = stock?.hasLots ? await readLotStock(stock, signal) : [];
+      signal.throwIfAborted();
+      await table.show(rows);
+      const { shortDated = 0, unassigned = 0 } = stock ?? {};
+      fill(
+        note,
+        "Open a lot to block or trace it.",
+        shortDated > 0 && " Short-dated units can still be shipped, but are not available for new orders.",
+        unassigned > 0 && " Unassigned units never expire and cannot be blocked, so count them by lot.",
+        unassigned < 0 && " The lots add up to more than is on hand. Count by lot to find which one lacks units.",
+      );
+      node.hidden = !stock?.hasLots;
+    },
+  };
+}
+
+/** @param {Address} address */
+function daysOf({ query }) {
+  const days = Number(query.get("days"));
+  return Number.isInteger(days) && days > 0 ? Math.min(days, MAX_DAYS) : DEFAULT_DAYS;
+}
+
+/** Just after the end of the day that is this many days ahead. @param {number} days */
+function horizon(days) {
+  const now = new Date(ledgerNow());
+  return new Date(now.getFullYear(), now.getMonth(), now.getDate() + days + 1, 0, 0, 1).toISOString();
+}
+
+/** @param {Address} address @param {() => void} again */
+function filters(address, again) {
+  /** @param {string} name @param {string} label */
+  const search = (name, label) =>
+    el("input", {
+      name,
+      type: "search",
+      class: "finder",
+      value: address.query.get(name),
+      placeholder: label,
+      "aria-label": label,
+      autocapitalize: "off",
+    });
+  const periods = [...new Set([7, 14, 30, 90, 180, daysOf(address)])].map((value) =>
+    el("option", { value, selected: value === daysOf(address) }, `Within ${counted(value, "day")}`),
+  );
+  const days = el("select", { name: "days", "aria-label": "Expires within" }, periods);
+  const warehouse = warehouseChoice(address, true);
+  const views = choice(address, "show", "Filter lots", [
+    ["", "In stock"],
+    ["expiring", "Expiring"],
+    ["blocked", "Blocked"],
+    ["all", "All"],
+  ]);
+  const form = filterForm(address, again, [
+    views,
+    days,
+    warehouse,
+    search("sku", "SKU starts with"),
+    search("lot", "Exact lot"),
+  ]);
+  return { form, days, warehouse };
+}
+
+/** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
+export function lotsPage(address, again) {
+  const inStock = new List(address, lotStockTable("Lots in stock", []), again);
+  const expiring = new List(address, lotStockTable("Expiring lots", []), again);
+  const records = new List(
+    address,
+    new Table("Lots", recordColumns, ({ sku, lot }) => JSON.stringify([sku, lot]), ""),
+    again,
+  );
+  expiring.table.sortBy("Expires", 1);
+  const { form, days, warehouse } = filters(address, again);
+  const [tools, body] = [el("span"), el("div")];
+
+  /** The list, the filter and the text for no rows. @returns {[List, object, string]} */
+  function view() {
+    const place = { warehouse: Number(address.query.get("warehouse") ?? 0) };
+    switch (address.query.get("show")) {
+      case "expiring":
+        return [
+          expiring,
+          { ...place, expiresBefore: horizon(daysOf(address)) },
+          "No matching lots expire in this period.",
+        ];
+      case "blocked":
+        return [
+          records,
+          { recalledOnly: true },
+          "No matching lots are recalled or in quarantine. Expired lots are under Expiring.",
+        ];
+      case "all":
+        return [records, {}, NO_LOTS];
+      default:
+        return [
+          inStock,
+          place,
+          address.query.has("lot") ? "This lot is not in stock. Sold-out lots are under All." : NO_LOTS,
+        ];
+    }
+  }
+
+  return {
+    title: "Lots",
+    node: el("div", {}, heading("Lots", tools), panel([form], body)),
+    async refresh(signal) {
+      if (!supportsLots()) {
+        fill(body, el("p", { class: "empty" }, "Lots need ledger version 5."));
+        return;
+      }
+      const [list, filter, whenEmpty] = view();
+      days.hidden = list !== expiring;
+      warehouse.hidden = list === records || warehouse.options.length < 2;
+      const request = { skuPrefix: address.query.get("sku") ?? "", lot: address.query.get("lot") ?? "", ...filter };
+      const [method, part] = list === records ? ["ListLots", "lots"] : ["ListLotStock", "rows"];
+      await list.show(method, part, request, signal);
+      signal.throwIfAborted();
+      fill(list.table.empty, whenEmpty);
+      if (!body.contains(list.node)) {
+        fill(body, list.node);
+        fill(tools, list.table.saver);
+      }
+    },
+    heeds: ({ rows, left }) => left > 0 || rows.length > 0,
+  };
+}

@@ -1,0 +1,363 @@
+#!/usr/bin/python3
+"""Lots and expiry dates in the console, at both widths.
+
+HOLDFAST_SCREENSHOTS names a directory for a picture of each step.
+"""
+
+import datetime
+import json
+import pathlib
+import sys
+from typing import Any, ClassVar
+
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
+
+import harness
+from shop_case import HAMBURG, MUNICH, ShopCase
+
+from cluster import ledger_pb2
+
+Grant = ledger_pb2.Grant
+GTIN = "04006381333931"
+DATES = {"L1": "2045-03-31", "L2": "2045-04-30"}
+L1 = f"(01){GTIN}(17)450331(10)L1"
+L2 = f"]d201{GTIN}10L2\x1d17450400"
+STOCK_PAGE = "#/stock/MILK?warehouse=1"
+
+
+def in_days(days):
+    return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=days)).date().isoformat()
+
+
+def milk(quantity, warehouse=HAMBURG):
+    return [{"sku": "MILK", "warehouse": warehouse, "quantity": quantity}]
+
+
+class LotCase(ShopCase):
+    def open_dairy(self, grant=None, **lots):
+        self.command("PutItem", sku="MILK", name="Whole milk 1 l", barcode=GTIN[1:])
+        for warehouse in (HAMBURG, MUNICH):
+            self.command("SetStock", sku="MILK", warehouse=warehouse, onHand=0)
+        for lot, quantity in lots.items():
+            self.receive(lot, quantity, DATES[lot])
+        user = self.open_shop(grant or Grant(role=Grant.ADMIN))
+        self.addCleanup(lambda: self.assertEqual(user.page.complaints, []))
+        return user
+
+    def receive(self, lot, quantity, expires, warehouse=HAMBURG):
+        lots = [{"lot": lot, "expires": expires}]
+        self.command("AdjustStock", sku="MILK", warehouse=warehouse, change=quantity, reason="RECEIVE", lots=lots)
+
+    def lots(self, warehouse=HAMBURG, part="quantity"):
+        return {row.lot: getattr(row, part) for row in self.call("ListLotStock", sku="MILK", warehouse=warehouse).rows}
+
+    def stock(self):
+        return self.call("GetStock", sku="MILK", warehouse=HAMBURG).stock
+
+    def set_zone(self, zone):
+        if not hasattr(self, "devtools"):
+            self.devtools = self.user.page.tab.context.new_cdp_session(self.user.page.tab)
+        self.devtools.send("Emulation.setTimezoneOverride", {"timezoneId": zone})
+
+    def edit_lot(self, *values):
+        """Fills the fields of the last lot, in their order. None keeps a value."""
+        for i, value in enumerate(values):
+            if value is not None:
+                self.user.page.tab.locator(".lot-row").last.locator("input").nth(i).fill(str(value))
+
+    def add_lot(self, *values):
+        self.user.activate("[aria-label='Add a lot of MILK']")
+        self.edit_lot(*values)
+
+    def previews(self, name, *texts):
+        self.user.press("Continue", "dialog")
+        for text in texts:
+            self.user.sees(text, "dialog .preview")
+        self.inspect(name)
+        self.user.press("Back", "dialog .preview")
+
+    def open_receipt(self):
+        lines = [*milk(30, 0), {"sku": "POT", "quantity": 5}]
+        self.command("ShipTransfer", transferId="po-1", toWarehouse=HAMBURG, fromOutside=True, lines=lines)
+        self.user.visit("#/transfer/po-1", "MILK")
+        self.user.press("Receive", "header.page")
+
+    def listed_lots(self, *lots):
+        cells = "[...document.querySelectorAll('main td[data-head=Lot]')].map((cell) => cell.textContent)"
+        self.user.page.wait(f"{cells}.join() === {json.dumps(','.join(lots))}")
+
+
+class Desktop(LotCase):
+    def test_a_scanned_lot_is_received(self):
+        user = self.open_dairy()
+        self.set_zone("Asia/Tokyo")
+        self.open_receipt()
+        user.scan(L2, L2)
+        user.sees("MILK: 2 of 30. Read: lot L2, expires 2045-04-30.", "dialog")
+        self.apply("Receive 2 units", "Received 2 units")
+        self.assertEqual(self.lots(), {"L2": 2})
+        self.assertEqual(self.lots(part="expires_at")["L2"].ToJsonString(), "2045-04-30T15:00:00Z")
+
+    def test_typed_lots_are_checked_and_survive_a_reload(self):
+        user = self.open_dairy(L1=1)
+        self.open_receipt()
+        self.inspect("receive-empty")
+        self.previews("receive-unassigned", "MILK: Units without a lot become unassigned")
+        self.add_lot()
+        self.is_told("A lot of MILK has no name")
+        self.edit_lot(L1)
+        self.is_told("looks like a whole barcode")
+        self.edit_lot("")
+        user.keys("L1", suffix=("Tab",))
+        user.keys("03302045", gap=0.08)  # a fast typist
+        user.keys("", suffix=("Tab",))
+        self.edit_lot(None, None, 20)
+        self.is_told("expires on 2045-03-31, not on 2045-03-30")
+        self.edit_lot(None, DATES["L1"])
+        self.add_lot("L2", DATES["L2"], 11)
+        self.is_told("only 30 in transit")
+        self.edit_lot(None, None, 10, 12)
+        self.is_told("12 damaged, but only 10 arrived")
+        self.edit_lot(None, None, None, 2)
+        user.page.reload()
+        user.keep_notices()
+        user.press("Resume")
+        user.sees("Without lot", "dialog")
+        self.inspect("receive")
+        self.previews("receive-preview", "New lot L2 MILK in Hamburg, expires 2045-04-30")
+        self.apply("Receive 35 units", "It is complete")
+        self.assertEqual(self.lots(), {"L1": 21, "L2": 10})
+        self.assertEqual(self.lots(part="marked"), {"L1": 0, "L2": 2})
+
+    def test_a_lot_is_traced_blocked_written_off_and_unblocked(self):
+        user = self.open_dairy(L1=10, L2=2)
+        self.command("DeductNow", orderId="named", lines=milk(2), lots=[{"lot": "L1"}])
+        self.command("DeductNow", orderId="guessed", lines=milk(1))
+        self.command("SetStock", sku="MILK", warehouse=MUNICH, onHand=4)
+        self.command("Reserve", orderId="held", lines=milk(5))
+        user.scan(L1)
+        user.sees("guessed")
+        self.assertRegex(
+            user.page.text("table[aria-label^=Orders]"), r"(?s)guessed\s+1\s+assumed.*named\s+2\s+reported"
+        )
+        user.press("Block", "header.page")
+        user.fill(reason="RECALL")
+        self.previews("block", "7 units in Hamburg", "cannot cover 3 reserved units", "4 units have no lot")
+        self.apply("Block lot", "is blocked")
+        self.assertEqual(self.stock().blocked, 7)
+        user.sees("Blocked since")
+        self.inspect("lot")
+
+        user.visit("#/order/held", "MILK")
+        user.press("Ship", "header.page")
+        user.scan(L1)
+        self.is_told("is blocked, and must not be shipped")
+        user.tick("dialog [name=force]")
+        self.apply("Ship 1 unit anyway", "has shipped")
+        user.visit(STOCK_PAGE, "blocked sale")
+
+        user.visit("#/lot/MILK/L1", "held 1 reported")
+        user.press("Write off")
+        self.previews("write-off", "Lot L1 6 0")
+        self.apply("Write off 6", "2 on hand now")
+        self.assertEqual(self.lots(), {"L2": 2})
+        user.visit("#/lots?show=blocked", "MILK")
+        self.listed_lots("L1")
+        user.press("L1")
+        user.press("Unblock", "header.page")
+        user.fill(reason="MISTAKE")
+        self.apply("Unblock lot", "is unblocked")
+        self.assertFalse(self.call("ListLots", recalledOnly=True).lots)
+
+    def test_policies_and_what_expires(self):
+        user = self.open_dairy(L1=10)
+        for lot, quantity, days in (("OLD", 1, -3), ("NEAR", 2, 3), ("SHORT", 4, 10)):
+            self.receive(lot, quantity, in_days(days))
+        self.receive("SOUTH", 6, in_days(5), MUNICH)
+        self.command("SetStock", sku="MILK", onHand=25)
+        user.visit(STOCK_PAGE, "Unassigned")
+        user.press("Policy")
+        user.fill(minShelfLife=4000, shippingWindow=7, reason="SUPPLIER")
+        self.is_told("at most 3,660 days")
+        user.fill(minShelfLife=5)
+        user.select("lotsRequired", "Yes: every movement names its lot")
+        self.inspect("policy")
+        self.apply("Save policy", "18 available")
+        self.assertTrue(self.stock().lots_required)
+        user.sees("too close to expiry")
+        self.assertRegex(user.page.text(".sum"), r"Blocked or expired\W+3\s+Short-dated\W+4\s+Reserved\W+0\s+Available")
+        user.sees("blocked +2, short-dated +4")
+        self.inspect("stock")
+        user.visit("#/lots", "SOUTH")
+        user.choose("Expiring", "main")
+        self.listed_lots("OLD", "NEAR", "SOUTH", "SHORT")
+        self.inspect("expiring")
+        user.select("days", "Within 7 days", "main")
+        self.listed_lots("OLD", "NEAR", "SOUTH")
+        user.press("OLD")
+        user.press("Correct date")
+        self.set_time("expires", DATES["L2"])
+        self.apply("Save date", "expires on 2045-04-30")
+        self.assertEqual(self.stock().blocked, 2)
+
+    def test_orders_with_required_lots(self):
+        user = self.open_dairy(L1=10, L2=10)
+        self.command("SetPolicy", sku="MILK", lotsRequired=True)
+        user.visit("#/orders", "New order")
+        user.press("New order")
+        user.fill(id="o-1")
+        user.enter("MILK")
+        self.add_lot("L2", 3)
+        self.apply("Hold 3 units", "holds 3 units")
+        user.visit("#/order/o-1", "L2: 3 pinned")
+        user.press("Ship", "header.page")
+        user.press("Continue", "dialog")
+        user.press("Ship 3 units", "dialog .preview")
+        user.sees("MILK requires a lot for every unit", "dialog .told")
+        user.sees("pick 3 of lot L2", "dialog")
+        self.add_lot("L9", 2)
+        self.is_told("There is no lot L9 of MILK")
+        self.edit_lot("L2")
+        user.scan(L1)
+        user.sees("MILK: 3 of 3", "dialog")
+        self.inspect("ship")
+        self.apply("Ship 3 units", "has shipped")
+        self.assertEqual(self.lots(), {"L1": 9, "L2": 8})
+        user.press("Take return")
+        user.scan(L2)
+        user.select("to", "Munich")
+        self.apply("Return 1 unit", "Returned 1 unit")
+        self.assertEqual(self.lots(MUNICH), {"L2": 1})
+        user.sees("L2: 2 shipped, 1 returned")
+        self.inspect("order")
+
+    def test_a_count_by_lot_finds_swapped_lots(self):
+        user = self.open_dairy(L1=2, L2=5)
+        self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
+        user.visit("#/count/fridge", "Enter quantities")
+        user.scan(L2)
+        user.sees("Read: lot L2")
+        self.edit_lot(None, None, 4)
+        self.add_lot("L3", "2045-05-31", 3)
+        self.inspect("count")
+        user.press("Submit 1 SKU")
+        self.previews("count-preview", "posting will empty: L1")
+        self.apply("Submit 1 SKU", "Submitted 1 SKU")
+        user.sees("L3: +3")
+        user.press("Review and post")
+        self.previews("count-post", "Lot L3 +3")
+        self.apply("Post 1 difference", "was posted")
+        self.assertEqual(self.lots(), {"L2": 4, "L3": 3})
+
+
+class Phone(Desktop):
+    screen: ClassVar[dict[str, Any]] = {"width": 390, "height": 844}
+
+
+class Rules(LotCase):
+    def test_the_shared_barcode_cases(self):
+        tab = self.open_dairy().page.tab
+        fixture = json.loads((pathlib.Path(__file__).parents[1] / "fixtures/gs1.json").read_text())
+        parse = """([code, year]) => import('/console/scanning/gs1.js')
+          .then(({parseGs1}) => parseGs1(code, year)).catch((error) => error.message)"""
+        names = {"gtin": "gtin", "lot": "lot", "expires": "expires", "best_before": "bestBefore"}
+        for case in fixture["cases"]:
+            with self.subTest(case["name"]):
+                found = tab.evaluate(parse, [case["code"], fixture["year"]])
+                if "error" in case:
+                    self.assertIn(case["error"], found)
+                else:
+                    self.assertEqual(found, {name: case[key] for key, name in names.items() if key in case})
+
+    def test_a_date_ends_at_local_midnight(self):
+        tab = self.open_dairy().page.tab
+        end_of = "async (date) => (await import('/console/lots/records.js')).expiryFields(date).expiresAt"
+        for zone, date, end in (
+            ("Pacific/Auckland", "2024-12-31", "2024-12-31T11"),
+            ("Europe/Berlin", "2024-03-31", "2024-03-31T22"),  # a day of 23 hours
+            ("America/Santiago", "2024-09-07", "2024-09-08T04"),  # the clocks skip midnight
+        ):
+            self.set_zone(zone)
+            self.assertEqual(tab.evaluate(end_of, date), f"{end}:00:00.000Z", zone)
+
+    def test_stock_tasks_with_required_lots_apply_once(self):
+        user = self.open_dairy(L1=1)
+        self.command("SetPolicy", sku="MILK", lotsRequired=True)
+        user.visit(STOCK_PAGE, "Lots required")
+        user.lose_first_replies()
+        user.press("Adjust")
+        user.fill(units=8, reason="RECEIVE")
+        user.scan("(01)00036000291452(10)X")
+        user.sees("is not MILK", "dialog")
+        user.scan(L2)
+        user.sees("Read: lot L2, expires 2045-04-30", "dialog")
+        self.inspect("adjust")
+        self.apply("Add 8", "applied only once")
+        user.press("Condition")
+        user.fill(units=2, reason="DAMAGE")
+        self.is_told("requires a lot")
+        user.fill(lot="L1")
+        self.is_told("Lot L1 has only 1")
+        user.fill(lot="L2")
+        self.apply("Mark 2 as damaged", "applied only once")
+        self.assertEqual(self.lots(part="marked"), {"L1": 0, "L2": 2})
+        self.command("BlockLot", sku="MILK", lot="L2")
+        user.press("Move")
+        self.add_lot(None, 6)
+        user.scan(L2)  # names the lot of the six units, and adds none
+        self.apply("Move 6 units", "Moved 6 units")
+        self.assertEqual((self.lots(), self.lots(MUNICH)), ({"L1": 1, "L2": 2}, {"L2": 6}))
+        user.visit("#/lots?lot=L2&warehouse=1", "blocked")
+        user.press("Write off")
+        self.apply("Write off 2", "applied only once")
+        self.assertEqual((self.lots(), self.stock().damaged), ({"L1": 1}, 0))
+        user.page.complaints[:] = [text for text in user.page.complaints if "ERR_CONNECTION_RESET" not in text]
+
+    def test_a_bad_label_is_not_counted(self):
+        user = self.open_dairy()
+        self.open_receipt()
+        for code, text in (
+            (f"(01){GTIN}(17)450230(10)L1", "does not exist"),
+            ("(01)00036000291452(10)X", "No SKU has the barcode 00036000291452 (lot X)"),
+            ("(10)L1", "names no item"),
+        ):
+            user.enter(code)
+            user.sees(text, "dialog .problems")
+        self.is_told("3 scans are not counted")
+
+    def test_an_empty_shelf_has_no_lots(self):
+        user = self.open_dairy(L1=2)
+        self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
+        user.visit("#/count/fridge", "Enter quantities")
+        user.enter("MILK")
+        user.type("[aria-label='Quantity of MILK']", 0)
+        user.press("Submit 1 SKU")
+        self.apply("Submit 1 SKU", "Submitted 1 SKU")
+        self.command("PostCount", countId="fridge")
+        self.assertEqual(self.lots(), {})
+
+    def test_the_keeper_of_one_warehouse_cannot_block(self):
+        user = self.open_dairy(Grant(role=Grant.STOCK, warehouse=HAMBURG), L1=3)
+        self.receive("L1", 5, DATES["L1"], MUNICH)
+        self.open_receipt()
+        user.enter(L1)
+        self.apply("Receive 1 unit", "Received 1 unit")
+        user.visit("#/lots", "Hamburg")
+        self.listed_lots("L1")
+        user.press("L1")
+        user.sees("Only your warehouses are included")
+        self.assertNotIn("Munich", user.page.text("main"))
+        self.assertFalse({"Block", "Correct date"} & set(self.buttons()))
+        user.press("Write off")
+        user.fill(reason="DAMAGE")
+        self.apply("Write off 4", "0 on hand now")
+        self.assertEqual((self.lots(), self.lots(MUNICH)), ({}, {"L1": 5}))
+
+    def test_a_reader_is_offered_no_changes(self):
+        user = self.open_dairy(Grant(role=Grant.READ), L1=3)
+        user.visit("#/lot/MILK/L1", "RECEIVE")
+        self.assertFalse({"Block", "Correct date", "Write off"} & set(self.buttons()))
+
+
+if __name__ == "__main__":
+    harness.main()
