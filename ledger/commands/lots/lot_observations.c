@@ -166,6 +166,7 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     int64_t time_ms = observation->time_ms;
     level_lots_forget_marks(lots, -observation->marks_change);
     if (!observation->is_by_lot) {
+        ledger_save_lots(ledger, lots);
         return;
     }
     /* A count that finds no difference does not overrule a newer feed row. */

@@ -8,6 +8,7 @@
 
 #include "base/planted.h"
 #include "commands/lots/lot_observations.h"
+#include "commands/lots/lot_sweep.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/departure.h"
 #include "commands/stock/limits.h"
@@ -154,6 +155,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
         ledger_save_stock(ledger, slot);
     } else if (is_dated) {
         ledger_save_stock_bookkeeping(ledger, slot);
+    }
+    if (!has_row && observation->marks_change < 0 && stock->has_lots != 0) {
+        ledger_refresh_lots(ledger, slot, correction.command); /* lots have lost hidden marks */
     }
     if (is_dated) {
         ledger_supersede_pending(ledger, slot, observation->time_ms, is_unchanged_feed_row,

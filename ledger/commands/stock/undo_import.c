@@ -17,6 +17,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/lots/lot_observations.h"
+#include "commands/lots/lot_sweep.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/limits.h"
 #include "commands/stock/withdrawal.h"
@@ -242,6 +243,9 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
                                               .occurred_ms = ledger_now_ms(ledger)});
     } else {
         ledger_save_stock_bookkeeping(ledger, level);
+    }
+    if (!corrects && level->record.has_lots != 0) {
+        ledger_refresh_lots(ledger, level, undo->command); /* lots may have lost hidden marks */
     }
     report_level(undo, level_key, &level->record, &imported, &withdrawal);
 }

@@ -26,6 +26,14 @@ static const struct fixture_case cases[] = {
               "wait 1m\n"
               "adjust A +4 lot=X:4:1h occurred=-90m => OK ...\n"
               "lots A => NEW=5 OLD=5 X=4\n"},
+    {"an observation that removes only hidden marks takes them from the lots too",
+     "set A 10 lot=BAD:10 => OK ...\n"
+     "mark A 10 as=damaged lot=BAD => OK ...\n"
+     "block A BAD => OK existed\n"
+     "adjust A -6 force lot=X => OK ...\n"
+     "wait 1m\n"
+     "set A 4 => OK ...\n"
+     "lots A => BAD=10!4 unassigned=-6\n"},
     {"by_lot does not give lots to a stock level that has none",
      "set A 5 by-lot => OK 5/0 v1\n"
      "reserve o A=1 after=2002-01-31 => OK ACTIVE\n"},
