@@ -464,6 +464,7 @@ static void undo_level(struct model *model, const struct ledger_command *command
                    command);
     } else {
         state_tell_alarm(model, stock, (struct bytes){0}, command);
+        lots_refresh(model, LEVEL_OF(stock), command);
     }
     report_level(model, level, &withdrawn, totals);
 }

@@ -215,7 +215,9 @@ static int64_t exchangeable(const struct model *model, const struct booking *boo
     }
     struct shelf shelf = lots_load(model, LEVEL_OF(booking), *origin->lots);
     int64_t unbooked =
-        arrivals_off_the_books(model, booking->sku, origin->warehouse, origin->departure);
+        booking->warehouse == origin->warehouse
+            ? arrivals_off_the_books(model, booking->sku, origin->warehouse, origin->departure)
+            : origin->departure->unmatched + origin->departure->marked;
     int64_t blocked = 0;
     struct lot_units item;
     FOR_EACH_LOT (item, *origin->lots) {

@@ -108,7 +108,8 @@ int64_t lots_foresee(struct model *model, const struct booking *booking, struct 
     lots_add_all(model, &model->considered_lots, booking->by.lots);
     FOR_EACH_LOT (change, booking->by.lots) {
         const struct lot *lot = lots_on(&shelf, change.lot);
-        if (booking->op == HISTORY_DEDUCT && lots_is_blocked(&shelf, lot)) {
+        if ((booking->by.on_hand < 0 || booking->op == HISTORY_RETURN) &&
+            lots_is_blocked(&shelf, lot)) {
             outcome->reassignable = explained;
         }
         if (was_subtracted(&shelf, lot) || lots_sight(&shelf, lot, outcome) == SAW_NOTHING) {
@@ -116,8 +117,12 @@ int64_t lots_foresee(struct model *model, const struct booking *booking, struct 
         }
     }
     lots_free(&shelf);
-    return left_out.len != 0 ? change_of_added_units(model, booking, outcome, left_out, explained)
-                             : 0;
+    int64_t added =
+        left_out.len != 0 ? change_of_added_units(model, booking, outcome, left_out, explained) : 0;
+    int64_t booked = outcome->effect.quantity;
+    outcome->reassignable +=
+        booking->by.on_hand > 0 ? greater(booked, 0) : -lesser(booked + added, 0);
+    return added;
 }
 
 /* Spends the allowance on a change of a lot that leaves on_hand as it is. If may_ignore is set,
@@ -141,8 +146,13 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
     bool is_unseen_return = booking->op == HISTORY_RETURN && !outcome->effect.was_seen;
     struct bytes corrections = NO_LOTS;
     struct lot_units change;
-    int64_t fall = -outcome->effect.quantity;
-    if (is_unseen_return) {
+    int64_t fall = greater(-outcome->effect.quantity, 0);
+    bool is_seen_departure = outcome->effect.was_seen && booking->by.on_hand < 0;
+    /* A net figure is assumed to have left out some of the marked units that depart. */
+    bool falls_less = !outcome->effect.was_seen && fall < -booking->by.on_hand;
+    if (falls_less) {
+        outcome->reassignable = fall;
+    } else if (is_unseen_return) {
         outcome->reassignable = greater(outcome->shown.on_hand - shelf.stock.on_hand, 0);
     }
     FOR_EACH_LOT (change, booking->by.lots) {
@@ -153,19 +163,13 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
         bool may_ignore = booking->command->order_id.len != 0 && !(is_unseen_return && is_blocked);
         int64_t ignored = sight == SAW_LOT ? change.quantity : 0;
         lot->balance = moved_balance(&shelf, booking, outcome, change);
-        bool is_seen_blocked_sale =
-            outcome->effect.was_seen && booking->op == HISTORY_DEDUCT && is_blocked;
-        if (is_seen_blocked_sale &&
-            sight == SAW_NOTHING) { /* units that lower on_hand are exempt */
-            outcome->reassignable += between(0, fall, -change.quantity);
-            fall += change.quantity;
-        }
-        if (sight == SAW_TOTAL || is_unseen_return || (is_seen_blocked_sale && sight != SAW_LOT)) {
+        if (sight == SAW_TOTAL || is_unseen_return || falls_less ||
+            (is_seen_departure && sight != SAW_LOT)) {
             ignored = reassign(model, booking, outcome, lot->balance.quantity - before.quantity,
                                may_ignore);
             lots_set_quantity(&lot->balance, lot->balance.quantity - ignored, model->time_ms);
         }
-        if (is_seen_blocked_sale) {
+        if (is_seen_departure && is_blocked) {
             int64_t excess =
                 reassign(model, booking, outcome, before.deficit - lot->balance.deficit, true);
             lot->balance.deficit += excess;
@@ -202,6 +206,11 @@ static int64_t overcommitted(const struct stock_record *stock)
     return greater(stock->reserved - conditions_sellable(stock), 0);
 }
 
+static int64_t overblocked(const struct stock_record *stock)
+{
+    return greater(stock->blocked - conditions_unmarked(stock), 0);
+}
+
 void lots_check_departure(struct model *model, const struct booking *booking,
                           const struct stock_record *before)
 {
@@ -219,6 +228,10 @@ void lots_check_departure(struct model *model, const struct booking *booking,
         } else if (is_sale || command->expected_at_ms != 0) {
             lots_refuse_units(model, shelf.level, -change.quantity, 0, LEDGER_LOT_BLOCKED);
         }
+    }
+    if (booking->by.departure != NULL) { /* units that have left their block behind */
+        booking->by.departure->marked +=
+            greater(overblocked(&shelf.stock) - overblocked(before), 0);
     }
     if (forced.len != 0) {
         write_blocked_sale(model, booking, forced);

@@ -232,6 +232,19 @@ static bool may_have_omitted(struct model *model, struct level level, struct byt
     return found;
 }
 
+/* The undo restores the number of marks that the import stated or removed, but not their lots. */
+static bool has_marks_of_unknown_lots(const struct stock_record *now,
+                                      const struct withdrawn *withdrawn)
+{
+    const struct moved after = balance_add(balance_visible(now), 1, withdrawn->by);
+    bool differ = false;
+    for (int i = 0; i < MARKS; i++) {
+        differ |= now->observed.marks[i].stated_ms != withdrawn->stock.observed.marks[i].stated_ms;
+        differ |= now->observed.marks[i].assumed != withdrawn->stock.observed.marks[i].assumed;
+    }
+    return differ && after.damaged + after.inspection > 0;
+}
+
 void lots_plan_undo(struct model *model, const struct stock *stock, struct withdrawn *withdrawn)
 {
     struct bytes corrections = NO_LOTS;
@@ -245,6 +258,7 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     withdrawn->involved_lots = corrections;
     withdrawn->by.lots = lots_without_zeros(model, lots_negated(model, corrections));
     withdrawn->is_incomplete = may_have_omitted(model, LEVEL_OF(stock), seen, withdrawn) ||
+                               has_marks_of_unknown_lots(state_stock_now(stock), withdrawn) ||
                                state_stock_now(stock)->observed.lossy_lot_observations !=
                                    withdrawn->oldest.before.lossy_lot_observations;
     struct shelf shelf = lots_load(model, LEVEL_OF(stock), withdrawn->involved_lots);
@@ -263,14 +277,23 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
 void lots_undo(struct model *model, struct level level, const struct withdrawn *withdrawn)
 {
     struct shelf shelf = lots_load(model, level, withdrawn->involved_lots);
+    int64_t fewer_marks = -withdrawn->by.damaged - withdrawn->by.inspection;
+    for (int i = 0; i < MARKS; i++) {
+        fewer_marks +=
+            shelf.stock.observed.marks[i].hidden - withdrawn->stock.observed.marks[i].hidden;
+    }
     for (uint32_t i = 0; i < shelf.lots.count; i++) {
         struct lot_balance *balance = &shelf.lots.items[i].balance;
         int64_t change = lots_item(withdrawn->by.lots, balance->lot).quantity;
         int64_t repaid = between(0, change, balance->deficit);
         balance->deficit -= repaid;
+        if (change != 0 && balance->unsettled_ms >= stock_basis_ms(&shelf.stock)) {
+            balance->marked += balance->unsettled_marks;
+            balance->unsettled_marks = 0;
+        }
         balance->stated_ms = lesser(balance->stated_ms, withdrawn->stock.observed.lots_ms);
         lots_set_quantity(balance, balance->quantity + change - repaid, model->time_ms);
-        lots_drop_marks(balance, -withdrawn->by.damaged - withdrawn->by.inspection);
+        lots_drop_marks(balance, fewer_marks);
         lots_store_balance(model, level, &shelf.lots.items[i]);
     }
     lots_report(model, level, withdrawn->by.lots);

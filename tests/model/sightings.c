@@ -12,7 +12,8 @@ struct plan {
     struct moved change;
     int64_t signed_change;
     int64_t removed_marks;
-    bool changes; /* anything, even what readers do not see */
+    int64_t fewer_marks; /* including hidden ones */
+    bool changes;        /* anything, even what readers do not see */
 };
 
 /* Sums the movements after the observation. Returns false if the history no longer tells them. */
@@ -146,6 +147,8 @@ static struct plan make_plan(struct model *model, const struct ledger_command *c
     plan.signed_change += balance_assume_marks(&plan.balance, sighting->net_of);
     plan.change =
         balance_add(balance_show(&plan.balance, 0, model->time_ms), -1, balance_visible(&now));
+    plan.fewer_marks = before.marks[DAMAGED] + before.marks[INSPECTION] -
+                       plan.balance.marks[DAMAGED] - plan.balance.marks[INSPECTION];
     plan.change.lots = sighting->lot_changes;
     plan.changes = balance_has_row(plan.change) || plan.signed_change != 0 ||
                    plan.balance.marks[DAMAGED] != before.marks[DAMAGED] ||
@@ -212,8 +215,8 @@ static void book(struct model *model, const struct ledger_command *command, stru
     }
     now.allowance.used = 0;
     const struct level level = {sku, warehouse};
-    now.observed.lossy_lot_observations += lots_forget_marks(
-        model, level, sighting->involved_lots, -plan->change.damaged - plan->change.inspection);
+    now.observed.lossy_lot_observations +=
+        lots_forget_marks(model, level, sighting->involved_lots, plan->fewer_marks);
     if (sighting->is_by_lot) {
         lots_observe(model, command, level, sighting, plan->changes, &now);
     }
@@ -233,6 +236,8 @@ static void book(struct model *model, const struct ledger_command *command, stru
         by.allowance = &now.allowance;
         state_write_row(model, sku, warehouse, is_count ? HISTORY_COUNT : HISTORY_SET, by,
                         command->count_id, command);
+    } else if (plan->fewer_marks > 0) {
+        lots_refresh(model, level, command);
     }
     adjustments_supersede(model, sku, warehouse, sighting->time_ms, is_unchanged_feed_row, command);
 }

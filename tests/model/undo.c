@@ -170,12 +170,14 @@ struct withdrawn undo_plan(struct model *model, const struct imported *level)
                                .signed_change = balance.quantity - balance_of(&now).quantity,
                                .oldest = chain.oldest};
     result.size = result.signed_change;
-    lots_plan_undo(model, stock, &result);
+    result.stock.observed = balance.observed;
+    if (now.has_lots != 0) {
+        lots_plan_undo(model, stock, &result);
+    }
     if (result.verdict != LEDGER_OK) {
         return (struct withdrawn){.verdict = result.verdict, .stock = now};
     }
     result.stock.retired = now.retired || chain.had_revived;
-    result.stock.observed = balance.observed;
     result.stock.observed.stale_ms = greater(balance.observed.stale_ms, now.observed.stale_ms);
     result.stock.observed.skipped_ms = chain.skipped_ms;
     if (result.signed_change != 0) {
