@@ -170,8 +170,8 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
             lots_set_quantity(&lot->balance, lot->balance.quantity - ignored, model->time_ms);
         }
         if (is_seen_departure && is_blocked) {
-            int64_t excess =
-                reassign(model, booking, outcome, before.deficit - lot->balance.deficit, true);
+            int64_t excess = reassign(model, booking, outcome,
+                                      before.deficit - lot->balance.deficit, may_ignore);
             lot->balance.deficit += excess;
             ignored += excess;
         }
