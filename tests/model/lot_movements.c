@@ -93,6 +93,37 @@ static int64_t change_of_added_units(struct model *model, const struct booking *
     return units - greater(lesser(units, lesser(explained, surplus)), 0);
 }
 
+void lots_restore_marks(struct model *model, const struct booking *booking, struct balance *balance,
+                        struct outcome *outcome)
+{
+    if (!outcome->effect.was_seen || booking->by.on_hand <= 0) {
+        return;
+    }
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
+    int64_t until_ms = lesser(shelf.stock.observed.assumed_ms, shelf.stock.observed.lots_ms);
+    struct lot_units change;
+    int64_t room = 0;
+    FOR_EACH_LOT (change, booking->by.lots) {
+        if (outcome->time_ms <= until_ms &&
+            lots_was_blocked_since(&shelf, lots_on(&shelf, change.lot), outcome->time_ms)) {
+            room += change.quantity - change.marked;
+        }
+    }
+    lots_free(&shelf);
+    int64_t restored = 0;
+    for (int i = MARKS - 1; i >= 0; i--) {
+        int64_t units = between(0, -balance->observed.marks[i].assumed, room - restored);
+        balance->observed.marks[i].assumed += units;
+        balance->marks[i] += units;
+        restored += units;
+    }
+    outcome->effect.marked += restored;
+    if ((balance->observed.net_of & NET_OF_UNSELLABLE) != 0) {
+        balance->quantity += restored;
+        outcome->effect.quantity += restored;
+    }
+}
+
 int64_t lots_foresee(struct model *model, const struct booking *booking, struct outcome *outcome)
 {
     if (!outcome->effect.was_seen) {

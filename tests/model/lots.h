@@ -167,6 +167,9 @@ enum lot_sight lots_sight(const struct shelf *shelf, const struct lot *lot,
                           const struct outcome *outcome);
 /* Sets outcome->reassignable. Returns the moved units that the observation had left out. */
 int64_t lots_foresee(struct model *model, const struct booking *booking, struct outcome *outcome);
+/* A late arrival of blocked lots brings back marks for which a feed by lot had too few units. */
+void lots_restore_marks(struct model *model, const struct booking *booking, struct balance *balance,
+                        struct outcome *outcome);
 /* Changes the balances, and returns the corrections for what was not applied. */
 struct bytes lots_move(struct model *model, const struct booking *booking, struct outcome *outcome);
 /* Judges a departure after its rows are written. */

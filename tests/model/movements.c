@@ -55,6 +55,7 @@ struct outcome movements_foresee(struct model *model, const struct booking *book
                               .allowance =
                                   now.version != 0 ? now.allowance : model->first_allowance};
     outcome.effect = balance_move(&balance, &by, booking->command->approved_by.len != 0);
+    lots_restore_marks(model, booking, &balance, &outcome);
     int64_t unseen = lots_foresee(model, booking, &outcome);
     balance.quantity += unseen;
     outcome.effect.quantity += unseen;

@@ -120,6 +120,27 @@ static int64_t change_of_left_out_units(struct ledger *ledger, const struct post
     return units - clamp(smaller(explained, unassigned), 0, units);
 }
 
+int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
+                                const struct movement_plan *plan)
+{
+    const struct stock_observed *observed = &posting->stock->record.observed;
+    int64_t time_ms = plan->movement.time_ms;
+    if (!plan->effect.is_included || posting->change.on_hand <= 0 ||
+        time_ms > smaller(observed->assumed_ms, observed->lots_ms)) {
+        return 0;
+    }
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct lot_units change;
+    int64_t units = 0;
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        if (lot_was_blocked_since(ledger, lots, level_lots_get(ledger, lots, change.lot),
+                                  time_ms)) {
+            units += change.quantity - change.marked;
+        }
+    }
+    return units;
+}
+
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
                          struct movement_plan *plan)
 {

@@ -37,6 +37,10 @@ enum lot_inclusion {
 enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct level_lot *lot,
                                     const struct movement_plan *plan);
 
+/* Returns the unmarked units of a late arrival that a feed may have left out when it removed marks
+ * for lack of units. */
+int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
+                                const struct movement_plan *plan);
 /* Sets plan->reassignable. Returns the change of the quantity from lots that the observation left
  * out, if the observation otherwise includes the movement. */
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,

@@ -73,6 +73,8 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     struct signed_stock level = signed_stock_of(stock);
     plan.effect = signed_stock_move(&level, &plan.movement);
     if (posting_has_lots(posting)) {
+        signed_stock_restore_marks(&level, ledger_overlooked_units(ledger, posting, &plan),
+                                   &plan.effect);
         int64_t left_out = ledger_plan_lots(ledger, posting, &plan);
         level.quantity += left_out;
         plan.effect.quantity += left_out;

@@ -196,6 +196,20 @@ struct movement_effect signed_stock_move(struct signed_stock *stock,
     return effect;
 }
 
+void signed_stock_restore_marks(struct signed_stock *stock, int64_t units,
+                                struct movement_effect *effect)
+{
+    for (int i = STOCK_MARK_COUNT - 1; i >= 0; i--) {
+        int64_t restored = clamp(-stock->observed.marks[i].assumed, 0, units);
+        int64_t added = (stock->observed.net_of & NET_OF_UNSELLABLE) != 0 ? restored : 0;
+        assume(stock, i, restored);
+        stock->quantity += added;
+        effect->quantity += added;
+        effect->marked += restored;
+        units -= restored;
+    }
+}
+
 /* ---- caps ---- */
 
 static void cap_marks(struct signed_stock *stock, int64_t now_ms, struct stock_quantities *visible)

@@ -76,6 +76,10 @@ void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int
 /* Returns the units that were removed from the marks because observations found too few units. */
 int64_t signed_stock_missing_marks(const struct signed_stock *stock);
 
+/* Brings back up to `units` of those marks, and adds that to the effect of a movement. */
+void signed_stock_restore_marks(struct signed_stock *stock, int64_t units,
+                                struct movement_effect *effect);
+
 /* Resolves a conflict between an unchanged feed row and a movement that occurred before it. If
  * feed_wins is set, the row becomes a full observation. Otherwise the row stops being the basis of
  * on_hand. */

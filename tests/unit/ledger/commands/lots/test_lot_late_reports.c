@@ -91,6 +91,12 @@ static const struct fixture_case cases[] = {
      TWO_LOTS "mark A 2 as=damaged lot=X occurred=-20m => OK ...\n"
               "set A 7 damaged=0 as-of=-10m import=f => OK ...\n"
               "undo f => OK restored=0 skipped=1 ...\n"},
+    {"a late delivery of an omitted lot brings back the marks that the feed removed",
+     TWO_LOTS "block A X => OK ...\n"
+              "mark A 20 as=inspection lot=X force occurred=-20m => OK ...\n"
+              "set A 5 lot=Y:5 as-of=-10m => OK ...\n"
+              "adjust A +18 lot=X occurred=-30m => OK ...\n"
+              "mark A 20 from=inspection as=damaged lot=X => OK ...\n"},
     {"marks keep their lot if an observation only hides them",
      TWO_LOTS "mark A 2 as=damaged lot=X => OK ...\n"
               "set A 1 as-of=-10m => OK ...\n"
