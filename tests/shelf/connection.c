@@ -170,6 +170,7 @@ static void receive(void *context, uint32_t position, const struct ledger_result
     }
     *reply = (struct reply){.verdict = result->verdict,
                             .replayed = result->replayed,
+                            .has_removed_marks = result->removed_marks != 0,
                             .adjustment = result->adjustment,
                             .expires_ms = result->expires_at_ms};
     receive_lots(receiver->shop, result, reply);
@@ -265,12 +266,13 @@ static void attach_lists(const struct request *request, struct ledger_command *c
 }
 
 /* An observation does not say which lots have the marks that it states or removes. */
-static void note_unknown_marks(struct shop *shop)
+static void note_unknown_marks(struct shop *shop, const struct request *request,
+                               const struct reply *reply)
 {
     for (struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         const struct stock_observed observed = shop_stock_level(shop, shelf).observed;
         for (size_t i = 0; i < STOCK_MARK_COUNT; i++) {
-            shelf->has_unknown_marks |= observed.marks[i].assumed < 0 ||
+            shelf->has_unknown_marks |= (reply->has_removed_marks && shelf == request->site) ||
                                         (shelf->first_marked_ms != 0 &&
                                          observed.marks[i].stated_ms >= shelf->first_marked_ms);
         }
@@ -304,7 +306,7 @@ struct reply shop_send(struct shop *shop, struct request *request)
         reply = apply(shop, &command);
     }
     if (shop_has_trait(shop, TRUE_LOTS)) {
-        note_unknown_marks(shop);
+        note_unknown_marks(shop, request, &reply);
     }
     count_command(shop->story->totals, &command, &reply);
     script_add(shop, &command, &reply);

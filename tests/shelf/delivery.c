@@ -8,7 +8,7 @@
 /* Within each second, episodes act first. Recounts follow, and then reports arrive. */
 enum { FIRST_RECOUNT_MS = 200, RECOUNT_TIMES = 250, ARRIVAL_MS = 500 };
 /* A count may wait for approval, or be overtaken by other reports. */
-enum { MAX_COUNTS_AWAITED = 5 };
+enum { MAX_PLAIN_REFUSALS = 5 };
 
 static bool is_punctual(const struct shop *shop, const struct episode *episode)
 {
@@ -131,11 +131,19 @@ static void send_after_count(struct shop *shop, struct job *job)
 {
     recount_as_advised(shop, &shop->shelves[shelf_index(shop, job->request.site)]);
     job->needs_recount = true;
-    job->counts_awaited++;
+
     shop_schedule(
         shop,
         shop_time_after(shop, shop->plan.max_delay * shop->plan.step_ms + SECOND_MS, ARRIVAL_MS),
         job);
+}
+
+/* "The sale took units that were not sellable, so return them as damaged or for inspection." */
+static void return_for_inspection(struct shop *shop, struct job *job)
+{
+    job->request.command.condition = LEDGER_INSPECTION;
+    job->needs_recount = true;
+    report_deliver(shop, job);
 }
 
 /* Returns false if the message of the refusal has no advice that applies. */
@@ -152,12 +160,15 @@ static bool follow_advice(struct shop *shop, struct job *job)
     bool is_plain = !command->discard && command->occurred_at_ms == 0 &&
                     command->condition <= LEDGER_SELLABLE && job->request.lots.shelf == NULL;
     if (command->order_id.len == 0 ||
-        (is_plain && (!shop_has_trait(shop, LOTS) || job->counts_awaited == MAX_COUNTS_AWAITED))) {
+        (is_plain && (!shop_has_trait(shop, LOTS) || job->plain_refusals == MAX_PLAIN_REFUSALS))) {
         return false;
     }
     shop->story->totals->limit_refusals++;
     job->request.number = 0;
-    if (is_plain) {
+    job->plain_refusals += is_plain;
+    if (is_plain && command->has_destination && job->plain_refusals == 1) {
+        return_for_inspection(shop, job);
+    } else if (is_plain) {
         send_after_count(shop, job);
     } else if (command->discard) {
         return_and_write_off(shop, job);

@@ -134,6 +134,7 @@ struct request {
 struct reply {
     enum ledger_verdict verdict; /* LEDGER_VERDICT_UNSPECIFIED if the request was denied */
     bool replayed;
+    bool has_removed_marks;
     bool asks_for_lot_count; /* a limit kept some units from changing their lot */
     uint64_t adjustment;
     int64_t expires_ms;
@@ -190,7 +191,7 @@ struct job {
     struct random arrival;
     uint32_t sequence;
     bool is_sequenced;
-    uint32_t counts_awaited;
+    uint32_t plain_refusals;
     bool is_recount;
     bool needs_recount;                  /* once the ledger has accepted it */
     int64_t figures[MAX_SHELVES][PILES]; /* the rows of a feed */

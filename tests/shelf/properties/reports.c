@@ -87,7 +87,8 @@ static void after_command(struct shop *shop, const struct request *request,
 {
     struct diary *diary = shop->hooks.context;
     const struct ledger_command *command = &request->command;
-    if (command->kind == LEDGER_RETURN_ORDER && command->discard && !reply->replayed) {
+    if (command->kind == LEDGER_RETURN_ORDER && command->discard && !reply->replayed &&
+        reply->verdict == LEDGER_OK) {
         /* The units never reach a shelf, so the ledger does not keep their time. */
         note_sale(shop, request->site, -request->lines[0].quantity);
     }
