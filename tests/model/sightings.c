@@ -87,8 +87,12 @@ static void fit_marks(const struct sighting *sighting, const int64_t then[MARKS]
 {
     struct balance *balance = &plan->balance;
     struct stock_observed *observed = &balance->observed;
+    int64_t doubtful = 0; /* assumed for a later movement, which has removed them again */
+    for (int i = 0; i < MARKS && sighting->time_ms < observed->assumed_ms; i++) {
+        doubtful += greater(lesser(then[i] - balance->marks[i], observed->marks[i].assumed), 0);
+    }
     for (int i = 0; i < MARKS; i++) {
-        int64_t missing = -unmarked - plan->removed_marks;
+        int64_t missing = -unmarked - doubtful - plan->removed_marks;
         int64_t removed = lesser(missing, lesser(then[i], balance->marks[i]));
         if (removed > 0 && observed->marks[i].stated_ms < sighting->time_ms) {
             balance->marks[i] -= removed;

@@ -125,12 +125,26 @@ static int64_t unmarked_units(const struct mark_plan *plan)
     return units;
 }
 
+/* Returns the marks in plan->then that were only assumed, so that a later movement could remove
+ * them. They may have been made after the observation, which then need not find their units. */
+static int64_t unproven_marks(const struct mark_plan *plan)
+{
+    const struct stock_observed *observed = &plan->stock->observed;
+    int64_t units = 0;
+    for (int i = 0; i < STOCK_MARK_COUNT && plan->observation->time_ms < observed->assumed_ms;
+         i++) {
+        units +=
+            larger(smaller(observed->marks[i].assumed, plan->then[i] - plan->stock->marks[i]), 0);
+    }
+    return units;
+}
+
 /* Reduces the marks to the units that were found, and returns the reduction. */
 static int64_t remove_missing_marks(struct mark_plan *plan)
 {
     struct stock_observed *observed = &plan->stock->observed;
     int64_t time_ms = plan->observation->time_ms;
-    int64_t missing = larger(-unmarked_units(plan), 0);
+    int64_t missing = larger(-unmarked_units(plan) - unproven_marks(plan), 0);
     int64_t removed = 0;
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         int64_t present = smaller(plan->then[i], plan->stock->marks[i]);

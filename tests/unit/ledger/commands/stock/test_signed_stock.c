@@ -9,6 +9,15 @@ static const struct fixture_case cases[] = {
      "stock A => 0/0 v2 shortfall=5\n"
      "cancel o => OK RETURNED existed\n"
      "stock A => 0/0 v4\n"},
+    {"a mark that was assumed later does not displace a real one in a late observation",
+     "set A 3 => OK ...\n"
+     "mark A 3 as=inspection => OK ...\n"
+     "wait 1h\n"
+     "adjust A +2 occurred=-30m => OK ...\n"
+     "mark A 1 from=damaged as=sellable force occurred=-10m => OK ...\n"
+     "set A 3 as-of=-40m => OK ...\n"
+     "mark A 2 as=damaged force occurred=-20m => OK ...\n"
+     "mark A 3 from=inspection as=sellable => OK ...\n"},
     {"every arrival repays a shortfall first",
      "set A 0 => OK 0/0 v1\n"
      "sell o A=5 force => OK DEDUCTED\n"
