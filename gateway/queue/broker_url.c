@@ -60,8 +60,8 @@ struct bytes broker_url_split(struct bytes text, char separator, struct bytes *r
 }
 
 /* Validates a comma-separated list of hosts and stores it in address->host. Appends the default
- * `port` to each host that has no port. */
-static bool parse_hosts(struct broker_address *address, struct bytes hosts, const char *port,
+ * `port_suffix` to each host that has no port. */
+static bool parse_hosts(struct broker_address *address, struct bytes hosts, const char *port_suffix,
                         struct error *error)
 {
     struct buffer host_list = {0};
@@ -75,7 +75,7 @@ static bool parse_hosts(struct broker_address *address, struct bytes hosts, cons
         bool has_port = host.len > 0 && memchr(host.data, ':', host.len) != NULL &&
                         host.data[host.len - 1] != ']';
         buffer_append_bytes(&text, host);
-        buffer_printf(&text, "%s", has_port ? "" : port);
+        buffer_printf(&text, "%s", has_port ? "" : port_suffix);
         buffer_append(&text, "", 1);
         ok = address_parse((const char *)text.data, ADDRESS_TO_CONNECT, &parsed, error);
         buffer_printf(&host_list, "%s%s", host_list.len > 0 ? "," : "", (const char *)text.data);
@@ -87,7 +87,7 @@ static bool parse_hosts(struct broker_address *address, struct bytes hosts, cons
     return ok;
 }
 
-bool broker_url_parse(struct broker_address *address, const char *url, const char *port,
+bool broker_url_parse(struct broker_address *address, const char *url, const char *port_suffix,
                       struct error *error)
 {
     struct bytes after_scheme = bytes_of_string(strstr(url, "://") + strlen("://"));
@@ -111,16 +111,16 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     bool has_stray_at_sign = address->settings != NULL && strchr(address->settings, '@') != NULL;
     if (path.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
         has_stray_at_sign) {
-        return broker_url_refuse(address->protocol->scheme, port, error);
+        return broker_url_refuse(address->protocol->scheme, port_suffix, error);
     }
-    return parse_hosts(address, hosts, port, error);
+    return parse_hosts(address, hosts, port_suffix, error);
 }
 
-bool broker_url_refuse(const char *scheme, const char *port, struct error *error)
+bool broker_url_refuse(const char *scheme, const char *port_suffix, struct error *error)
 {
     return error_set(
         error,
         "invalid URL. Use %s://user:password@host%s,host%s (user and password are optional). In a "
         "user name, password or property, write @ as %%40, / as %%2F and ? as %%3F",
-        scheme, port, port);
+        scheme, port_suffix, port_suffix);
 }

@@ -7,10 +7,10 @@
 
 #include "broker.h"
 
-/* Parses `url` into `address`. `port` is the default port with its colon, such as ":9092". Returns
- * false if the URL is invalid. The caller must free the address with broker_address_free in either
- * case. */
-bool broker_url_parse(struct broker_address *address, const char *url, const char *port,
+/* Parses `url` into `address`. `port_suffix` is the default port with its colon, such as ":9092".
+ * Returns false if the URL is invalid. The caller must free the address with broker_address_free in
+ * either case. */
+bool broker_url_parse(struct broker_address *address, const char *url, const char *port_suffix,
                       struct error *error);
 
 /* Decodes percent escapes, such as %40 for @. The caller frees the result. Returns NULL if an
@@ -24,6 +24,6 @@ struct bytes broker_url_split(struct bytes text, char separator, struct bytes *r
 
 /* Sets an error that shows the expected URL syntax, and returns false. The error does not quote the
  * URL, which may contain a password. */
-bool broker_url_refuse(const char *scheme, const char *port, struct error *error);
+bool broker_url_refuse(const char *scheme, const char *port_suffix, struct error *error);
 
 #endif

@@ -70,7 +70,7 @@ void worker_progress(struct worker *worker)
 void worker_gap(struct worker *worker)
 {
     uv_mutex_lock(&worker->queues->lock);
-    worker->gap_s = (uint64_t)time(NULL);
+    worker->last_gap_unix_s = (uint64_t)time(NULL);
     uv_mutex_unlock(&worker->queues->lock);
 }
 
@@ -237,7 +237,7 @@ void queues_write_metrics(struct queues *queues, struct metrics_text *text)
     bool is_connected = all_are_connected(queues);
     const bool is_consuming = is_working(&queues->workers[INTAKE]);
     const bool is_publishing = is_working(&queues->workers[FEED]);
-    const uint64_t gap_s = queues->workers[FEED].gap_s;
+    const uint64_t last_gap_unix_s = queues->workers[FEED].last_gap_unix_s;
     const struct worker_counts events = queues->workers[INTAKE].counts;
     const struct worker_counts changes = queues->workers[FEED].counts;
     uv_mutex_unlock(&queues->lock);
@@ -251,7 +251,7 @@ void queues_write_metrics(struct queues *queues, struct metrics_text *text)
     metric_gauge(text, "holdfast_gateway_last_gap_timestamp_seconds",
                  "When this gateway last found that changes may be missing from the feed; 0 if "
                  "never.",
-                 gap_s);
+                 last_gap_unix_s);
     metric_counter(text, "holdfast_gateway_events_total", "Number of events processed.",
                    events.done);
     metric_counter(text, "holdfast_gateway_unreadable_events_total",

@@ -20,12 +20,12 @@ struct worker {
     bool (*serve)(struct worker *worker, struct error *error);
     uv_thread_t thread;
     bool is_connected;
-    bool is_recovering;    /* the worker has processed no message since its last failure */
-    uint64_t connected_ms; /* on the monotonic clock, like progress_ms and logged_ms */
-    uint64_t progress_ms;  /* time of the last successful round; 0 if none since a failure */
-    uint64_t logged_ms;    /* when a failure was last logged */
-    uint64_t pause_ms;     /* delay before the next reconnection attempt */
-    uint64_t gap_s;        /* Unix time of the last gap; 0 if none */
+    bool is_recovering;       /* the worker has processed no message since its last failure */
+    uint64_t connected_ms;    /* on the monotonic clock, like progress_ms and logged_ms */
+    uint64_t progress_ms;     /* time of the last successful round; 0 if none since a failure */
+    uint64_t logged_ms;       /* when a failure was last logged */
+    uint64_t pause_ms;        /* delay before the next reconnection attempt */
+    uint64_t last_gap_unix_s; /* Unix time of the last gap; 0 if none */
     struct worker_counts counts;
     /* State that `serve` keeps across connections */
     struct buffer position;      /* last confirmed feed position, NUL-terminated; may be empty */

@@ -13,7 +13,7 @@ static char *date_text(struct arena *arena, int64_t date)
 }
 
 /* Restricts the filter to the caller's scope, so that the ledger examines fewer records. */
-static void narrow(const struct query_run *run, struct lot_filter *filter)
+static void narrow_to_scope(const struct query_run *run, struct lot_filter *filter)
 {
     if (run->scoped_caller != NULL) {
         caller_narrow(run->scoped_caller, NEED_READ, &filter->sku_prefix, &filter->warehouse);
@@ -58,7 +58,7 @@ bool query_run_list_lots(struct query_run *run, const void *decoded)
     struct lot_page list = {page_of(run, request->page_size), request->recalled_only};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};
-    narrow(run, &filter);
+    narrow_to_scope(run, &filter);
     bool ok = ledger_list_lots(run->ledger, &filter, cursor, visit_lot, &list, &resume_cursor,
                                run->error);
     if (ok) {
@@ -159,7 +159,7 @@ bool query_run_list_lot_stock(struct query_run *run, const void *decoded)
     struct lot_stock_page list = {page_of(run, request->page_size), request};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};
-    narrow(run, &filter);
+    narrow_to_scope(run, &filter);
     bool ok = ledger_list_lot_stock(run->ledger, &filter, cursor, visit_level, &list,
                                     &resume_cursor, run->error);
     if (ok) {

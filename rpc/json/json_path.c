@@ -11,7 +11,8 @@
 
 #define PATH_BYTES 200
 #define KEY_BYTES  64
-#define LIST_BYTES 240 /* limit of json_error_list_add; leaves space for a path in an error */
+#define LIST_BYTES                                                                                 \
+    240 /* limit of json_error_list_begin_item; leaves space for a path in an error */
 
 /* Writes one step, such as ".key" or "[2]", and returns its length. */
 static size_t write_step(const struct json_path *location, char out[KEY_BYTES])
@@ -64,7 +65,7 @@ bool json_path_error(const struct json_path *location, struct error *error, cons
     return error_wrap(error, "%s", write_path(location, path));
 }
 
-bool json_error_list_add(struct buffer *list, size_t len)
+bool json_error_list_begin_item(struct buffer *list, size_t len)
 {
     /* The first item needs no separator. */
     buffer_append(list, ", ", list->len > 0 ? 2 : 0);

@@ -19,6 +19,6 @@ bool json_path_error(const struct json_path *location, struct error *error, cons
 
 /* Prepares a list such as "a, b, c" in an error message for another item of `len` bytes, by
  * appending the separator. If the item does not fit, appends "..." and returns false. */
-bool json_error_list_add(struct buffer *list, size_t len);
+bool json_error_list_begin_item(struct buffer *list, size_t len);
 
 #endif

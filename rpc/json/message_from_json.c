@@ -44,7 +44,8 @@ bool message_from_common_json(const ProtobufCMessageDescriptor *type,
                               const struct json_requirement *needs, struct bytes json,
                               struct buffer *out, struct error *error)
 {
-    const struct decoder decoder = {.out = out, .error = error, .needs = needs, .is_common = true};
+    const struct decoder decoder = {
+        .out = out, .error = error, .needs = needs, .is_common_json = true};
     return read_text(decoder, type, json.len > 0 ? json : BYTES_LITERAL("{}"));
 }
 

@@ -99,22 +99,22 @@ static bool read_parameter(const struct decoder *decoder, const ProtobufCMessage
 {
     const struct json_path root = {.up = NULL};
     const struct json_path member = {.up = &root, .key = key};
-    unsigned next = 0;
-    if (read_skips_key(decoder, type, key, next)) {
+    unsigned search_start = 0;
+    if (read_skips_key(decoder, type, key, search_start)) {
         return true;
     }
-    const ProtobufCFieldDescriptor *field = field_by_name(type, key, &next);
+    const ProtobufCFieldDescriptor *field = field_by_name(type, key, &search_start);
     bool may_repeat =
         field != NULL && field->label == PROTOBUF_C_LABEL_REPEATED && !field_is_map(field);
     /* read_key reports an unknown or duplicate key. A repeated field skips that check, because
      * its key appears once per value. */
     if (!may_repeat) {
-        field = read_key(decoder, type, &root, supplied, key, &next);
+        field = read_key(decoder, type, &root, supplied, key, &search_start);
     }
     if (field == NULL) {
         return false;
     }
-    if (decoder->is_common && text.len == 0) {
+    if (decoder->is_common_json && text.len == 0) {
         return true; /* an empty value leaves the field at its default */
     }
     if (field->type == PROTOBUF_C_TYPE_MESSAGE &&
@@ -164,7 +164,7 @@ bool message_from_query(const ProtobufCMessageDescriptor *type, struct bytes que
 bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                                struct buffer *out, struct error *error)
 {
-    const struct decoder decoder = {.out = out, .error = error, .is_common = true};
+    const struct decoder decoder = {.out = out, .error = error, .is_common_json = true};
     return read_query(&decoder, type, query);
 }
 
@@ -188,7 +188,7 @@ bool message_add_path_segment(const ProtobufCFieldDescriptor *field, struct byte
 {
     const struct json_path root = {.up = NULL};
     const struct json_path location = {.up = &root, .key = bytes_of_string(field->name)};
-    const struct decoder decoder = {.out = out, .error = error, .is_common = true};
+    const struct decoder decoder = {.out = out, .error = error, .is_common_json = true};
     struct buffer decoded = {0};
     size_t before = out->len;
     assert(field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE);

@@ -21,7 +21,7 @@ struct encoder {
     struct error *error;
     size_t max_len; /* maximum for out->len */
     unsigned depth;
-    bool is_common; /* common JSON (see message_json.h) */
+    bool is_common_json; /* common JSON (see message_json.h) */
 };
 
 static void put(struct buffer *out, char c)
@@ -56,7 +56,7 @@ static void put_key(const struct encoder *encoder, const char *name)
     char *begin = (char *)buffer_reserve(out, strlen(name) + 3);
     char *at = begin;
     *at++ = '"';
-    at = encoder->is_common ? copy_name(at, name) : field_name_write(at, name);
+    at = encoder->is_common_json ? copy_name(at, name) : field_name_write(at, name);
     *at++ = '"';
     *at++ = ':';
     out->len += (size_t)(at - begin);
@@ -120,7 +120,7 @@ static bool write_value(struct encoder *encoder, const ProtobufCFieldDescriptor 
         base64_append(encoder->out, record->part);
         put(encoder->out, '"');
     } else {
-        write_number(encoder->out, field, record->value, encoder->is_common);
+        write_number(encoder->out, field, record->value, encoder->is_common_json);
     }
     return true;
 }
@@ -136,7 +136,7 @@ static bool write_packed(struct encoder *encoder, const ProtobufCFieldDescriptor
             return error_set(encoder->error, "%s is truncated", field->name);
         }
         put_comma(encoder->out);
-        write_number(encoder->out, field, record.value, encoder->is_common);
+        write_number(encoder->out, field, record.value, encoder->is_common_json);
     }
     return true;
 }
@@ -246,7 +246,7 @@ static bool write_message(struct encoder *encoder, const ProtobufCMessageDescrip
     for (unsigned i = 0; i < type->n_fields; i++) {
         const ProtobufCFieldDescriptor *field = &type->fields[i];
         bool is_absent = found[i].count == 0 && field_has_presence(field);
-        if (is_absent && !encoder->is_common) {
+        if (is_absent && !encoder->is_common_json) {
             continue;
         }
         put_key(encoder, field->name);
@@ -284,6 +284,6 @@ bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes messag
 bool message_to_common_json(const ProtobufCMessageDescriptor *type, struct bytes message,
                             struct buffer *out, struct error *error)
 {
-    return write_document((struct encoder){.out = out, .error = error, .is_common = true}, type,
-                          message);
+    return write_document((struct encoder){.out = out, .error = error, .is_common_json = true},
+                          type, message);
 }

@@ -124,7 +124,7 @@ static bool refuse_key(const struct decoder *decoder, const ProtobufCMessageDesc
 {
     struct buffer names = {0};
     for (unsigned i = 0; i < type->n_fields; i++) {
-        if (!json_error_list_add(&names, strlen(type->fields[i].name))) {
+        if (!json_error_list_begin_item(&names, strlen(type->fields[i].name))) {
             break;
         }
         field_name_append(&names, type->fields[i].name);
@@ -205,7 +205,7 @@ static bool refuse_missing(const struct decoder *decoder, const struct json_path
                            const ProtobufCFieldDescriptor *field)
 {
     struct buffer name = {0};
-    if (decoder->is_common) {
+    if (decoder->is_common_json) {
         buffer_append_bytes(&name, bytes_of_string(field->name));
     } else {
         field_name_append(&name, field->name);

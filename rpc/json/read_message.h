@@ -30,7 +30,7 @@ static inline bool read_skips_key(const struct decoder *decoder,
                                   const ProtobufCMessageDescriptor *type, struct bytes key,
                                   unsigned next)
 {
-    return decoder->is_common && field_by_name(type, key, &next) == NULL;
+    return decoder->is_common_json && field_by_name(type, key, &next) == NULL;
 }
 
 /* Appends a field, given the result of json_take_value. `location` is the path of the value. */

@@ -75,7 +75,7 @@ static bool refuse_enum(const struct decoder *decoder, const ProtobufCEnumDescri
 {
     struct buffer expected = {0};
     for (unsigned i = 0; i < type->n_values; i++) {
-        if (!json_error_list_add(&expected, strlen(type->values[i].name))) {
+        if (!json_error_list_begin_item(&expected, strlen(type->values[i].name))) {
             break;
         }
         buffer_append_bytes(&expected, bytes_of_string(type->values[i].name));
@@ -143,7 +143,7 @@ static bool read_text(const struct decoder *decoder, const struct json_path *loc
                       const struct json_value *value)
 {
     char digits[INTEGER_TEXT_BYTES];
-    if (value->kind != VALUE_TEXT && !(value->kind == VALUE_NUMBER && decoder->is_common)) {
+    if (value->kind != VALUE_TEXT && !(value->kind == VALUE_NUMBER && decoder->is_common_json)) {
         return read_type_error(decoder, location, "a string", value);
     }
     struct bytes text = text_of(value, digits);

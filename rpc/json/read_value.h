@@ -15,7 +15,7 @@ struct decoder {
     const ProtobufCMessageDescriptor *type;
     const ProtobufCFieldDescriptor *field;
     unsigned depth;
-    bool is_common; /* common JSON (see message_json.h) */
+    bool is_common_json; /* common JSON (see message_json.h) */
 };
 
 /* Appends the encoded value, without the field's tag. `value` comes from json_take_value; for an

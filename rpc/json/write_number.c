@@ -106,7 +106,7 @@ static void write_enum(struct buffer *out, const ProtobufCFieldDescriptor *field
 }
 
 void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits,
-                  bool is_common)
+                  bool is_common_json)
 {
     if (field->type == PROTOBUF_C_TYPE_BOOL) {
         put_string(out, bits != 0 ? "true" : "false");
@@ -123,7 +123,7 @@ void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uin
         write_real(out, (double)value, true);
     } else {
         struct integer integer = decode_integer(field->type, bits);
-        if (integer.magnitude > (uint64_t)JSON_MAX_EXACT_INTEGER && !is_common) {
+        if (integer.magnitude > (uint64_t)JSON_MAX_EXACT_INTEGER && !is_common_json) {
             write_quoted(out, integer);
         } else {
             write_integer(out, integer);

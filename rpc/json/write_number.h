@@ -12,7 +12,7 @@
 /* Appends the value. Integers that a JSON parser might round are quoted, except in common JSON,
  * whose clients expect plain numbers. */
 void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits,
-                  bool is_common);
+                  bool is_common_json);
 
 /* Appends the value as a map key, which is always quoted. */
 void write_number_key(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits);

@@ -27,7 +27,7 @@ struct conversion {
     const ProtobufCMessageDescriptor *type;
     const struct json_requirement *needs; /* required fields; NULL for Connect */
     bool to_json;
-    bool is_common;
+    bool is_common_json;
     bool ends_line;
     struct bytes from;
     struct buffer to;
@@ -38,12 +38,12 @@ struct conversion {
 static void convert(struct conversion *conversion)
 {
     if (conversion->to_json) {
-        conversion->ok = (conversion->is_common ? message_to_common_json : message_to_json)(
+        conversion->ok = (conversion->is_common_json ? message_to_common_json : message_to_json)(
             conversion->type, conversion->from, &conversion->to, &conversion->error);
         if (conversion->ok && conversion->ends_line) {
             buffer_append(&conversion->to, "\n", 1); /* for readability in a terminal */
         }
-    } else if (conversion->is_common) {
+    } else if (conversion->is_common_json) {
         conversion->ok =
             message_from_common_json(conversion->type, conversion->needs, conversion->from,
                                      &conversion->to, &conversion->error);
@@ -65,7 +65,7 @@ static struct conversion conversion_of(const struct rpc_call *call, bool is_repl
         .type = is_reply ? method->output : method->input,
         .needs = is_plain ? call->registry->needs : NULL,
         .to_json = is_reply,
-        .is_common = call->form->is_common,
+        .is_common_json = call->form->is_common_json,
         .ends_line = is_plain,
         .from = buffer_bytes(is_reply ? &call->reply : &call->message.body),
     };
@@ -253,8 +253,9 @@ static enum call_step read_query(struct rpc_call *call, struct call_refusal *why
     struct conversion conversion = conversion_of(call, false);
     borrow_scratch(call->registry, &conversion);
     if (!call->form->is_connect) {
-        conversion.ok = (conversion.is_common ? message_from_common_query : message_from_query)(
-            conversion.type, web_query_of(call), &conversion.to, &conversion.error);
+        conversion.ok =
+            (conversion.is_common_json ? message_from_common_query : message_from_query)(
+                conversion.type, web_query_of(call), &conversion.to, &conversion.error);
     } else {
         /* With Connect, the query's `message` parameter holds the whole message. Protobuf is
          * decoded straight into the result. JSON goes into `text`, and is converted from there. */

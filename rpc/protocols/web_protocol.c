@@ -18,8 +18,10 @@
 
 const struct web_form web_plain = {
     .type = "application/json", .is_json = true, .framing = WEB_SINGLE_MESSAGE};
-const struct web_form web_common = {
-    .type = "application/json", .is_json = true, .framing = WEB_SINGLE_MESSAGE, .is_common = true};
+const struct web_form web_common = {.type = "application/json",
+                                    .is_json = true,
+                                    .framing = WEB_SINGLE_MESSAGE,
+                                    .is_common_json = true};
 const struct web_form web_plain_stream = {
     .type = "application/x-ndjson", .is_json = true, .framing = WEB_LINES};
 const struct web_form web_connect_json = {
@@ -213,8 +215,9 @@ static void append_error(const struct rpc_call *call, struct buffer *out, enum r
  * insufficient stock. */
 static int http_status_of_failure(const struct rpc_call *call, enum rpc_status status)
 {
-    return call->form->is_common && status == RPC_FAILED_PRECONDITION ? 409
-                                                                      : rpc_status_http(status);
+    return call->form->is_common_json && status == RPC_FAILED_PRECONDITION
+               ? 409
+               : rpc_status_http(status);
 }
 
 /* Appends the metadata as JSON members. Each name appears once, with an array of its values. */

@@ -25,7 +25,7 @@ struct web_form {
     bool is_json;     /* false for protobuf */
     bool is_connect;
     enum web_framing framing;
-    bool is_common; /* common JSON, as used on routes */
+    bool is_common_json; /* common JSON, as used on routes */
 };
 
 extern const struct web_form web_plain;

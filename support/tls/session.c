@@ -232,7 +232,8 @@ static bool has_separate_client_ca(const struct tls_session *session)
     return session->context->is_server && session->context->other_authorities != NULL;
 }
 
-bool session_note_issuer(struct tls_session *session, X509 *certificate, const X509 *authority)
+bool session_record_certificate_uses(struct tls_session *session, X509 *certificate,
+                                     const X509 *authority)
 {
     const struct trust *trust = &session->context->trust;
     if (!has_separate_client_ca(session)) {

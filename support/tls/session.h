@@ -16,7 +16,8 @@ bool session_needs_node(const struct tls_session *session);
 const char *session_authorities(const struct tls_session *session);
 /* Records whether the peer's certificate may identify a client, a node or both, which depends on
  * the CA that it chains to. Returns false if the certificate has no permitted use. */
-bool session_note_issuer(struct tls_session *session, X509 *certificate, const X509 *authority);
+bool session_record_certificate_uses(struct tls_session *session, X509 *certificate,
+                                     const X509 *authority);
 /* Returns the path of the second CA file, or NULL if there is none. */
 const char *session_other_authorities(const struct tls_session *session);
 /* Returns the peer's certificate, or NULL if it presented none. */

@@ -165,8 +165,8 @@ int verify_certificate(int preverify_ok, X509_STORE_CTX *store)
     /* The last certificate of the chain is the trusted CA. It determines whether the peer may
      * act as a client, as a node, or not at all. */
     STACK_OF(X509) *chain = X509_STORE_CTX_get0_chain(store);
-    if (is_leaf &&
-        !session_note_issuer(session, certificate, sk_X509_value(chain, sk_X509_num(chain) - 1))) {
+    if (is_leaf && !session_record_certificate_uses(session, certificate,
+                                                    sk_X509_value(chain, sk_X509_num(chain) - 1))) {
         error_set(session_refusal(session),
                   session_needs_node(session) ? "the peer's certificate is signed by the client CA "
                                                 "in %s; a node needs one signed by the node CA"

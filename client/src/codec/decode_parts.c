@@ -93,14 +93,14 @@ struct head {
 static bool check_record_present(const ProtobufCMessage *message, struct error *error)
 {
     const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
-    /* has_record describes the message type, not this particular message. */
-    bool has_record = fields[0].descriptor == &holdfast__v1__verdict__descriptor &&
-                      fields[1].type == PROTOBUF_C_TYPE_MESSAGE &&
-                      fields[1].descriptor != &google__protobuf__timestamp__descriptor &&
-                      fields[1].id == 2 && fields[1].label != PROTOBUF_C_LABEL_REPEATED;
+    /* type_has_record describes the message type, not this particular message. */
+    bool type_has_record = fields[0].descriptor == &holdfast__v1__verdict__descriptor &&
+                           fields[1].type == PROTOBUF_C_TYPE_MESSAGE &&
+                           fields[1].descriptor != &google__protobuf__timestamp__descriptor &&
+                           fields[1].id == 2 && fields[1].label != PROTOBUF_C_LABEL_REPEATED;
     /* The address of field 2, which holds a pointer to the record. */
-    const void *record = (const char *)message + fields[1].offset;
-    return !has_record || *(const ProtobufCMessage *const *)record != NULL ||
+    const void *record_field = (const char *)message + fields[1].offset;
+    return !type_has_record || *(const ProtobufCMessage *const *)record_field != NULL ||
            error_set(error, "the reply is OK but has no %s", fields[1].name);
 }
 

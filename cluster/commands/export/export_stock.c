@@ -173,7 +173,7 @@ static bool write_page(struct export *export, const hf_stock_list *page)
 }
 
 /* A lot without units must keep its date and its recall, for returns and goods in transit. */
-static void write_other_lots(struct export *export)
+static void write_lots_without_rows(struct export *export)
 {
     struct cli *cli = export->cli;
     struct sheet *sheet = &export->sheet;
@@ -205,7 +205,7 @@ static void write_all(struct export *export)
     export->with_retired = true;
     export_read_stocks(export, write_page);
     if (run->is_by_lot && export->cli->exit_code == EXIT_CODE_DONE) {
-        write_other_lots(export);
+        write_lots_without_rows(export);
     }
 }
 

@@ -179,7 +179,7 @@ struct reading_state {
     struct unread_columns unread;
     struct total_rows totals;
     struct column_survey *survey;
-    struct noted_rows named;
+    struct noted_rows skipped_by_option;
     struct noted_rows without_sku;
     struct noted_rows without_quantity;
 };
@@ -232,7 +232,7 @@ static struct noted_rows *reason_to_skip(struct reading_state *state)
     const struct import *import = state->import;
     if (import->skip_rows != NULL && state->sku_column != TABLE_NO_CELL &&
         column_list_has(import->skip_rows, table_file_text(state->file, state->sku_column))) {
-        return &state->named;
+        return &state->skipped_by_option;
     }
     if (import->skip_no_sku && lacks_sku(state)) {
         return &state->without_sku;
@@ -330,7 +330,7 @@ static bool read_row(struct reading_state *state, struct error *error)
         return take_row(state, error);
     }
     noted_rows_add(reason, state->file);
-    if (reason == &state->named && state->may_have_totals) {
+    if (reason == &state->skipped_by_option && state->may_have_totals) {
         total_rows_add_skipped(&state->totals, state->file);
     }
     total_rows_end_section(&state->totals);
@@ -405,7 +405,7 @@ bool import_read_rows_with(const struct import *import, struct table_file *file,
         check_whole_file(&state, line_errors);
     }
     if (line_errors->count == 0) {
-        noted_rows_report(&state.named, import, "skipped, because of --skip-rows");
+        noted_rows_report(&state.skipped_by_option, import, "skipped, because of --skip-rows");
         noted_rows_report(&state.without_sku, import, "skipped, because the row has no SKU");
         noted_rows_report(&state.without_quantity, import,
                           "skipped, because the row has no quantity");

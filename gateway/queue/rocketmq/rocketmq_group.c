@@ -93,7 +93,7 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
         return error_set(error, "cannot read topic %s: %s", mq->topics[from->topic].name,
                          frame->remark);
     }
-    int64_t next = rocketmq_frame_number(frame, "nextBeginOffset");
+    int64_t next = rocketmq_frame_int_field(frame, "nextBeginOffset");
     for (size_t bytes = 0; frame->code == ROCKETMQ_DONE && rest.len > 0 && bytes < PULL_BYTES;) {
         struct rocketmq_stored stored;
         if (!rocketmq_message_decode(&rest, &stored, error)) {
@@ -110,7 +110,7 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
         from->next = next;
     }
     from->has_backlog =
-        frame->code == ROCKETMQ_DONE && from->next < rocketmq_frame_number(frame, "maxOffset");
+        frame->code == ROCKETMQ_DONE && from->next < rocketmq_frame_int_field(frame, "maxOffset");
     return true;
 }
 

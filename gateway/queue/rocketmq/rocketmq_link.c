@@ -216,7 +216,7 @@ void rocketmq_frame_free(struct rocketmq_frame *frame)
     *frame = (struct rocketmq_frame){0};
 }
 
-int64_t rocketmq_frame_number(const struct rocketmq_frame *frame, const char *name)
+int64_t rocketmq_frame_int_field(const struct rocketmq_frame *frame, const char *name)
 {
     const char *text = json_string_value(json_object_get(frame->fields, name));
     return text != NULL ? strtoll(text, NULL, 10) : -1;

@@ -53,7 +53,7 @@ struct rocketmq_frame {
 
 void rocketmq_frame_free(struct rocketmq_frame *frame);
 /* Returns the value of the numeric field `name`, or -1 if the frame has no such field. */
-int64_t rocketmq_frame_number(const struct rocketmq_frame *frame, const char *name);
+int64_t rocketmq_frame_int_field(const struct rocketmq_frame *frame, const char *name);
 
 struct rocketmq_link;
 

@@ -81,7 +81,7 @@ bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t 
                             ROCKETMQ_NO_OFFSET, &response, error)) {
         return false;
     }
-    *offset = response.code == ROCKETMQ_DONE ? rocketmq_frame_number(&response, "offset") : -1;
+    *offset = response.code == ROCKETMQ_DONE ? rocketmq_frame_int_field(&response, "offset") : -1;
     rocketmq_frame_free(&response);
     return true;
 }

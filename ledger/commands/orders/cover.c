@@ -241,7 +241,7 @@ static struct order_slot *load_head_order(struct covering *covering, const struc
 
 /* Returns false if the level's free units belong to a lot that has expired or was recalled, and
  * that the sweep has not reached yet. */
-static bool still_has_units(struct covering *covering, struct stock_slot *stock)
+static bool recheck_free_units(struct covering *covering, struct stock_slot *stock)
 {
     if (stock->record.has_lots != 0) {
         ledger_refresh_lots(covering->ledger, stock, NULL);
@@ -256,7 +256,7 @@ static void cover_line(struct covering *covering, const struct order_slot *order
 {
     const struct summed_line *level =
         line->backordered > 0 ? line_set_find(covering->levels, STOCK_KEY_OF(line)) : NULL;
-    if (level == NULL || !level->stock->to_cover || !still_has_units(covering, level->stock)) {
+    if (level == NULL || !level->stock->to_cover || !recheck_free_units(covering, level->stock)) {
         return;
     }
     struct stock_slot *stock = level->stock;
@@ -308,7 +308,7 @@ void ledger_cover(struct ledger *ledger)
     load_marked_levels(&covering, ledger->entry_lines / COVERED_LINE_COST + 2);
     while (covering.cost < ledger->entry_lines && !ledger_failed(ledger)) {
         struct stock_slot *oldest = find_oldest(&covering);
-        if (oldest != NULL && !still_has_units(&covering, oldest)) {
+        if (oldest != NULL && !recheck_free_units(&covering, oldest)) {
             continue;
         }
         struct order_slot *order = oldest == NULL ? NULL : load_head_order(&covering, oldest);

@@ -322,7 +322,7 @@ static bool verify_files(struct fetching *fetching)
         return true;
     }
     fetching->is_damaged = fetching->error.kind == ERROR_DAMAGED;
-    fetching->is_foreign = !fetching->is_damaged;
+    fetching->is_incompatible = !fetching->is_damaged;
     return false;
 }
 
@@ -331,16 +331,16 @@ static void check(struct pool_work *work)
     struct fetching *fetching = (struct fetching *)work;
     struct core *core = fetching->core;
     bool is_opened = false;
-    fetching->is_foreign = false;
+    fetching->is_incompatible = false;
     fetching->is_damaged = false;
     if (checkpoint_receiver_finish(fetching->receiver, &fetching->error) &&
         verify_files(fetching)) {
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
-                                         &fetching->is_foreign, &fetching->error);
+                                         &fetching->is_incompatible, &fetching->error);
     }
-    /* A damaged snapshot is not a fatal error. Nor is an incompatible one (is_foreign). check_done
-     * discards both. */
-    fetching->ok = is_opened || fetching->is_foreign || fetching->is_damaged;
+    /* A damaged snapshot is not a fatal error. Nor is an incompatible one (is_incompatible).
+     * check_done discards both. */
+    fetching->ok = is_opened || fetching->is_incompatible || fetching->is_damaged;
     if (!is_opened) {
         error_wrap(&fetching->error, "the snapshot at entry %" PRIu64 " from node %" PRIu64,
                    fetching->offer.snapshot.index, fetching->offer.peer_id);
@@ -394,7 +394,7 @@ static void check_done(struct pool_work *work)
         core_work_ended(core);
         return;
     }
-    if (fetching->is_foreign) {
+    if (fetching->is_incompatible) {
         discard_incompatible(fetching);
         core_work_ended(core);
         return;
@@ -466,12 +466,13 @@ static bool measure(struct fetching *fetching, struct error *error)
 {
     const struct core *core = fetching->core;
     const struct file_system *files = core->config.files;
-    uint64_t missing = fetching->list.bytes - checkpoint_receiver_bytes(fetching->receiver) +
-                       core->config.state_open_bytes;
+    uint64_t needed_bytes = fetching->list.bytes - checkpoint_receiver_bytes(fetching->receiver) +
+                            core->config.state_open_bytes;
     if (!files->free_bytes(files->context, core->config.data, &fetching->free_bytes, error)) {
         return false;
     }
-    fetching->missing_bytes = missing > fetching->free_bytes ? missing - fetching->free_bytes : 0;
+    fetching->missing_bytes =
+        needed_bytes > fetching->free_bytes ? needed_bytes - fetching->free_bytes : 0;
     return true;
 }
 
@@ -572,7 +573,7 @@ static void remove_leftovers(struct pool_work *work)
     fetching->ok = files->remove_tree(files->context, fetching->path, &fetching->error);
 }
 
-static void remove_staged(struct fetching *fetching)
+static void start_removing_leftovers(struct fetching *fetching)
 {
     if (fetching->has_leftovers) {
         fetching_run_step(fetching, FETCHING_CLEANING, remove_leftovers, clean_done);
@@ -593,7 +594,7 @@ static bool cancel_if_obsolete(struct fetching *fetching)
     fetching_free_transfer(fetching);
     fetching->phase = FETCHING_IDLE;
     replica_snapshot_fetch_failed(core->replica);
-    remove_staged(fetching);
+    start_removing_leftovers(fetching);
     return true;
 }
 
@@ -628,7 +629,7 @@ void fetching_upkeep(struct fetching *fetching)
         break;
     case FETCHING_IDLE:
         if (core_now_ms(core) - fetching->unused_since_ms >= core->config.staging_kept_ms) {
-            remove_staged(fetching);
+            start_removing_leftovers(fetching);
         }
         break;
     case FETCHING_OPENING:

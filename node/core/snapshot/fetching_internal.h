@@ -63,8 +63,8 @@ struct fetching {
      * job. */
     bool needs_resubmit;
     bool ok;
-    bool is_foreign; /* the state cannot be opened, although the local disk works */
-    bool is_damaged; /* a file has a wrong checksum */
+    bool is_incompatible; /* the state cannot be opened, although the local disk works */
+    bool is_damaged;      /* a file has a wrong checksum */
     struct error error;
     struct entry *part;
     enum checkpoint_taken taken;

@@ -27,7 +27,7 @@
 #define SHOWN_BYTES  60
 /* If the file's last row is the sum of at least this many rows, a coincidence is unlikely. The row
  * is then reported even if its traits are ordinary. */
-#define UNLIKELY_SUM_ROWS 5
+#define LONG_SUM_ROWS 5
 
 enum {
     HAS_DIGIT = 1 << 0,
@@ -47,7 +47,7 @@ enum {
 struct suspect {
     uint64_t line;
     uint64_t traits;
-    bool is_unlikely; /* true if it is the sum of at least UNLIKELY_SUM_ROWS rows */
+    bool is_long_sum; /* true if it is the sum of at least LONG_SUM_ROWS rows */
     bool is_labelled; /* true if it ends with a label, and is the sum of its section */
     bool is_skipped;  /* true for a head that --skip-rows has left out */
     char sku[LIMIT_ID_BYTES + 1];
@@ -89,8 +89,8 @@ static uint64_t traits_of_row(const struct table_file *file, struct bytes sku)
  * - It lacks a trait that every ordinary row has: a digit in the SKU, or a certain filled cell. */
 static bool is_unlike(struct seen_traits ordinary, uint64_t traits)
 {
-    uint64_t common = ~ordinary.absent & ~(uint64_t)WORD_TRAITS;
-    return (traits & WORD_TRAITS & ~ordinary.present) != 0 || (common & ~traits) != 0;
+    uint64_t in_every_row = ~ordinary.absent & ~(uint64_t)WORD_TRAITS;
+    return (traits & WORD_TRAITS & ~ordinary.present) != 0 || (in_every_row & ~traits) != 0;
 }
 
 static void add_traits(struct seen_traits *seen, uint64_t traits)
@@ -197,15 +197,15 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
     bool has_sum =
         quantity > 0 && (is_sum(totals->all, units, 2) || is_sum(totals->ordinary, units, 2) ||
                          is_sum(totals->section, units, 2));
-    bool is_unlikely = has_sum && is_sum(totals->ordinary, units, UNLIKELY_SUM_ROWS);
+    bool is_long_sum = has_sum && is_sum(totals->ordinary, units, LONG_SUM_ROWS);
     bool is_labelled = is_sum(totals->section, units, 1) && ends_with_label(sku);
     bool looks_like_total = is_labelled || (has_sum && is_unlike(totals->ordinary_traits, traits));
     totals->last_line = table_file_line(file);
     add_units(&totals->all, units);
-    if (looks_like_total || is_unlikely) {
+    if (looks_like_total || is_long_sum) {
         add_suspect(
             &totals->suspects, sku,
-            (struct suspect){table_file_line(file), traits, is_unlikely, is_labelled, false, ""});
+            (struct suspect){table_file_line(file), traits, is_long_sum, is_labelled, false, ""});
     }
     if (looks_like_total) {
         total_rows_end_section(totals);
@@ -288,7 +288,7 @@ void total_rows_report(const struct total_rows *totals, const struct table_file 
     for (size_t i = 0; i < totals->suspects.len / sizeof *suspects; i++) {
         const struct suspect *suspect = &suspects[i];
         if (suspect->is_labelled || is_unlike(totals->ordinary_traits, suspect->traits) ||
-            (suspect->is_unlikely && suspect->line == totals->last_line)) {
+            (suspect->is_long_sum && suspect->line == totals->last_line)) {
             report(suspect, ", because its quantity is the sum of the rows above", file,
                    line_errors);
         }

@@ -12,7 +12,7 @@
 
 /* ---- the header ---- */
 
-static bool has_own_name(const struct table_file *file, size_t column)
+static bool has_canonical_name(const struct table_file *file, size_t column)
 {
     const char *name = table_file_column_name(file, column);
     return name != NULL && strcmp(name, table_file_layout(file)->columns[column].name) == 0;
@@ -23,7 +23,7 @@ static bool is_requested(const struct import *import, const struct table_file *f
     struct bytes heading;
     /* Without its lots, an export's recalled units would be for sale. */
     bool is_export_by_lot =
-        table_file_is_export(file) && has_own_name(file, first + LOT_COLUMN_RECALLED);
+        table_file_is_export(file) && has_canonical_name(file, first + LOT_COLUMN_RECALLED);
     return import->by_lot || is_export_by_lot ||
            column_is_mapped(&import->form->choices, "lot", &heading) ||
            column_is_mapped(&import->form->choices, "expires", &heading);
@@ -39,11 +39,11 @@ static bool is_net(const struct import *import)
 static bool is_implied(const struct import *import, const struct table_file *file, size_t first)
 {
     bool wants_totals = is_net(import) || (import->sum_duplicates && !import->edits_catalog);
-    return has_own_name(file, first) && has_own_name(file, first + LOT_COLUMN_EXPIRES) &&
-           !wants_totals;
+    return has_canonical_name(file, first) &&
+           has_canonical_name(file, first + LOT_COLUMN_EXPIRES) && !wants_totals;
 }
 
-static bool ledger_has_lots(const struct import *import)
+static bool ledger_supports_lots(const struct import *import)
 {
     struct ledger_rules rules = {.version = import->ledger_version};
     if (rules.version == 0 && cli_connect(import->cli)) {
@@ -65,7 +65,7 @@ static void check_request(const struct import *import, const struct table_file *
         import_add_error(
             import, errors, 0,
             "a file by lot must include all units of each lot; omit --net-of and --held");
-    } else if (!ledger_has_lots(import)) {
+    } else if (!ledger_supports_lots(import)) {
         import_add_error(import, errors, 0,
                          "a file by lot requires ledger version %d; run holdfast cluster upgrade",
                          IMPORT_LOTS_VERSION);
@@ -80,7 +80,7 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
         check_request(import, file, columns.first, errors);
         columns.is_by_lot = true;
     } else {
-        columns.is_by_lot = is_implied(import, file, columns.first) && ledger_has_lots(import);
+        columns.is_by_lot = is_implied(import, file, columns.first) && ledger_supports_lots(import);
     }
     if (!columns.is_by_lot) {
         columns.has_unread_lots = table_file_column_name(file, columns.first) != NULL;

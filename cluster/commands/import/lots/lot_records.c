@@ -18,7 +18,7 @@ static uint32_t lot_at(const struct pass *pass, size_t item)
     return ((const uint32_t *)(const void *)pass->lots.data)[item];
 }
 
-static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
+static struct hash128 make_request(void *user, struct attempt attempt, hf_request *request)
 {
     const struct pass *pass = user;
     hf_named_lot lot = lot_rows_name(&pass->list->lots, lot_at(pass, attempt.item));
@@ -57,7 +57,7 @@ static bool send_pass(struct pass *pass)
                                     .what = pass->kind == HF_PUT_LOT ? "lots to create"
                                                                      : "lots to recall",
                                     .user = pass,
-                                    .make = make,
+                                    .make = make_request,
                                     .handle_result = handle_result};
     if (pass->import->dry_run) {
         for (size_t i = 0; i < sending.count; i++) {
