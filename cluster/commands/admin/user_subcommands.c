@@ -173,6 +173,8 @@ static void run_token_add(struct cli *cli)
     }
 }
 
+#define MAX_TOKEN_TTL_MS (LIMIT_TOKEN_DAYS * INT64_C(86400000))
+
 const struct subcommand user_token_add_subcommand = {
     .name = "user token add",
     .title = "Create an access token",
@@ -181,8 +183,7 @@ const struct subcommand user_token_add_subcommand = {
     .details = "Anyone who has the token can act as the user. The cluster stores only its SHA-256 "
                "hash. A user can have up to 4 tokens, so you can rotate them without downtime.",
     .examples = "holdfast user token add shop --ttl 90d\n",
-    .options = OPTIONS(DURATION_OPTION("ttl", &request.command.ttl_ms, 1000,
-                                       LIMIT_TOKEN_DAYS *INT64_C(86400000),
+    .options = OPTIONS(DURATION_OPTION("ttl", &request.command.ttl_ms, 1000, MAX_TOKEN_TTL_MS,
                                        "Lifetime of the token, such as 90d (default: no expiry)"),
                        TEXT_OPTION("actor", &request.command.actor, "NAME", LIMIT_TEXT_BYTES,
                                    "Actor to record (default: $HOLDFAST_ACTOR, then $USER)")),

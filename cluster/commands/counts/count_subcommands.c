@@ -167,9 +167,10 @@ static void submit(struct cli *cli)
     if (!take_counted_time(cli, counted_at_text, &request.counted_at_ms)) {
         return;
     }
-    if (has_lines == (path != NULL)) {
-        cli_usage_error(cli, has_lines ? "SKU=N and --file cannot be used together"
-                                       : "missing quantities: specify SKU=N or --file FILE");
+    if (has_lines && path != NULL) {
+        cli_usage_error(cli, "SKU=N and --file cannot be used together");
+    } else if (!has_lines && path == NULL) {
+        cli_usage_error(cli, "missing quantities: specify SKU=N or --file FILE");
     } else if (has_lines) {
         bool is_now = counted_at_text == NULL || strcmp(counted_at_text, "now") == 0;
         if (is_now) {

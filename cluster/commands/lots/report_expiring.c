@@ -82,14 +82,19 @@ static const char *state_name(hf_v1_lot_stock_state state)
     return (size_t)state < sizeof names / sizeof *names ? names[state] : "UNRECOGNISED";
 }
 
+/* Returns 0 during a lot's last 24 hours, and a negative number from the instant of expiry. */
+static int64_t days_left(int64_t left_ms)
+{
+    return left_ms > 0 ? (left_ms - 1) / DAY_MS : left_ms / DAY_MS - 1;
+}
+
 static void write_rows(struct report_output *output, void *context)
 {
     const struct expiring *report = context;
     for (size_t i = 0; i < report->count; i++) {
         const hf_v1_lot_stock *row = &report->rows[i];
-        int64_t left_ms = row->expires_at_ms - report->now_ms;
         report_text(output, row->expires);
-        report_int(output, left_ms > 0 ? (left_ms - 1) / DAY_MS : left_ms / DAY_MS - 1);
+        report_int(output, days_left(row->expires_at_ms - report->now_ms));
         report_text(output, row->sku);
         report_text(output, row->lot);
         report_warehouse(output, row->warehouse);

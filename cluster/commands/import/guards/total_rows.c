@@ -90,7 +90,9 @@ static uint64_t traits_of_row(const struct table_file *file, struct bytes sku)
 static bool is_unlike(struct seen_traits ordinary, uint64_t traits)
 {
     uint64_t in_every_row = ~ordinary.absent & ~(uint64_t)WORD_TRAITS;
-    return (traits & WORD_TRAITS & ~ordinary.present) != 0 || (in_every_row & ~traits) != 0;
+    bool has_new_trait = (traits & WORD_TRAITS & ~ordinary.present) != 0;
+    bool lacks_shared_trait = (in_every_row & ~traits) != 0;
+    return has_new_trait || lacks_shared_trait;
 }
 
 static void add_traits(struct seen_traits *seen, uint64_t traits)

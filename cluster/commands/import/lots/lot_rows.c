@@ -228,6 +228,7 @@ bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
                    const struct table_file *file, struct error *error)
 {
     const struct table_layout *layout = table_file_layout(file);
+    size_t sku_column = layout_column(layout, "sku");
     size_t warehouse_column = layout_column(layout, "warehouse");
     uint64_t line = table_file_line(file);
     uint32_t warehouse = 0;
@@ -236,16 +237,16 @@ bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
         cell_is_total_label(table_file_text(file, rows->columns.first))) {
         return true;
     }
-    if (table_file_lacks_id(file, layout_column(layout, "sku"))) {
+    if (table_file_lacks_id(file, sku_column)) {
         return table_file_refuse(
             file, rows->columns.first, error,
             "has no SKU, and would become 0 if it were skipped; fill in the SKU");
     }
     /* --skip-rows skips all rows of a SKU. */
-    if (column_list_has(import->skip_rows, table_file_text(file, layout_column(layout, "sku")))) {
+    if (column_list_has(import->skip_rows, table_file_text(file, sku_column))) {
         return true;
     }
-    if (!table_file_id(file, layout_column(layout, "sku"), &sku, error) ||
+    if (!table_file_id(file, sku_column, &sku, error) ||
         (warehouse_column != TABLE_NO_CELL &&
          !locations_read(import->locations, file, warehouse_column, &warehouse, error))) {
         return false;
