@@ -7,7 +7,8 @@
 
 #include "ledger/command.h"
 
-/* Returns the fields that are set in the command and have no fixed position in its encoding. */
+/* Returns the fields to pass to ledger_command_write_fields: all that are set in the command,
+ * except the fields of ledger version 1, which are encoded at fixed positions. */
 ledger_field_set ledger_command_later_fields(const struct ledger_command *command);
 /* Writes each field's number and value, in order of field number. */
 void ledger_command_write_fields(struct buffer *out, const struct ledger_command *command,

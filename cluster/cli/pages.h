@@ -11,9 +11,11 @@
  *         if (pages_accept(&pages, verdict, page)) { ... }
  *     }
  *
- * This code relies on a common struct layout. Every reply to a read has the same members as
- * hf_warehouse_list up to age_ms, and every page has them up to next_page_token. A page is freed
- * when the next page arrives or the iteration ends.
+ * A page is freed when the next page arrives or the iteration ends.
+ *
+ * These functions accept any type of reply, because all replies to reads begin with the same
+ * members: verdict, message, attempts, log_index and age_ms. A page continues with count, items and
+ * next_page_token. hf_warehouse_list is an example.
  */
 #ifndef CLUSTER_PAGES_H
 #define CLUSTER_PAGES_H

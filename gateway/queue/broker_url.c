@@ -59,8 +59,8 @@ struct bytes broker_url_split(struct bytes text, char separator, struct bytes *r
     return bytes_of(text.data, len);
 }
 
-/* Validates a comma-separated list of hosts and stores it in address->host. Appends the default
- * `port_suffix` to each host that has no port. */
+/* Validates a comma-separated list of hosts and stores it in address->host. Appends `port_suffix`,
+ * such as ":9092", to each host that has no port. */
 static bool parse_hosts(struct broker_address *address, struct bytes hosts, const char *port_suffix,
                         struct error *error)
 {
@@ -105,9 +105,9 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     address->user = broker_url_decode(broker_url_split(login, ':', &password));
     address->password = broker_url_decode(password);
     address->settings = settings.len > 0 ? memory_strdup((const char *)settings.data) : NULL;
-    /* An @ among the properties suggests an unescaped ? in the password. Reject the URL here.
-     * Otherwise parts of the password would be parsed as a port and as properties, and be quoted in
-     * error messages. */
+    /* Reject an @ after the ?, which suggests an unescaped ? in the password. In user:abc?def@host,
+     * "abc" would be parsed as a port and "def@host" as a setting, and an error message would then
+     * reveal them. */
     bool has_stray_at_sign = address->settings != NULL && strchr(address->settings, '@') != NULL;
     if (path.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
         has_stray_at_sign) {

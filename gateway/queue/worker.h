@@ -25,7 +25,7 @@ struct worker {
     uint64_t progress_ms;     /* time of the last successful round; 0 if none since a failure */
     uint64_t logged_ms;       /* when a failure was last logged */
     uint64_t pause_ms;        /* delay before the next reconnection attempt */
-    uint64_t last_gap_unix_s; /* Unix time of the last gap; 0 if none */
+    uint64_t last_gap_unix_s; /* when worker_gap was last called; 0 if never */
     struct worker_counts counts;
     /* State that `serve` keeps across connections */
     struct buffer position;      /* last confirmed feed position, NUL-terminated; may be empty */

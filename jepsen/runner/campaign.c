@@ -225,7 +225,7 @@ enum run_status campaign_execute(const struct chaos_options *given)
     for (uint32_t number = 0; more; number++) {
         status = run_one(&options, number, result, &retained);
         add_result(&totals, result);
-        /* The next run schedules first the nemeses that have run least often. */
+        /* Start the next run with the kinds of fault that have been injected least often. */
         options.first_count = schedule_least_run(options.nemeses, totals.fault_counts,
                                                  options.nemesis_count, options.first);
         if (status != RUN_VALID || interrupted != 0) {

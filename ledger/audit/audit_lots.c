@@ -10,6 +10,8 @@
 #include "ledger/lot.h"
 #include "numbers.h"
 
+/* Orders add this value to the checksum, and lot tables subtract it, so the sum is 0 if they agree.
+ * The key of an empty lot serves only as a unique encoding of the stock level and the lot. */
 static uint64_t pin_checksum(struct stock_key level, struct bytes lot, int64_t pinned)
 {
     struct ledger_key key;

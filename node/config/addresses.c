@@ -1,5 +1,6 @@
 /*
- * addresses.c - binds both addresses as the servers will, and closes them again.
+ * addresses.c - checks that the client address and the peer address are free, by binding a socket
+ * to each and closing it again.
  *
  * The sockets never listen, so no client can mistake the check for a running node. The kernel
  * allows two such sockets to bind the same address, so the addresses are also compared with each

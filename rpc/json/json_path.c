@@ -11,8 +11,8 @@
 
 #define PATH_BYTES 200
 #define KEY_BYTES  64
-#define LIST_BYTES                                                                                 \
-    240 /* limit of json_error_list_begin_item; leaves space for a path in an error */
+/* The limit of json_error_list_begin_item. It leaves space for a path in an error. */
+#define LIST_BYTES 240
 
 /* Writes one step, such as ".key" or "[2]", and returns its length. */
 static size_t write_step(const struct json_path *location, char out[KEY_BYTES])

@@ -17,8 +17,9 @@ struct json_path {
 bool json_path_error(const struct json_path *location, struct error *error, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/* Prepares a list such as "a, b, c" in an error message for another item of `len` bytes, by
- * appending the separator. If the item does not fit, appends "..." and returns false. */
+/* Call this before appending an item of `len` bytes to a list such as "a, b, c" in an error
+ * message. Appends the separator and returns true if the item fits. Otherwise ends the list with
+ * "..." and returns false. */
 bool json_error_list_begin_item(struct buffer *list, size_t len);
 
 #endif

@@ -15,8 +15,8 @@ enum {
     WINDOW_RECORDS = 1024,
     WINDOW_BYTES = 128 << 10,
     IMPORT_PREFIX_BYTES = 1 + 8, /* the kind and the import's tag */
-    /* The numbers of ascending keys after which a window is read: at first, after a window that
-     * paid off, and at most. Each wasted window doubles the number. */
+    /* A window is read after a run of ascending keys. The required length starts at FIRST_RUN. It
+     * drops to MIN_RUN after a window that paid off, and otherwise doubles, up to MAX_RUN. */
     FIRST_RUN = 256,
     MIN_RUN = 16,
     MAX_RUN = 16384,

@@ -232,6 +232,8 @@ static bool has_separate_client_ca(const struct tls_session *session)
     return session->context->is_server && session->context->other_authorities != NULL;
 }
 
+/* `authority` is the CA that the certificate chains to. With a single CA file, the issuer does not
+ * restrict the uses, so nothing is recorded. */
 bool session_record_certificate_uses(struct tls_session *session, X509 *certificate,
                                      const X509 *authority)
 {

@@ -76,6 +76,10 @@ void *decode_message(struct arena *arena, size_t size, converter convert, const 
 
 /* ---- reads of the ledger ---- */
 
+/* A read is decoded in three steps. The received bytes (`reply`) are unpacked into a protobuf-c
+ * struct (`message`). That is converted to a generated hf_v1_*_response (`response`), which fills
+ * the public struct that the caller gets (`object`). */
+
 /* The first members of every hf_v1_*_response, and of every public object that a read returns. */
 struct head {
     hf_verdict verdict;
@@ -93,7 +97,6 @@ struct head {
 static bool check_record_present(const ProtobufCMessage *message, struct error *error)
 {
     const ProtobufCFieldDescriptor *fields = message->descriptor->fields;
-    /* type_has_record describes the message type, not this particular message. */
     bool type_has_record = fields[0].descriptor == &holdfast__v1__verdict__descriptor &&
                            fields[1].type == PROTOBUF_C_TYPE_MESSAGE &&
                            fields[1].descriptor != &google__protobuf__timestamp__descriptor &&
@@ -104,8 +107,8 @@ static bool check_record_present(const ProtobufCMessage *message, struct error *
            error_set(error, "the reply is OK but has no %s", fields[1].name);
 }
 
-/* Fills the public object from the response. If the shape has no `fill` function, the public object
- * has the same type as the response, and is a plain copy of it. */
+/* Fills `object` from `response`. Without shape->fill, both have the same type, and it is
+ * copied. */
 static void complete(const struct reply_shape *shape, void *object, const void *response,
                      const struct head *head)
 {

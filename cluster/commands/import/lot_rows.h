@@ -52,6 +52,7 @@ struct lot_row {
     uint32_t group;      /* a new group that has only this row */
     struct hash128 hash; /* of the row's cells for lots */
 };
+/* Reads the current row's cells for lots, and sets row->group and row->hash. */
 bool lot_rows_take(struct lot_rows *rows, const struct import *import,
                    const struct table_file *file, struct lot_row *row, struct error *error);
 /* Reads a row that only describes a lot. Sets no group. */

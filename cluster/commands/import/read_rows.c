@@ -18,7 +18,8 @@
 
 /* Reading stops after this many invalid lines. */
 #define ERRORS_MAX 1000
-/* The maximum memory for a file's rows. Only those of a stock list can be moved to disk. */
+/* The maximum memory for a file's rows. A large stock list saves memory by sorting its rows on disk
+ * (sorted_rows.h). Other kinds of file must fit in memory. */
 #define MEMORY_BYTES_MAX  (UINT64_C(4) << 30)
 #define MEMORY_CHECK_ROWS 64
 #define SHOWN_NAME_BYTES  60
@@ -358,7 +359,8 @@ static bool read_all_rows(struct reading_state *state, struct table_file *file,
             continue;
         }
         if (import->cli->exit_code != EXIT_CODE_DONE) {
-            /* A call to the cluster failed, so the file is not at fault. */
+            /* A call to the cluster failed, and was already reported. Stop printing line errors,
+             * because they would blame the file. */
             line_errors->printer = NULL;
         }
         stop = stop || error.kind == ERROR_BROKEN;

@@ -106,6 +106,8 @@ void append_lot_advice(struct buffer *line, const hf_request *request,
                        const hf_v1_command_result *result)
 {
     const hf_v1_stock *stock = result->stock;
+    /* A result without a stock level reveals such lots only in its message, which is written in
+     * ledger/commands/command_lines.c. */
     bool lots_are_withheld = stock != NULL ? stock->blocked > 0 || stock->short_dated > 0
                                            : strstr(result->message, "some lots are") != NULL;
     if (result->verdict != HF_INSUFFICIENT_STOCK || !lots_are_withheld) {

@@ -6,11 +6,13 @@
 
 #include "cli/cli.h"
 
-/* Call this only for a command that was applied. */
+/* Warns about likely mistakes, such as an omitted lot or date. The command must have been
+ * applied. */
 void warn_about_lots(struct cli *cli, const hf_request *request,
                      const hf_v1_command_result *result);
 
-/* Appends advice if units were refused that the command could have taken by naming their lot. */
+/* Appends a hint about --lot to the error message in `line`, if the verdict is INSUFFICIENT_STOCK
+ * and the stock level has blocked or short-dated units. */
 void append_lot_advice(struct buffer *line, const hf_request *request,
                        const hf_v1_command_result *result);
 

@@ -151,8 +151,10 @@ static void sign(const struct rocketmq_link *link, json_t *fields, struct bytes 
     struct buffer signed_text = {0};
     const char *secret = link->address->password;
     json_object_set_new(fields, "AccessKey", json_string(link->address->user));
+    /* The signature covers the values in the order of their keys. Jansson iterates in insertion
+     * order and sorts only when it writes JSON, so write the fields and parse them again. */
     char *sorted = json_dumps(fields, JSON_SORT_KEYS);
-    json_t *in_order = json_loads(sorted, 0, NULL); /* jansson preserves the order of the keys */
+    json_t *in_order = json_loads(sorted, 0, NULL);
     const char *name;
     json_t *value;
     json_object_foreach(in_order, name, value)

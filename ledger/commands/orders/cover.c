@@ -8,13 +8,15 @@
  * marked stock levels are processed at the end of each log entry. `available` excludes backordered
  * units, so a new order cannot take the free units in the meantime.
  *
- * The order with the oldest backorder is served on all lines for which it is first in the queue.
- * The order is thus read and written once for many lines, however long the queues are.
+ * Each stock level has a queue of backorders. A step loads the order with the oldest backorder, and
+ * covers each of its lines that is at the head of a queue. An order with many lines is thus read
+ * and written once for the step, instead of once for each line.
  *
  * The work per log entry is limited. Any remainder is due immediately, so the leader proposes
  * another entry.
  *
- * The database must skip deleted keys one by one, so three hints let scans start after them:
+ * Deleted TO_COVER rows and queue entries leave tombstones in the database, which slow down a scan.
+ * Three hints avoid scanning over them:
  * - The stock levels that the current log entry marked are listed in memory.
  * - The key of the first stock level left over from earlier log entries is remembered.
  * - Each stock level stores a lower bound for the position of its queue's head.
@@ -239,8 +241,9 @@ static struct order_slot *load_head_order(struct covering *covering, const struc
     return ledger_load_order(covering->ledger, order_id);
 }
 
-/* Returns false if the level's free units belong to a lot that has expired or was recalled, and
- * that the sweep has not reached yet. */
+/* Returns whether the level still has units for backorders after its lots are refreshed. A lot may
+ * have expired or been recalled since the level was marked. If no units are left, the check is
+ * charged to the work limit. */
 static bool recheck_free_units(struct covering *covering, struct stock_slot *stock)
 {
     if (stock->record.has_lots != 0) {

@@ -3,7 +3,8 @@
  * fetching_install.c.
  *
  * Invariants:
- * - At most one job runs in the pool, and none in the phases idle, waiting, list, parts and staged.
+ * - At most one job runs in the thread pool, and only in the phases `opening`, `writing`,
+ *   `checking`, `installing` and `cleaning`.
  * - `receiver` exists from `opening` to `checking`, and `state` from `checking` to `installing`.
  * - A newer offer waits in `next` until the running job has finished.
  */
@@ -338,8 +339,7 @@ static void check(struct pool_work *work)
         is_opened = core->env.open_state(core->env.context, fetching->path, &fetching->state,
                                          &fetching->is_incompatible, &fetching->error);
     }
-    /* A damaged snapshot is not a fatal error. Nor is an incompatible one (is_incompatible).
-     * check_done discards both. */
+    /* A damaged or incompatible snapshot is not a fatal error. check_done discards it. */
     fetching->ok = is_opened || fetching->is_incompatible || fetching->is_damaged;
     if (!is_opened) {
         error_wrap(&fetching->error, "the snapshot at entry %" PRIu64 " from node %" PRIu64,

@@ -1,9 +1,12 @@
 /*
  * total_rows.c - see total_rows.h.
  *
- * A row's traits are the kinds of character in its SKU, and which of its cells are filled. A row
- * looks like a total if its quantity is the sum of the rows above, and its traits are unlike those
- * of the ordinary rows. All other rows are ordinary.
+ * A total row usually differs in form from the rows of products, called ordinary rows. For example,
+ * "All items" has a space and no digit, unlike "MUG-01", and its price is empty. These features are
+ * a row's traits: the kinds of character in its SKU, and which of its cells are filled.
+ *
+ * A row looks like a total if its quantity is the sum of the rows above, and its traits are unlike
+ * those of the ordinary rows so far. Otherwise it counts as one more ordinary row.
  *
  * A row that looks like a total is at first only a suspect. It is reported if it is still unlike
  * the ordinary rows after the whole file is read. This avoids a false alarm for a file that begins
@@ -243,9 +246,9 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
                             struct error *error)
 {
     struct bytes sku = table_file_text(file, totals->sku_column);
-    /* `holdfast export` escapes a real SKU that matches cell_is_total, but not one that matches
-     * only the wider cell_is_total_label. An export is therefore checked for the narrower set of
-     * labels, and an export in JSON is not checked at all. */
+    /* A real SKU in a file from `holdfast export` must not be refused. A CSV export escapes the
+     * SKUs that match cell_is_total, so only those labels are safe to refuse there. A JSON export
+     * is not checked. Other files are checked for the wider set, cell_is_total_label. */
     bool is_label = table_file_is_export(file) ? cell_is_total(sku) && !table_file_is_json(file)
                                                : cell_is_total_label(sku);
     if (!is_label) {

@@ -12,6 +12,7 @@
 
 /* ---- the header ---- */
 
+/* Returns true if the file has the column under its own name, and not under an alias. */
 static bool has_canonical_name(const struct table_file *file, size_t column)
 {
     const char *name = table_file_column_name(file, column);
@@ -34,8 +35,9 @@ static bool is_net(const struct import *import)
     return import->net.confirmed || import->net.unsellable || import->held != NULL;
 }
 
-/* Scripts that predate lots add up a file's lots with --sum-duplicates, and must keep doing so. In
- * the console, that option is the answer to a question about two rows of one lot. */
+/* Returns true if the header alone makes the file a file by lot. --sum-duplicates prevents that,
+ * because scripts that predate lots use it to import totals. The console (edits_catalog) is an
+ * exception: it sets that option to add up two rows of the same lot. */
 static bool is_implied(const struct import *import, const struct table_file *file, size_t first)
 {
     bool wants_totals = is_net(import) || (import->sum_duplicates && !import->edits_catalog);

@@ -1,4 +1,5 @@
-/* lot_reads.c - see lot_reads.h. A page may be empty, but a stock level is never split. */
+/* lot_reads.c - see lot_reads.h. Each loop skips empty pages. The first page with items is the
+ * whole result, because the node never splits a stock level's lots between pages. */
 #include "lot_reads.h"
 
 hf_v1_list_lots_response *read_lot_record(struct cli *cli, const char *sku, const char *lot)

@@ -4,6 +4,7 @@
 #include "commands/import/import_send.h"
 #include "lot_reads.h"
 
+/* One kind of command, PutLot or BlockLot, sent for all lots that need it. */
 struct pass {
     const struct import *import;
     const struct stock_list *list;

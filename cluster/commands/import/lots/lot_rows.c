@@ -1,6 +1,8 @@
 /*
- * lot_rows.c - see lot_rows.h. A lot's key in `ids` has the format of stock_keys.h, with the SKU's
- * number plus 1 as the warehouse, and the lot as the SKU.
+ * lot_rows.c - see lot_rows.h.
+ *
+ * `ids` reuses stock_keys.h as a table of (text, number) pairs. In its keys, the member `sku` holds
+ * the lot's name, and `warehouse` holds the SKU's number in `skus`, plus 1.
  */
 #include "commands/import/lot_rows.h"
 

@@ -119,7 +119,8 @@ static void compare_omitted_lots(struct comparison *comparison, int64_t stated_u
             kept += quantity;
         }
     }
-    /* The ledger takes a rise of the unassigned units for the omitted lots without their names. */
+    /* If the unassigned units rise, the ledger assumes that the file lists the omitted blocked
+     * units there, and does not add them a second time. */
     int64_t unassigned = comparison->stock->unassigned;
     int64_t rise = stated_unassigned - (unassigned > 0 ? unassigned : 0);
     kept -= rise > 0 ? rise : 0;
