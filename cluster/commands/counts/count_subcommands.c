@@ -98,7 +98,7 @@ static bool check_none_moved(struct cli *cli, const hf_line *lines, size_t count
         cli_fail(cli, EXIT_CODE_REFUSED,
                  "sold or moved in the same minute as --counted-at: %.*s; nothing was submitted. "
                  "Recount these SKUs, or include seconds, such as 14:05:30. Seconds do not help if "
-                 "a SKU moved between that time and the opening of the count",
+                 "a SKU was counted first, and then moved before the opening of the count",
                  (int)names.len, (const char *)names.data);
     }
     buffer_free(&names);
