@@ -257,7 +257,7 @@ LIMITS = {
     "Lots": {
         "LIMIT_LOT_BYTES": "Length of a lot's name",
         "LIMIT_LEVEL_LOTS": "Lots with units or pins in a stock level",
-        "LIMIT_LISTED_LOTS": "Lots in a line of an order, transfer or count",
+        "LIMIT_LISTED_LOTS": "Lots in a line of an order or transfer",
         "LIMIT_COMMAND_LOTS": "Lots that a command names",
         "LIMIT_SHELF_LIFE_DAYS": "Minimum shelf life, and shipping window",
     },
