@@ -32,6 +32,12 @@ const commandName = ({ command }) => commandNames[command] ?? (word(command) || 
 /** @param {WaitingAdjustment} waiting */
 const isOnHandChange = ({ command }) => ["", "set_stock", "adjust_stock"].includes(command);
 
+/**
+ * A set by lot reports the change of one lot, if that is larger than the change of the total.
+ * @param {WaitingAdjustment} waiting @param {import('../messages.d.ts').Stock | undefined} stock
+ */
+const mayBeLotChange = ({ command }, stock) => command === "set_stock" && Boolean(stock?.hasLots);
+
 /** Such as "Receipt of PO-17". @param {WaitingAdjustment} waiting */
 export function commandText(waiting) {
   const { transferId, importId, command } = waiting;
@@ -52,6 +58,9 @@ async function previewOf(waiting) {
     return previewUndo(waiting.importId);
   }
   const stock = await levelNow(waiting);
+  if (mayBeLotChange(waiting, stock)) {
+    return { changes: [[subject(waiting, "Largest change of the total or of one lot"), "", change(waiting.change)]] };
+  }
   if (!isOnHandChange(waiting)) {
     return {
       changes: [[subject(waiting, waiting.change > 0 ? "Units added" : "Units removed"), "", change(waiting.change)]],
@@ -126,7 +135,7 @@ async function planApprovals(selected, approver) {
     independent: true,
     words: `Approve ${counted(approved.length, "change")}`,
     changes: approved.map((waiting, i) =>
-      isOnHandChange(waiting)
+      isOnHandChange(waiting) && !mayBeLotChange(waiting, levels[i])
         ? shift(subject(waiting, "On hand"), levels[i]?.onHand ?? 0, waiting.change)
         : [subject(waiting, commandText(waiting)), "", change(waiting.change)],
     ),

@@ -353,6 +353,16 @@ class Rules(LotCase):
         self.apply("Write off 4", "0 on hand now")
         self.assertEqual((self.lots(), self.lots(MUNICH)), ({}, {"L1": 5}))
 
+    def test_an_approval_does_not_take_a_lot_for_the_total(self):
+        user = self.open_dairy(L1=30, L2=1)
+        self.command("ChangeSettings", largestAdjustment=10, largerAdjustmentsWait=True)
+        self.call("SetStock", requestId="swap", sku="MILK", onHand=31, lots=[{"lot": "L2", "quantity": 31}])
+        user.visit("#/approvals", "MILK")
+        user.press("Approve", "main tbody")
+        user.fill(reason="CHECKED")
+        self.previews("approval", "Largest change of the total or of one lot")
+        self.apply("Approve", "31 on hand now")
+
     def test_a_reader_is_offered_no_changes(self):
         user = self.open_dairy(Grant(role=Grant.READ), L1=3)
         user.visit("#/lot/MILK/L1", "RECEIVE")
