@@ -41,6 +41,7 @@ OMITTED_UNLESS = {
     "CountedLine.lots": "value->by_lot",
     "CountedLine.lot_differences": "value->by_lot",
     "TransferProgress.lots": "false",
+    "WaitingAdjustment.lots": "false",
     **{f"LotUnits.{name}": "false" for name in ("sku", "warehouse", "pinned", "arrived", "marked")},
     **{f"Stock.{name}": "value->has_lots" for name in ("blocked", "short_dated", "unassigned")},
     **{f"Stock.{name}": "false" for name in ("has_lots", "min_shelf_life", "shipping_window", "lots_required")},

@@ -116,10 +116,14 @@ void tabulate_adjustment(struct table *table, const hf_v1_waiting_adjustment *ad
     table_text(table, readable_local_time(adjustment->asked_at_ms, time));
     table_text(table, adjustment->actor);
     struct buffer command = {0};
+    struct buffer lots = {0};
+    append_waiting_lots(&lots, adjustment);
+    buffer_append(&lots, "", 1);
     append_pending_command(&command, adjustment);
-    table_texts(table, (const char *[]){(const char *)command.data, adjustment->reason,
-                                        adjustment->remark, NULL});
+    table_texts(table, (const char *[]){(const char *)command.data, (const char *)lots.data,
+                                        adjustment->reason, adjustment->remark, NULL});
     buffer_free(&command);
+    buffer_free(&lots);
 }
 
 const char *const warehouse_headings[] = {">WAREHOUSE", "NAME",      "?KIND",     "NEW HOLDS",

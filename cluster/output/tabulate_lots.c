@@ -1,6 +1,8 @@
 /* tabulate_lots.c - see tabulate_lots.h. table.h explains the flags in the headings. */
 #include "tabulate_lots.h"
 
+#include <inttypes.h>
+
 #include "base/amount.h"
 #include "readable.h"
 #include "tabulate.h"
@@ -170,6 +172,17 @@ static void append_period(struct buffer *out, const char *name, int64_t period_m
         amount_print((uint64_t)period_ms, amount_ms, text, sizeof text);
     }
     buffer_printf(out, "%s%s: %s", separator(out), name, text);
+}
+
+void append_waiting_lots(struct buffer *out, const hf_v1_waiting_adjustment *adjustment)
+{
+    for (size_t i = 0; i < adjustment->lots_count; i++) {
+        const hf_v1_lot_units *named = adjustment->lots[i];
+        buffer_printf(out, "%slot %s", out->len != 0 ? ", " : "", named->lot);
+        if (named->quantity != 0 || adjustment->set) {
+            buffer_printf(out, "=%" PRId64, named->quantity);
+        }
+    }
 }
 
 void append_lot_policy(struct buffer *out, const hf_v1_stock *stock)

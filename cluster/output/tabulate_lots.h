@@ -15,6 +15,7 @@ void print_transfer_lots(const hf_v1_transfer_on_its_way *transfer);
 void append_stock_lots(struct buffer *out, const hf_v1_stock *stock);
 void append_history_lots(struct buffer *out, const hf_v1_history_row *row);
 void append_counted_lots(struct buffer *out, const hf_v1_counted_line *line);
+void append_waiting_lots(struct buffer *out, const hf_v1_waiting_adjustment *adjustment);
 void append_lot_policy(struct buffer *out, const hf_v1_stock *stock);
 
 /* Describes the state of a lot for a table. */

@@ -36,7 +36,12 @@ const isOnHandChange = ({ command }) => ["", "set_stock", "adjust_stock"].includ
  * A set by lot reports the change of one lot, if that is larger than the change of the total.
  * @param {WaitingAdjustment} waiting @param {import('../messages.d.ts').Stock | undefined} stock
  */
-const mayBeLotChange = ({ command }, stock) => command === "set_stock" && Boolean(stock?.hasLots);
+const mayBeLotChange = ({ command, lots }, stock) =>
+  command === "set_stock" && (lots.length > 0 || Boolean(stock?.hasLots));
+
+/** Such as ". Lot L2: 31". @param {WaitingAdjustment} waiting */
+const namedLots = ({ lots, set }) =>
+  lots.flatMap(({ lot, quantity }) => [". Lot ", name(lot), quantity || set ? `: ${number(quantity)}` : ""]);
 
 /** Such as "Receipt of PO-17". @param {WaitingAdjustment} waiting */
 export function commandText(waiting) {
@@ -102,7 +107,8 @@ async function planApproval(waiting) {
 function requestText(waiting) {
   const { actor, change: by, reason, remark } = waiting;
   const why = [reason, remark].filter(Boolean).join(", ");
-  return el("p", {}, `${commandText(waiting)}. `, name(actor), ` requested ${change(by)}${why && `: ${why}`}`);
+  const request = ` requested ${change(by)}${why && `: ${why}`}`;
+  return el("p", {}, `${commandText(waiting)}. `, name(actor), request, ...namedLots(waiting));
 }
 
 /** @param {WaitingAdjustment} waiting */

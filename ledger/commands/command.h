@@ -2,9 +2,9 @@
  * command.h - the structure that all commands share. ledger_execute_NAME builds a context on the
  * stack and runs two steps.
  *
- * 1. `check` loads the records that it needs into the context and returns the verdict. It writes
- * nothing, and tests for refusals in order of precedence. Its helpers return LEDGER_OK if they find
- * no reason to refuse.
+ * 1. `check` loads the records that it needs into the context and returns the verdict. It changes
+ * nothing, except that loading a stock level brings its lots up to date. It tests for refusals in
+ * order of precedence. Its helpers return LEDGER_OK if they find no reason to refuse.
  *
  * 2. `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
  * that `check` established.

@@ -259,6 +259,26 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     return message;
 }
 
+/* Lots of other stock levels are left out, because the caller may not be allowed to read them. */
+static void add_waiting_lots(struct arena *arena, Holdfast__V1__WaitingAdjustment *message,
+                             struct stock_key level, struct bytes list)
+{
+    enum { MAX_LOTS = 16 };
+    struct buffer shown = {0};
+    struct reader in = reader_of(list);
+    struct lot_units named;
+    for (int count = 0; count < MAX_LOTS && lot_units_next(&in, &named);) {
+        if ((named.sku.len == 0 || bytes_equal(named.sku, level.sku)) &&
+            (named.warehouse == 0 || named.warehouse == level.warehouse)) {
+            lot_units_write(&shown,
+                            &(struct lot_units){.lot = named.lot, .quantity = named.quantity});
+            count++;
+        }
+    }
+    message->lots = reply_lots(arena, buffer_bytes(&shown), &message->n_lots);
+    buffer_free(&shown);
+}
+
 static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjustment *message,
                                 const struct adjustment_record *adjustment)
 {
@@ -272,6 +292,7 @@ static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjust
             copy_text(arena, bytes_of_string(ledger_command_row(command.kind)->name));
         message->transfer_id = copy_text(arena, command.transfer_id);
         message->import_id = copy_text(arena, command.import_id);
+        add_waiting_lots(arena, message, STOCK_KEY_OF(adjustment), command.lots);
     }
     ledger_command_lines_free(&lines);
 }

@@ -359,6 +359,7 @@ class Rules(LotCase):
         self.call("SetStock", requestId="swap", sku="MILK", onHand=31, lots=[{"lot": "L2", "quantity": 31}])
         user.visit("#/approvals", "MILK")
         user.press("Approve", "main tbody")
+        user.sees("Lot L2: 31", "dialog")
         user.fill(reason="CHECKED")
         self.previews("approval", "Largest change of the total or of one lot")
         self.apply("Approve", "31 on hand now")

@@ -50,6 +50,11 @@ class Lots(CommandCase):
     def day(self, days):
         return self.today + datetime.timedelta(days=days)
 
+    def test_an_approver_sees_the_lots(self):
+        self.do("settings largest_adjustment=2 larger_adjustments_wait=yes")
+        self.do("stock set A 15 --lot L1=1 --lot L2=14 --actor ann", "AWAITS_APPROVAL", status=REFUSED)
+        self.do("stock waiting", "lot L1=1, lot L2=14")
+
     def test_the_last_day_in_three_time_zones(self):
         for zone, end in (
             ("Pacific/Kiritimati", "2035-07-31T10:00"),

@@ -393,7 +393,8 @@ typedef struct hf_v1_waiting_adjustment {
     const char *sku;
     uint32_t warehouse;
     bool set; /* true for SetStock, false for AdjustStock */
-    int64_t change; /* the change to on_hand */
+    /* the change to on_hand; for a SetStock by lot, that of one lot if it is larger */
+    int64_t change;
     int64_t on_hand; /* at the time of the request */
     const char *actor; /* the requester */
     const char *reason;
@@ -409,6 +410,10 @@ typedef struct hf_v1_waiting_adjustment {
     const char *command;
     const char *transfer_id;
     const char *import_id;
+    size_t lots_count;
+    /* The first 16 lots that the command names for this stock level, with their quantities as in
+     * NamedLot. */
+    const hf_v1_lot_units *const *lots;
 } hf_v1_waiting_adjustment;
 
 typedef struct hf_v1_list_waiting_adjustments_response {
