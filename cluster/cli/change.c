@@ -496,6 +496,7 @@ static void append_message(struct buffer *line, const hf_command *command, const
         {"has the policy lots_required; name the lot of every unit",
          "requires lots; name the lot of every unit with --lot or --scan"},
         {"specify its SKU and warehouse", "write --lot SKU:LOT, or --lot SKU:LOT=N@WAREHOUSE"},
+        {"name their condition", "name their condition, as in stock mark --from damaged"},
         {"more than on_hand", "more than is on hand"},
         {"set force if", "use --force if"},
         {"set actor to", "use --actor to"},

@@ -47,6 +47,20 @@ void ledger_add_failed_line(struct ledger *ledger, struct ledger_result *result,
     result->failed_lines = failed->items;
 }
 
+/* Returns why units that are on hand are not available to the line, or NULL. */
+static const char *shortage_message(const struct summed_line *line)
+{
+    const struct stock_record *stock = line->stock != NULL ? &line->stock->record : NULL;
+    if (stock != NULL && (stock->blocked != 0 || stock->short_dated != 0) &&
+        (!line->meets_quotas || (!line->is_over_cap && line->quantity > stock_free(stock)))) {
+        return "not enough stock is available: some lots are recalled, expired or close to expiry; "
+               "to see them, run: holdfast lot list";
+    }
+    return line->meets_quotas ? "not enough stock is available: quotas or a cap limit what this "
+                                "request can take; to see them, run: holdfast quota list"
+                              : NULL;
+}
+
 enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set *lines,
                                          struct ledger_result *result)
 {
@@ -67,16 +81,8 @@ enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set 
                                                                line->quantity, line->available,
                                                                line->reason});
         }
-        if (line->reason == LEDGER_INSUFFICIENT_STOCK && line->meets_quotas &&
-            result->message == NULL) {
-            result->message = "not enough stock is available: quotas or a cap limit what this "
-                              "request can take; to see them, run: holdfast quota list";
-        }
-        if (line->reason == LEDGER_INSUFFICIENT_STOCK && line->stock != NULL &&
-            result->message == NULL &&
-            (line->stock->record.blocked != 0 || line->stock->record.short_dated != 0)) {
-            result->message = "not enough stock is available: some lots are recalled, expired or "
-                              "close to expiry; to see them, run: holdfast lot list";
+        if (line->reason == LEDGER_INSUFFICIENT_STOCK && result->message == NULL) {
+            result->message = shortage_message(line);
         }
     }
     assert(result->failed_line_count == count);

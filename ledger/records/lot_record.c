@@ -28,6 +28,7 @@ static const struct sparse_number balance_numbers[] = {
     {offsetof(struct lot_balance, arrived_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct lot_balance, unsettled_marks), -LIMIT_QUANTITY, LIMIT_QUANTITY},
     {offsetof(struct lot_balance, unsettled_ms), 0, LIMIT_DUE_MS},
+    {offsetof(struct lot_balance, has_guessed_marks), 0, 1},
 };
 
 static const struct sparse_number units_numbers[] = {
@@ -39,6 +40,7 @@ static const struct sparse_number units_numbers[] = {
     {offsetof(struct lot_units, expires), 0, LOT_DATE_MAX},
     {offsetof(struct lot_units, expires_ms), 0, LIMIT_TIME_MS},
     {offsetof(struct lot_units, is_assumed), 0, 1},
+    {offsetof(struct lot_units, reported), 0, LIMIT_QUANTITY},
 };
 
 static struct bytes read_lot_id(struct reader *in)

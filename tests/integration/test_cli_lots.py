@@ -232,6 +232,24 @@ class Lots(CommandCase):
         self.do(f"{receive} --lot L1 --expires 2045-04-01", "LOT_CONFLICT", status=REFUSED)
         self.assertEqual(self.read("lot list") + self.read("lot list --all"), before)
 
+    def test_surprising_lots_are_explained(self):
+        self.do("order sell o A=1")
+        self.do("order return o --lot L2", "not to the named one")
+        self.do("transfer ship t A=1 --to 2")
+        self.do("transfer receive t --lot L2", "count the source by lot")
+        self.do("order sell p A=5 --lot L1", "more units left a lot than it had")
+        self.do("order return p --lot L2", "LOT_CONFLICT", "count by lot afterwards", status=REFUSED)
+        self.do("stock adjust A +9 --reason RECEIVE --lot OLD --expires 2020-01-01", "cannot be sold")
+        self.do("order sell q A=1 --lot OLD --force", "BLOCKED_SALE")
+        self.do("stock mark A 4 --as damaged --lot OLD")
+        self.do("stock adjust A -8 --reason RECALL --lot OLD", "--from damaged", status=REFUSED)
+
+    def test_a_refusal_blames_quotas_only_if_the_lots_suffice(self):
+        self.do("quota put A app --quantity 2")
+        self.do("lot block A L2 --reason RECALL")
+        self.do("order reserve o A=5", "holdfast quota list", status=REFUSED)
+        self.do("order reserve p A=6", "holdfast lot list", status=REFUSED)
+
 
 if __name__ == "__main__":
     harness.main()

@@ -225,6 +225,7 @@ static void arrive_from_source(struct model *model, struct booking booking,
         }
         booking.by = in_condition(units - excess, condition);
         booking.by.lots = kept;
+        booking.by.comes_back = origin.warehouse == booking.warehouse;
         booking.by.occurred_ms = moved_to_ms;
         comparison = compare(model, &booking, &origin);
     }
@@ -238,6 +239,7 @@ void arrivals_arrive(struct model *model, struct booking booking, enum ledger_co
 {
     int64_t units = booking.by.on_hand;
     booking.by = in_condition(units, condition);
+    booking.by.comes_back = origin != NULL && origin->warehouse == booking.warehouse;
     booking.by.line_lots = origin != NULL ? origin->lots : NULL;
     if (origin != NULL || booking.command->discard) {
         booking.by.lots = lots_choose_arriving(model, &booking, origin);

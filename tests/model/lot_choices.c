@@ -12,12 +12,14 @@ static void require_names(struct model *model, const struct booking *booking, in
 }
 
 /* Gives the chosen units the signs of the movement. */
-static struct bytes as_changes(struct model *model, const struct moved *by, struct bytes chosen)
+static struct bytes as_changes(struct model *model, const struct moved *by, struct bytes chosen,
+                               struct bytes unmarked)
 {
     struct bytes changes = NO_LOTS;
     struct lot_units item;
     FOR_EACH_LOT (item, chosen) {
         item.marked = item.quantity * between(-1, by->damaged + by->inspection, 1);
+        item.marked *= lots_item(unmarked, item.lot).quantity == 0;
         item.quantity *= between(-1, by->on_hand, 1);
         lots_append(model, &changes, item);
     }
@@ -34,6 +36,7 @@ struct picker {
     struct outcome outcome;
     struct bytes line;
     struct bytes corrections; /* by observations since the movement */
+    struct bytes named;
     struct bytes picked;
     int64_t missing;
 };
@@ -46,9 +49,19 @@ static struct bytes corrections_since(struct model *model, const struct stock *s
     if (!observations_first_after(model, stock, time_ms - 1, observations_here(model), &first)) {
         return NO_LOTS;
     }
+    int64_t previous_ms = 0;
+    for (uint32_t i = first; i < stock->changes.count; i++) {
+        const struct history_record *row = &stock->changes.items[i].row;
+        bool states_lots =
+            (row->op == HISTORY_SET || row->op == HISTORY_COUNT) && row->lots.len != 0;
+        previous_ms =
+            greater(previous_ms, states_lots && row->occurred_ms < time_ms ? row->occurred_ms : 0);
+    }
     for (uint32_t i = stock->changes.count; i > first; i--) {
         const struct history_record *row = &stock->changes.items[i - 1].row;
-        lots_add_all(model, &sums, observations_corrects(row) ? row->lots : NO_LOTS);
+        lots_add_all(model, &sums,
+                     observations_corrects(row) && row->occurred_ms > previous_ms ? row->lots
+                                                                                  : NO_LOTS);
     }
     return lots_length(sums) <= LIMIT_LISTED_LOTS ? sums : NO_LOTS;
 }
@@ -130,11 +143,28 @@ static void ship(struct picker *picker, const struct booking *booking, struct lo
         lots_refuse_units(picker->model, LEVEL_OF(booking), item.quantity, usable,
                           LEDGER_INSUFFICIENT_STOCK);
     }
+    const struct lot_units earlier = lots_item(picker->line, item.lot);
+    if (earlier.is_assumed != 0 || item.is_assumed != 0) {
+        item.reported = lots_item(picker->named, item.lot).quantity +
+                        (earlier.is_assumed != 0 ? 0 : earlier.quantity - earlier.arrived);
+    }
     item.pinned = -lesser(own, item.quantity);
     lots_add(picker->model, booking->by.line_lots, item);
     lot->balance.pinned += item.pinned;
     if (item.pinned != 0) {
         lots_store_balance(picker->model, LEVEL_OF(booking), lot);
+    }
+}
+
+static void protect_marked_units(const struct picker *picker)
+{
+    struct lot_units item;
+    FOR_EACH_LOT (item, picker->picked) {
+        const struct lot *lot = lots_on(&picker->shelf, item.lot);
+        if (lesser(item.quantity, lot->balance.quantity) > lots_unmarked(lot)) {
+            lots_refuse_units(picker->model, picker->shelf.level, item.quantity, lots_unmarked(lot),
+                              LEDGER_INSUFFICIENT_STOCK);
+        }
     }
 }
 
@@ -148,7 +178,7 @@ struct bytes lots_choose_leaving(struct model *model, const struct booking *book
                             .line = by->line_lots != NULL ? *by->line_lots : NO_LOTS};
     struct lot_units item;
     model->considered_lots = NO_LOTS;
-    picker.picked = lots_take_named(model, booking->command, level, level, units);
+    picker.picked = picker.named = lots_take_named(model, booking->command, level, level, units);
     picker.missing = units - lots_quantity(picker.picked);
     require_names(model, booking, picker.missing);
     if (picker.outcome.effect.was_seen &&
@@ -167,19 +197,29 @@ struct bytes lots_choose_leaving(struct model *model, const struct booking *book
         }
         lots_limit_list(model, level, *by->line_lots);
     }
+    if (balance_sellable(*by) < 0 && !booking->command->force && !picker.outcome.effect.was_seen) {
+        protect_marked_units(&picker);
+    }
     lots_free(&picker.shelf);
-    return as_changes(model, by, picker.picked);
+    return as_changes(model, by, picker.picked, NO_LOTS);
 }
 
 /* ---- units that arrive ---- */
 
+enum away_units { ALL_UNITS, ASSUMED_UNITS };
+
 /* Counts up to *units of the lot as arrived, subtracts them, and returns their number. */
-static int64_t tick_off(struct model *model, struct bytes *line, struct bytes lot, int64_t *units)
+static int64_t tick_off(struct model *model, struct bytes *line, struct bytes lot,
+                        enum away_units which, int64_t *units)
 {
     const struct lot_units shipped = lots_item(*line, lot);
-    int64_t arrived = between(0, *units, shipped.quantity - shipped.arrived);
+    int64_t away = shipped.quantity - shipped.arrived;
+    int64_t arrived = between(
+        0, *units, which == ALL_UNITS ? away : shipped.is_assumed * (away - shipped.reported));
+    int64_t reported = which == ALL_UNITS ? lesser(arrived, shipped.reported) : 0;
     if (arrived != 0) {
-        lots_add(model, line, (struct lot_units){.lot = lot, .arrived = arrived});
+        lots_add(model, line,
+                 (struct lot_units){.lot = lot, .arrived = arrived, .reported = -reported});
     }
     *units -= arrived;
     return arrived;
@@ -187,15 +227,16 @@ static int64_t tick_off(struct model *model, struct bytes *line, struct bytes lo
 
 /* Does the same for the line's blocked lots, or for its other ones, and returns them as a list. */
 static struct bytes tick_off_all(struct model *model, const struct booking *booking, bool blocked,
-                                 int64_t *units)
+                                 enum away_units which, int64_t *units)
 {
     struct bytes *line = booking->by.line_lots;
     struct shelf shelf = lots_load(model, LEVEL_OF(booking), *line);
     struct bytes arrived = NO_LOTS;
     for (uint32_t i = 0; i < shelf.lots.count; i++) {
         const struct lot *lot = &shelf.lots.items[i];
-        int64_t quantity =
-            lots_is_blocked(&shelf, lot) == blocked ? tick_off(model, line, lot->id, units) : 0;
+        int64_t quantity = lots_is_blocked(&shelf, lot) == blocked
+                               ? tick_off(model, line, lot->id, which, units)
+                               : 0;
         if (quantity != 0) {
             lots_append(model, &arrived, (struct lot_units){.lot = lot->id, .quantity = quantity});
         }
@@ -244,31 +285,65 @@ static void spend_allowance(struct model *model, const struct booking *booking, 
     }
 }
 
-static void add_shipped_lots(struct model *model, const struct booking *booking,
-                             const struct origin *origin, struct bytes *chosen)
+/* Ticks off the named units. Sets *kept to the lots that get units in spite of their names, and
+ * returns the blocked units that were renamed. */
+static int64_t tick_off_named(struct model *model, const struct booking *booking,
+                              const struct origin *origin, struct bytes *chosen, struct bytes *kept)
 {
-    int64_t away = origin->away;
+    struct bytes *line = booking->by.line_lots;
+    struct bytes strangers = NO_LOTS;
+    /* The named units that left neither in their own lot nor as unassigned units. */
+    int64_t renamed = -origin->away;
+    int64_t maybe_guessed = 0;
+    struct lot_units item;
+    FOR_EACH_LOT (item, *line) {
+        renamed += item.quantity - item.arrived;
+        maybe_guessed +=
+            item.is_assumed + lots_item(*chosen, item.lot).quantity != 0 ? item.arrived : 0;
+    }
+    FOR_EACH_LOT (item, *chosen) {
+        tick_off(model, line, item.lot, ALL_UNITS, &item.quantity);
+        lots_append(model, &strangers, item);
+        renamed += item.quantity;
+    }
+    int64_t stated_ms = state_record(model, booking->sku, origin->warehouse).observed.lots_ms;
+    bool keeps_all =
+        booking->by.comes_back && (stated_ms == 0 || stated_ms < origin->departure->first_ms);
+    bool keeps_blocked = keeps_all || booking->op == HISTORY_RETURN;
+    struct bytes good = tick_off_all(model, booking, false, ASSUMED_UNITS, &renamed);
+    struct bytes blocked = tick_off_all(model, booking, true, ASSUMED_UNITS, &renamed);
+    if (renamed > maybe_guessed) {
+        lots_refuse(model, (struct level){booking->sku, origin->warehouse}, LEDGER_LOT_CONFLICT);
+    }
+    *kept = keeps_all ? good : NO_LOTS;
+    lots_add_all(model, kept, keeps_blocked ? blocked : NO_LOTS);
+    lots_add_all(model, kept, tick_off_all(model, booking, true, ALL_UNITS, &renamed));
+    lots_add_all(model, kept, tick_off_all(model, booking, false, ALL_UNITS, &renamed));
+    lots_split(model, &strangers, lots_quantity(*kept));
+    lots_add_all(model, chosen, lots_negated(model, strangers));
+    FOR_EACH_LOT (item, *kept) {
+        item.is_assumed = 1;
+        lots_add(model, chosen, item);
+    }
+    return keeps_blocked ? 0 : lots_quantity(blocked);
+}
+
+static void add_shipped_lots(struct model *model, const struct booking *booking,
+                             const struct origin *origin, struct bytes *chosen, struct bytes *kept)
+{
     int64_t exchanged = exchangeable(model, booking, origin, chosen->len != 0);
     struct bytes *line = booking->by.line_lots;
     int64_t unnamed = booking->by.on_hand - lots_quantity(*chosen);
-    bool is_certain = booking->by.on_hand == away;
-    /* The named units that left neither in their own lot nor as unassigned units. */
-    int64_t renamed = -away;
+    bool is_certain = booking->by.on_hand == origin->away;
     struct lot_units item;
     FOR_EACH_LOT (item, *line) {
-        is_certain = is_certain || item.quantity - item.arrived == away;
-        renamed += item.quantity - item.arrived;
+        is_certain = is_certain || item.quantity - item.arrived == origin->away;
     }
-    FOR_EACH_LOT (item, *chosen) {
-        tick_off(model, line, item.lot, &item.quantity);
-        renamed += item.quantity;
-    }
-    tick_off_all(model, booking, false, &renamed);
-    int64_t unblocked = lots_quantity(tick_off_all(model, booking, true, &renamed));
+    int64_t unblocked = tick_off_named(model, booking, origin, chosen, kept);
     spend_allowance(model, booking, greater(exchanged, booking->command->discard ? 0 : unblocked));
 
-    struct bytes carried = tick_off_all(model, booking, true, &unnamed);
-    lots_add_all(model, &carried, tick_off_all(model, booking, false, &unnamed));
+    struct bytes carried = tick_off_all(model, booking, true, ALL_UNITS, &unnamed);
+    lots_add_all(model, &carried, tick_off_all(model, booking, false, ALL_UNITS, &unnamed));
     FOR_EACH_LOT (item, carried) {
         item.is_assumed = is_certain ? lots_item(*line, item.lot).is_assumed : 1;
         lots_add(model, chosen, item);
@@ -282,17 +357,18 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
     const struct level line = {booking->sku,
                                origin != NULL ? origin->warehouse : booking->warehouse};
     struct bytes chosen = NO_LOTS;
+    struct bytes kept = NO_LOTS;
     model->considered_lots = origin != NULL ? *origin->lots : NO_LOTS;
     if (command->kind != LEDGER_TRANSFER) {
         chosen = lots_take_named(model, command, line, LEVEL_OF(booking), booking->by.on_hand);
     }
     if (origin != NULL && booking->by.line_lots->len != 0) {
-        add_shipped_lots(model, booking, origin, &chosen);
+        add_shipped_lots(model, booking, origin, &chosen, &kept);
     }
     lots_limit_list(model, line, chosen);
     if (command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
         !command->discard) {
         require_names(model, booking, booking->by.on_hand - lots_quantity(chosen));
     }
-    return as_changes(model, &booking->by, chosen);
+    return as_changes(model, &booking->by, chosen, kept);
 }

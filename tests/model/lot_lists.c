@@ -62,6 +62,7 @@ void lots_add(struct model *model, struct bytes *list, struct lot_units change)
             item.quantity = within_limit(item.quantity + change.quantity);
             item.marked = within_limit(item.marked + change.marked);
             item.pinned += change.pinned;
+            item.reported += change.reported;
             item.arrived += change.arrived;
             item.is_assumed |= change.is_assumed;
         }

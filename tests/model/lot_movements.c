@@ -45,13 +45,17 @@ static struct lot_balance moved_balance(const struct shelf *shelf, const struct 
     struct lot_balance balance = lot->balance;
     int64_t units = lots_sight(shelf, lot, outcome) == SAW_LOT ? 0 : change.quantity;
     bool precedes_deficit = outcome->time_ms <= lesser(balance.deficit_ms, shelf->now_ms - 1);
-    int64_t repayable = precedes_deficit ? INT64_MAX : shelf->stock.observed.shortfall;
+    int64_t overdrawn =
+        booking->by.comes_back ? greater(shelf->stock.in_lots - shelf->stock.on_hand, 0) : 0;
+    int64_t repayable = precedes_deficit ? INT64_MAX : shelf->stock.observed.shortfall + overdrawn;
     int64_t repaid = between(0, units, lesser(balance.deficit, repayable));
     if (units > 0) {
         balance.arrived_ms =
             lesser(outcome->time_ms, balance.quantity != 0 ? balance.arrived_ms : INT64_MAX);
     }
     balance.deficit -= repaid;
+    balance.has_guessed_marks &= balance.marked != 0 || balance.unsettled_marks != 0;
+    balance.has_guessed_marks |= change.is_assumed != 0 && change.marked != 0;
     if (outcome->time_ms <= lesser(balance.unsettled_ms, shelf->now_ms - 1)) {
         balance.marked += balance.unsettled_marks;
         balance.unsettled_marks = 0;
@@ -171,6 +175,23 @@ static int64_t reassign(struct model *model, const struct booking *booking, stru
     return change - exempt - spent;
 }
 
+/* Marks that are removed without a name may have been those of any lot. */
+static void doubt_marks(struct model *model, const struct booking *booking, struct shelf *shelf)
+{
+    int64_t removed = -booking->by.damaged - booking->by.inspection;
+    struct lot_units change;
+    FOR_EACH_LOT (change, booking->by.lots) {
+        removed += change.is_assumed != 0 ? 0 : change.marked;
+    }
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        struct lot *lot = &shelf->lots.items[i];
+        if (removed > 0 && lot->balance.marked > 0) {
+            lot->balance.has_guessed_marks = 1;
+            lots_store_balance(model, shelf->level, lot);
+        }
+    }
+}
+
 struct bytes lots_move(struct model *model, const struct booking *booking, struct outcome *outcome)
 {
     struct shelf shelf = lots_load(model, LEVEL_OF(booking), booking->by.lots);
@@ -213,6 +234,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
                         (struct lot_units){.lot = lot->id, .quantity = -ignored});
         }
     }
+    doubt_marks(model, booking, &shelf);
     if (were_marks_seen(&shelf, booking, outcome)) {
         outcome->observed.lossy_lot_observations +=
             lots_forget_marks(model, shelf.level, model->considered_lots, -outcome->effect.marked);

@@ -109,6 +109,24 @@ static void list_changes(struct model *model, const struct shelf *shelf, struct 
     }
 }
 
+static struct bytes lost_marks(struct model *model, const struct shelf *shelf,
+                               const struct sighting *sighting)
+{
+    struct bytes later = sighting->later_lots;
+    struct bytes lost = NO_LOTS;
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        int64_t gone = lots_units_before(&lot->balance, later) +
+                       lots_item(later, lot->id).quantity - stated_quantity(lot, sighting);
+        int64_t units =
+            lesser(gone - lots_unmarked_before(&lot->balance, later), lot->balance.marked);
+        if (units > 0 && lot->balance.has_guessed_marks == 0 && is_stated(shelf, lot, sighting)) {
+            lots_append(model, &lost, (struct lot_units){.lot = lot->id, .quantity = units});
+        }
+    }
+    return lost;
+}
+
 bool lots_measure(struct model *model, const struct ledger_command *command, struct level level,
                   struct sighting *sighting)
 {
@@ -129,6 +147,9 @@ bool lots_measure(struct model *model, const struct ledger_command *command, str
     sighting->difference += left_out;
     if (sighting->is_by_lot) {
         list_changes(model, &shelf, sighting);
+        sighting->lost_marks = command->has_damaged || command->has_inspection
+                                   ? NO_LOTS
+                                   : lost_marks(model, &shelf, sighting);
     }
     lots_free(&shelf);
     return true;
@@ -146,6 +167,8 @@ void lots_observe(struct model *model, const struct ledger_command *command, str
         if (is_stated(&shelf, lot, sighting)) {
             lot->balance.stated_ms = greater(sighting->time_ms, overrules ? 0 : before.stated_ms);
             lot->balance.deficit = 0;
+            lot->balance.marked -=
+                lesser(before.marked, lots_item(sighting->lost_marks, lot->id).quantity);
             lots_set_quantity(&lot->balance, stated_quantity(lot, sighting), model->time_ms);
             lots_store_balance(model, level, lot);
             observed->lossy_lot_observations += lot->has_lost_deficit;

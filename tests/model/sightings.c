@@ -92,7 +92,9 @@ static void fit_marks(const struct sighting *sighting, const int64_t then[MARKS]
         doubtful += greater(lesser(then[i] - balance->marks[i], observed->marks[i].assumed), 0);
     }
     for (int i = 0; i < MARKS; i++) {
-        int64_t missing = -unmarked - doubtful - plan->removed_marks;
+        int64_t missing = greater(-unmarked - doubtful, lesser(lots_quantity(sighting->lost_marks),
+                                                               -plan->signed_change)) -
+                          plan->removed_marks;
         int64_t removed = lesser(missing, lesser(then[i], balance->marks[i]));
         if (removed > 0 && observed->marks[i].stated_ms < sighting->time_ms) {
             balance->marks[i] -= removed;
@@ -220,7 +222,8 @@ static void book(struct model *model, const struct ledger_command *command, stru
     now.allowance.used = 0;
     const struct level level = {sku, warehouse};
     now.observed.lossy_lot_observations +=
-        lots_forget_marks(model, level, sighting->involved_lots, plan->fewer_marks);
+        lots_forget_marks(model, level, sighting->involved_lots,
+                          plan->fewer_marks - lots_quantity(sighting->lost_marks));
     if (sighting->is_by_lot) {
         lots_observe(model, command, level, sighting, plan->changes, &now);
     }

@@ -212,6 +212,7 @@ struct sighting {
     struct bytes later_lots;    /* the sums of the later movements */
     struct bytes involved_lots; /* stated, or moved later */
     struct bytes lot_changes;
+    struct bytes lost_marks; /* as quantities: the marked units that each lot no longer had */
     int64_t largest_lot_change;
     int64_t more_blocked;
 };
@@ -491,6 +492,7 @@ struct moved {
     struct departure *departure;             /* receives the unmatched units */
     struct bytes lots;
     struct bytes *line_lots; /* of the order or transfer line, or NULL */
+    bool comes_back;         /* to the stock level that the units left */
 };
 void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
                 struct moved by, struct bytes order_id, const struct ledger_command *command);

@@ -34,7 +34,9 @@ static hf_named_lot named_lots[LIMIT_COMMAND_LOTS];
         .requires = "lot")
 
 static const struct command_option *const observation_options = OPTIONS(
-    LOT_OPTIONS("Lot that is on the shelf; list all, because the others become 0"), EXPIRES_OPTION,
+    LOT_OPTIONS("Lot that is on the shelf; list all, because the others become 0 (stock set keeps "
+                "blocked ones)"),
+    EXPIRES_OPTION,
     FLAG_OPTION("by-lot", &request.by_lot,
                 "Set the lots to 0 even for a SKU without --lot, such as for an empty shelf"));
 static const struct command_option *const movement_options =

@@ -23,6 +23,7 @@ struct level_lot {
     /* The plan of an observation: whether it states this lot, and the resulting quantity. */
     bool is_stated;
     int64_t planned;
+    int64_t missing_marks; /* marked units that the observation did not find */
 };
 
 struct level_lots {

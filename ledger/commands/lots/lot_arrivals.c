@@ -5,6 +5,7 @@
  * the order or transfer. If only a part of them arrives, the ledger assumes blocked lots first,
  * then the lots that expire first, and unassigned units last.
  */
+#include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/limits.h"
 #include "numbers.h"
@@ -14,6 +15,7 @@ struct receiving {
     struct level_lots *lots; /* of the destination */
     struct lot_list arriving;
     struct lot_list line; /* the lots that left with the order or transfer line */
+    struct lot_list kept; /* lots of the line that get units which were named otherwise */
     bool is_ambiguous;    /* the units that are away allow more than one choice */
 };
 
@@ -26,13 +28,14 @@ static int64_t count_as_arrived(struct receiving *receiving, struct bytes lot, i
     }
     units = smaller(units, shipped->quantity - shipped->arrived);
     shipped->arrived += units;
+    shipped->reported = larger(shipped->reported - units, 0);
     return units;
 }
 
 /* Counts up to `units` as arrived in the line's blocked lots or in its other lots, and returns
- * their number. If `keeps_lot` is set, they also arrive in those lots. */
+ * their number. They are added to `list`. */
 static int64_t take_shipped(struct receiving *receiving, bool blocked, int64_t units,
-                            bool keeps_lot)
+                            struct lot_list *list)
 {
     int64_t total = 0;
     for (struct level_lot *lot = receiving->lots->first; lot != NULL && total < units;
@@ -42,29 +45,106 @@ static int64_t take_shipped(struct receiving *receiving, bool blocked, int64_t u
         }
         int64_t taken = count_as_arrived(receiving, lot->balance.lot, units - total);
         total += taken;
-        if (taken != 0 && keeps_lot) {
-            struct lot_units *item = lot_list_item(&receiving->arriving, lot->balance.lot);
+        if (taken != 0) {
+            struct lot_units *item = lot_list_item(list, lot->balance.lot);
             item->quantity += taken;
-            item->is_assumed = receiving->is_ambiguous ||
-                               lot_list_item(&receiving->line, item->lot)->is_assumed != 0;
+            item->is_assumed |= receiving->is_ambiguous ||
+                                lot_list_item(&receiving->line, item->lot)->is_assumed != 0;
         }
     }
     return total;
 }
 
-/* Matches the named lots with those that left. A named lot that did not leave corrects the record:
- * it replaces unassigned units first, and blocked ones last. Returns the blocked units that were
- * replaced, since those become sellable. */
-static int64_t match_named(struct receiving *receiving, int64_t unassigned)
+/* Like take_shipped, but takes only units whose lot was assumed when they left. */
+static int64_t take_assumed(struct receiving *receiving, bool blocked, int64_t units,
+                            bool keeps_lot)
 {
-    int64_t unmatched = 0;
-    for (uint32_t i = 0; i < receiving->arriving.count; i++) {
-        const struct lot_units *item = &receiving->arriving.items[i];
-        unmatched += item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
+    int64_t total = 0;
+    for (const struct level_lot *lot = receiving->lots->first; lot != NULL && total < units;
+         lot = lot->next) {
+        struct lot_units *shipped = lot_list_find(&receiving->line, lot->balance.lot);
+        if (shipped == NULL || lot_is_blocked(receiving->ledger, receiving->lots, lot) != blocked) {
+            continue;
+        }
+        int64_t taken = smaller(units - total,
+                                shipped->quantity - shipped->arrived - lot_reported_away(shipped));
+        shipped->arrived += taken;
+        total += taken;
+        if (taken != 0 && keeps_lot) {
+            lot_list_item(&receiving->kept, shipped->lot)->quantity += taken;
+        } else if (taken != 0) {
+            ledger_note_lots(receiving->ledger, LOT_NOTE_REPLACED);
+        }
     }
-    unmatched = larger(unmatched - unassigned, 0);
-    unmatched -= take_shipped(receiving, false, unmatched, false);
-    return take_shipped(receiving, true, unmatched, false);
+    return total;
+}
+
+/* Returns the units that earlier arrivals may have taken from the named lots by a wrong guess. */
+static int64_t taken_earlier(struct receiving *receiving)
+{
+    int64_t units = 0;
+    for (uint32_t i = 0; i < receiving->line.count; i++) {
+        const struct lot_units *shipped = &receiving->line.items[i];
+        if (shipped->is_assumed != 0 || lot_list_find(&receiving->arriving, shipped->lot) != NULL) {
+            units += shipped->arrived;
+        }
+    }
+    return units;
+}
+
+/* Moves units from the named lots to the kept ones. Named units that matched their lot stay. */
+static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatched,
+                              uint32_t named_count)
+{
+    int64_t units = 0;
+    for (uint32_t i = 0; i < receiving->kept.count; i++) {
+        const struct lot_units *kept = &receiving->kept.items[i];
+        struct lot_units *item = lot_list_item(&receiving->arriving, kept->lot);
+        item->quantity += kept->quantity;
+        item->is_assumed = 1;
+        units += kept->quantity;
+        ledger_note_lots(receiving->ledger, LOT_NOTE_KEPT);
+    }
+    for (uint32_t i = 0; i < named_count; i++) {
+        int64_t moved = smaller(units, unmatched[i]);
+        receiving->arriving.items[i].quantity -= moved;
+        units -= moved;
+    }
+}
+
+/* Matches the named lots with those that left. A named lot that did not leave stands for unassigned
+ * units first, then for assumed lots, and never replaces a reported lot. Returns the blocked units
+ * that were replaced, since those become sellable. */
+static int64_t match_named(struct receiving *receiving, const struct posting *posting,
+                           struct units_away away, int64_t unassigned)
+{
+    int64_t unmatched[LIMIT_LISTED_LOTS];
+    uint32_t named_count = receiving->arriving.count;
+    int64_t excused = taken_earlier(receiving);
+    int64_t left = -unassigned;
+    for (uint32_t i = 0; i < named_count; i++) {
+        const struct lot_units *item = &receiving->arriving.items[i];
+        unmatched[i] = item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
+        left += unmatched[i];
+    }
+    /* Until its lots are observed, the source still has the units in their true lot. */
+    bool cancels_guess = posting->returns_to_source &&
+                         posting->stock->record.observed.lots_ms < larger(away.since_ms, 1);
+    bool keeps_blocked = cancels_guess || posting->op == HISTORY_RETURN;
+    left -= take_assumed(receiving, false, left, cancels_guess);
+    int64_t blocked = take_assumed(receiving, true, left, keeps_blocked);
+    left -= blocked;
+    if (left > excused) {
+        ledger_refuse(receiving->ledger, refusal_of(away.source, LEDGER_LOT_CONFLICT),
+                      "other lots of " STOCK_KEY_FORMAT
+                      " were reported when the units left; name those or none, and if they were "
+                      "wrong, count by lot afterwards",
+                      STOCK_KEY_ARGUMENTS(away.source));
+    }
+    left -= take_shipped(receiving, true, left, &receiving->kept);
+    (void)take_shipped(receiving, false, left, &receiving->kept);
+    move_to_kept_lots(receiving, unmatched, named_count);
+    return keeps_blocked ? 0 : blocked;
 }
 
 /* A line does not record the lots of its units that are off the books. If a command chooses which
@@ -101,12 +181,12 @@ static int64_t carry_lots(struct receiving *receiving, const struct posting *pos
         is_one_lot = is_one_lot || units == away.units;
     }
     receiving->is_ambiguous = !is_one_lot && posting->change.on_hand < away.units;
-    int64_t relabelled = match_named(receiving, unassigned);
+    int64_t relabelled = match_named(receiving, posting, away, unassigned);
     limits_count_unmatched(receiving->ledger, posting->command, posting->stock,
                            larger(posting->command->discard ? 0 : relabelled,
                                   exchangeable_units(receiving, posting, away, blocked)));
-    unnamed -= take_shipped(receiving, true, unnamed, true);
-    unnamed -= take_shipped(receiving, false, unnamed, true);
+    unnamed -= take_shipped(receiving, true, unnamed, &receiving->arriving);
+    unnamed -= take_shipped(receiving, false, unnamed, &receiving->arriving);
     *posting->line_lots = lot_list_encode(receiving->ledger, &receiving->line);
     return unnamed;
 }
@@ -125,6 +205,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         receiving.ledger = ledger;
         receiving.lots = ledger_load_lots(ledger, posting->stock);
         lot_list_clear(&receiving.arriving);
+        lot_list_clear(&receiving.kept);
         if (names_lots) {
             unassigned = ledger_take_named_lots(ledger, command, receiving.lots, source, unassigned,
                                                 &receiving.arriving);
@@ -134,7 +215,9 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         }
         for (uint32_t i = 0; i < receiving.arriving.count; i++) {
             struct lot_units *item = &receiving.arriving.items[i];
-            item->marked = quantities_have_marks(posting->change) ? item->quantity : 0;
+            /* The marked units of a kept lot are really in another one. */
+            bool is_kept = lot_list_find(&receiving.kept, item->lot) != NULL;
+            item->marked = quantities_have_marks(posting->change) && !is_kept ? item->quantity : 0;
         }
         ledger_check_lot_list(ledger, source, &receiving.arriving);
         posting->lots = lot_list_encode(ledger, &receiving.arriving);

@@ -45,24 +45,33 @@ static bool are_marks_observed(const struct stock_record *stock, const struct mo
 }
 
 /* Returns the lot's balance after its part of the movement. */
-static struct lot_balance balance_after(const struct ledger *ledger, const struct level_lots *lots,
+static struct lot_balance balance_after(struct ledger *ledger, const struct posting *posting,
                                         const struct level_lot *lot, const struct lot_units *change,
                                         const struct movement_plan *plan)
 {
+    const struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    const struct stock_record *stock = &posting->stock->record;
     const struct movement *movement = &plan->movement;
     struct lot_balance balance = lot->balance;
     int64_t units = lot_inclusion_of(lots, lot, plan) != LOT_INCLUDED ? change->quantity : 0;
     if (units > 0) {
         /* An arrival makes up for a deficit if it occurred before the deficit was booked, or as far
-         * as it repays the stock level's shortfall. */
+         * as it repays the stock level's shortfall. Units that come back also repay negative
+         * unassigned units. */
+        int64_t owed =
+            stock->observed.shortfall +
+            (posting->returns_to_source ? larger(stock->in_lots - stock->on_hand, 0) : 0);
         bool is_earlier = movement->is_late && movement->time_ms <= balance.deficit_ms;
         int64_t repaid = smaller(units, balance.deficit);
-        repaid = is_earlier ? repaid : smaller(repaid, lots->level->record.observed.shortfall);
+        repaid = is_earlier ? repaid : smaller(repaid, owed);
         balance.deficit -= repaid;
         units -= repaid;
         if (balance.quantity == 0 || movement->time_ms < balance.arrived_ms) {
             balance.arrived_ms = movement->time_ms;
         }
+    }
+    if (balance.marked == 0 && balance.unsettled_marks == 0) {
+        balance.has_guessed_marks = 0;
     }
     if (movement->is_late && movement->time_ms <= balance.unsettled_ms) {
         lot_balance_settle_marks(&balance);
@@ -99,7 +108,7 @@ static int64_t change_of_left_out_units(struct ledger *ledger, const struct post
                                       &later);
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
-        const struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
+        const struct lot_balance after = balance_after(ledger, posting, lot, &change, plan);
         if (is_left_out(lots, lot, plan)) {
             /* For a net figure, signed_stock_move counts the marked units. */
             units +=
@@ -192,14 +201,46 @@ static int64_t limit_reassignment(struct ledger *ledger, const struct posting *p
             unmatched - limits_allowance_left(ledger, posting->command, &posting->stock->record),
             0);
     }
-    if (excess != 0 && ledger->result->message == NULL) {
-        ledger->result->message =
-            "the command was recorded, but some units did not change their "
-            "lot, because on_hand did not change; count the stock level by lot";
+    if (excess != 0) {
+        ledger_note_lots(ledger, LOT_NOTE_UNCHANGED);
     }
     int64_t sign = change < 0 ? -1 : 1;
     limits_count_unmatched(ledger, posting->command, posting->stock, sign * (unmatched - excess));
     return sign * excess;
+}
+
+/* A marked arrival in an assumed lot makes that lot's marks a guess. If marks are removed without
+ * naming their lots, they may have come from any lot. */
+static void flag_guessed_marks(struct ledger *ledger, const struct posting *posting)
+{
+    struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct lot_units change;
+    int64_t unnamed = STOCK_UNSELLABLE(&posting->change);
+    for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
+        if (change.is_assumed == 0) {
+            unnamed -= change.marked;
+        } else if (change.marked != 0) {
+            level_lots_get(ledger, lots, change.lot)->balance.has_guessed_marks = 1;
+        }
+    }
+    for (struct level_lot *lot = lots->first; lot != NULL && unnamed < 0; lot = lot->next) {
+        if (lot->balance.marked != 0) {
+            lot->balance.has_guessed_marks = 1;
+            lot->is_balance_changed = true;
+        }
+    }
+}
+
+static void note_surprises(struct ledger *ledger, const struct posting *posting,
+                           const struct level_lot *lot, const struct lot_balance *after)
+{
+    if (after->deficit > lot->balance.deficit) {
+        ledger_note_lots(ledger, LOT_NOTE_DEFICIT);
+    }
+    if (after->quantity > lot->balance.quantity && posting->op != HISTORY_RETURN &&
+        lot_is_blocked(ledger, ledger_load_lots(ledger, posting->stock), lot)) {
+        ledger_note_lots(ledger, LOT_NOTE_BLOCKED_RECEIPT);
+    }
 }
 
 struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posting,
@@ -222,7 +263,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
     lot_list_clear(&offsets);
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
-        struct lot_balance after = balance_after(ledger, lots, lot, &change, plan);
+        struct lot_balance after = balance_after(ledger, posting, lot, &change, plan);
         enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
         int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
         if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_assumed ||
@@ -242,9 +283,11 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
             offset += excess;
         }
         lot_list_item(&offsets, change.lot)->quantity -= offset;
+        note_surprises(ledger, posting, lot, &after);
         lot->balance = after;
         lot->is_balance_changed = true;
     }
+    flag_guessed_marks(ledger, posting);
     if (are_marks_observed(&posting->stock->record, plan)) {
         level_lots_forget_marks(lots, -plan->effect.marked);
     }
@@ -271,6 +314,7 @@ static void check_blocked_lots(struct ledger *ledger, const struct posting *post
     }
     bool is_sale = posting->op == HISTORY_DEDUCT;
     if (is_sale && posting->command->force) {
+        ledger_note_lots(ledger, LOT_NOTE_BLOCKED_SALE);
         ledger_record_blocked_sale(ledger, posting, lot_list_encode(ledger, &blocked));
         return;
     }

@@ -32,6 +32,7 @@ struct picking {
     struct lot_list picked;   /* with positive quantities */
     struct lot_list line;     /* the lots of the order or transfer line */
     struct lot_list observed; /* the differences that observations found after the movement */
+    int64_t previous_ms;      /* the last observation that changed lots before the movement */
 };
 
 static int64_t quantity_in(struct lot_list *list, const struct level_lot *lot)
@@ -46,10 +47,21 @@ static int64_t own_pins(struct picking *picking, const struct level_lot *lot)
     return item != NULL ? item->pinned : 0;
 }
 
+static bool find_previous_observation(void *context, const struct history_record *row)
+{
+    struct picking *picking = context;
+    if ((row->op == HISTORY_SET || row->op == HISTORY_COUNT) && row->lots.len != 0 &&
+        row->occurred_ms < picking->plan.movement.time_ms) {
+        picking->previous_ms = larger(picking->previous_ms, row->occurred_ms);
+    }
+    return true;
+}
+
+/* The offsets of other late movements count too, so that a difference is explained only once. */
 static bool add_correction(void *context, const struct history_record *row)
 {
     struct picking *picking = context;
-    return !history_op_is_correction(row->op) ||
+    return !history_op_is_correction(row->op) || row->occurred_ms <= picking->previous_ms ||
            lot_list_add_row(picking->ledger, &picking->observed, row);
 }
 
@@ -60,9 +72,12 @@ static void load_observed_differences(struct picking *picking)
     struct ledger *ledger = picking->ledger;
     const struct stock_slot *level = picking->lots->level;
     struct booked_stock booked;
+    picking->previous_ms = 0;
     if (ledger_booked_at(ledger, level, picking->plan.movement.time_ms - 1, (struct row_link){0},
                          &booked) != NULL ||
         booked.next_row.index == 0 ||
+        ledger_visit_dated(ledger, level, booked.next_row, find_previous_observation, picking) !=
+            NULL ||
         ledger_visit_dated(ledger, level, booked.next_row, add_correction, picking) != NULL) {
         lot_list_clear(&picking->observed);
     }
@@ -117,6 +132,7 @@ static void assume_from(struct picking *picking, enum lot_source source)
         }
         if (units > 0) {
             struct lot_units *item = lot_list_item(&picking->picked, lot->balance.lot);
+            item->reported = lot_reported_away(item);
             item->quantity += units;
             item->is_assumed = 1;
             picking->left -= units;
@@ -163,6 +179,27 @@ static void check_pins(struct picking *picking, const struct level_lot *lot,
     }
 }
 
+/* Refuses to take a lot's marked units as sellable ones. Their marks would stay behind. */
+static void check_marks(struct picking *picking, const struct lot_units *item)
+{
+    const struct posting *posting = picking->posting;
+    const struct stock_key level = posting->stock->key;
+    const struct level_lot *lot = level_lots_get(picking->ledger, picking->lots, item->lot);
+    bool is_checked = STOCK_SELLABLE(&posting->change) < 0 && !posting->command->force &&
+                      !picking->plan.effect.is_included;
+    if (is_checked && lot->balance.marked != 0 && item->quantity > lot_unmarked(lot)) {
+        ledger_refuse(picking->ledger,
+                      (struct ledger_failed_line){level.sku, level.warehouse, item->quantity,
+                                                  lot_unmarked(lot), LEDGER_INSUFFICIENT_STOCK},
+                      LOT_FORMAT " has only %" PRId64
+                                 " units that are not damaged or in inspection; %s",
+                      LOT_ARGUMENTS(level.sku, item->lot), lot_unmarked(lot),
+                      posting->op == HISTORY_DEDUCT
+                          ? "name another lot, or set force if the units have already left"
+                          : "to mark, discard or transfer the others, name their condition");
+    }
+}
+
 /* Records the picked lots in the order or transfer line, and uses up the line's pins on them. */
 static void add_to_line(struct picking *picking)
 {
@@ -172,8 +209,10 @@ static void add_to_line(struct picking *picking)
         check_pins(picking, lot, item);
         struct lot_units *shipped = lot_list_item(&picking->line, item->lot);
         int64_t unpinned = smaller(shipped->pinned, item->quantity);
+        int64_t reported = lot_reported_away(shipped) + lot_reported_away(item);
         shipped->quantity += item->quantity;
         shipped->is_assumed |= item->is_assumed;
+        shipped->reported = shipped->is_assumed != 0 ? reported : 0;
         shipped->pinned -= unpinned;
         lot->balance.pinned -= unpinned;
     }
@@ -214,6 +253,8 @@ void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting
     }
     for (uint32_t i = 0; i < picking.picked.count; i++) {
         struct lot_units *item = &picking.picked.items[i];
+        check_marks(&picking, item);
+        item->reported = 0;
         item->marked = clamp(marked, -item->quantity, item->quantity);
         item->quantity = leaves ? -item->quantity : 0;
     }

@@ -111,7 +111,7 @@ size_t lot_list_maximum_bytes(struct bytes encoded)
     for (struct reader in = reader_of(encoded); lot_units_next(&in, &item);) {
         bytes += FIXED_BYTES + item.lot.len;
         for (int64_t units = item.quantity + item.pinned; units > 0; units /= 128) {
-            bytes += QUANTITIES;
+            bytes += QUANTITIES + (item.reported != 0 ? 1U : 0U);
         }
     }
     return bytes;

@@ -19,6 +19,12 @@ static inline void lot_list_clear(struct lot_list *list)
     list->has_overflowed = false;
 }
 
+/* Returns the units of a line's item that left under this name, and have not arrived. */
+static inline int64_t lot_reported_away(const struct lot_units *shipped)
+{
+    return shipped->is_assumed != 0 ? shipped->reported : shipped->quantity - shipped->arrived;
+}
+
 void lot_list_decode(struct lot_list *list, struct bytes encoded);
 /* Returns the list's bytes in the record cache. Items without units are left out. */
 struct bytes lot_list_encode(struct ledger *ledger, const struct lot_list *list);

@@ -16,6 +16,7 @@ void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting
 struct units_away {
     struct stock_key source;
     int64_t units;
+    int64_t since_ms;      /* the first departure */
     int64_t off_the_books; /* those that would arrive without having left the books */
 };
 

@@ -74,6 +74,24 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
     return omitted - clamp(reported_unassigned - larger(expected_unassigned, 0), 0, omitted);
 }
 
+/* Finds the marked units that the stated lots no longer had. Stated marks take precedence. */
+static void plan_missing_marks(struct measuring *measuring, const struct ledger_command *command)
+{
+    struct later_movements *later = &measuring->later;
+    bool states_marks = command->has_damaged || command->has_inspection;
+    int64_t total = 0;
+    for (struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
+        int64_t found = lot->planned - later_change_of(later, lot->balance.lot).quantity;
+        int64_t marked =
+            lot_units_before(later, &lot->balance) - lot_unmarked_before(later, &lot->balance);
+        lot->missing_marks = lot->is_stated && !states_marks && lot->balance.has_guessed_marks == 0
+                                 ? clamp(marked - found, 0, lot->balance.marked)
+                                 : 0;
+        total += lot->missing_marks;
+    }
+    measuring->observation->missing_lot_marks = total;
+}
+
 /* Derives the observation's lot_changes, largest_lot_change and blocked_change from the plan.
  * Returns false if the stock level would have too many lots. */
 static bool list_changes(struct measuring *measuring)
@@ -118,6 +136,9 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
     int64_t left_out = is_net ? blocked_then(&measuring) : plan_quantities(&measuring, command);
     observation->found += left_out;
     observation->difference += left_out;
+    if (observation->is_by_lot) {
+        plan_missing_marks(&measuring, command);
+    }
     if (observation->is_by_lot && !list_changes(&measuring)) {
         ledger_refuse_full_table(ledger, level->key);
     }
@@ -151,6 +172,7 @@ static bool state_lot(const struct ledger *ledger, struct level_lot *lot, int64_
 {
     const struct lot_balance before = lot->balance;
     lot->balance.deficit = 0;
+    lot->balance.marked = larger(before.marked - lot->missing_marks, 0);
     lot->balance.stated_ms = stated_ms;
     lot_balance_add(&lot->balance, lot->planned - before.quantity, ledger_now_ms(ledger));
     lot->is_balance_changed = true;
@@ -164,7 +186,7 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     struct level_lots *lots = ledger_load_lots(ledger, level);
     struct stock_observed *observed = &level->record.observed;
     int64_t time_ms = observation->time_ms;
-    level_lots_forget_marks(lots, -observation->marks_change);
+    level_lots_forget_marks(lots, -observation->marks_change - observation->missing_lot_marks);
     if (!observation->is_by_lot) {
         ledger_save_lots(ledger, lots);
         return;

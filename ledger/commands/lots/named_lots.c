@@ -225,6 +225,31 @@ void ledger_allow_named_units(struct ledger *ledger, struct summed_line *line)
     }
 }
 
+void ledger_note_lots(struct ledger *ledger, enum lot_note note)
+{
+    static const char *const messages[] = {
+        [LOT_NOTE_BLOCKED_RECEIPT] = "some units cannot be sold, because their lot is recalled, "
+                                     "expired or past its minimum shelf life",
+        [LOT_NOTE_DEFICIT] =
+            "more units left a lot than it had; check its name, or count the stock level by lot",
+        [LOT_NOTE_BLOCKED_SALE] = "the sale took a lot that is recalled, expired or past its "
+                                  "minimum shelf life, and raised a BLOCKED_SALE event",
+        [LOT_NOTE_KEPT] = "some units were booked to the lot that was recorded when they left, and "
+                          "not to the named one; to check the lots, count the stock level by lot",
+        [LOT_NOTE_UNCHANGED] = "the command was recorded, but some units did not change their lot, "
+                               "because on_hand did not change; count the stock level by lot",
+        [LOT_NOTE_REPLACED] = "another lot was assumed when the units left, so the lots at their "
+                              "source may be wrong; count the source by lot",
+    };
+    bool replaces = ledger->result->message == NULL;
+    for (size_t i = 0; i < (size_t)note; i++) {
+        replaces = replaces || ledger->result->message == messages[i];
+    }
+    if (replaces) {
+        ledger->result->message = messages[note];
+    }
+}
+
 void ledger_report_lots(struct ledger *ledger, struct stock_key level, struct bytes list)
 {
     struct buffer *reported = &ledger->reported_lots;

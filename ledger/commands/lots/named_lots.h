@@ -47,4 +47,16 @@ void ledger_allow_named_units(struct ledger *ledger, struct summed_line *line);
 /* Adds the lots of one stock level to the command's result. */
 void ledger_report_lots(struct ledger *ledger, struct stock_key level, struct bytes list);
 
+/* The messages of successful commands, from the least to the most important. */
+enum lot_note {
+    LOT_NOTE_BLOCKED_RECEIPT,
+    LOT_NOTE_DEFICIT,
+    LOT_NOTE_BLOCKED_SALE,
+    LOT_NOTE_KEPT,
+    LOT_NOTE_UNCHANGED,
+    LOT_NOTE_REPLACED,
+};
+/* Sets the result's message, unless it has one that is more important or not about lots. */
+void ledger_note_lots(struct ledger *ledger, enum lot_note note);
+
 #endif

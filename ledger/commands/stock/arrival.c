@@ -266,7 +266,9 @@ static struct units_away units_away_of(struct ledger *ledger, const struct arriv
     if (arrival->departure == NULL) {
         return (struct units_away){.source = arrival->posting.stock->key};
     }
-    struct units_away away = {.source = arrival->source, .units = arrival->away};
+    struct units_away away = {.source = arrival->source,
+                              .units = arrival->away,
+                              .since_ms = arrival->departure->first_ms};
     if (!is_at_source(arrival)) {
         /* The source keeps the shortfall, marks and blocks that the units left behind. */
         away.off_the_books = arrival->departure->unmatched + arrival->departure->marked;
@@ -283,6 +285,7 @@ void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
     int64_t units = arrival.posting.change.on_hand;
     assert(units > 0 && !quantities_have_marks(arrival.posting.change));
     set_units(&arrival, units);
+    arrival.posting.returns_to_source = arrival.departure != NULL && is_at_source(&arrival);
     /* ledger_post chooses the lots of other deliveries from outside. */
     if (command->discard || arrival.departure != NULL) {
         ledger_choose_arriving_lots(ledger, &arrival.posting, units_away_of(ledger, &arrival));

@@ -39,6 +39,7 @@ struct observation {
     struct bytes lot_changes;
     int64_t largest_lot_change; /* with its sign */
     int64_t blocked_change;
+    int64_t missing_lot_marks; /* marked units that were not found in their lots */
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;

@@ -144,7 +144,10 @@ static int64_t remove_missing_marks(struct mark_plan *plan)
 {
     struct stock_observed *observed = &plan->stock->observed;
     int64_t time_ms = plan->observation->time_ms;
-    int64_t missing = larger(-unmarked_units(plan) - unproven_marks(plan), 0);
+    /* As far as the total has not fallen, the marked units may be there under another name. */
+    int64_t from_lots =
+        clamp(-plan->observation->signed_change, 0, plan->observation->missing_lot_marks);
+    int64_t missing = larger(-unmarked_units(plan) - unproven_marks(plan), from_lots);
     int64_t removed = 0;
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         int64_t present = smaller(plan->then[i], plan->stock->marks[i]);

@@ -89,6 +89,7 @@ struct lot_balance {
      */
     int64_t unsettled_marks;
     int64_t unsettled_ms;
+    int64_t has_guessed_marks; /* 1 if `marked` depends on a movement whose lots were assumed */
 };
 
 /* A LOT_TABLE record lists the balances that have units or pins. An EMPTY_LOT record has the same
@@ -112,7 +113,7 @@ bool lot_balance_next(struct reader *in, struct lot_balance *balance);
  *   command               sku, warehouse, quantity, expires, expires_ms (NamedLot in ledger.proto)
  *   history row           quantity and marked as signed changes, is_assumed
  *   result                like a history row, with sku and warehouse; `pinned` for a Reserve
- *   order, transfer line  quantity (the units that left), arrived, pinned, is_assumed
+ *   order, transfer line  quantity (the units that left), arrived, pinned, is_assumed, reported
  *   count line            quantity
  *
  * Units that belong to no item are unassigned.
@@ -128,6 +129,7 @@ struct lot_units {
     int64_t expires;
     int64_t expires_ms;
     int64_t is_assumed; /* 1 if the ledger chose the lot for any of the units */
+    int64_t reported;   /* only with is_assumed: the units that were named, and have not arrived */
 };
 
 void lot_units_write(struct buffer *out, const struct lot_units *units);

@@ -17,8 +17,10 @@ static void every_member_is_decoded(void **state)
                                   .deficit = 4,
                                   .deficit_ms = 5,
                                   .stated_ms = 6,
-                                  .arrived_ms = 7};
-    struct lot_units units = {TEXT("L"), TEXT("A"), UINT32_MAX, -LIMIT_QUANTITY, -3, 4, 5, 6, 7, 1};
+                                  .arrived_ms = 7,
+                                  .has_guessed_marks = 1};
+    struct lot_units units = {TEXT("L"), TEXT("A"), UINT32_MAX, -LIMIT_QUANTITY, -3, 4, 5, 6,
+                              7,         1,         8};
     struct lot_record decoded_lot;
     struct lot_balance decoded_balance;
     struct lot_units decoded_units;

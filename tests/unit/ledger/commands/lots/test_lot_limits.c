@@ -48,12 +48,11 @@ static const struct fixture_case cases[] = {
             "adjust A -1 lot=BAD occurred=-1h actor=tom => AWAITS_APPROVAL ...\n"
             "lots A => BAD=95 GOOD=100 unassigned=5\n"},
     {"blocked units arrive under another name only within the allowance",
-     RECALL "sell o A=50 lot=BAD force till => OK ...\n"
-            "return o lot=GOOD till => LIMIT_EXCEEDED ...\n"
-            "return o A=5 lot=GOOD till => OK ...\n"
-            "return o A=1 lot=GOOD till => LIMIT_EXCEEDED ...\n"
-            "ship t A=50 to=2 lot=BAD => OK ...\n"
-            "receive t lot=GOOD actor=tom => AWAITS_APPROVAL ...\n"},
+     RECALL "unblock A BAD => OK ...\n"
+            "ship t A=50 to=2 => OK {BAD=-50?}\n"
+            "block A BAD => OK ...\n"
+            "receive t A=5 lot=GOOD actor=tom => OK ...\n"
+            "receive t A=1 lot=GOOD actor=tom => AWAITS_APPROVAL ...\n"},
     {"a return that only repays a shortfall cannot inflate a lot",
      RECALL "sell o A=200 force till => OK ...\n"
             "sell p A=900 force till => OK ...\n"
