@@ -8,6 +8,7 @@
 
 #include "commands/lots/level_lots.h"
 #include "records/store_access.h"
+#include "records/stored_times.h"
 
 /* Costs, as the number of records that a scan reads in the same time. */
 enum { NEW_SCAN_COST = 10, LOOKUP_COST = 5 };
@@ -140,15 +141,14 @@ static bool visit_lot(void *context, struct bytes key, struct bytes value)
     struct lot_record record;
     struct bytes sku;
     struct bytes lot;
-    if (!examine(search, key) || !lot_record_decode(value, &record, &ledger->error)) {
+    if (!examine(search, key) ||
+        !stored_lot_decode(&ledger->times, value, &record, &ledger->error)) {
         return false;
     }
     if (!ledger_key_read_lot(key, &sku, &lot)) {
         ledger_inconsistent(ledger, "invalid lot key");
         return false;
     }
-    record.recalled_ms = time_from_stored(&ledger->times, record.recalled_ms);
-    record.unblocked_ms = time_from_stored(&ledger->times, record.unblocked_ms);
     return !matches_lot(search->filter, lot) ||
            search->visit.lot(search->context, sku, lot, &record, buffer_bytes(search->cursor));
 }

@@ -16,6 +16,9 @@ static const struct sparse_number lot_numbers[] = {
     {offsetof(struct lot_record, recalled_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct lot_record, unblocked_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct lot_record, is_provisional), 0, 1},
+    {offsetof(struct lot_record, earlier_recalled_ms), 0, LIMIT_DUE_MS},
+    {offsetof(struct lot_record, earlier_unblocked_ms), 0, LIMIT_DUE_MS},
+    {offsetof(struct lot_record, forgotten_until_ms), 0, LIMIT_DUE_MS},
 };
 
 static const struct sparse_number balance_numbers[] = {

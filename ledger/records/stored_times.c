@@ -367,3 +367,32 @@ void stored_user_encode(const struct time_record *times, struct buffer *out,
     convert_user(times, time_to_stored, &stored);
     user_record_encode(out, &stored);
 }
+
+/* An expiry follows the calendar, and is not converted. */
+static void convert_lot(const struct time_record *times, conversion convert,
+                        struct lot_record *record)
+{
+    record->recalled_ms = convert(times, record->recalled_ms);
+    record->unblocked_ms = convert(times, record->unblocked_ms);
+    record->earlier_recalled_ms = convert(times, record->earlier_recalled_ms);
+    record->earlier_unblocked_ms = convert(times, record->earlier_unblocked_ms);
+    record->forgotten_until_ms = convert(times, record->forgotten_until_ms);
+}
+
+bool stored_lot_decode(const struct time_record *times, struct bytes value,
+                       struct lot_record *record, struct error *error)
+{
+    bool decoded = lot_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_lot(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+void stored_lot_encode(const struct time_record *times, struct buffer *out,
+                       const struct lot_record *record)
+{
+    struct lot_record stored = *record;
+    convert_lot(times, time_to_stored, &stored);
+    lot_record_encode(out, &stored);
+}

@@ -11,6 +11,7 @@
 #ifndef LEDGER_RECORDS_STORED_TIMES_H
 #define LEDGER_RECORDS_STORED_TIMES_H
 
+#include "ledger/lot.h"
 #include "ledger/record.h"
 #include "ledger/user.h"
 #include "records/time_record.h"
@@ -58,5 +59,10 @@ bool stored_user_decode(const struct time_record *times, struct bytes value,
                         struct user_record *record, struct error *error);
 void stored_user_encode(const struct time_record *times, struct buffer *out,
                         const struct user_record *record);
+
+bool stored_lot_decode(const struct time_record *times, struct bytes value,
+                       struct lot_record *record, struct error *error);
+void stored_lot_encode(const struct time_record *times, struct buffer *out,
+                       const struct lot_record *record);
 
 #endif

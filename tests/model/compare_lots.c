@@ -77,7 +77,9 @@ static bool compare_record(const struct comparison *run, const struct known_lot 
     struct bytes value;
     return get(run, LEDGER_KIND_LOT, (struct level){lot->sku, 0}, lot->id, &value) &&
            lot_record_decode(value, &actual, run->error) && SAME(expires) && SAME(expires_ms) &&
-           SAME_TIME(recalled_ms) && SAME_TIME(unblocked_ms) && SAME(is_provisional);
+           SAME_TIME(recalled_ms) && SAME_TIME(unblocked_ms) && SAME(is_provisional) &&
+           SAME_TIME(earlier_recalled_ms) && SAME_TIME(earlier_unblocked_ms) &&
+           SAME_TIME(forgotten_until_ms);
 }
 
 static bool compare_balance(const struct comparison *run, const struct stocked_lot *lot)

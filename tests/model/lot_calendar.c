@@ -186,6 +186,9 @@ void lots_judge(struct model *model, const struct ledger_command *command,
     struct lot_record *record = &lot->record;
     bool is_recalled = record->recalled_ms != 0 && record->unblocked_ms == 0;
     if (command->kind == LEDGER_BLOCK_LOT && !is_recalled) {
+        record->forgotten_until_ms = record->earlier_unblocked_ms;
+        record->earlier_recalled_ms = record->recalled_ms;
+        record->earlier_unblocked_ms = record->unblocked_ms;
         record->recalled_ms = model->time_ms;
         record->unblocked_ms = 0;
     } else if (command->kind == LEDGER_UNBLOCK_LOT && is_recalled) {

@@ -30,7 +30,9 @@ bool lots_was_blocked_at(const struct shelf *shelf, const struct lot *lot, int64
 {
     bool had_begun = lot->record.recalled_ms != 0 && lot->record.recalled_ms <= time_ms;
     bool had_ended = lot->record.unblocked_ms != 0 && lot->record.unblocked_ms <= time_ms;
-    return is_too_old(shelf, lot, time_ms) || (had_begun && !had_ended);
+    return is_too_old(shelf, lot, time_ms) || (had_begun && !had_ended) ||
+           (lot->record.earlier_recalled_ms <= time_ms &&
+            time_ms < lot->record.earlier_unblocked_ms);
 }
 
 bool lots_was_blocked_since(const struct shelf *shelf, const struct lot *lot, int64_t time_ms)
@@ -77,8 +79,10 @@ static void set_balance(const struct shelf *shelf, struct lot *lot,
     *balance = stocked != NULL ? stocked->balance : (struct lot_balance){.lot = lot->id};
     balance->stated_ms = lesser(balance->stated_ms, observed->lots_ms);
     /* An observation also states the empty lots that it omits. */
-    bool was_recalled = lot->record.recalled_ms <= observed->lots_booked_ms &&
-                        observed->lots_ms < lot->record.unblocked_ms;
+    bool was_recalled = (lot->record.recalled_ms <= observed->lots_booked_ms &&
+                         observed->lots_ms < lot->record.unblocked_ms) ||
+                        (lot->record.earlier_recalled_ms <= observed->lots_booked_ms &&
+                         observed->lots_ms < lot->record.earlier_unblocked_ms);
     int64_t omitted_ms = was_recalled || lots_was_blocked_at(shelf, lot, observed->lots_booked_ms)
                              ? observed->lots_counted_ms
                              : observed->lots_ms;

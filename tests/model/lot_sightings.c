@@ -58,11 +58,15 @@ static int64_t stated_quantity(const struct lot *lot, const struct sighting *sig
     return within_limit(quantity);
 }
 
-static int64_t blocked_units_then(const struct shelf *shelf, const struct sighting *sighting)
+static int64_t blocked_units_then(struct model *model, const struct shelf *shelf,
+                                  const struct sighting *sighting)
 {
     int64_t units = 0;
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
         const struct lot *lot = &shelf->lots.items[i];
+        if (sighting->time_ms < lot->record.forgotten_until_ms) {
+            lots_refuse(model, shelf->level, LEDGER_TIME_OUT_OF_RANGE);
+        }
         if (lots_was_blocked_at(shelf, lot, sighting->time_ms)) {
             units += lots_unmarked_before(&lot->balance, sighting->later_lots);
         }
@@ -142,7 +146,7 @@ bool lots_measure(struct model *model, const struct ledger_command *command, str
     lots_add_all(model, &sighting->involved_lots, sighting->lots);
     struct shelf shelf = load_observed(model, command, level, sighting);
     int64_t left_out = sighting->is_by_lot ? omitted_units(&shelf, sighting)
-                                           : blocked_units_then(&shelf, sighting);
+                                           : blocked_units_then(model, &shelf, sighting);
     sighting->found += left_out;
     sighting->difference += left_out;
     if (sighting->is_by_lot) {

@@ -336,6 +336,9 @@ static void fix_lots(struct model *model, const struct leap *rewind)
     for (uint32_t i = 0; i < model->lots.count; i++) {
         fix(rewind, &model->lots.items[i].record.recalled_ms);
         fix(rewind, &model->lots.items[i].record.unblocked_ms);
+        fix(rewind, &model->lots.items[i].record.earlier_recalled_ms);
+        fix(rewind, &model->lots.items[i].record.earlier_unblocked_ms);
+        fix(rewind, &model->lots.items[i].record.forgotten_until_ms);
     }
     for (uint32_t i = 0; i < model->stocked_lots.count; i++) {
         struct lot_balance *balance = &model->stocked_lots.items[i].balance;

@@ -18,12 +18,10 @@ bool ledger_read_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
     struct ledger_key key;
     struct bytes value;
     if (!ledger_get(ledger, ledger_key_lot(&key, sku, lot), &value) ||
-        !lot_record_decode(value, record, &ledger->error)) {
+        !stored_lot_decode(&ledger->times, value, record, &ledger->error)) {
         *record = (struct lot_record){0};
         return false;
     }
-    record->recalled_ms = time_from_stored(&ledger->times, record->recalled_ms);
-    record->unblocked_ms = time_from_stored(&ledger->times, record->unblocked_ms);
     return true;
 }
 
@@ -31,11 +29,8 @@ void ledger_write_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
                       const struct lot_record *record)
 {
     struct ledger_key key;
-    struct lot_record stored = *record;
     struct buffer *value = ledger_encode_buffer(ledger);
-    stored.recalled_ms = time_to_stored(&ledger->times, record->recalled_ms);
-    stored.unblocked_ms = time_to_stored(&ledger->times, record->unblocked_ms);
-    lot_record_encode(value, &stored);
+    stored_lot_encode(&ledger->times, value, record);
     ledger_overwrite(ledger, ledger_key_lot(&key, sku, lot), buffer_bytes(value));
 }
 
@@ -97,14 +92,21 @@ struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *le
     return lots;
 }
 
+/* Returns whether one of the last two recalls was in force at any moment of the period. */
+static bool was_recalled(const struct lot_record *lot, int64_t from_ms, int64_t to_ms)
+{
+    bool has_ended_before = !lot_is_recalled(lot) && lot->unblocked_ms <= from_ms;
+    return (lot->recalled_ms <= to_ms && !has_ended_before) ||
+           (lot->earlier_recalled_ms <= to_ms && lot->earlier_unblocked_ms > from_ms);
+}
+
 /* Returns when an observation last stated the lot as 0 by omitting it. If the lot was blocked
  * between its time and its booking, only a count did. */
 static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct level_lot *lot)
 {
     const struct stock_observed *observed = &lots->level->record.observed;
     bool was_blocked = lot_was_blocked_at(lots, lot, observed->lots_booked_ms) ||
-                       (lot->record.recalled_ms <= observed->lots_booked_ms &&
-                        lot->record.unblocked_ms > observed->lots_ms);
+                       was_recalled(&lot->record, observed->lots_ms, observed->lots_booked_ms);
     return was_blocked ? observed->lots_counted_ms : observed->lots_ms;
 }
 
@@ -309,9 +311,8 @@ void level_lots_set_totals(const struct level_lots *lots, int64_t time_ms,
 bool lot_was_blocked_at(const struct level_lots *lots, const struct level_lot *lot, int64_t time_ms)
 {
     const struct lot_record *record = &lot->record;
-    bool was_recalled = record->recalled_ms != 0 && record->recalled_ms <= time_ms &&
-                        (record->unblocked_ms == 0 || time_ms < record->unblocked_ms);
-    return was_recalled || lot_shipping_ends_ms(record, &lots->level->record) <= time_ms;
+    return was_recalled(record, time_ms, time_ms) ||
+           lot_shipping_ends_ms(record, &lots->level->record) <= time_ms;
 }
 
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms)

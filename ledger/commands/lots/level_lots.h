@@ -68,7 +68,7 @@ static inline bool lot_is_blocked(const struct ledger *ledger, const struct leve
     return lot_state_at(&lot->record, &lots->level->record, ledger_now_ms(ledger)) == LOT_BLOCKED;
 }
 
-/* Returns whether the lot was blocked at a past time. Only its last recall is known. */
+/* Returns whether the lot was blocked at a past time. Only its last two recalls are known. */
 bool lot_was_blocked_at(const struct level_lots *lots, const struct level_lot *lot,
                         int64_t time_ms);
 

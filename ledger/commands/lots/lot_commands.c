@@ -47,6 +47,9 @@ static void set_recalled(struct ledger *ledger, const struct ledger_command *com
         return;
     }
     if (is_recalled) {
+        lot.forgotten_until_ms = lot.earlier_unblocked_ms;
+        lot.earlier_recalled_ms = lot.recalled_ms;
+        lot.earlier_unblocked_ms = lot.unblocked_ms;
         lot.recalled_ms = now_ms;
     }
     lot.unblocked_ms = is_recalled ? 0 : now_ms;

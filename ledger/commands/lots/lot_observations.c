@@ -32,6 +32,13 @@ static int64_t blocked_then(struct measuring *measuring)
 {
     int64_t units = 0;
     for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
+        if (measuring->observation->time_ms < lot->record.forgotten_until_ms) {
+            const struct stock_key level = measuring->lots->level->key;
+            ledger_refuse(measuring->ledger, refusal_of(level, LEDGER_TIME_OUT_OF_RANGE),
+                          LOT_FORMAT " has been blocked twice since as_of, so its state at that "
+                                     "time is unknown; observe the stock level again",
+                          LOT_ARGUMENTS(level.sku, lot->balance.lot));
+        }
         if (lot_was_blocked_at(measuring->lots, lot, measuring->observation->time_ms)) {
             units = smaller(units + lot_unmarked_before(&measuring->later, &lot->balance),
                             LIMIT_EXPECTED);

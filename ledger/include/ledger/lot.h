@@ -34,6 +34,10 @@ struct lot_record {
     /* The start and the end of the last recall. unblocked_ms is 0 while the recall lasts. */
     int64_t recalled_ms;
     int64_t unblocked_ms;
+    /* The recall before that, for reports that arrive late. */
+    int64_t earlier_recalled_ms;
+    int64_t earlier_unblocked_ms;
+    int64_t forgotten_until_ms; /* the end of all older recalls, or 0 */
     /* 1 if a forced command created the lot before its receipt was reported. That receipt may
      * still supply the date. */
     int64_t is_provisional;

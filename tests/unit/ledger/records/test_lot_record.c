@@ -9,7 +9,7 @@
 static void every_member_is_decoded(void **state)
 {
     (void)state;
-    const struct lot_record lot = {LOT_DATE_MAX, LIMIT_TIME_MS, 3, 4, 1};
+    const struct lot_record lot = {LOT_DATE_MAX, LIMIT_TIME_MS, 3, 4, 5, 6, 7, 1};
     struct lot_balance balance = {.lot = TEXT("L"),
                                   .quantity = LIMIT_QUANTITY,
                                   .marked = 2,

@@ -114,6 +114,16 @@ static const struct fixture_case cases[] = {
               "set A 4 net-unsellable as-of=-1h => OK 8/0 ...\n"
               "adjust A -2 lot=OLD occurred=-90m => OK 6/0 ...\n"
               "sum A => 6/0 available=4 ...\n"},
+    {"a net figure may be dated within the last two recalls, but not within an older one",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "wait 2h\n"
+              "unblock A OLD => OK existed\n"
+              "block A OLD => OK existed\n"
+              "set A 5 net-unsellable as-of=-1h => OK 10/0 ...\n"
+              "unblock A OLD => OK existed\n"
+              "block A OLD => OK existed\n"
+              "set A 4 net-unsellable as-of=-30m => TIME_OUT_OF_RANGE ...\n"
+              "set A 4 net-unsellable => OK 9/0 ...\n"},
     {"an undo reverses the difference of each lot, and keeps later sales and recalls",
      TWO_LOTS "set A 10 lot=OLD:2 lot=NEW:7 lot=X:1 import=i => OK ...\n"
               "sell o A=1 lot=NEW => OK ...\n"
