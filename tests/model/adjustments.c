@@ -358,10 +358,11 @@ static bool outlasts_observations(const struct adjustment_record *record)
 {
     struct ledger_command_lines room = {0};
     const struct ledger_command asked = asked_command(record, &room);
-enum ledger_command_kind kind = asked.kind;
+    enum ledger_command_kind kind = asked.kind;
     ledger_command_lines_free(&room);
-    return kind == LEDGER_MARK_STOCK ? record->given_ms != 0
-                                     : kind != LEDGER_SET_STOCK && (kind != LEDGER_ADJUST_STOCK || asked.lots.len != 0);
+    return kind == LEDGER_MARK_STOCK
+               ? record->given_ms != 0
+               : kind != LEDGER_SET_STOCK && (kind != LEDGER_ADJUST_STOCK || asked.lots.len != 0);
 }
 
 void adjustments_supersede(struct model *model, struct bytes sku, uint32_t warehouse,
@@ -448,8 +449,8 @@ void adjustments_judge(struct model *model, const struct ledger_command *command
         result->verdict = LEDGER_NOT_APPROVED;
     } else {
         approve(model, command, *record, result);
-lots_end_command(model, result);
-if (result->verdict == LEDGER_OK && !lots_is_refused(model)) {
+        lots_end_command(model, result);
+        if (result->verdict == LEDGER_OK && !lots_is_refused(model)) {
             forget(model, command->adjustment,
                    (struct request_record){.verdict = LEDGER_OK,
                                            .has_stock = result->has_stock,

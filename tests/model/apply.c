@@ -51,7 +51,7 @@ void judge_by_kind(struct model *model, const struct ledger_command *command,
     const struct order_record *now = order != NULL ? state_order_now(order) : NULL;
     model->worked_lines += now != NULL ? now->line_count : 0;
     lots_begin_command(model, command);
-switch (command->kind) {
+    switch (command->kind) {
     case LEDGER_SET_STOCK:
     case LEDGER_ADJUST_STOCK:
         rules_stock(model, command, result);
@@ -85,11 +85,11 @@ switch (command->kind) {
         pools_judge(model, command, result);
         return;
     case LEDGER_PUT_LOT:
-case LEDGER_BLOCK_LOT:
-case LEDGER_UNBLOCK_LOT:
-lots_judge(model, command, result);
-return;
-case LEDGER_PUT_ITEM:
+    case LEDGER_BLOCK_LOT:
+    case LEDGER_UNBLOCK_LOT:
+        lots_judge(model, command, result);
+        return;
+    case LEDGER_PUT_ITEM:
         items_put(model, command, result);
         return;
     case LEDGER_COMPLETE_IMPORT:
@@ -198,8 +198,8 @@ static bool is_of_version_5(const struct ledger_command *command)
     return (command->force && !is_mark && command->kind != LEDGER_SET_STOCK) ||
            (command->from_condition != 0 && !is_mark) || command->lacks_stock_role ||
            command->has_keep_missing_marks || command->has_larger_deliveries_wait ||
-           allocation_is_used(command) || lots_are_used(command) || observations_need_version_5(command) ||
-           grants_role(command, LEDGER_ROLE_RECORD);
+           allocation_is_used(command) || lots_are_used(command) ||
+           observations_need_version_5(command) || grants_role(command, LEDGER_ROLE_RECORD);
 }
 
 /* A batch is as new as its newest member. */

@@ -56,13 +56,15 @@ bool model_stock_record_equal(const struct stock_record *a, const struct stock_r
            same_signed("damaged", a->damaged, b->damaged, difference) &&
            same_signed("inspection", a->inspection, b->inspection, difference) &&
            same_signed("quota_remaining", a->quota_remaining, b->quota_remaining, difference) &&
-same_signed("has_lots", a->has_lots, b->has_lots, difference) &&
-same_signed("in_lots", a->in_lots, b->in_lots, difference) &&
-same_signed("blocked", a->blocked, b->blocked, difference) &&
-same_signed("short_dated", a->short_dated, b->short_dated, difference) &&
-same_signed("min_shelf_life_ms", a->min_shelf_life_ms, b->min_shelf_life_ms, difference) &&
-same_signed("shipping_window_ms", a->shipping_window_ms, b->shipping_window_ms, difference) &&
-same_signed("lots_required", a->lots_required, b->lots_required, difference) &&
+           same_signed("has_lots", a->has_lots, b->has_lots, difference) &&
+           same_signed("in_lots", a->in_lots, b->in_lots, difference) &&
+           same_signed("blocked", a->blocked, b->blocked, difference) &&
+           same_signed("short_dated", a->short_dated, b->short_dated, difference) &&
+           same_signed("min_shelf_life_ms", a->min_shelf_life_ms, b->min_shelf_life_ms,
+                       difference) &&
+           same_signed("shipping_window_ms", a->shipping_window_ms, b->shipping_window_ms,
+                       difference) &&
+           same_signed("lots_required", a->lots_required, b->lots_required, difference) &&
            same_signed("created_ms", a->created_ms, b->created_ms, difference) &&
            same_signed("observed", stock_observed_ms(a), stock_observed_ms(b), difference) &&
            same_signed("newest", stock_newest_observed_ms(a), stock_newest_observed_ms(b),
@@ -82,8 +84,10 @@ static bool stock_memory_equal(const struct stock_record *a, const struct stock_
     bool same = SAME(quota_count) && SAME(observed.net_of) && SAME(observed.import) &&
                 SAME(observed.orders_until_ms) && SAME(observed.stale_ms) &&
                 SAME(observed.skipped_ms) && SAME(observed.assumed_ms) &&
-                SAME(observed.restorable_marks) && SAME(observed.debt_lead_ms) && SAME(observed.lots_ms) && SAME(observed.lots_booked_ms) && SAME(observed.lots_counted_ms) && SAME(observed.lossy_lot_observations) && SAME(allowance.observed) &&
-                SAME(allowance.used) && SAME(allowance.unexplained) &&
+                SAME(observed.restorable_marks) && SAME(observed.debt_lead_ms) &&
+                SAME(observed.lots_ms) && SAME(observed.lots_booked_ms) &&
+                SAME(observed.lots_counted_ms) && SAME(observed.lossy_lot_observations) &&
+                SAME(allowance.observed) && SAME(allowance.used) && SAME(allowance.unexplained) &&
                 SAME(allowance.unexplained_ms) && SAME(allowance.unexplained_since_ms);
     for (int i = 0; same && i < MARKS; i++) {
         same = SAME(observed.marks[i].hidden) && SAME(observed.marks[i].assumed) &&
@@ -99,7 +103,10 @@ static bool departure_equal(const struct departure *a, const struct departure *b
     return same_signed("first departure", a->first_ms, b->first_ms, difference) &&
            same_signed("last departure", a->last_ms, b->last_ms, difference) &&
            same_signed("unmatched", a->unmatched, b->unmatched, difference) &&
-           same_signed("owed", a->owed, b->owed, difference) && same_signed("owed since", a->owed_ms, b->owed_ms, difference) && same_signed("owed by the last shipment", a->owed_last, b->owed_last, difference) && same_signed("marked", a->marked, b->marked, difference);
+           same_signed("owed", a->owed, b->owed, difference) &&
+           same_signed("owed since", a->owed_ms, b->owed_ms, difference) &&
+           same_signed("owed by the last shipment", a->owed_last, b->owed_last, difference) &&
+           same_signed("marked", a->marked, b->marked, difference);
 }
 
 static bool order_line_equal(const struct order_line *a, const struct order_line *b,
@@ -115,7 +122,7 @@ static bool order_line_equal(const struct order_line *a, const struct order_line
            same_signed("released_last", a->released_last, b->released_last, difference) &&
            same_signed("backordered", a->backordered, b->backordered, difference) &&
            departure_equal(&a->departure, &b->departure, difference) &&
-lots_equal(a->lots, b->lots, difference) &&
+           lots_equal(a->lots, b->lots, difference) &&
            same_signed("units in a quota", a->draw.units, b->draw.units, difference) &&
            same_signed("quota's index", a->draw.quota.index, b->draw.quota.index, difference) &&
            same_signed("quota's sub", a->draw.quota.sub, b->draw.quota.sub, difference) &&
@@ -177,11 +184,13 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("occurred_ms", a->occurred_ms, b->occurred_ms, difference) &&
            same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
-lots_equal(a->lots, b->lots, difference) &&
-same_signed("blocked_before", a->blocked_before, b->blocked_before, difference) &&
-same_signed("blocked_after", a->blocked_after, b->blocked_after, difference) &&
-same_signed("short_dated_before", a->short_dated_before, b->short_dated_before, difference) &&
-same_signed("short_dated_after", a->short_dated_after, b->short_dated_after, difference) &&
+           lots_equal(a->lots, b->lots, difference) &&
+           same_signed("blocked_before", a->blocked_before, b->blocked_before, difference) &&
+           same_signed("blocked_after", a->blocked_after, b->blocked_after, difference) &&
+           same_signed("short_dated_before", a->short_dated_before, b->short_dated_before,
+                       difference) &&
+           same_signed("short_dated_after", a->short_dated_after, b->short_dated_after,
+                       difference) &&
            same_bytes("metadata", a->metadata, b->metadata, difference) &&
            same_bytes("channel", a->channel, b->channel, difference) &&
            same_bytes("import_id", a->import_id, b->import_id, difference) &&
@@ -276,7 +285,7 @@ bool model_result_equal(const struct ledger_result *a, const struct ledger_resul
         !same_unsigned("adjustment", a->adjustment, b->adjustment, difference) ||
         !same_signed("correction", a->correction, b->correction, difference) ||
         !same_signed("removed_marks", a->removed_marks, b->removed_marks, difference) ||
-!lots_equal(a->lots, b->lots, difference) ||
+        !lots_equal(a->lots, b->lots, difference) ||
         !same_signed("has_undo", a->has_undo, b->has_undo, difference) ||
         !same_unsigned("restored", a->undo.restored, b->undo.restored, difference) ||
         !same_unsigned("skipped", a->undo.skipped, b->undo.skipped, difference) ||
@@ -487,7 +496,7 @@ static bool compare_shipment(const struct shipment *shipment, struct ledger *led
             !same_signed("shipped", line->shipped, b.lines[at].shipped, error) ||
             !same_signed("received", line->received, b.lines[at].received, error) ||
             !departure_equal(&line->departure, &b.lines[at].departure, error) ||
-!lots_equal(line->lots, b.lines[at].lots, error) ||
+            !lots_equal(line->lots, b.lines[at].lots, error) ||
             !same_signed("lost", line->lost, b.lines[at].lost, error) ||
             !same_signed("quantity", line->quantity, b.lines[at].quantity, error)) {
             return error_wrap(error, "line %" PRIu32, at);

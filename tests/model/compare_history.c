@@ -209,7 +209,7 @@ static int64_t units_of(const struct history_record *row)
                       row->inspection_before)) /
                2;
     case HISTORY_LOST:
-case HISTORY_BLOCKED_SALE:
+    case HISTORY_BLOCKED_SALE:
     case HISTORY_RESERVE_FAILED:
         return row->requested;
     case HISTORY_REJECTED:

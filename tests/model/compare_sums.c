@@ -46,9 +46,9 @@ static void add_stock(const struct model *model, const struct stock *stock,
     int64_t left = conditions_holdable(now) - now->reserved - now->safety_stock - now->backordered -
                    now->quota_remaining;
     sum->available += left > 0 ? left : 0;
-struct stock_record then = *now;
-lots_sum(model, LEVEL_OF(stock), by->by_ms, &then);
-left += conditions_holdable(&then) - conditions_holdable(now);
+    struct stock_record then = *now;
+    lots_sum(model, LEVEL_OF(stock), by->by_ms, &then);
+    left += conditions_holdable(&then) - conditions_holdable(now);
     if (model_version(model) >= 5 &&
         arriving != 0) { /* they repay the shortfall, and fill hidden marks */
         const struct balance balance = balance_of(now);

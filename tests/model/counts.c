@@ -309,7 +309,7 @@ static void submit(struct model *model, const struct ledger_command *command,
         }
     }
     wants_sort_by_key(&model->wants);
-for (uint32_t i = 0; model->failed.count == 0 && i < model->wants.count; i++) {
+    for (uint32_t i = 0; model->failed.count == 0 && i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         struct count_line line = count_want(model, counting, command, want);
         struct counted_sku *known = line_of(counting, want->sku);
@@ -324,7 +324,7 @@ for (uint32_t i = 0; model->failed.count == 0 && i < model->wants.count; i++) {
             line.counted_ms = known->line.is_posted ? line.counted_ms : known->line.counted_ms;
         }
         lots_submit(model, command, want, other_shelf(command, known), &line);
-known->line = line;
+        known->line = line;
         known->blurred = 0;
     }
     result->verdict = model->failed.count == 0 ? LEDGER_OK : result->verdict;
@@ -363,15 +363,18 @@ static bool is_other_person(const struct model *model, const struct ledger_comma
 
 /* Who would post it has counted it, and what it changes needs a second person. */
 static bool is_alone(const struct model *model, const struct ledger_command *command,
-                     const struct count_line *line, const struct stock_record *now, int64_t largest_lot_change)
+                     const struct count_line *line, const struct stock_record *now,
+                     int64_t largest_lot_change)
 {
-int64_t shortfall = model_version(model) >= 5 ? now->observed.shortfall : 0;
+    int64_t shortfall = model_version(model) >= 5 ? now->observed.shortfall : 0;
     bool are_two = is_other_person(model, command, line->actor);
     for (struct reader in = reader_of(line->contributors); reader_left(&in) > 0;) {
         are_two &= is_other_person(model, command, read_bytes16(&in));
     }
     return model->settings.larger_adjustments_wait != 0 && !are_two &&
-           adjustments_is_too_large(model, farther_from_zero(line->counted - line->expected + shortfall, largest_lot_change));
+           adjustments_is_too_large(
+               model,
+               farther_from_zero(line->counted - line->expected + shortfall, largest_lot_change));
 }
 
 static struct sighting sighting_of(const struct model *model, const struct counting *counting,
@@ -386,19 +389,24 @@ static struct sighting sighting_of(const struct model *model, const struct count
     return (struct sighting){.time_ms = line->counted_ms,
                              .from = line->from,
                              .found = line->counted,
-.is_by_lot = line->lots.len != 0 || (line->is_by_lot && now->has_lots != 0),
-.lots = line->lots,
+                             .is_by_lot =
+                                 line->lots.len != 0 || (line->is_by_lot && now->has_lots != 0),
+                             .lots = line->lots,
                              .difference = line->counted - line->expected};
 }
 
-static enum ledger_verdict judge_sighting(struct model *model, const struct ledger_command *command, const struct counting *counting, const struct count_line *line, const struct stock *stock)
+static enum ledger_verdict judge_sighting(struct model *model, const struct ledger_command *command,
+                                          const struct counting *counting,
+                                          const struct count_line *line, const struct stock *stock)
 {
-const struct stock_record *now = state_stock_now(stock);
-struct sighting sighting = sighting_of(model, counting, line, now);
-if (sightings_splits_returns(model, stock, &sighting) || !lots_measure(model, command, LEVEL_OF(stock), &sighting)) {
-return LEDGER_COUNT_STALE;
-}
-return is_alone(model, command, line, now, sighting.largest_lot_change) ? LEDGER_NOT_APPROVED : LEDGER_OK;
+    const struct stock_record *now = state_stock_now(stock);
+    struct sighting sighting = sighting_of(model, counting, line, now);
+    if (sightings_splits_returns(model, stock, &sighting) ||
+        !lots_measure(model, command, LEVEL_OF(stock), &sighting)) {
+        return LEDGER_COUNT_STALE;
+    }
+    return is_alone(model, command, line, now, sighting.largest_lot_change) ? LEDGER_NOT_APPROVED
+                                                                            : LEDGER_OK;
 }
 
 static void judge_posting(struct model *model, const struct ledger_command *command,
@@ -422,10 +430,10 @@ static void judge_posting(struct model *model, const struct ledger_command *comm
                    counted.expected - counted.counted > LIMIT_QUANTITY) {
             rules_fail_line(model, result, want, now->on_hand, LEDGER_OVERFLOW);
         } else {
-enum ledger_verdict reason = judge_sighting(model, command, counting, &counted, stock);
-if (reason != LEDGER_OK) {
-rules_fail_line(model, result, want, now->on_hand, reason);
-}
+            enum ledger_verdict reason = judge_sighting(model, command, counting, &counted, stock);
+            if (reason != LEDGER_OK) {
+                rules_fail_line(model, result, want, now->on_hand, reason);
+            }
         }
     }
 }
@@ -440,7 +448,7 @@ static void post_want(struct model *model, const struct ledger_command *command,
         counts_review(model, counting, want->sku, line, &model->worked_lines);
     }
     struct sighting sighting = sighting_of(model, counting, line, now);
-lots_measure(model, command, LEVEL_OF(want), &sighting);
+    lots_measure(model, command, LEVEL_OF(want), &sighting);
     if (model_version(model) >= 5) {
         result->removed_marks = within_limit(result->removed_marks +
                                              sightings_post_count(model, command, want, &sighting));

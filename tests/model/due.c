@@ -225,7 +225,7 @@ static void trim(struct model *model, uint64_t record_limit, uint64_t byte_limit
 void due_sweep(struct model *model, uint32_t command_count, size_t entry_bytes)
 {
     quotas_sweep(model);
-lots_sweep(model);
+    lots_sweep(model);
     expire(model, LIMIT_EXPIRED_ORDERS_PER_ENTRY + (uint64_t)command_count,
            LIMIT_EXPIRED_LINES_PER_ENTRY + entry_bytes / 14);
     trim(model, LIMIT_TRIMMED_RECORDS_PER_ENTRY + 2 * (uint64_t)command_count,
@@ -238,7 +238,7 @@ int64_t model_next_due_ms(const struct model *model)
     int64_t shift_ms = model->time_ms - model->retention_ms;
     int64_t next_ms = model->is_behind ? model->time_ms : settings_next_due_ms(model);
     next_ms = lesser(next_ms, quotas_next_due_ms(model));
-next_ms = lesser(next_ms, lots_next_due_ms(model));
+    next_ms = lesser(next_ms, lots_next_due_ms(model));
     for (uint32_t i = 0; i < model->counters.count; i++) {
         next_ms = lesser(next_ms, model->counters.items[i].record.purge_ms + shift_ms + 1);
     }

@@ -75,7 +75,8 @@ bool form_is_good(const struct ledger_command *command)
         command->requested_at_ms > LIMIT_TIME_MS || !conditions_form_is_good(command)) {
         return false;
     }
-    if (!observations_form_is_good(command) || !allocation_form_is_good(command) || !lots_form_is_good(command)) {
+    if (!observations_form_is_good(command) || !allocation_form_is_good(command) ||
+        !lots_form_is_good(command)) {
         return false;
     }
     switch (command->kind) {
@@ -112,9 +113,9 @@ bool form_is_good(const struct ledger_command *command)
     case LEDGER_REMOVE_QUOTA:
     case LEDGER_PUT_POOL:
     case LEDGER_REMOVE_POOL:
-case LEDGER_PUT_LOT:
-case LEDGER_BLOCK_LOT:
-case LEDGER_UNBLOCK_LOT:
+    case LEDGER_PUT_LOT:
+    case LEDGER_BLOCK_LOT:
+    case LEDGER_UNBLOCK_LOT:
         return command->request_id.len > 0;
     case LEDGER_PUT_ITEM:
         return command->request_id.len > 0 && items_form_is_good(command);
@@ -163,8 +164,9 @@ case LEDGER_UNBLOCK_LOT:
 bool form_needs_request_id(const struct ledger_command *command)
 {
     return stocks_has(command->kind) || users_have(command->kind) ||
-           allocation_has(command->kind) || lots_have(command->kind) || command->kind == LEDGER_PUT_ITEM ||
-           command->kind == LEDGER_BATCH || command->kind == LEDGER_APPROVE_ADJUSTMENT ||
+           allocation_has(command->kind) || lots_have(command->kind) ||
+           command->kind == LEDGER_PUT_ITEM || command->kind == LEDGER_BATCH ||
+           command->kind == LEDGER_APPROVE_ADJUSTMENT ||
            command->kind == LEDGER_REJECT_ADJUSTMENT || command->kind == LEDGER_CHANGE_SETTINGS ||
            command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK ||
            command->kind == LEDGER_RETURN_ORDER || command->kind == LEDGER_CANCEL ||

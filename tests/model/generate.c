@@ -199,15 +199,16 @@ static void stock_up(struct generator *g, struct sequence_entry *entry)
 
 static bool is_wide(uint64_t seed)
 {
-return seed % 200 == 199;
+    return seed % 200 == 199;
 }
 
 static bool is_campaign(uint64_t seed)
 {
-return seed % 100 == 58;
+    return seed % 100 == 58;
 }
 
-static void make_world(struct generator *g, struct sequence *sequence, uint64_t seed, uint32_t commands)
+static void make_world(struct generator *g, struct sequence *sequence, uint64_t seed,
+                       uint32_t commands)
 {
     if (is_wide(seed)) {
         generator_make_wide(g, sequence);
@@ -266,7 +267,8 @@ static void make_world(struct generator *g, struct sequence *sequence, uint64_t 
     }
 }
 
-static void generate(struct sequence *sequence, struct command_pool *pool, uint64_t seed, uint32_t commands, bool is_for_model)
+static void generate(struct sequence *sequence, struct command_pool *pool, uint64_t seed,
+                     uint32_t commands, bool is_for_model)
 {
     struct generator g = {
         .random = {seed},
@@ -278,18 +280,20 @@ static void generate(struct sequence *sequence, struct command_pool *pool, uint6
         .unit = 1,
         .time_ms = INT64_C(1000000000000), /* as the fixture of tests/unit/ledger begins */
     };
-make_world(&g, sequence, seed, commands);
-if (seed >= FIRST_SEED_WITH_LOTS && !is_wide(seed)) {
-generator_add_lots(&g, sequence, is_campaign(seed), is_for_model);
-}
-}
-
-void generate_sequence(struct sequence *sequence, struct command_pool *pool, uint64_t seed, uint32_t commands)
-{
-generate(sequence, pool, seed, commands, true);
+    make_world(&g, sequence, seed, commands);
+    if (seed >= FIRST_SEED_WITH_LOTS && !is_wide(seed)) {
+        generator_add_lots(&g, sequence, is_campaign(seed), is_for_model);
+    }
 }
 
-void generate_sequence_without_model(struct sequence *sequence, struct command_pool *pool, uint64_t seed, uint32_t commands)
+void generate_sequence(struct sequence *sequence, struct command_pool *pool, uint64_t seed,
+                       uint32_t commands)
 {
-generate(sequence, pool, seed, commands, false);
+    generate(sequence, pool, seed, commands, true);
+}
+
+void generate_sequence_without_model(struct sequence *sequence, struct command_pool *pool,
+                                     uint64_t seed, uint32_t commands)
+{
+    generate(sequence, pool, seed, commands, false);
 }

@@ -27,7 +27,8 @@ static int64_t most_overcommitted(const struct stock *stock)
         int64_t missing =
             row->reserved_after - conditions_sellable(&stock->changes.items[i - 1].after);
         bool was_said = observations_corrects(row) || row->op == HISTORY_MARK ||
-                        row->op == HISTORY_WRITE_OFF || row->forced || row->blocked_after > row->blocked_before ||
+                        row->op == HISTORY_WRITE_OFF || row->forced ||
+                        row->blocked_after > row->blocked_before ||
                         (row->op == HISTORY_RESERVE && row->occurred_ms != 0);
         most = (was_said || row->index != last) && missing > most ? missing : most;
         if (row->index != last) {

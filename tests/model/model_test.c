@@ -87,7 +87,7 @@ static bool run_sequence(struct side_by_side *run, struct sequence *sequence,
 /* ---- what was met ---- */
 
 struct coverage {
-enum ledger_command_kind kind;
+    enum ledger_command_kind kind;
     const char *name;
     enum ledger_verdict verdicts[16]; /* that a long run must meet; ends with 0 */
 };
@@ -225,27 +225,37 @@ static const struct coverage common_kinds[] = {
     {LEDGER_RAISE_VERSION,
      "RaiseVersion",
      {LEDGER_OK, LEDGER_VERSION_MISMATCH, LEDGER_MALFORMED_COMMAND}},
-{0},
+    {0},
 };
 
 /* For the seeds with lots. */
 static const struct coverage lot_kinds[] = {
-{LEDGER_SET_STOCK, "SetStock", {LEDGER_LOT_CONFLICT, LEDGER_AWAITS_APPROVAL}},
-{LEDGER_ADJUST_STOCK, "AdjustStock", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED, LEDGER_LIMIT_EXCEEDED}},
-{LEDGER_MARK_STOCK, "MarkStock", {LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
-{LEDGER_RESERVE, "Reserve", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED}},
-{LEDGER_DEDUCT, "Deduct", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
-{LEDGER_DEDUCT_NOW, "DeductNow", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
-{LEDGER_RETURN_ORDER, "ReturnOrder", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
-{LEDGER_TRANSFER, "Transfer", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
-{LEDGER_SHIP_TRANSFER, "ShipTransfer", {LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
-{LEDGER_RECEIVE_TRANSFER, "ReceiveTransfer", {LEDGER_LOT_CONFLICT, LEDGER_LOT_REQUIRED}},
-{LEDGER_SUBMIT_COUNT, "SubmitCount", {LEDGER_LOT_CONFLICT}},
-{LEDGER_APPROVE_ADJUSTMENT, "ApproveAdjustment", {LEDGER_OK, LEDGER_LOT_CONFLICT}},
-{LEDGER_PUT_LOT, "PutLot", {LEDGER_OK, LEDGER_IDEMPOTENCY_MISMATCH, LEDGER_MALFORMED_COMMAND}},
-{LEDGER_BLOCK_LOT, "BlockLot", {LEDGER_OK, LEDGER_LOT_NOT_FOUND, LEDGER_MALFORMED_COMMAND}},
-{LEDGER_UNBLOCK_LOT, "UnblockLot", {LEDGER_OK, LEDGER_LOT_NOT_FOUND, LEDGER_MALFORMED_COMMAND}},
-{0},
+    {LEDGER_SET_STOCK, "SetStock", {LEDGER_LOT_CONFLICT, LEDGER_AWAITS_APPROVAL}},
+    {LEDGER_ADJUST_STOCK,
+     "AdjustStock",
+     {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED, LEDGER_LIMIT_EXCEEDED}},
+    {LEDGER_MARK_STOCK, "MarkStock", {LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
+    {LEDGER_RESERVE, "Reserve", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED}},
+    {LEDGER_DEDUCT,
+     "Deduct",
+     {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
+    {LEDGER_DEDUCT_NOW,
+     "DeductNow",
+     {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
+    {LEDGER_RETURN_ORDER,
+     "ReturnOrder",
+     {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
+    {LEDGER_TRANSFER, "Transfer", {LEDGER_LOT_CONFLICT, LEDGER_LOT_NOT_FOUND, LEDGER_LOT_REQUIRED}},
+    {LEDGER_SHIP_TRANSFER,
+     "ShipTransfer",
+     {LEDGER_LOT_NOT_FOUND, LEDGER_LOT_BLOCKED, LEDGER_LOT_REQUIRED}},
+    {LEDGER_RECEIVE_TRANSFER, "ReceiveTransfer", {LEDGER_LOT_CONFLICT, LEDGER_LOT_REQUIRED}},
+    {LEDGER_SUBMIT_COUNT, "SubmitCount", {LEDGER_LOT_CONFLICT}},
+    {LEDGER_APPROVE_ADJUSTMENT, "ApproveAdjustment", {LEDGER_OK, LEDGER_LOT_CONFLICT}},
+    {LEDGER_PUT_LOT, "PutLot", {LEDGER_OK, LEDGER_IDEMPOTENCY_MISMATCH, LEDGER_MALFORMED_COMMAND}},
+    {LEDGER_BLOCK_LOT, "BlockLot", {LEDGER_OK, LEDGER_LOT_NOT_FOUND, LEDGER_MALFORMED_COMMAND}},
+    {LEDGER_UNBLOCK_LOT, "UnblockLot", {LEDGER_OK, LEDGER_LOT_NOT_FOUND, LEDGER_MALFORMED_COMMAND}},
+    {0},
 };
 
 enum { COVERAGE_FROM_COMMANDS = 200000 };
@@ -291,7 +301,7 @@ static bool met_enough(const struct side_by_side *run, const struct coverage *ki
 static bool run_seeds(const struct options *options, const char *program)
 {
     struct side_by_side run = {.compare_all_every = COMPARE_ALL_EVERY};
-const struct coverage *kinds = options->seed >= FIRST_SEED_WITH_LOTS ? lot_kinds : common_kinds;
+    const struct coverage *kinds = options->seed >= FIRST_SEED_WITH_LOTS ? lot_kinds : common_kinds;
     bool same = true;
     for (uint64_t seed = options->seed; same && seed - options->seed < options->seeds; seed++) {
         struct command_pool *pool = command_pool_new();

@@ -81,7 +81,7 @@ static bool edit_line(struct model *model, const struct ledger_command *command,
         rules_count_held(model, line, held);
         state_move(model, line->sku, line->warehouse, held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
                    by, command->order_id, command);
-lots_fit_pins(model, line);
+        lots_fit_pins(model, line);
     }
     if (waiting > had.waiting) {
         waiting_begin(model, command, line, waiting - had.waiting, NULL);
@@ -178,7 +178,9 @@ static void sell_now(struct model *model, const struct ledger_command *command)
                                                 .reserved = want->quantity,
                                                 .deducted = want->quantity};
         terms_count(model, order, &version->lines[i], want->quantity);
-        struct moved by = {.on_hand = -want->quantity, .confirmed = -confirmed[i], .line_lots = &version->lines[i].lots};
+        struct moved by = {.on_hand = -want->quantity,
+                           .confirmed = -confirmed[i],
+                           .line_lots = &version->lines[i].lots};
         if (confirmed[i] != 0 && model_version(model) >= 5) {
             by.confirmed_ms = state_order_now(state_order(model, command->replaces))->confirmed_ms;
         }

@@ -100,7 +100,8 @@ bool requests_same(const struct wish *asked, const struct ledger_command *comman
         !conditions_same(&asked->stocks, command)) {
         return false;
     }
-    if (!observations_same(&asked->stocks, command) || !allocation_same(&asked->stocks, command) || !lots_same(&asked->stocks, command)) {
+    if (!observations_same(&asked->stocks, command) || !allocation_same(&asked->stocks, command) ||
+        !lots_same(&asked->stocks, command)) {
         return false;
     }
     if (command->kind == LEDGER_SET_STOCK || command->kind == LEDGER_ADJUST_STOCK) {

@@ -138,8 +138,9 @@ static enum ledger_verdict adjust_stock(struct model *model, const struct ledger
         (command->force && -command->quantity > LIMIT_QUANTITY - now->observed.shortfall)) {
         return LEDGER_OVERFLOW;
     }
-    int64_t needed = -command->quantity - lots_named_blocked(model, level_of_command(command), -command->quantity);
-if (needed > 0 && !command->force && conditions_sellable(now) - needed < now->reserved &&
+    int64_t needed = -command->quantity -
+                     lots_named_blocked(model, level_of_command(command), -command->quantity);
+    if (needed > 0 && !command->force && conditions_sellable(now) - needed < now->reserved &&
         !observations_saw_leave(model, command, command->sku, warehouse, -command->quantity)) {
         return LEDGER_INSUFFICIENT_STOCK;
     }
@@ -253,7 +254,7 @@ void rules_give_back(struct model *model, struct order_version *version, struct 
             terms_count(model, &version->record, line, -open);
             rules_count_held(model, line, -part.held);
             state_move(model, line->sku, line->warehouse, op, by, order_id, command);
-lots_fit_pins(model, line);
+            lots_fit_pins(model, line);
         }
     }
 }
@@ -463,7 +464,8 @@ static void check_stock(struct model *model, bool to_be_sold, bool may_wait,
         enum ledger_verdict reason =
             confirm_judge(model, want, NULL, may_wait, &available, &lacking);
         reason = to_be_sold ? lots_allow_named(model, want, reason, available) : reason;
-if (reason == LEDGER_OK && to_be_sold && places_other_line(model, want->sku, want->warehouse) != NULL &&
+        if (reason == LEDGER_OK && to_be_sold &&
+            places_other_line(model, want->sku, want->warehouse) != NULL &&
             confirm_shippable(model, want, is_paid) < want->quantity) {
             reason = LEDGER_INSUFFICIENT_STOCK; /* promised, and not there */
             available = confirm_shippable(model, want, is_paid);
@@ -672,7 +674,7 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         result->verdict = LEDGER_OK;
     }
     lots_pin(model, command, result);
-rules_show_hold(model, command, result); /* refused or not */
+    rules_show_hold(model, command, result); /* refused or not */
 }
 
 /* Under a request id whose refusal may have been forgotten. */
@@ -746,13 +748,15 @@ static enum ledger_verdict judge_sale(const struct model *model, const struct or
     enum ledger_verdict reason;
     if (order->state != ORDER_ACTIVE) {
         reason = stocks_judge_hold(model, want, (struct part){0}, available);
-reason = lots_allow_named(model, want, reason, *available);
+        reason = lots_allow_named(model, want, reason, *available);
         could_be_seen =
             could_be_seen || mistaken_release(model, order, want) <= stock_basis_ms(&now);
     } else {
         int64_t held = waiting_part(line).held;
-        int64_t present = conditions_sellable(&now) - (order->confirmed_ms != 0 ? 0 : now.confirmed) + lots_named_blocked(model, LEVEL_OF(want), want->quantity);
-*available = between(0, present, held);
+        int64_t present = conditions_sellable(&now) -
+                          (order->confirmed_ms != 0 ? 0 : now.confirmed) +
+                          lots_named_blocked(model, LEVEL_OF(want), want->quantity);
+        *available = between(0, present, held);
         reason = want->quantity > *available ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
         could_be_seen = could_be_seen && want->quantity <= held;
     }
@@ -818,7 +822,8 @@ static void take(struct model *model, struct order_version *version, bool reacqu
                                  : lesser(waiting_part(line).held, want->quantity);
         const struct moved by = {.on_hand = -want->quantity,
                                  .reserved = -held,
-                                 .backordered = reacquire ? 0 : held - want->quantity, .line_lots = &line->lots};
+                                 .backordered = reacquire ? 0 : held - want->quantity,
+                                 .line_lots = &line->lots};
         line->backordered += by.backordered;
         line->deducted += want->quantity;
         rules_count_held(model, line, -held);
@@ -827,7 +832,7 @@ static void take(struct model *model, struct order_version *version, bool reacqu
                                          command->order_id, command},
                         &line->departure, line->deducted - want->quantity,
                         line->deducted - line->returned);
-lots_fit_pins(model, line);
+        lots_fit_pins(model, line);
     }
     if (reacquire && model_version(model) >= 5 && order->confirmed_ms != 0 &&
         order->released_ms == 0) {
@@ -929,7 +934,7 @@ static void release_lines(struct model *model, const struct ledger_command *comm
         rules_count_held(model, line, by.reserved);
         state_move(model, line->sku, line->warehouse, HISTORY_RELEASE, by, command->order_id,
                    command);
-lots_fit_pins(model, line);
+        lots_fit_pins(model, line);
     }
 }
 

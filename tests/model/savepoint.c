@@ -28,8 +28,8 @@ struct savepoint {
     X(warehouses)                                                                                  \
     X(users)                                                                                       \
     X(imports)                                                                                     \
-    X(imported) X(cutoffs) X(adjustments) X(quotas) X(counters) X(pools) X(lots) X(stocked_lots)   \
-        X(lot_tasks)
+    X(imported)                                                                                    \
+    X(cutoffs) X(adjustments) X(quotas) X(counters) X(pools) X(lots) X(stocked_lots) X(lot_tasks)
 
 struct savepoint *savepoint_set(struct model *model)
 {

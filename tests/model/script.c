@@ -169,44 +169,44 @@ static void put_allocation_options(struct buffer *out, const struct ledger_comma
 
 static void put_expiry(struct buffer *out, int64_t date, int64_t expires_ms)
 {
-char text[LOT_DATE_TEXT_BYTES];
-struct error invalid;
-buffer_printf(out, "%s", lot_date_format(date, text));
-if (date != 0 && expires_ms != 0 && lot_expiry_check(date, 0, &invalid)) {
-buffer_printf(out, "%+" PRId64 "ms", lot_expiry_ms(date, 0) - expires_ms);
-}
+    char text[LOT_DATE_TEXT_BYTES];
+    struct error invalid;
+    buffer_printf(out, "%s", lot_date_format(date, text));
+    if (date != 0 && expires_ms != 0 && lot_expiry_check(date, 0, &invalid)) {
+        buffer_printf(out, "%+" PRId64 "ms", lot_expiry_ms(date, 0) - expires_ms);
+    }
 }
 
 static void put_lot_options(struct buffer *out, const struct ledger_command *command)
 {
-struct lot_units item;
-struct error invalid;
-int64_t date;
-for (struct reader in = reader_of(command->lots); lot_units_next(&in, &item);) {
-buffer_printf(out, " lot=");
-put_sku(out, item.sku, (uint32_t)item.warehouse);
-buffer_printf(out, "%s", item.sku.len != 0 || item.warehouse != 0 ? "/" : "");
-put_text(out, item.lot);
-buffer_printf(out, ":%" PRId64 "%s", item.quantity, item.expires != 0 ? ":" : "");
-put_expiry(out, item.expires, item.expires_ms);
-}
-if (command->has_expires && lot_date_parse("expires", command->expires, &date, &invalid)) {
-buffer_printf(out, " expires=");
-put_expiry(out, date, command->expires_at_ms);
-} else {
-put_option(out, "expires", command->expires);
-}
-buffer_printf(out, "%s", command->by_lot ? " by-lot" : "");
-put_option(out, "after", command->expires_after);
-if (command->has_min_shelf_life) {
-buffer_printf(out, " shelf-life=%" PRId64 "ms", command->min_shelf_life_ms);
-}
-if (command->has_shipping_window) {
-buffer_printf(out, " window=%" PRId64 "ms", command->shipping_window_ms);
-}
-if (command->has_lots_required) {
-buffer_printf(out, " lots-required=%d", command->lots_required);
-}
+    struct lot_units item;
+    struct error invalid;
+    int64_t date;
+    for (struct reader in = reader_of(command->lots); lot_units_next(&in, &item);) {
+        buffer_printf(out, " lot=");
+        put_sku(out, item.sku, (uint32_t)item.warehouse);
+        buffer_printf(out, "%s", item.sku.len != 0 || item.warehouse != 0 ? "/" : "");
+        put_text(out, item.lot);
+        buffer_printf(out, ":%" PRId64 "%s", item.quantity, item.expires != 0 ? ":" : "");
+        put_expiry(out, item.expires, item.expires_ms);
+    }
+    if (command->has_expires && lot_date_parse("expires", command->expires, &date, &invalid)) {
+        buffer_printf(out, " expires=");
+        put_expiry(out, date, command->expires_at_ms);
+    } else {
+        put_option(out, "expires", command->expires);
+    }
+    buffer_printf(out, "%s", command->by_lot ? " by-lot" : "");
+    put_option(out, "after", command->expires_after);
+    if (command->has_min_shelf_life) {
+        buffer_printf(out, " shelf-life=%" PRId64 "ms", command->min_shelf_life_ms);
+    }
+    if (command->has_shipping_window) {
+        buffer_printf(out, " window=%" PRId64 "ms", command->shipping_window_ms);
+    }
+    if (command->has_lots_required) {
+        buffer_printf(out, " lots-required=%d", command->lots_required);
+    }
 }
 
 static void put_options(struct buffer *out, const struct ledger_command *command, int64_t now_ms)
@@ -269,7 +269,7 @@ static void put_options(struct buffer *out, const struct ledger_command *command
     put_condition_options(out, command);
     put_allocation_options(out, command, now_ms);
     put_observation_options(out, command, now_ms);
-put_lot_options(out, command);
+    put_lot_options(out, command);
     if (command->has_enabled) {
         buffer_printf(out, command->enabled ? " on" : " off");
     }
@@ -360,9 +360,9 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         [LEDGER_SET_POLICY] = "policy",
         [LEDGER_PUT_WAREHOUSE] = "put",
         [LEDGER_PUT_ITEM] = "item",
-[LEDGER_PUT_LOT] = "lot",
-[LEDGER_BLOCK_LOT] = "block",
-[LEDGER_UNBLOCK_LOT] = "unblock",
+        [LEDGER_PUT_LOT] = "lot",
+        [LEDGER_BLOCK_LOT] = "block",
+        [LEDGER_UNBLOCK_LOT] = "unblock",
         [LEDGER_PUT_QUOTA] = "quota",
         [LEDGER_REMOVE_QUOTA] = "drop-quota",
         [LEDGER_PUT_POOL] = "pool",
@@ -411,13 +411,13 @@ static void put_command(struct buffer *out, const struct ledger_command *command
         buffer_printf(out, "%" PRIu64, command->adjustment);
         break;
     case LEDGER_PUT_LOT:
-case LEDGER_BLOCK_LOT:
-case LEDGER_UNBLOCK_LOT:
-put_text(out, command->sku);
-buffer_printf(out, " ");
-put_text(out, command->lot);
-break;
-case LEDGER_PUT_ITEM:
+    case LEDGER_BLOCK_LOT:
+    case LEDGER_UNBLOCK_LOT:
+        put_text(out, command->sku);
+        buffer_printf(out, " ");
+        put_text(out, command->lot);
+        break;
+    case LEDGER_PUT_ITEM:
         put_text(out, command->sku);
         break;
     case LEDGER_COMPLETE_IMPORT:
@@ -489,30 +489,30 @@ static void put_answer_sku(struct buffer *out, struct bytes sku, uint32_t wareho
 
 static void put_nonzero(struct buffer *out, const char *prefix, int64_t number)
 {
-if (number != 0) {
-buffer_printf(out, "%s%" PRId64, prefix, number);
-}
+    if (number != 0) {
+        buffer_printf(out, "%s%" PRId64, prefix, number);
+    }
 }
 
 static void put_answer_lots(struct buffer *out, struct bytes list)
 {
-enum { LONGEST_SHOWN = 8 };
-struct lot_units item;
-size_t start = out->len;
-int count = 0;
-for (struct reader in = reader_of(list); lot_units_next(&in, &item); count++) {
-buffer_printf(out, count == 0 ? " {" : " ");
-put_text(out, item.lot);
-buffer_printf(out, "=%" PRId64, item.quantity);
-put_nonzero(out, "!", item.marked);
-put_nonzero(out, "^", item.pinned);
-buffer_printf(out, "%s", item.is_assumed != 0 ? "?" : "");
-}
-if (count > LONGEST_SHOWN) {
-out->len = start;
-buffer_printf(out, " {%d lots", count);
-}
-buffer_printf(out, "%s", count != 0 ? "}" : "");
+    enum { LONGEST_SHOWN = 8 };
+    struct lot_units item;
+    size_t start = out->len;
+    int count = 0;
+    for (struct reader in = reader_of(list); lot_units_next(&in, &item); count++) {
+        buffer_printf(out, count == 0 ? " {" : " ");
+        put_text(out, item.lot);
+        buffer_printf(out, "=%" PRId64, item.quantity);
+        put_nonzero(out, "!", item.marked);
+        put_nonzero(out, "^", item.pinned);
+        buffer_printf(out, "%s", item.is_assumed != 0 ? "?" : "");
+    }
+    if (count > LONGEST_SHOWN) {
+        out->len = start;
+        buffer_printf(out, " {%d lots", count);
+    }
+    buffer_printf(out, "%s", count != 0 ? "}" : "");
 }
 
 static void put_policy(struct buffer *out, const struct stock_record *stock)
@@ -543,8 +543,8 @@ static void put_policy(struct buffer *out, const struct stock_record *stock)
         buffer_printf(out, " shortfall=%" PRId64, stock->observed.shortfall);
     }
     put_nonzero(out, " blocked=", stock->blocked);
-put_nonzero(out, " short=", stock->short_dated);
-if (stock->retired) {
+    put_nonzero(out, " short=", stock->short_dated);
+    if (stock->retired) {
         buffer_printf(out, " retired");
     }
 }
@@ -617,12 +617,14 @@ static bool can_say_allocation(const struct ledger_command *command)
 /* The fixture writes only valid lists and dates, and has room for few words. */
 static bool can_say_lots(const struct ledger_command *command)
 {
-enum { MOST_LIST_BYTES = 200 };
-struct error invalid;
-if (command->kind >= LEDGER_PUT_LOT && command->kind <= LEDGER_UNBLOCK_LOT) {
-return command->sku.len != 0 && command->lot.len != 0 && ledger_lots_check(command, &invalid);
-}
-return command->lots.len == 0 || (command->lots.len <= MOST_LIST_BYTES && ledger_lots_check(command, &invalid));
+    enum { MOST_LIST_BYTES = 200 };
+    struct error invalid;
+    if (command->kind >= LEDGER_PUT_LOT && command->kind <= LEDGER_UNBLOCK_LOT) {
+        return command->sku.len != 0 && command->lot.len != 0 &&
+               ledger_lots_check(command, &invalid);
+    }
+    return command->lots.len == 0 ||
+           (command->lots.len <= MOST_LIST_BYTES && ledger_lots_check(command, &invalid));
 }
 
 bool script_can_say(const struct ledger_command *command)
@@ -667,7 +669,7 @@ static void print_command(void *context, uint32_t position, const struct ledger_
     }
     put_command(script->out, command, script->entry->time_ms);
     put_answer(script->out, result);
-put_answer_lots(script->out, result->lots);
+    put_answer_lots(script->out, result->lots);
     buffer_printf(script->out, "\n");
 }
 

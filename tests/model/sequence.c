@@ -84,7 +84,7 @@ struct ledger_command *command_pool_add_with_lines(struct command_pool *pool,
     copy->limits.encoded = command_pool_text(pool, command->limits.encoded);
     copy->purchase_limits = command_pool_text(pool, command->purchase_limits);
     copy->warehouses = command_pool_text(pool, command->warehouses);
-copy->lots = command_pool_text(pool, command->lots);
+    copy->lots = command_pool_text(pool, command->lots);
     copy->lines = room;
     copy->line_count = count;
     return copy;

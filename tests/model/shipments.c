@@ -92,7 +92,8 @@ static void ship(struct model *model, const struct ledger_command *command,
                                                               .quantity = want->quantity,
                                                               .shipped = want->quantity};
         if (!command->from_outside) {
-            conditions_send(model, command, want, &shipment->lines.items[i].departure, &shipment->lines.items[i].lots);
+            conditions_send(model, command, want, &shipment->lines.items[i].departure,
+                            &shipment->lines.items[i].lots);
         }
         count_incoming(model, command, want->sku, to, want->quantity);
     }

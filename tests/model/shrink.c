@@ -14,7 +14,7 @@ static uint64_t work_of(const struct sequence *sequence)
     for (uint32_t i = 0; i < sequence->count; i++) {
         for (uint32_t k = 0; k < sequence->entries[i].count; k++) {
             work += 1 + (uint64_t)sequence->entries[i].commands[k]->line_count;
-work += sequence->entries[i].commands[k]->lots.len / 8;
+            work += sequence->entries[i].commands[k]->lots.len / 8;
         }
     }
     return work;
@@ -245,25 +245,27 @@ static bool simplify_lines(struct shrink *shrink, struct sequence *sequence,
 }
 
 /* Drops the named lots one at a time. */
-static bool drop_lots(struct shrink *shrink, struct sequence *sequence, struct command_pool *pool, uint32_t entry, uint32_t position)
+static bool drop_lots(struct shrink *shrink, struct sequence *sequence, struct command_pool *pool,
+                      uint32_t entry, uint32_t position)
 {
-struct ledger_command fewer = *sequence->entries[entry].commands[position];
-struct buffer list = {0};
-struct lot_units item;
-bool any = false;
-for (struct reader in = reader_of(fewer.lots); shrink->work_left > 0 && lot_units_next(&in, &item);) {
-size_t kept_bytes = list.len;
-buffer_append(&list, in.next, reader_left(&in));
-fewer.lots = buffer_bytes(&list);
-list.len = kept_bytes;
-if (try_command(shrink, sequence, entry, position, command_pool_add(pool, &fewer))) {
-any = true;
-} else {
-lot_units_write(&list, &item);
-}
-}
-buffer_free(&list);
-return any;
+    struct ledger_command fewer = *sequence->entries[entry].commands[position];
+    struct buffer list = {0};
+    struct lot_units item;
+    bool any = false;
+    for (struct reader in = reader_of(fewer.lots);
+         shrink->work_left > 0 && lot_units_next(&in, &item);) {
+        size_t kept_bytes = list.len;
+        buffer_append(&list, in.next, reader_left(&in));
+        fewer.lots = buffer_bytes(&list);
+        list.len = kept_bytes;
+        if (try_command(shrink, sequence, entry, position, command_pool_add(pool, &fewer))) {
+            any = true;
+        } else {
+            lot_units_write(&list, &item);
+        }
+    }
+    buffer_free(&list);
+    return any;
 }
 
 static bool simplify_command(struct shrink *shrink, struct sequence *sequence,
@@ -271,7 +273,7 @@ static bool simplify_command(struct shrink *shrink, struct sequence *sequence,
 {
     bool any = drop_lines(shrink, sequence, pool, entry, position);
     any |= simplify_lines(shrink, sequence, pool, entry, position);
-any |= drop_lots(shrink, sequence, pool, entry, position);
+    any |= drop_lots(shrink, sequence, pool, entry, position);
     for (uint32_t step = 0; step < FIELD_STEPS && shrink->work_left > 0; step++) {
         struct ledger_command plainer = *sequence->entries[entry].commands[position];
         if (make_plainer(&plainer, step)) {

@@ -264,9 +264,9 @@ static bool compare_store(struct pair *pair)
            same_count(pair, LEDGER_KIND_CUTOFF, counts.cutoff_warehouses) &&
            same_count(pair, LEDGER_KIND_PURCHASE_COUNTER, counts.purchase_counters) &&
            same_count(pair, LEDGER_KIND_POOL, counts.pools) &&
-model_compare_lots(pair->model, memory_store_interface(pair->store), pair->difference) &&
-same_count(pair, LEDGER_KIND_LOT, counts.lots) &&
-same_count(pair, LEDGER_KIND_LOT_DUE, counts.lot_tasks) &&
+           model_compare_lots(pair->model, memory_store_interface(pair->store), pair->difference) &&
+           same_count(pair, LEDGER_KIND_LOT, counts.lots) &&
+           same_count(pair, LEDGER_KIND_LOT_DUE, counts.lot_tasks) &&
            same_count(pair, LEDGER_KIND_USER, counts.users) &&
            same_count(pair, LEDGER_KIND_TOKEN, counts.tokens) &&
            same_count(pair, LEDGER_KIND_BACKORDER, counts.waiting_lines) &&

@@ -142,10 +142,10 @@ void model_free(struct model *model)
     free(model->quotas.items);
     free(model->counters.items);
     free(model->pools.items);
-free(model->lots.items);
-free(model->stocked_lots.items);
-free(model->lot_tasks.items);
-free(model->served_lines.items);
+    free(model->lots.items);
+    free(model->stocked_lots.items);
+    free(model->lot_tasks.items);
+    free(model->served_lines.items);
     free(model->used_counters.items);
     shipments_free(model);
     counts_forget(&model->countings);
@@ -235,10 +235,10 @@ static struct history_record make_row(struct model *model, enum history_op op,
         .damaged_after = now->damaged,
         .inspection_before = now->inspection,
         .inspection_after = now->inspection,
-.blocked_before = now->blocked,
-.blocked_after = now->blocked,
-.short_dated_before = now->short_dated,
-.short_dated_after = now->short_dated,
+        .blocked_before = now->blocked,
+        .blocked_after = now->blocked,
+        .short_dated_before = now->short_dated,
+        .short_dated_after = now->short_dated,
         .time_ms = model->time_ms,
         .order_id = state_text(model, order_id),
         /* an order's lines are told by the order, if all are meant */
@@ -399,16 +399,17 @@ static bool is_unusual(const struct model *model, const struct history_record *r
 /* Completes the stock's last change with its lots, whose balances are already stored. */
 static void add_lots(struct model *model, struct stock *stock, struct moved by)
 {
-struct change *change = &stock->changes.items[stock->changes.count - 1];
-struct history_record *row = &change->row;
-row->lots = by.lots;
-change->after.has_lots |= by.lots.len != 0 || change->after.observed.lots_ms != 0;
-if (change->after.has_lots != 0 && (balance_has_units(by) || observations_corrects(row) || row->op == HISTORY_LOT)) {
-lots_settle(model, LEVEL_OF(stock));
-lots_sum(model, LEVEL_OF(stock), model->time_ms, &change->after);
-row->blocked_after = change->after.blocked;
-row->short_dated_after = change->after.short_dated;
-}
+    struct change *change = &stock->changes.items[stock->changes.count - 1];
+    struct history_record *row = &change->row;
+    row->lots = by.lots;
+    change->after.has_lots |= by.lots.len != 0 || change->after.observed.lots_ms != 0;
+    if (change->after.has_lots != 0 &&
+        (balance_has_units(by) || observations_corrects(row) || row->op == HISTORY_LOT)) {
+        lots_settle(model, LEVEL_OF(stock));
+        lots_sum(model, LEVEL_OF(stock), model->time_ms, &change->after);
+        row->blocked_after = change->after.blocked;
+        row->short_dated_after = change->after.short_dated;
+    }
 }
 
 void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, enum history_op op,
@@ -417,7 +418,8 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     struct stock *stock = make_stock(model, sku, warehouse);
     struct stock_record now = stock->changes.count != 0
                                   ? *state_stock_now(stock)
-                                  : (struct stock_record){.created_ms = model->time_ms, .allowance = model->first_allowance};
+                                  : (struct stock_record){.created_ms = model->time_ms,
+                                                          .allowance = model->first_allowance};
     if (by.observed != NULL) {
         now.observed = *by.observed;
     } else if (stock->changes.count == 0 && model_version(model) >= 4) {
@@ -460,7 +462,7 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     now.last_index = model->last_index;
     assert(now.on_hand >= 0 && now.reserved >= 0 && now.backordered >= 0); /* else: invariants.c */
     change->after = now;
-add_lots(model, stock, by);
+    add_lots(model, stock, by);
     stock->on_hand_changes += by.on_hand;
     stock->reserved_changes += by.reserved;
     touch_stock(model, stock);
@@ -824,8 +826,8 @@ struct model_counts model_count(const struct model *model)
         .users = model->users.count,
         .purchase_counters = model->counters.count,
         .pools = model->pools.count,
-.lots = model->lots.count,
-.lot_tasks = model->lot_tasks.count,
+        .lots = model->lots.count,
+        .lot_tasks = model->lot_tasks.count,
     };
     for (uint32_t i = 0; i < model->shipments.count; i++) {
         counts.transfers += model->shipments.items[i].record.closed_ms == 0;

@@ -107,10 +107,10 @@ struct ledger_command stocks_note(struct model *model, const struct ledger_comma
     noted.limits.encoded = state_text(model, command->limits.encoded);
     noted.token_hash = state_text(model, command->token_hash);
     noted.lot = state_text(model, command->lot);
-noted.lots = state_text(model, command->lots);
-noted.expires = state_text(model, command->expires);
-noted.expires_after = state_text(model, command->expires_after);
-allocation_keep_texts(model, &noted);
+    noted.lots = state_text(model, command->lots);
+    noted.expires = state_text(model, command->expires);
+    noted.expires_after = state_text(model, command->expires_after);
+    allocation_keep_texts(model, &noted);
     return noted;
 }
 
@@ -162,8 +162,8 @@ const struct warehouse *stocks_warehouse(const struct model *model, uint32_t num
 
 static int64_t free_of(const struct stock_record *now, struct part own)
 {
-    int64_t kept = now->reserved - own.held + now->backordered - own.waiting + now->safety_stock ;
-return greater(conditions_holdable(now) - kept, 0);
+    int64_t kept = now->reserved - own.held + now->backordered - own.waiting + now->safety_stock;
+    return greater(conditions_holdable(now) - kept, 0);
 }
 
 static bool is_sold(const struct stock *stock)
@@ -219,8 +219,9 @@ static enum ledger_verdict judge_source(const struct model *model,
                                                              : now->inspection;
     bool has_left = !is_unsellable && observations_saw_leave(model, command, line->sku,
                                                              line->warehouse, line->quantity);
-    enum ledger_verdict reason = line->quantity > *available && !has_left ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
-return is_unsellable ? reason : lots_allow_named(model, line, reason, *available);
+    enum ledger_verdict reason =
+        line->quantity > *available && !has_left ? LEDGER_INSUFFICIENT_STOCK : LEDGER_OK;
+    return is_unsellable ? reason : lots_allow_named(model, line, reason, *available);
 }
 
 /* Why the units can't go. Lines of one SKU fill the target one after the other, in the order of
@@ -286,7 +287,7 @@ static void transfer(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         struct departure departure = {0};
-struct bytes lots = NO_LOTS;
+        struct bytes lots = NO_LOTS;
         conditions_send(model, command, want, &departure, &lots);
         arrivals_arrive(model,
                         (struct booking){.sku = want->sku,
@@ -376,7 +377,7 @@ static void set_policy(struct model *model, const struct ledger_command *command
         state_note_quietly(model, stock, &wanted);
     }
     lots_set_policies(model, command);
-result->verdict = LEDGER_OK;
+    result->verdict = LEDGER_OK;
     rules_show_stock(model, command, result);
 }
 

@@ -269,7 +269,7 @@ static void a_script_is_a_test_case(void **state)
     (void)state;
     uint64_t commands = 0;
     for (uint64_t seed = 1; seed <= 55; seed++) {
-struct case_of_seed made = open_seed(seed <= 40 ? seed : FIRST_SEED_WITH_LOTS + seed, 300);
+        struct case_of_seed made = open_seed(seed <= 40 ? seed : FIRST_SEED_WITH_LOTS + seed, 300);
         struct sequence said = sayable(&made);
         struct buffer script = {0};
         struct fixture fixture;

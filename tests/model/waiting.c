@@ -173,7 +173,8 @@ static void give(struct model *model, const struct stock *stock, struct bytes or
 
 /* Of all who are first for one of the stocks, up to the last. */
 static const struct order *who_waits_longest_of_all(const struct model *model,
-                                                    const struct stock *last, const struct stock **its_stock)
+                                                    const struct stock *last,
+                                                    const struct stock **its_stock)
 {
     const struct order *first = NULL;
     const struct order_line *its = NULL;
@@ -184,7 +185,7 @@ static const struct order *who_waits_longest_of_all(const struct model *model,
         if (its == NULL || line->waits_index < its->waits_index ||
             (line->waits_index == its->waits_index && line->waits_sub < its->waits_sub)) {
             first = order;
-*its_stock = stock;
+            *its_stock = stock;
             its = line;
         }
     }
@@ -194,9 +195,9 @@ static const struct order *who_waits_longest_of_all(const struct model *model,
 /* The units may be in lots that the sweep has yet to block. */
 static bool has_fresh_units(struct model *model, const struct stock *stock, uint64_t *work)
 {
-lots_refresh(model, LEVEL_OF(stock), NULL);
-*work += units_for_them(stock) > 0 ? 0 : 4;
-return units_for_them(stock) > 0;
+    lots_refresh(model, LEVEL_OF(stock), NULL);
+    *work += units_for_them(stock) > 0 ? 0 : 4;
+    return units_for_them(stock) > 0;
 }
 
 /* An entry looks at so many stocks that have something, by SKU and warehouse. Who waits longest is
@@ -216,10 +217,10 @@ void waiting_serve(struct model *model)
     }
     while (work < room && next_stock(model, NULL) != NULL) {
         const struct stock *oldest = NULL;
-const struct order *order = who_waits_longest_of_all(model, last, &oldest);
-if (!has_fresh_units(model, oldest, &work)) {
-continue;
-}
+        const struct order *order = who_waits_longest_of_all(model, last, &oldest);
+        if (!has_fresh_units(model, oldest, &work)) {
+            continue;
+        }
         uint32_t count = state_order_now(order)->line_count;
         bool is_served = false;
         work += count / 16;
@@ -227,7 +228,8 @@ continue;
             const struct order_line line = state_order_now(order)->lines[i];
             const struct stock *stock = state_stock(model, line.sku, line.warehouse);
             if (line.backordered > 0 && units_for_them(stock) > 0 &&
-                compare_stocks(stock, last) <= 0 && has_fresh_units(model, stock, &work) && who_waits_longest(model, stock) == order) {
+                compare_stocks(stock, last) <= 0 && has_fresh_units(model, stock, &work) &&
+                who_waits_longest(model, stock) == order) {
                 give(model, stock, order->id);
                 work += 4;
                 is_served = true;

@@ -212,7 +212,8 @@ void checks_audit(struct checks *checks, size_t node, struct ledger_store record
     }
     free(audit);
     if (whole && index == checks->model_index && !checks->world->failed &&
-        !(model_compare_all(checks->model, ledger, &error) && model_compare_lots(checks->model, records, &error))) {
+        !(model_compare_all(checks->model, ledger, &error) &&
+          model_compare_lots(checks->model, records, &error))) {
         world_fail(checks->world, CHECK_MODEL, "n%zu has other records at %" PRIu64 ": %s",
                    node + 1, index, error.text);
     }

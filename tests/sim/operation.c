@@ -385,9 +385,9 @@ static void encode(struct operation *operation, struct request *request)
         lines += ledger_command_weight(&command);
     }
     operation->shelf_stat = flash_sale_stat(&request->commands[0]);
-if (operation->shelf_stat == STAT_COUNT) {
-operation->shelf_stat = grocery_stat(&request->commands[0]);
-}
+    if (operation->shelf_stat == STAT_COUNT) {
+        operation->shelf_stat = grocery_stat(&request->commands[0]);
+    }
     if (operation->shelf_stat == STAT_COUNT) {
         operation->shelf_stat = shelf_stat(&request->commands[0]);
     }

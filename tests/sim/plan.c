@@ -559,11 +559,11 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
         plan->has_flash_sale = true;
         break;
     case CLIMATE_LOTS:
-plan->has_erp = true;
-plan->has_lots = true;
-plan->entry_lines = UINT32_C(1) << 30; /* the model does not count the work for lots */
-break;
-case CLIMATE_HELD_UP:
+        plan->has_erp = true;
+        plan->has_lots = true;
+        plan->entry_lines = UINT32_C(1) << 30; /* the model does not count the work for lots */
+        break;
+    case CLIMATE_HELD_UP:
         bend_to_held_up(plan, random);
         break;
     case CLIMATE_SWARM:

@@ -347,9 +347,9 @@ static void draw_command(struct request *request, size_t place, enum request_kin
     if (plan->has_erp) {
         shelf_rewrite(request, place, random, origin);
     }
-if (plan->has_lots) {
-grocery_rewrite(request, place, random, origin);
-}
+    if (plan->has_lots) {
+        grocery_rewrite(request, place, random, origin);
+    }
     if (ledger_command_needs_request_id(command) || plan->held_up_permille != 0 ||
         sim_random_chance(random, 200)) {
         command->request_id = draw_request_id(request, place, random, origin);
@@ -366,9 +366,9 @@ grocery_rewrite(request, place, random, origin);
     if (plan->has_flash_sale) {
         flash_sale_add_options(request, place, random, origin);
     }
-if (plan->has_lots) {
-grocery_add_lots(request, place, random);
-}
+    if (plan->has_lots) {
+        grocery_add_lots(request, place, random);
+    }
 }
 
 static void draw_read(struct request *request, enum request_kind kind, struct random *random,

@@ -325,7 +325,7 @@ static void give_value(struct ledger_command *command, unsigned number)
     case FIELD_TEXT:
     case FIELD_PURCHASE_LIMITS:
     case FIELD_WAREHOUSES:
-case FIELD_LOTS:
+    case FIELD_LOTS:
         *(struct bytes *)value = bytes_of_string(field->name);
         return;
     case FIELD_WAREHOUSE:

@@ -337,7 +337,13 @@ static bool take_transfer_of_version_5(struct bytes value, struct error *error)
 static void records_of_version_5_refuse_damage(void **state)
 {
     (void)state;
-    const struct departure departure = {.first_ms = 5, .last_ms = 6, .unmatched = 2, .owed = 1, .owed_ms = 6, .owed_last = 1, .marked = 1};
+    const struct departure departure = {.first_ms = 5,
+                                        .last_ms = 6,
+                                        .unmatched = 2,
+                                        .owed = 1,
+                                        .owed_ms = 6,
+                                        .owed_last = 1,
+                                        .marked = 1};
     const struct stock_observed observed = {
         .time_ms = 3, .stale_ms = 2, .marks = {{.hidden = 4, .assumed = -1, .stated_ms = 3}}};
     struct buffer value = {0};

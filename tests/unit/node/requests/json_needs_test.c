@@ -36,7 +36,8 @@ static void absence_is_not_zero(void **state)
     assert_needed(&holdfast__v1__set_stock_request__descriptor,
                   "{\"sku\": \"A\", \"onHand\": 5, \"lots\": [{\"lot\": \"L1\"}]}",
                   "lots[0].quantity: this field is required; set it even if its value is 0");
-    assert_needed(&holdfast__v1__submit_count_request__descriptor, "{\"lots\": [{\"lot\": \"L1\"}]}",
+    assert_needed(&holdfast__v1__submit_count_request__descriptor,
+                  "{\"lots\": [{\"lot\": \"L1\"}]}",
                   "lots[0].quantity: this field is required; set it even if its value is 0");
 }
 

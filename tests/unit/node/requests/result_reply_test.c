@@ -185,7 +185,8 @@ static void a_full_result_is_read_as_it_was(void **state)
         .stock_warehouse = 2,
         .stock = {.on_hand = 9, .reserved = 4, .version = 2, .created_ms = START_MS},
     };
-    const struct lot_units units = {.lot = BYTES_LITERAL("L1"), .sku = BYTES_LITERAL("A"), .warehouse = 2, .quantity = -3};
+    const struct lot_units units = {
+        .lot = BYTES_LITERAL("L1"), .sku = BYTES_LITERAL("A"), .warehouse = 2, .quantity = -3};
     struct buffer lots = {0};
     lot_units_write(&lots, &units);
     result.lots = buffer_bytes(&lots);

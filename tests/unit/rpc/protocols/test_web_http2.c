@@ -169,19 +169,19 @@ static void stream_that_is_not_taken_is_broken_off(void **state)
 
 static void grpc_call_to_a_page_names_its_path(void **state)
 {
-(void)state;
-struct pair pair = open_pair(NULL, 0);
-struct peer_stream *stream = ask(&pair, (struct peer_request){.path = "/now"});
-assert_string_equal(peer_header(stream, "grpc-status"), "12");
-assert_non_null(strstr(peer_header(stream, "grpc-message"), "/now"));
-close_pair(&pair);
+    (void)state;
+    struct pair pair = open_pair(NULL, 0);
+    struct peer_stream *stream = ask(&pair, (struct peer_request){.path = "/now"});
+    assert_string_equal(peer_header(stream, "grpc-status"), "12");
+    assert_non_null(strstr(peer_header(stream, "grpc-message"), "/now"));
+    close_pair(&pair);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-cmocka_unit_test(grpc_call_to_a_page_names_its_path),
-cmocka_unit_test(json_and_grpc_share_a_connection),
+        cmocka_unit_test(grpc_call_to_a_page_names_its_path),
+        cmocka_unit_test(json_and_grpc_share_a_connection),
         cmocka_unit_test(refusals_have_bodies),
         cmocka_unit_test(stream_that_is_not_taken_is_broken_off),
     };

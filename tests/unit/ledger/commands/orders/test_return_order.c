@@ -4,13 +4,13 @@
 #include "fixture.h"
 
 static const struct fixture_case cases[] = {
-{"a failed delivery of a retired SKU can be held again",
-"set A 10 => OK 10/0 v1\n"
-"sell o A=4 => OK DEDUCTED\n"
-"retire A => OK 6/0 v2 retired\n"
-"return o hold-again=p => OK RETURNED\n"
-"stock A => 10/4 v3 retired\n"
-"deduct p => OK DEDUCTED\n"},
+    {"a failed delivery of a retired SKU can be held again",
+     "set A 10 => OK 10/0 v1\n"
+     "sell o A=4 => OK DEDUCTED\n"
+     "retire A => OK 6/0 v2 retired\n"
+     "return o hold-again=p => OK RETURNED\n"
+     "stock A => 10/4 v3 retired\n"
+     "deduct p => OK DEDUCTED\n"},
     {"before version 2 there is no such command", "version 1\n"
                                                   "set A 10 => OK 10/0 v1\n"
                                                   "reserve o A=4 => OK ACTIVE\n"
