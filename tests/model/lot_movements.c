@@ -175,17 +175,36 @@ static int64_t reassign(struct model *model, const struct booking *booking, stru
     return change - exempt - spent;
 }
 
-/* Marks that are removed without a name may have been those of any lot. */
-static void doubt_marks(struct model *model, const struct booking *booking, struct shelf *shelf)
+static bool unmarks_without_name(struct moved by, struct bytes lots)
 {
-    int64_t removed = -booking->by.damaged - booking->by.inspection;
+    int64_t removed = -by.damaged - by.inspection;
     struct lot_units change;
-    FOR_EACH_LOT (change, booking->by.lots) {
+    FOR_EACH_LOT (change, lots) {
         removed += change.is_assumed != 0 ? 0 : change.marked;
+    }
+    return removed > 0;
+}
+
+/* Marks that are removed without a name may have been those of any lot. */
+static void doubt_marks(struct model *model, const struct booking *booking, int64_t time_ms,
+                        struct shelf *shelf)
+{
+    const struct stock *stock = state_stock(model, booking->sku, booking->warehouse);
+    const struct moved by = booking->by;
+    bool doubts = unmarks_without_name(by, by.lots);
+    if (stock != NULL && time_ms < model->time_ms && by.damaged + by.inspection > 0 &&
+        by.lots.len != 0) {
+        uint32_t first = 0;
+        doubts = !observations_first_after(model, stock, time_ms, observations_here(model), &first);
+        for (uint32_t i = first; i < stock->changes.count && !doubts; i++) {
+            const struct history_record *row = &stock->changes.items[i].row;
+            doubts = !observations_corrects(row) &&
+                     unmarks_without_name(observations_change(row), row->lots);
+        }
     }
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
         struct lot *lot = &shelf->lots.items[i];
-        if (removed > 0 && lot->balance.marked > 0) {
+        if (doubts && lot->balance.marked > 0) {
             lot->balance.has_guessed_marks = 1;
             lots_store_balance(model, shelf->level, lot);
         }
@@ -234,7 +253,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
                         (struct lot_units){.lot = lot->id, .quantity = -ignored});
         }
     }
-    doubt_marks(model, booking, &shelf);
+    doubt_marks(model, booking, outcome->time_ms, &shelf);
     if (were_marks_seen(&shelf, booking, outcome)) {
         outcome->observed.lossy_lot_observations +=
             lots_forget_marks(model, shelf.level, model->considered_lots, -outcome->effect.marked);

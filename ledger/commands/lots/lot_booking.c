@@ -210,20 +210,24 @@ static int64_t limit_reassignment(struct ledger *ledger, const struct posting *p
 }
 
 /* A marked arrival in an assumed lot makes that lot's marks a guess. If marks are removed without
- * naming their lots, they may have come from any lot. */
-static void flag_guessed_marks(struct ledger *ledger, const struct posting *posting)
+ * naming their lots, they may have come from any lot, also from one whose marks are reported late.
+ */
+static void flag_guessed_marks(struct ledger *ledger, const struct posting *posting,
+                               const struct movement *movement)
 {
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
     struct lot_units change;
-    int64_t unnamed = STOCK_UNSELLABLE(&posting->change);
+    bool is_unnamed =
+        removes_unnamed_marks(posting->change, posting->lots) ||
+        (movement->is_late && STOCK_UNSELLABLE(&posting->change) > 0 && posting->lots.len != 0 &&
+         posting->stock->found &&
+         ledger_removed_unnamed_marks_since(ledger, posting->stock, movement->time_ms));
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
-        if (change.is_assumed == 0) {
-            unnamed -= change.marked;
-        } else if (change.marked != 0) {
+        if (change.is_assumed != 0 && change.marked != 0) {
             level_lots_get(ledger, lots, change.lot)->balance.has_guessed_marks = 1;
         }
     }
-    for (struct level_lot *lot = lots->first; lot != NULL && unnamed < 0; lot = lot->next) {
+    for (struct level_lot *lot = lots->first; lot != NULL && is_unnamed; lot = lot->next) {
         if (lot->balance.marked != 0) {
             lot->balance.has_guessed_marks = 1;
             lot->is_balance_changed = true;
@@ -287,7 +291,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         lot->balance = after;
         lot->is_balance_changed = true;
     }
-    flag_guessed_marks(ledger, posting);
+    flag_guessed_marks(ledger, posting, &plan->movement);
     if (are_marks_observed(&posting->stock->record, plan)) {
         level_lots_forget_marks(lots, -plan->effect.marked);
     }

@@ -51,6 +51,33 @@ struct lot_units later_change_of(struct later_movements *later, struct bytes lot
     return item != NULL ? *item : (struct lot_units){0};
 }
 
+bool removes_unnamed_marks(struct stock_quantities change, struct bytes lots)
+{
+    struct lot_units item;
+    int64_t unnamed = STOCK_UNSELLABLE(&change);
+    for (struct reader in = reader_of(lots); lot_units_next(&in, &item);) {
+        unnamed -= item.is_assumed == 0 ? item.marked : 0;
+    }
+    return unnamed < 0;
+}
+
+static bool names_removed_marks(void *context, const struct history_record *row)
+{
+    (void)context;
+    return !history_op_moves_units(row->op) || history_op_is_correction(row->op) ||
+           !removes_unnamed_marks(history_change(row), row->lots);
+}
+
+bool ledger_removed_unnamed_marks_since(struct ledger *ledger, const struct stock_slot *level,
+                                        int64_t time_ms)
+{
+    struct booked_stock booked;
+    return ledger_booked_at(ledger, level, time_ms, (struct row_link){0}, &booked) != NULL ||
+           (booked.next_row.index != 0 &&
+            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, names_removed_marks,
+                              NULL) != NULL);
+}
+
 int64_t lot_units_before(struct later_movements *later, const struct lot_balance *balance)
 {
     return clamp(balance->quantity - balance->deficit -

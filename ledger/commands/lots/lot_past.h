@@ -29,6 +29,12 @@ const char *ledger_load_later_movements(struct ledger *ledger, struct level_lots
                                         struct later_movements *later);
 struct lot_units later_change_of(struct later_movements *later, struct bytes lot);
 
+/* Returns whether a movement removes marks without naming their lots. */
+bool removes_unnamed_marks(struct stock_quantities change, struct bytes lots);
+/* Returns whether such a movement was booked after time_ms, or the history cannot rule it out. */
+bool ledger_removed_unnamed_marks_since(struct ledger *ledger, const struct stock_slot *level,
+                                        int64_t time_ms);
+
 /* These two return the units before the later movements, and at least 0. */
 int64_t lot_units_before(struct later_movements *later, const struct lot_balance *balance);
 int64_t lot_unmarked_before(struct later_movements *later, const struct lot_balance *balance);

@@ -77,6 +77,12 @@ static const struct fixture_case cases[] = {
               "mark A 2 from=damaged as=sellable => OK ...\n"
               "set A 10 lot=X:10 => OK ...\n"
               "sum A => 10/0 available=8 ...\n"},
+    {"marks stay if a removal without a lot was reported before them",
+     TWO_LOTS "mark A 2 as=damaged occurred=-30m => OK ...\n"
+              "mark A 2 from=damaged as=sellable => OK ...\n"
+              "mark A 2 as=damaged lot=X occurred=-20m => OK ...\n"
+              "set A 10 lot=Y:10 => OK ...\n"
+              "sum A => 10/0 available=8 ...\n"},
     {"late sales take the lots that went missing since the previous observation",
      TWO_LOTS "set A 40 lot=X:20 lot=Y:20 as-of=-50m => OK ...\n"
               "set A 30 lot=X:15 lot=Y:15 as-of=-10m => OK ...\n"
