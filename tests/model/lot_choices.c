@@ -12,14 +12,12 @@ static void require_names(struct model *model, const struct booking *booking, in
 }
 
 /* Gives the chosen units the signs of the movement. */
-static struct bytes as_changes(struct model *model, const struct moved *by, struct bytes chosen,
-                               struct bytes unmarked)
+static struct bytes as_changes(struct model *model, const struct moved *by, struct bytes chosen)
 {
     struct bytes changes = NO_LOTS;
     struct lot_units item;
     FOR_EACH_LOT (item, chosen) {
         item.marked = item.quantity * between(-1, by->damaged + by->inspection, 1);
-        item.marked *= lots_item(unmarked, item.lot).quantity == 0;
         item.quantity *= between(-1, by->on_hand, 1);
         lots_append(model, &changes, item);
     }
@@ -201,7 +199,7 @@ struct bytes lots_choose_leaving(struct model *model, const struct booking *book
         protect_marked_units(&picker);
     }
     lots_free(&picker.shelf);
-    return as_changes(model, by, picker.picked, NO_LOTS);
+    return as_changes(model, by, picker.picked);
 }
 
 /* ---- units that arrive ---- */
@@ -285,10 +283,10 @@ static void spend_allowance(struct model *model, const struct booking *booking, 
     }
 }
 
-/* Ticks off the named units. Sets *kept to the lots that get units in spite of their names, and
+/* Ticks off the named units. Moves some of them to the lots that were recorded, and
  * returns the blocked units that were renamed. */
 static int64_t tick_off_named(struct model *model, const struct booking *booking,
-                              const struct origin *origin, struct bytes *chosen, struct bytes *kept)
+                              const struct origin *origin, struct bytes *chosen)
 {
     struct bytes *line = booking->by.line_lots;
     struct bytes strangers = NO_LOTS;
@@ -315,13 +313,13 @@ static int64_t tick_off_named(struct model *model, const struct booking *booking
     if (renamed > maybe_guessed) {
         lots_refuse(model, (struct level){booking->sku, origin->warehouse}, LEDGER_LOT_CONFLICT);
     }
-    *kept = keeps_all ? good : NO_LOTS;
-    lots_add_all(model, kept, keeps_blocked ? blocked : NO_LOTS);
-    lots_add_all(model, kept, tick_off_all(model, booking, true, ALL_UNITS, &renamed));
-    lots_add_all(model, kept, tick_off_all(model, booking, false, ALL_UNITS, &renamed));
-    lots_split(model, &strangers, lots_quantity(*kept));
+    struct bytes kept = keeps_all ? good : NO_LOTS;
+    lots_add_all(model, &kept, keeps_blocked ? blocked : NO_LOTS);
+    lots_add_all(model, &kept, tick_off_all(model, booking, true, ALL_UNITS, &renamed));
+    lots_add_all(model, &kept, tick_off_all(model, booking, false, ALL_UNITS, &renamed));
+    lots_split(model, &strangers, lots_quantity(kept));
     lots_add_all(model, chosen, lots_negated(model, strangers));
-    FOR_EACH_LOT (item, *kept) {
+    FOR_EACH_LOT (item, kept) {
         item.is_assumed = 1;
         lots_add(model, chosen, item);
     }
@@ -329,7 +327,7 @@ static int64_t tick_off_named(struct model *model, const struct booking *booking
 }
 
 static void add_shipped_lots(struct model *model, const struct booking *booking,
-                             const struct origin *origin, struct bytes *chosen, struct bytes *kept)
+                             const struct origin *origin, struct bytes *chosen)
 {
     int64_t exchanged = exchangeable(model, booking, origin, chosen->len != 0);
     struct bytes *line = booking->by.line_lots;
@@ -339,7 +337,7 @@ static void add_shipped_lots(struct model *model, const struct booking *booking,
     FOR_EACH_LOT (item, *line) {
         is_certain = is_certain || item.quantity - item.arrived == origin->away;
     }
-    int64_t unblocked = tick_off_named(model, booking, origin, chosen, kept);
+    int64_t unblocked = tick_off_named(model, booking, origin, chosen);
     spend_allowance(model, booking, greater(exchanged, booking->command->discard ? 0 : unblocked));
 
     struct bytes carried = tick_off_all(model, booking, true, ALL_UNITS, &unnamed);
@@ -357,18 +355,17 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
     const struct level line = {booking->sku,
                                origin != NULL ? origin->warehouse : booking->warehouse};
     struct bytes chosen = NO_LOTS;
-    struct bytes kept = NO_LOTS;
     model->considered_lots = origin != NULL ? *origin->lots : NO_LOTS;
     if (command->kind != LEDGER_TRANSFER) {
         chosen = lots_take_named(model, command, line, LEVEL_OF(booking), booking->by.on_hand);
     }
     if (origin != NULL && booking->by.line_lots->len != 0) {
-        add_shipped_lots(model, booking, origin, &chosen, &kept);
+        add_shipped_lots(model, booking, origin, &chosen);
     }
     lots_limit_list(model, line, chosen);
     if (command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
         !command->discard) {
         require_names(model, booking, booking->by.on_hand - lots_quantity(chosen));
     }
-    return as_changes(model, &booking->by, chosen, kept);
+    return as_changes(model, &booking->by, chosen);
 }

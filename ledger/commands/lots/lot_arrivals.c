@@ -215,9 +215,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         }
         for (uint32_t i = 0; i < receiving.arriving.count; i++) {
             struct lot_units *item = &receiving.arriving.items[i];
-            /* The marked units of a kept lot are really in another one. */
-            bool is_kept = lot_list_find(&receiving.kept, item->lot) != NULL;
-            item->marked = quantities_have_marks(posting->change) && !is_kept ? item->quantity : 0;
+            item->marked = quantities_have_marks(posting->change) ? item->quantity : 0;
         }
         ledger_check_lot_list(ledger, source, &receiving.arriving);
         posting->lots = lot_list_encode(ledger, &receiving.arriving);

@@ -21,7 +21,7 @@ static const struct fixture_case cases[] = {
      TWO_LOTS "sell o A=5 => OK ...\n"
               "return o A=3 lot=Y => OK DEDUCTED {X=3?}\n"
               "return o lot=Y as=damaged => OK ...\n"
-              "lots A => X=10 Y=10\n"},
+              "lots A => X=10!2 Y=10\n"},
     {"a return is booked as named after an observation by lot",
      TWO_LOTS "sell o A=5 => OK ...\n"
               "wait 1m\n"
