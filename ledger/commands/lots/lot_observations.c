@@ -51,7 +51,7 @@ static int64_t blocked_then(struct measuring *measuring)
  * added to the reported total. */
 static int64_t plan_quantities(struct measuring *measuring, const struct ledger_command *command)
 {
-    const struct observation *observation = measuring->observation;
+    struct observation *observation = measuring->observation;
     struct level_lots *lots = measuring->lots;
     struct lot_units stated;
     int64_t reported_unassigned = observation->found;
@@ -78,7 +78,10 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
         expected_unassigned -= expected;
     }
     /* An unexpected rise of the unassigned units may be the omitted lots, without their names. */
-    return omitted - clamp(reported_unassigned - larger(expected_unassigned, 0), 0, omitted);
+    int64_t guessed = clamp(reported_unassigned - larger(expected_unassigned, 0), 0, omitted);
+    observation->guessed_units = guessed;
+    observation->guess_margin = reported_unassigned - expected_unassigned - guessed;
+    return omitted - guessed;
 }
 
 /* Finds the marked units that the stated lots no longer had. Stated marks take precedence. */
@@ -214,6 +217,9 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     }
     if ((observation->net_of & NET_OF_OMITTED_LOTS) == 0) {
         observed->lots_counted_ms = time_ms;
+    }
+    if (observation->guessed_units != 0) {
+        ledger_note_lots(ledger, LOT_NOTE_GUESSED);
     }
     level->record.has_lots = 1;
     ledger_save_lots(ledger, lots);

@@ -7,6 +7,7 @@
 
 #include <assert.h>
 
+#include "commands/lots/lot_guess.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/cutoffs.h"
@@ -76,6 +77,7 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
         signed_stock_restore_marks(&level, ledger_overlooked_units(ledger, posting, &plan),
                                    &plan.effect);
         int64_t left_out = ledger_plan_lots(ledger, posting, &plan);
+        left_out += lot_guess_revise(&level.observed, posting, &plan);
         level.quantity += left_out;
         plan.effect.quantity += left_out;
     }

@@ -124,6 +124,12 @@ struct stock_observed {
     /* Nonzero if an observation replaced a shortfall without being later than the previous one. For
      * debts, it counts as this much later than its time (commands/stock/departure.h). */
     int64_t debt_lead_ms;
+    /* The units that the observation at basis_ms reported without a lot, and that the ledger took
+     * for omitted blocked lots. Late arrivals after guess_since_ms withdraw that guess, except for
+     * their first guess_margin units. All three are 0 if there is no guess. */
+    int64_t guessed_units;
+    int64_t guess_margin;
+    int64_t guess_since_ms;
 };
 
 /* The data for limiting a stock level's unmatched units, which are units that moved without a

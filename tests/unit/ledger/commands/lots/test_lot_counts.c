@@ -8,6 +8,13 @@
     "set A 10 lot=NEW:5:20d lot=OLD:5:10d => OK ...\n"                                             \
     "wait 2h\n"
 
+/* The feed has 7 units without a lot, of which the ledger takes 5 for OLD. */
+#define GUESS                                                                                      \
+    TWO_LOTS "block A OLD => OK existed\n"                                                         \
+             "wait 90m\n"                                                                          \
+             "set A 12 lot=NEW:5 import=i => OK existed 12/0 ...\n"                                \
+             "wait 1m\n"
+
 static const struct fixture_case cases[] = {
     {"a feed without lots changes only the unassigned units, and cannot erase a recall",
      TWO_LOTS "block A OLD => OK existed\n"
@@ -73,6 +80,37 @@ static const struct fixture_case cases[] = {
      TWO_LOTS "block A OLD => OK existed\n"
               "set A 10 lot=NEW:5 => OK 10/0 ...\n"
               "lots A => NEW=5 OLD=5\n"},
+    {"late arrivals withdraw a guess as far as they explain the rise",
+     GUESS "adjust A +2 occurred=-1h => OK 12/0 ...\n"
+           "adjust A +3 occurred=-1h => OK 15/0 ...\n"
+           "adjust A +9 occurred=-1h => OK 17/0 ...\n"
+           "lots A => NEW=5 OLD=5 unassigned=7\n"},
+    {"other arrivals leave the guess alone",
+     GUESS "adjust A +7 occurred=-4h => OK 12/0 ...\n"
+           "adjust A +7 lot=NEW occurred=-1h => OK 12/0 ...\n"
+           "adjust A +7 occurred=-1s => OK 19/0 ...\n"
+           "adjust A +7 occurred=-1h => OK 24/0 ...\n"},
+    {"a repeated feed keeps the guess open", GUESS "set A 12 lot=NEW:5 => OK 12/0 ...\n"
+                                                   "adjust A +6 occurred=-1h => OK 16/0 ...\n"},
+    {"stating the lot ends the guess", GUESS "set A 12 lot=NEW:5 lot=OLD:5 => OK 12/0 ...\n"
+                                             "adjust A +7 occurred=-1h => OK 12/0 ...\n"},
+    {"a backdated sale and its return do not withdraw a guess",
+     GUESS "sell o A=7 occurred=-1h force => OK ...\n"
+           "return o A=7 occurred=-30m => OK ...\n"
+           "lots A => NEW=5 OLD=5 unassigned=2\n"},
+    {"the return of an offset sale withdraws a guess only within the allowance",
+     GUESS "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n"
+           "sell o A=7 occurred=-4h force till => OK ...\n"
+           "return o A=7 occurred=-1h till => OK ...\n"
+           "lots A => NEW=5 OLD=5 unassigned=3\n"},
+    {"an undo counts the arrival that withdrew a guess once",
+     GUESS "adjust A +6 occurred=-1h => OK 16/0 ...\n"
+           "undo i => OK restored=1 ...\n"
+           "lots A => NEW=5 OLD=5 unassigned=6\n"},
+    {"an undo names the stock level if a late arrival precedes the restored guess",
+     GUESS "set A 13 import=j => OK ...\n"
+           "adjust A +7 occurred=-1h => OK 13/0 ...\n"
+           "undo j => OK restored=0 skipped=1 ...\n"},
     {"an omitted lot keeps its units if it was blocked since as_of",
      TWO_LOTS "block A OLD => OK existed\n"
               "wait 2h\n"
