@@ -92,6 +92,20 @@ class Lots(CommandCase):
         self.assertEqual(self.lots(), {"L2": 9})
         self.do("lot list --all", "A L1 2045-03-31\nA L2 2045-04-30")
 
+    def test_a_trace_says_what_it_omits(self):
+        self.assertNotIn("warning", self.do("lot trace A L1", "without a lot are not traced"))
+        self.do("stock set X 0 --as-of 3h")
+        self.do("order sell o X=5 --force --occurred-at 1h")
+        self.do("stock adjust X +10 --lot A --reason X --occurred-at 2h")
+        self.do("lot trace X A", "OCCURRED", "unassigned is -5 in warehouse 1")
+
+    def test_a_guess_is_reported_and_withdrawn(self):
+        self.do("stock set X 10 --lot A --as-of 3h")
+        self.do("lot block X A")
+        self.do("stock set X 10 --by-lot", "the ledger guessed", "count the stock level by lot")
+        stock = self.read("stock adjust X +10 --reason X --occurred-at 1h")[0]["stock"]
+        self.assertEqual((stock["on_hand"], stock["available"]), (20, 10))
+
     def test_pins_end_with_the_hold(self):
         self.do("order reserve o1 A=2 --expires-after 31.03.2045", "PINNED\nA 1 L2 2")
         self.do("order reserve o2 A=3 --lot L2")

@@ -1,4 +1,6 @@
 /* lot_trace.c - `holdfast lot trace`: where the units of a lot came from, and where they went. */
+#include <inttypes.h>
+
 #include "cli/subcommand.h"
 #include "lot_options.h"
 #include "output/readable.h"
@@ -21,7 +23,7 @@ static hf_verdict fetch_rows(struct cli *cli, const char *token, void *page)
 }
 
 static const char *const headings[] = {
-    "TIME", ">WH", "OP", ">CHANGE", "?>MARKED", "+?ACTOR", "~ORDER, REASON", NULL};
+    "TIME", "?OCCURRED", ">WH", "OP", ">CHANGE", "?>MARKED", "+?ACTOR", "~ORDER, REASON", NULL};
 
 static void tabulate_row(struct table *table, const hf_v1_history_row *row,
                          const hf_v1_lot_units *units)
@@ -34,6 +36,8 @@ static void tabulate_row(struct table *table, const hf_v1_history_row *row,
     }
     has_assumed_rows = has_assumed_rows || units->assumed;
     table_text(table, readable_local_time(row->time_ms, time));
+    table_text(table,
+               row->occurred_at_ms != 0 ? readable_local_time(row->occurred_at_ms, time) : "");
     table_uint(table, row->warehouse);
     table_text(table, hf_history_op_name(row->op));
     /* A BLOCKED_SALE row repeats the units of its sale. */
@@ -70,6 +74,32 @@ static bool take_lot(struct cli *cli)
     return check_lot_id(cli, trace.lot);
 }
 
+/* Negative unassigned units have left some lot without appearing in its trace. */
+static void warn_about_untraced_units(struct cli *cli)
+{
+    struct pages pages = pages_of(cli, NULL);
+    while (pages_next(&pages)) {
+        const hf_v1_list_lot_stock_request query = {.size = sizeof query,
+                                                    .page_size = LIMIT_PAGE_ROWS,
+                                                    .page_token = pages.token,
+                                                    .sku = trace.sku,
+                                                    .warehouse = trace.warehouse};
+        hf_v1_list_lot_stock_response *page;
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_v1_list_lot_stock(cli->client, &query, &cli->reading.options, &page));
+        bool is_read = pages_accept(&pages, verdict, page);
+        for (size_t i = 0; is_read && i < page->count; i++) {
+            if (page->items[i]->quantity < 0) {
+                cli_note(
+                    cli,
+                    "warning: unassigned is %" PRId64 " in warehouse %" PRIu32
+                    ", so units of this lot may have left untraced; count the stock level by lot",
+                    page->items[i]->quantity, page->items[i]->warehouse);
+            }
+        }
+    }
+}
+
 static void run_trace(struct cli *cli)
 {
     char time[READABLE_BYTES];
@@ -83,6 +113,13 @@ static void run_trace(struct cli *cli)
         cli_note(cli, "changes up to %s may be missing, because they were purged",
                  readable_time(purged_until_ms, time));
     }
+    if (cli->exit_code == EXIT_CODE_DONE) {
+        cli_note(cli,
+                 "units that moved without a lot are not traced; to see all movements, run: "
+                 "holdfast stock history %s",
+                 trace.sku);
+        warn_about_untraced_units(cli);
+    }
 }
 
 const struct subcommand lot_trace_subcommand = {
@@ -93,7 +130,8 @@ const struct subcommand lot_trace_subcommand = {
         "Show where the units of a lot came from and which orders got them, by warehouse and "
         "oldest first. Exits with status 1 if the lot is not found.",
     .details = "The trace is complete only if every movement of the SKU named its true lot. A "
-               "shipment without --lot or --scan is listed under the lot that the ledger assumed.",
+               "shipment without --lot or --scan is listed under the lot that the ledger assumed, "
+               "if any. Units without a lot are not traced.",
     .examples = "holdfast lot trace milk L1\n",
     .options = OPTIONS(
         WAREHOUSE_OPTION("warehouse", &trace.warehouse, "Show only this warehouse (default: all)")),
