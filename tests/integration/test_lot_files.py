@@ -42,13 +42,27 @@ class Reading(LotCase):
             (MILK, {"MILK": 33, "MUG": 7}, "--sum-duplicates"),
             ("sku,lot,on_hand\nA,L1,4\n", {"A": 4}),
             ("sku,batch,expiry,on_hand\nB,L1,soon,4\n", {"B": 4}),
-            (HEADER + "C,L1,soon,4\n", {"C": 4}, "--as-of", "now", "--net-of", "confirmed"),
             ('{"sku":"D","on_hand":1}\n{"sku":"E","on_hand":2,"lot":"L1"}\n', {"D": 1, "E": 2}),
         ):
             self.assertIn("are not read; use --by-lot", self.assert_imports(content, levels, *options))
+        net = ("--as-of", "now", "--net-of", "confirmed")
+        messages = self.assert_imports(HEADER + "C,L1,soon,4\n", {"C": 4}, *net)
+        self.assertRegex(messages, "are not read; .* --by-lot without --net-of")
+        self.assert_stops(MILK, "--by-lot without --net-of", *net)
         self.assertNotIn("--by-lot", self.assert_imports(HEADER + "F,L1,soon,4\n", {"F": 4}, "--ignore", "lot"))
         self.assertTrue(self.holdfast("export", "stock").stdout.splitlines()[0].endswith(",shortfall,in_quotas"))
         self.assertTrue(self.holdfast("export", "transfers").stdout.endswith(",log_index,condition\n"))
+
+    def test_dates_without_lots_cause_a_warning(self):
+        content = "sku,expires,on_hand\nA,2020-01-20,4\n"
+        self.assertRegex(self.load(content), "warning: the expiry dates .* are not enforced")
+        self.assertNotIn("not enforced", self.load(content, "--ignore", "expires"))
+
+    def test_lots_can_follow_their_totals(self):
+        self.assertIn("with --overwrite", self.load(MILK, "--sum-duplicates"))
+        self.load(MILK, "--sum-duplicates", "--by-lot", status=REFUSED)
+        self.load(MILK, "--sum-duplicates", "--by-lot", "--overwrite")
+        self.assertEqual(self.lots(), MILK_LOTS)
 
     def test_options_request_lots(self):
         content = "sku,Batch No,Best before,qty\nMILK,L1,,4\nMILK,L1,2099-01-20,5\n"
@@ -124,6 +138,30 @@ class Updating(LotCase):
         changes = {each["lot"]: each["change"] for each in self.json_lines("undo", import_id)[0]["lots"]}
         self.assertEqual(changes, {"L1": -10, "L2": 10})
         self.assertEqual(self.lots(), MILK_LOTS | {"L1": 8})
+
+    def test_omitted_blocked_lots_are_reported(self):
+        self.do("lot block MILK L1")
+        self.assertNotIn("kept their units", self.load(SWAPPED, "--overwrite"))
+        self.assertIn("kept their units; if they are gone", self.load(HEADER + "MILK,L2,,19\n", "--overwrite"))
+        self.assertRegex(self.load(HEADER + "MILK,,,5\n", "--as-of", self.moment()), "kept their units.*guessed")
+
+    def test_a_misspelled_lot_refuses_its_stock_level(self):
+        self.do("stock set TEA 5 --lot 0012", "lot block TEA 0012")
+        content = HEADER + "TEA,12,,5\nMILK,l1,,10\nMUG,,,{}\n"
+        expected = {"refused": 2, "changed": 1}
+        self.assertEqual(self.agreed(content.format(8), "--overwrite", status=REFUSED), expected)
+        self.assertEqual(self.apply(content.format(9), "--complete", status=REFUSED), expected)
+        refusal = self.load(HEADER + "TEA,12,,5\n", "--overwrite", status=REFUSED)
+        self.assertIn("has lot 0012, but the file has 12", refusal)
+        self.assertEqual((self.lots(), self.lots(sku="TEA")), (MILK_LOTS, {"0012": 5}))
+        self.assertEqual(self.apply(HEADER + "TEA,12,,5\nTEA,0012,,0\n"), {"changed": 1})
+
+    def test_an_undo_warns_of_the_lots_that_it_leaves(self):
+        import_id = self.summary(SWAPPED.replace(",7", ",8"), "--overwrite")["import_id"]
+        self.do("stock set MILK 34", "stock set MUG 9")
+        messages = self.holdfast("undo", import_id).stderr
+        self.assertIn("lots of MILK in warehouse 1 may still be those of the import; count it by lot", messages)
+        self.assertNotIn("lots of MUG", messages)
 
     def test_a_conflicting_date_refuses_its_stock_level(self):
         content = "sku,warehouse,lot,expires,on_hand\nMILK,1,L1,2099-01-21,1\nMILK,2,L1,,1\nMUG,1,,,8\n"

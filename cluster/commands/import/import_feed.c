@@ -18,6 +18,7 @@
 #include "lot_records.h"
 #include "missing_levels.h"
 #include "output/readable.h"
+#include "predict_lots.h"
 
 /* ---- sending ---- */
 
@@ -103,6 +104,7 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
     }
     add_removed_marks(&feed->removed_marks, attempt.reply->removed_marks);
     note_removed_marks(FEED_LEVEL(feed, notes, attempt.item), attempt.reply->removed_marks);
+    note_kept_lots(FEED_LEVEL(feed, notes, attempt.item), attempt.reply);
     note_lots_exceed_total(FEED_LEVEL(feed, notes, attempt.item), stock);
     if (!result->replayed && stock->shortfall > 0) {
         FEED_NOTE(feed, notes, attempt.item,
@@ -152,6 +154,30 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     return true;
 }
 
+static bool check_lots(void *user, size_t first, const hf_stock_list *levels)
+{
+    struct feed *feed = user;
+    for (size_t i = 0; i < levels->count; i++) {
+        bool exists = levels->items[i].verdict == HF_OK;
+        struct lot_prediction lots;
+        if (!predict_lots(feed->import, feed->list, first + i,
+                          exists ? hf_stock_message_at(levels, i) : NULL, &lots)) {
+            return false;
+        }
+        check_omitted_lots(FEED_LEVEL(feed, refused, first + i), &lots);
+        if (lots.misspelled[0] != '\0') {
+            feed->outcomes[first + i] = FEED_REFUSED;
+        }
+    }
+    return true;
+}
+
+static bool is_skipped(void *user, size_t item)
+{
+    const struct feed *feed = user;
+    return stock_list_row(feed->list, feed->first_unsent + item)->has_misspelled_lot;
+}
+
 /* Sends the unsent rows before `end`. */
 static bool send_rows(struct feed *feed, size_t end)
 {
@@ -164,6 +190,7 @@ static bool send_rows(struct feed *feed, size_t end)
         .needs_replies = true,
         .has_final_ids = true,
         .user = feed,
+        .is_skipped = is_skipped,
         .make = make,
         .handle_result = handle_result,
     };
@@ -194,6 +221,10 @@ static void allocate_outcomes(struct feed *feed)
  * for a new stock level would then be stale if it has an earlier time of its own. */
 static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
 {
+    if (feed->list->lots.columns.is_by_lot &&
+        !stock_list_look_up(feed->list, feed->import->cli, NULL, check_lots, feed)) {
+        return false;
+    }
     if (is_complete) {
         if (!send_rows(feed, lines) ||
             !missing_levels_complete(feed->import, feed->list, feed->id)) {

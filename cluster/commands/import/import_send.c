@@ -101,6 +101,10 @@ static bool fill_call(struct slot *slot)
     struct attempt attempt;
     slot->count = 0;
     while (slot->count < SENDING_CALL_COMMANDS && next_attempt(slot->run, &attempt)) {
+        if (sending->is_skipped != NULL && sending->is_skipped(sending->user, attempt.item)) {
+            slot->run->finished_items++;
+            continue;
+        }
         hf_request *request = &slot->requests[slot->count];
         *request = (hf_request)HF_REQUEST(HF_SET_STOCK);
         attempt.lots = &slot->lots[slot->count];

@@ -42,6 +42,8 @@ struct sending {
     bool is_probe;
     bool is_optional; /* if true, sending ends without an error if the user lacks permission */
     void *user;
+    /* Returns true if the item must not be sent. May be NULL. */
+    bool (*is_skipped)(void *user, size_t item);
     /* Builds the item's command, except for the request id, and returns the hash from which the id
      * is derived. The command's strings and lines must stay valid until sending_run returns. */
     struct hash128 (*make)(void *user, struct attempt attempt, hf_request *request);

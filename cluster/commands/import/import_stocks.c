@@ -198,6 +198,12 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
 }
 
+static bool is_skipped(void *user, size_t item)
+{
+    const struct stocks_import *run = user;
+    return stock_list_row(&run->list, item)->has_misspelled_lot;
+}
+
 static enum outcome outcome_of(const hf_result *result)
 {
     const hf_stock *stock = result->stock;
@@ -302,6 +308,7 @@ static bool handle_applied(struct stocks_import *run, struct attempt attempt,
         add_removed_marks(&run->removed_marks, attempt.reply->removed_marks);
         note_removed_marks(LEVEL(run, &run->changes, attempt.item), attempt.reply->removed_marks);
         note_lots_exceed_total(LEVEL(run, &run->changes, attempt.item), attempt.reply->stock);
+        note_kept_lots(LEVEL(run, &run->changes, attempt.item), attempt.reply);
     }
     return finish_stock(run, attempt, outcome);
 }
@@ -510,8 +517,8 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     return good;
 }
 
-/* Sets has_other_lots in each row. Returns a prediction for each, which the caller frees, or NULL
- * after reporting a failed call. */
+/* Sets the flags about lots in each row. Returns a prediction for each, which the caller frees, or
+ * NULL after reporting a failed call. */
 static struct lot_prediction *compare_lots(struct stocks_import *run, size_t first,
                                            const hf_stock_list *levels)
 {
@@ -523,6 +530,7 @@ static struct lot_prediction *compare_lots(struct stocks_import *run, size_t fir
             free(lots);
             return NULL;
         }
+        check_omitted_lots(LEVEL(run, &run->refused, first + i), &lots[i]);
         if (lots[i].differs) {
             stock_list_row(&run->list, first + i)->has_other_lots = true;
         }
@@ -544,6 +552,9 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
     struct lot_prediction *lots = compare_lots(run, first, levels);
     bool good = lots != NULL && probe_differences(run, first, levels);
     for (size_t i = 0; good && i < levels->count; i++) {
+        if (is_skipped(run, first + i)) {
+            continue;
+        }
         if (run->was_applied[first + i]) {
             run->unchanged++;
         } else {
@@ -621,6 +632,7 @@ static bool send_rows(struct stocks_import *run)
         .import_id = run->id,
         .needs_replies = has_side_effects,
         .user = run,
+        .is_skipped = is_skipped,
         .make = make,
         .handle_result = handle_result,
     };

@@ -70,6 +70,31 @@ void note_predicted_limit(struct noted_level level, const struct ledger_rules *r
          prediction->size, rules->largest_adjustment);
 }
 
+void check_omitted_lots(struct noted_level level, const struct lot_prediction *lots)
+{
+    if (lots->omits_blocked_lots) {
+        stock_list_row(level.list, level.row)->omits_blocked_lots = true;
+    }
+    if (lots->misspelled[0] != '\0') {
+        stock_list_row(level.list, level.row)->has_misspelled_lot = true;
+        NOTE(level,
+             "has lot %s, but the file has %s instead; correct the name, which a spreadsheet may "
+             "have changed. If they are different lots, list both, even with 0 units",
+             lots->resembled, lots->misspelled);
+    }
+}
+
+void note_kept_lots(struct noted_level level, const hf_v1_command_result *result)
+{
+    if (result->replayed || !stock_list_row(level.list, level.row)->omits_blocked_lots) {
+        return;
+    }
+    /* Only the message, from ledger/commands/lots/named_lots.c, reveals a guess. */
+    bool has_guessed = strstr(result->message, "guessed") != NULL;
+    NOTE(level, "has blocked lots that the file omits, and they have kept their units; %s",
+         has_guessed ? result->message : "if they are gone, list them with 0 units");
+}
+
 void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock)
 {
     if (stock != NULL && stock->unassigned < 0) {

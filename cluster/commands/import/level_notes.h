@@ -34,6 +34,10 @@ void note_removed_marks(struct noted_level level, int64_t units);
 /* Prints a warning if the import removed marks. `advice` ends the message. */
 void warn_of_removed_marks(const struct import *import, int64_t units, const char *advice);
 
+/* Sets omits_blocked_lots and has_misspelled_lot in the row. For the latter, adds a refusal. */
+void check_omitted_lots(struct noted_level level, const struct lot_prediction *lots);
+/* Adds a warning if a row that was just applied has omits_blocked_lots. */
+void note_kept_lots(struct noted_level level, const hf_v1_command_result *result);
 /* Adds a note if the level's lots add up to more than on_hand. `stock` may be NULL. */
 void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock);
 

@@ -40,6 +40,7 @@ enum lot_column {
 struct lot_columns {
     bool is_by_lot;
     bool has_unread_lots;  /* the file has a lot column, but is not read by lot */
+    bool has_unread_dates; /* the same for a column of expiry dates */
     size_t first;          /* the index of LOT_COLUMN_ID in the layout */
     uint64_t name_changes; /* private */
 };
@@ -73,6 +74,8 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
 /* Updates has_unread_lots for the current row, because JSON objects may differ in their members. */
 void lot_columns_watch(struct lot_columns *columns, const struct import *import,
                        const struct table_file *file);
+/* Returns how to have a file read by lot, given the other options. */
+const char *lot_columns_advice(const struct import *import);
 /* Prints that the file is read by lot, or warns that its lots are not read. */
 void lot_columns_report(const struct lot_columns *columns, const struct import *import);
 

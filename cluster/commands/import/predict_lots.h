@@ -6,8 +6,8 @@
 #include "stock_list.h"
 
 /* `stock` is NULL if the stock level does not exist. The result is zeroed unless the list is by
- * lot. Outside a dry run, only `differs` is reliable, which saves a read for each new lot. Returns
- * false after reporting a failed call. */
+ * lot. Outside a dry run, `blocked` and `conflict` are unreliable, which saves a read for each new
+ * lot. Returns false after reporting a failed call. */
 bool predict_lots(const struct import *import, const struct stock_list *list, size_t row,
                   const hf_v1_stock *stock, struct lot_prediction *prediction);
 

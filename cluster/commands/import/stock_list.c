@@ -285,9 +285,9 @@ static bool refuse_duplicate(const struct reader *reader, uint64_t first_line, s
     return error_set(
         error,
         "is a duplicate of line %" PRIu64 "; keep only one row, or use --sum-duplicates if the "
-        "rows are for different lots or shelves%s%s",
+        "rows are for different lots or shelves%s%s%s",
         first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "",
-        has_lots ? "; to keep the lots, use --by-lot" : "");
+        has_lots ? "; " : "", has_lots ? lot_columns_advice(reader->import) : "");
 }
 
 /* Merges a value that duplicate rows must agree on, such as a version. A negative value means

@@ -19,10 +19,12 @@ struct stock_row {
     int64_t inspection;
     int64_t exported_shortfall;
     bool retired;
-    bool lacks_quantity; /* only with import->edits_catalog; on_hand is then 0 */
-    bool is_created;     /* true if this import, or an earlier run of it, created the level */
-    bool has_other_lots; /* true if the level's lots differed from the row's before the import */
-    uint32_t lots;       /* the row's group in stock_list.lots */
+    bool lacks_quantity;     /* only with import->edits_catalog; on_hand is then 0 */
+    bool is_created;         /* true if this import, or an earlier run of it, created the level */
+    bool has_other_lots : 1; /* the level's lots differed from the row's before the import */
+    bool omits_blocked_lots : 1;
+    bool has_misspelled_lot : 1; /* the row is refused without being sent */
+    uint32_t lots;               /* the row's group in stock_list.lots */
 };
 
 #endif

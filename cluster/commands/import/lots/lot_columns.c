@@ -86,6 +86,8 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
     }
     if (!columns.is_by_lot) {
         columns.has_unread_lots = table_file_column_name(file, columns.first) != NULL;
+        columns.has_unread_dates =
+            table_file_column_name(file, columns.first + LOT_COLUMN_EXPIRES) != NULL;
         for (size_t i = 0; i < LOT_COLUMNS; i++) {
             table_file_move(file, columns.first + i, TABLE_NO_CELL);
         }
@@ -109,15 +111,28 @@ void lot_columns_watch(struct lot_columns *columns, const struct import *import,
     }
 }
 
+const char *lot_columns_advice(const struct import *import)
+{
+    return is_net(import) ? "to keep the lots, list all their units, and use --by-lot without "
+                            "--net-of or --held"
+                          : "to keep the lots, use --by-lot";
+}
+
 void lot_columns_report(const struct lot_columns *columns, const struct import *import)
 {
     if (columns->is_by_lot) {
         cli_note(import->cli, "%s is read by lot, and a row without a lot has unassigned units",
                  import->name);
     } else if (columns->has_unread_lots) {
+        cli_note(import->cli, "warning: the lots in %s are not read; %s, or --ignore their column",
+                 import->name,
+                 is_net(import) ? lot_columns_advice(import)
+                                : "use --by-lot to read them (with --overwrite, if a stock list "
+                                  "has already set the totals)");
+    } else if (columns->has_unread_dates) {
         cli_note(import->cli,
-                 "warning: the lots in %s are not read; use --by-lot to read them, or --ignore "
-                 "their column",
+                 "warning: the expiry dates in %s are not enforced without a lot column, so "
+                 "expired units can be sold; add one, or --ignore the column of dates",
                  import->name);
     }
 }

@@ -58,6 +58,10 @@ static enum feed_outcome predict_row(struct prediction *run, size_t item, const 
                                             row->inspection, feed->import->net, lots};
     const struct level_prediction level =
         predict_level(&feed->rules, stock != NULL ? stock : &no_stock, &observed);
+    check_omitted_lots(FEED_LEVEL(feed, refused, item), lots);
+    if (lots->misspelled[0] != '\0') {
+        return FEED_REFUSED;
+    }
     if (level.verdict == HF_COUNT_STALE) {
         run->has_stale_rows = true;
         FEED_NOTE(feed, notes, item, "is skipped: COUNT_STALE: it has a newer observation");

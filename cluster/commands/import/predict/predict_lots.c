@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "commands/import/lots/lot_reads.h"
 
@@ -85,6 +86,35 @@ static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *s
     return true;
 }
 
+static bool is_stated(const struct comparison *comparison, const char *lot)
+{
+    for (size_t i = 0; i < comparison->stated.lots_count; i++) {
+        if (strcmp(comparison->stated.lots[i].lot, lot) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *skip_zeros(const char *lot)
+{
+    return lot + strspn(lot, "0");
+}
+
+/* A spreadsheet turns 0012 into 12. Under that name, the units would escape a recall. */
+static void check_spelling(struct comparison *comparison, const char *new_lot)
+{
+    struct lot_prediction *prediction = comparison->prediction;
+    for (size_t i = 0; i < comparison->present->count; i++) {
+        const char *known = comparison->present->items[i]->lot;
+        if (known[0] != '\0' && strcasecmp(skip_zeros(known), skip_zeros(new_lot)) == 0 &&
+            !is_stated(comparison, known)) {
+            snprintf(prediction->misspelled, sizeof prediction->misspelled, "%s", new_lot);
+            snprintf(prediction->resembled, sizeof prediction->resembled, "%s", known);
+        }
+    }
+}
+
 static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot *stated)
 {
     for (size_t i = 0; i < comparison->present->count; i++) {
@@ -95,17 +125,8 @@ static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot
             return true;
         }
     }
+    check_spelling(comparison, stated->lot);
     return compare_new_lot(comparison, stated);
-}
-
-static bool is_stated(const struct comparison *comparison, const char *lot)
-{
-    for (size_t i = 0; i < comparison->stated.lots_count; i++) {
-        if (strcmp(comparison->stated.lots[i].lot, lot) == 0) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static void compare_omitted_lots(struct comparison *comparison, int64_t stated_unassigned)
@@ -119,6 +140,7 @@ static void compare_omitted_lots(struct comparison *comparison, int64_t stated_u
             kept += quantity;
         }
     }
+    comparison->prediction->omits_blocked_lots = kept > 0;
     /* If the unassigned units rise, the ledger assumes that the file lists the omitted blocked
      * units there, and does not add them a second time. */
     int64_t unassigned = comparison->stock->unassigned;

@@ -24,6 +24,10 @@ struct lot_prediction {
     int64_t blocked; /* the blocked units afterwards */
     char change[LOT_NOTE_BYTES];   /* describes largest_change */
     char conflict[LOT_NOTE_BYTES]; /* describes a date that differs; otherwise empty */
+    bool omits_blocked_lots;
+    /* A new lot and an omitted one that differ only in case or leading zeros; otherwise empty. */
+    char misspelled[LIMIT_LOT_BYTES + 1];
+    char resembled[LIMIT_LOT_BYTES + 1];
 };
 
 struct observed_level {

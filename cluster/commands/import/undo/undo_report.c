@@ -83,6 +83,23 @@ static void list_warning(struct undo_report *report, const hf_v1_failed_line *li
     json_object_end(&json);
 }
 
+/* A later quantity without lots leaves the lots as the import set them. */
+static void warn_about_lots_left(struct cli *cli, const hf_v1_failed_line *line, const char *level)
+{
+    const hf_v1_get_stock_request query = {
+        .size = sizeof query, .sku = line->sku, .warehouse = line->warehouse};
+    hf_v1_get_stock_response *reply;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_stock(cli->client, &query, NULL, &reply));
+    if (verdict != HF_OK) {
+        cli_note(cli, "cannot read %s (%s); if it has lots, count it by lot", level,
+                 hf_verdict_name(verdict));
+    } else if (reply->stock->has_lots) {
+        cli_note(cli, "warning: the lots of %s may still be those of the import; count it by lot",
+                 level);
+    }
+    hf_free(reply);
+}
+
 static void print_warning(const struct undo_report *report, const hf_v1_failed_line *line,
                           bool is_corrected, bool has_lots)
 {
@@ -120,6 +137,9 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
             report->has_displaced_reports
                 ? ", or lacks a reported quantity that was lost because of the import; check it"
                 : "");
+    }
+    if (line->reason != HF_INSUFFICIENT_STOCK && !has_lots && !is_corrected) {
+        warn_about_lots_left(cli, line, level);
     }
     buffer_free(&name);
 }
