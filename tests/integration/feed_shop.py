@@ -7,7 +7,6 @@ import datetime
 import json
 import os
 import random
-import subprocess
 import threading
 import time
 from collections.abc import Iterator
@@ -85,17 +84,15 @@ class Shop:
     def run(self, *arguments: object) -> tuple[dict[str, object], dict[str, float]]:
         """Runs a command, and returns its summary and its cost."""
         begun, node_before, orders_before = time.monotonic(), self.node_seconds(), self.orders
-        with (self.directory / "messages").open("w") as messages:
+        with (self.directory / "messages").open("w") as messages, (self.directory / "output").open("w") as output:
             command = [HOLDFAST, *arguments, "-o", "json", "--endpoints", self.cluster.endpoints]
-            process = harness.spawn(command, stdout=subprocess.PIPE, stderr=messages)
+            process = harness.spawn(command, stdout=output, stderr=messages)
         # The peak that wait4 reports would include this process's memory, from before the exec.
         memory = 0.0
         while (ended := os.wait4(process.pid, os.WNOHANG))[0] == 0:
             memory = peak_mib(process.pid) or memory
             time.sleep(0.01)
         process.returncode = os.waitstatus_to_exitcode(ended[1])
-        with process.stdout:
-            output = process.stdout.read()
         if process.returncode != 0:
             raise AssertionError((self.directory / "messages").read_text())
         cost = {
@@ -105,7 +102,7 @@ class Shop:
             "peak MiB, node": peak_mib(self.cluster.leader().process.pid),
             "orders meanwhile": self.orders - orders_before,
         }
-        return json.loads(output), cost
+        return json.loads((self.directory / "output").read_text()), cost
 
     def write(self, quantities: Iterator[int]) -> Path:
         """Writes a stock list."""
