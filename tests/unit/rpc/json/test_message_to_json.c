@@ -36,13 +36,13 @@ static void each_key_is_written(void **state)
 {
     (void)state;
     Holdfast__V1__CommandResult result = HOLDFAST__V1__COMMAND_RESULT__INIT;
-    assert_packed_as(
-        &result.base,
-        "{\"verdict\":\"VERDICT_UNSPECIFIED\",\"replayed\":false,\"message\":\"\","
-        "\"logIndex\":0,\"logPosition\":0,\"orderState\":\"STATE_UNSPECIFIED\","
-        "\"existed\":false,\"failedLines\":[],\"placedLines\":[],"
-        "\"backorderedLines\":[],\"adjustment\":0,\"correction\":0,"
-        "\"correctedLines\":[],\"nextSku\":\"\",\"nextWarehouse\":0,\"removedMarks\":0}");
+    assert_packed_as(&result.base,
+                     "{\"verdict\":\"VERDICT_UNSPECIFIED\",\"replayed\":false,\"message\":\"\","
+                     "\"logIndex\":0,\"logPosition\":0,\"orderState\":\"STATE_UNSPECIFIED\","
+                     "\"existed\":false,\"failedLines\":[],\"placedLines\":[],"
+                     "\"backorderedLines\":[],\"adjustment\":0,\"correction\":0,"
+                     "\"correctedLines\":[],\"nextSku\":\"\",\"nextWarehouse\":0,\"removedMarks\":"
+                     "0,\"lots\":[]}");
     Google__Protobuf__Timestamp expires_at = GOOGLE__PROTOBUF__TIMESTAMP__INIT;
     Holdfast__V1__FailedLine line = HOLDFAST__V1__FAILED_LINE__INIT;
     Holdfast__V1__FailedLine *lines[] = {&line, &line};
@@ -68,7 +68,8 @@ static void each_key_is_written(void **state)
         "\"orderState\":\"STATE_UNSPECIFIED\",\"existed\":false,"
         "\"expiresAt\":\"2026-12-23T10:00:00.005Z\",\"failedLines\":[" LINE "," LINE
         "],\"placedLines\":[],\"backorderedLines\":[],\"adjustment\":0,\"correction\":0,"
-        "\"correctedLines\":[],\"nextSku\":\"\",\"nextWarehouse\":0,\"removedMarks\":0}");
+        "\"correctedLines\":[],\"nextSku\":\"\",\"nextWarehouse\":0,\"removedMarks\":0,\"lots\":[]"
+        "}");
 }
 
 static void messages_without_fields(void **state)
@@ -117,7 +118,7 @@ static void fields_in_any_order(void **state)
                    "\"requestId\":\"\",\"actor\":\"\",\"reason\":\"\",\"remark\":\"\","
                    "\"traceId\":\"\",\"resent\":false,\"force\":false,\"channel\":\"\","
                    "\"purchaseLimits\":[],\"fill\":\"FILL_ALL\",\"pool\":\"\",\"near\":\"\","
-                   "\"metadata\":\"\"}}");
+                   "\"metadata\":\"\",\"lots\":[],\"expiresAfter\":\"\"}}");
 }
 
 static void lists_may_be_packed_or_not(void **state)
