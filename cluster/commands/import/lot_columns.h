@@ -5,7 +5,7 @@
 #ifndef CLUSTER_LOT_COLUMNS_H
 #define CLUSTER_LOT_COLUMNS_H
 
-#include "cli/expiry_date.h"
+#include "commands/lots/dates/expiry_date.h"
 #include "import.h"
 
 #define IMPORT_LOTS_VERSION 5

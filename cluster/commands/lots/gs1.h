@@ -9,7 +9,7 @@
 #ifndef CLUSTER_GS1_H
 #define CLUSTER_GS1_H
 
-#include "cli/expiry_date.h"
+#include "commands/lots/dates/expiry_date.h"
 
 #define GS1_GTIN_DIGITS 14
 #define GS1_LOT_BYTES   20

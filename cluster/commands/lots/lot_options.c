@@ -1,10 +1,10 @@
 /* lot_options.c - see lot_options.h. */
 #include "lot_options.h"
 
-#include "cli/expiry_date.h"
 #include "cli/kept_text.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
+#include "commands/lots/dates/expiry_date.h"
 #include "scan.h"
 
 /* Enough for a SKU, a lot, a quantity and the name of a warehouse. */

@@ -13,12 +13,12 @@
 #include <stdlib.h>
 
 #include "base/quantities.h"
-#include "feed.h"
-#include "import_send.h"
-#include "lot_records.h"
-#include "missing_levels.h"
+#include "commands/import/feed.h"
+#include "commands/import/import_send.h"
+#include "commands/import/lot_records.h"
+#include "commands/import/missing_levels.h"
+#include "commands/import/predict_lots.h"
 #include "output/readable.h"
-#include "predict_lots.h"
 
 /* ---- sending ---- */
 

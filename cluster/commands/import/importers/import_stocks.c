@@ -15,12 +15,12 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "import_id.h"
-#include "import_send.h"
-#include "level_notes.h"
-#include "lot_records.h"
+#include "commands/import/import_id.h"
+#include "commands/import/import_send.h"
+#include "commands/import/level_notes.h"
+#include "commands/import/lot_records.h"
+#include "commands/import/predict_lots.h"
 #include "output/readable.h"
-#include "predict_lots.h"
 
 /* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */
 enum __attribute__((packed)) outcome {

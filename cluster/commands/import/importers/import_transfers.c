@@ -10,11 +10,11 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "commands/import/import.h"
+#include "commands/import/lot_rows.h"
 #include "commands/import/restore.h"
 #include "files/cell.h"
 #include "files/cell_time.h"
-#include "import.h"
-#include "lot_rows.h"
 #include "output/summary.h"
 
 enum column {

@@ -14,9 +14,9 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "commands/import/import.h"
 #include "files/cell.h"
 #include "files/id_table.h"
-#include "import.h"
 #include "output/summary.h"
 
 enum column {

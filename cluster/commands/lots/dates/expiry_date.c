@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "cli/moment.h"
 #include "files/cell_time.h"
-#include "moment.h"
 
 #define MAX_TEXT_BYTES 40
 #define FIRST_YEAR     1970

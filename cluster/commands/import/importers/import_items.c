@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 #include "cli/pages.h"
+#include "commands/import/import_send.h"
+#include "commands/import/item_list.h"
 #include "commands/import/rules/ledger_rules.h"
-#include "import_send.h"
-#include "item_list.h"
 #include "output/readable.h"
 #include "output/summary.h"
 

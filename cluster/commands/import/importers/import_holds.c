@@ -8,7 +8,7 @@
  * The exit status is 1 if an order lacks stock or already exists with different lines. It is 2 if
  * the file is invalid, and 3 or 4 if the cluster does not answer.
  */
-#include "import_holds.h"
+#include "commands/import/import_holds.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -17,8 +17,8 @@
 
 #include "base/amount.h"
 #include "base/limits.h"
+#include "commands/import/import_send.h"
 #include "commands/orders/hold_terms.h"
-#include "import_send.h"
 #include "output/readable.h"
 #include "output/summary.h"
 #include "output/table.h"
