@@ -48,7 +48,6 @@ ledger_sources = files(
   'commands/lots/lot_commands.c',
   'commands/lots/lot_dates.c',
   'commands/lots/lot_departures.c',
-  'commands/lots/lot_guess.c',
   'commands/lots/lot_list.c',
   'commands/lots/lot_observations.c',
   'commands/lots/lot_past.c',

@@ -20,7 +20,6 @@ static void convert_observed(const struct time_record *times, conversion convert
     observed->shortfall_ms = convert(times, observed->shortfall_ms);
     observed->orders_until_ms = convert(times, observed->orders_until_ms);
     observed->lots_ms = convert(times, observed->lots_ms);
-    observed->guess_since_ms = convert(times, observed->guess_since_ms);
     observed->lots_counted_ms = convert(times, observed->lots_counted_ms);
     observed->lots_booked_ms = convert(times, observed->lots_booked_ms);
     observed->stale_ms = convert(times, observed->stale_ms);

@@ -99,11 +99,13 @@ class Lots(CommandCase):
         self.do("stock adjust X +10 --lot A --reason X --occurred-at 2h")
         self.do("lot trace X A", "OCCURRED", "unassigned is -5 in warehouse 1")
 
-    def test_a_guess_is_reported_and_withdrawn(self):
+    def test_units_without_a_lot_include_an_omitted_blocked_lot(self):
         self.do("stock set X 10 --lot A --as-of 3h")
         self.do("lot block X A")
-        self.do("stock set X 10 --by-lot", "the ledger guessed", "count the stock level by lot")
+        self.do("stock set X 10 --by-lot", "read as including the omitted blocked lots", "list those lots")
         stock = self.read("stock adjust X +10 --reason X --occurred-at 1h")[0]["stock"]
+        self.assertEqual((stock["on_hand"], stock["available"]), (10, 0))
+        stock = self.read("stock set X 20 --lot A=10")[0]["stock"]
         self.assertEqual((stock["on_hand"], stock["available"]), (20, 10))
 
     def test_pins_end_with_the_hold(self):

@@ -143,7 +143,13 @@ class Updating(LotCase):
         self.do("lot block MILK L1")
         self.assertNotIn("kept their units", self.load(SWAPPED, "--overwrite"))
         self.assertIn("kept their units; if they are gone", self.load(HEADER + "MILK,L2,,19\n", "--overwrite"))
-        self.assertRegex(self.load(HEADER + "MILK,,,5\n", "--as-of", self.moment()), "kept their units.*guessed")
+        self.assertRegex(self.load(HEADER + "MILK,,,5\n", "--as-of", self.moment()), "kept their units.*To be exact")
+
+    def test_units_without_a_lot_include_omitted_blocked_lots(self):
+        self.do("lot block MILK L1")
+        content = HEADER + "MILK,L2,,20\nMILK,,,3\n"
+        self.assertEqual(self.agreed(content, "--overwrite"), {"changed": 1})
+        self.assertEqual(self.lots(), {"L1": 10, "L2": 20})
 
     def test_a_misspelled_lot_refuses_its_stock_level(self):
         self.do("stock set TEA 5 --lot 0012", "lot block TEA 0012")
@@ -178,7 +184,7 @@ class Updating(LotCase):
 
     def test_predictions_include_blocked_units(self):
         self.do("lot block MILK L1", "order reserve o MILK=15")
-        self.assertEqual(self.apply(HEADER + "MILK,L2,,20\nMILK,,,3\n"), {"unchanged": 1})
+        self.assertEqual(self.apply(HEADER + "MILK,L2,,20\nMILK,,,13\n"), {"unchanged": 1})
         self.assertEqual(self.apply("sku,on_hand\nMILK,23\n", "--net-of", "unsellable"), {"unchanged": 1})
         for content in ("sku,on_hand\nMILK,24\n", SWAPPED, HEADER + "MILK,OLD,2020-01-20,50\n"):
             self.assertEqual(self.agreed(content, "--overwrite", status=REFUSED)["refused"], 1)

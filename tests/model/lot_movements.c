@@ -68,8 +68,7 @@ static struct lot_balance moved_balance(const struct shelf *shelf, const struct 
 
 /* Returns how the `left_out` part of the movement changes what was added to the observed figure. */
 static int64_t change_of_added_units(struct model *model, const struct booking *booking,
-                                     const struct outcome *outcome, struct bytes left_out,
-                                     int64_t explained)
+                                     const struct outcome *outcome, struct bytes left_out)
 {
     const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
     bool is_net = (now.observed.net_of & NET_OF_UNSELLABLE) != 0;
@@ -88,13 +87,8 @@ static int64_t change_of_added_units(struct model *model, const struct booking *
                          lots_unmarked_before(before, later.lots)
                    : lots_units_before(&after, later.lots) - lots_units_before(before, later.lots);
     }
-    /* A feed by lot may have reported the arriving units as an unassigned surplus. */
-    int64_t surplus = is_net ? 0 : balance_of(&now).quantity - later.on_hand;
-    for (uint32_t i = 0; i < shelf.lots.count; i++) {
-        surplus -= lots_units_before(&shelf.lots.items[i].balance, later.lots);
-    }
     lots_free(&shelf);
-    return units - greater(lesser(units, lesser(explained, surplus)), 0);
+    return units;
 }
 
 void lots_restore_marks(struct model *model, const struct booking *booking, struct balance *balance,
@@ -128,7 +122,8 @@ void lots_restore_marks(struct model *model, const struct booking *booking, stru
     }
 }
 
-int64_t lots_foresee(struct model *model, const struct booking *booking, struct outcome *outcome)
+int64_t lots_foresee(struct model *model, const struct booking *booking,
+                     struct stock_observed *observed, struct outcome *outcome)
 {
     if (!outcome->effect.was_seen) {
         return 0;
@@ -153,7 +148,13 @@ int64_t lots_foresee(struct model *model, const struct booking *booking, struct 
     }
     lots_free(&shelf);
     int64_t added =
-        left_out.len != 0 ? change_of_added_units(model, booking, outcome, left_out, explained) : 0;
+        left_out.len != 0 ? change_of_added_units(model, booking, outcome, left_out) : 0;
+    if (observed->unnamed_units > 0) { /* only the omitted units beyond these were added */
+        int64_t added_before = greater(observed->omitted_units - observed->unnamed_units, 0);
+        observed->omitted_units = between(0, observed->omitted_units + added, LIMIT_QUANTITY);
+        added = greater(observed->omitted_units - observed->unnamed_units, 0) - added_before;
+        outcome->reassignable += greater(added, 0);
+    }
     int64_t booked = outcome->effect.quantity;
     outcome->reassignable +=
         booking->by.on_hand > 0 ? greater(booked, 0) : -lesser(booked + added, 0);
@@ -219,6 +220,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
     struct lot_units change;
     int64_t fall = greater(-outcome->effect.quantity, 0);
     bool is_seen_departure = outcome->effect.was_seen && booking->by.on_hand < 0;
+    bool saw_unnamed = outcome->effect.was_seen && shelf.stock.observed.unnamed_units > 0;
     /* A net figure is assumed to have left out some of the marked units that depart. */
     bool falls_less = !outcome->effect.was_seen && fall < -booking->by.on_hand;
     if (falls_less) {
@@ -235,7 +237,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
         int64_t ignored = sight == SAW_LOT ? change.quantity : 0;
         lot->balance = moved_balance(&shelf, booking, outcome, change);
         if (sight == SAW_TOTAL || is_unseen_return || falls_less ||
-            (is_seen_departure && sight != SAW_LOT)) {
+            ((is_seen_departure || saw_unnamed) && sight != SAW_LOT)) {
             ignored = reassign(model, booking, outcome, lot->balance.quantity - before.quantity,
                                may_ignore);
             lots_set_quantity(&lot->balance, lot->balance.quantity - ignored, model->time_ms);

@@ -77,20 +77,17 @@ static int64_t blocked_units_then(struct model *model, const struct shelf *shelf
 /* Returns the units of omitted lots, less those that may have been reported as unassigned. */
 static int64_t omitted_units(const struct shelf *shelf, struct sighting *sighting)
 {
-    int64_t in_lots_then = 0;
     int64_t omitted = 0;
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
         const struct lot *lot = &shelf->lots.items[i];
         int64_t then = lots_units_before(&lot->balance, sighting->later_lots);
-        in_lots_then += then;
         omitted += is_stated(shelf, lot, sighting) ? 0 : then;
     }
-    int64_t unassigned_then = greater(sighting->found - sighting->difference - in_lots_then, 0);
-    int64_t surplus = sighting->found - lots_quantity(sighting->lots) - unassigned_then;
-    sighting->guessed_units = between(0, surplus, omitted);
-    sighting->guess_margin = sighting->difference + in_lots_then - lots_quantity(sighting->lots) -
-                             sighting->guessed_units;
-    return between(0, omitted - surplus, omitted);
+    if (sighting->net_of == NET_OF_OMITTED_LOTS) {
+        sighting->unnamed_units = greater(sighting->found - lots_quantity(sighting->lots), 0);
+        sighting->omitted_units = sighting->unnamed_units > 0 ? within_limit(omitted) : 0;
+    }
+    return omitted - lesser(omitted, sighting->unnamed_units);
 }
 
 static void list_changes(struct model *model, const struct shelf *shelf, struct sighting *sighting)
@@ -224,13 +221,11 @@ void lots_submit(struct model *model, const struct ledger_command *command, cons
 
 /* ---- undo ---- */
 
-/* Sums the corrections to reverse, and the late movements that the restored observation saw.
- * Returns whether there is such a movement, even one without lots. */
-static bool sum_rows_since(struct model *model, const struct stock *stock,
+/* Sums the corrections to reverse, and the late movements that the restored observation saw. */
+static void sum_rows_since(struct model *model, const struct stock *stock,
                            const struct imported_level *did, struct bytes *corrections,
                            struct bytes *seen)
 {
-    bool saw_any = false;
     for (uint32_t i = stock->changes.count; i > 0; i--) {
         const struct history_record *row = &stock->changes.items[i - 1].row;
         if (row->occurred_ms == 0 || !observations_is_from(row, did->from)) {
@@ -238,13 +233,11 @@ static bool sum_rows_since(struct model *model, const struct stock *stock,
         }
         if (!observations_corrects(row)) {
             bool was_seen = row->occurred_ms <= greater(did->before.time_ms, did->before.basis_ms);
-            saw_any |= was_seen;
             lots_add_all(model, seen, was_seen ? row->lots : NO_LOTS);
         } else if (row->import_id.len != 0 || row->occurred_ms > did->before.lots_ms) {
             lots_add_all(model, corrections, row->lots);
         }
     }
-    return saw_any;
 }
 
 /* Returns whether the restored observation may have left out one of these lots. */
@@ -284,7 +277,7 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     struct bytes corrections = NO_LOTS;
     struct bytes seen = NO_LOTS;
     uint32_t remaining = 0;
-    bool saw_any = sum_rows_since(model, stock, &withdrawn->oldest, &corrections, &seen);
+    sum_rows_since(model, stock, &withdrawn->oldest, &corrections, &seen);
     if (lots_length(corrections) > LIMIT_LISTED_LOTS || lots_length(seen) > LIMIT_LISTED_LOTS) {
         withdrawn->verdict = LEDGER_TIME_OUT_OF_RANGE;
         return;
@@ -292,7 +285,6 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     withdrawn->involved_lots = corrections;
     withdrawn->by.lots = lots_without_zeros(model, lots_negated(model, corrections));
     withdrawn->is_incomplete = may_have_omitted(model, LEVEL_OF(stock), seen, withdrawn) ||
-                               (saw_any && withdrawn->oldest.before.guessed_units != 0) ||
                                has_marks_of_unknown_lots(state_stock_now(stock), withdrawn) ||
                                state_stock_now(stock)->observed.lossy_lot_observations !=
                                    withdrawn->oldest.before.lossy_lot_observations;

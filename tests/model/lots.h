@@ -166,7 +166,8 @@ enum lot_sight { SAW_NOTHING, SAW_TOTAL, SAW_LOT };
 enum lot_sight lots_sight(const struct shelf *shelf, const struct lot *lot,
                           const struct outcome *outcome);
 /* Sets outcome->reassignable. Returns the moved units that the observation had left out. */
-int64_t lots_foresee(struct model *model, const struct booking *booking, struct outcome *outcome);
+int64_t lots_foresee(struct model *model, const struct booking *booking,
+                     struct stock_observed *observed, struct outcome *outcome);
 /* A late arrival of blocked lots brings back marks for which a feed by lot had too few units. */
 void lots_restore_marks(struct model *model, const struct booking *booking, struct balance *balance,
                         struct outcome *outcome);

@@ -38,24 +38,6 @@ int64_t movements_time(const struct model *model, const struct ledger_command *c
 
 /* ---- the outcome ---- */
 
-/* Unassigned units that arrived before an observation explain the rise that it took for blocked
- * lots. Returns by how much that guess shrinks. */
-static int64_t shrink_guess(struct stock_observed *observed, const struct moved *by,
-                            int64_t basis_ms)
-{
-    int64_t guessed = observed->guessed_units;
-    if (by->occurred_ms <= observed->guess_since_ms || by->occurred_ms > basis_ms) {
-        return 0;
-    }
-    int64_t rise = guessed + observed->guess_margin - by->on_hand + lots_quantity(by->lots);
-    observed->guessed_units = between(0, rise, guessed);
-    observed->guess_margin = within_limit(rise - observed->guessed_units);
-    if (observed->guessed_units == 0) {
-        observed->guess_margin = observed->guess_since_ms = 0;
-    }
-    return guessed - observed->guessed_units;
-}
-
 struct outcome movements_foresee(struct model *model, const struct booking *booking)
 {
     struct moved by = booking->by;
@@ -74,9 +56,7 @@ struct outcome movements_foresee(struct model *model, const struct booking *book
                                   now.version != 0 ? now.allowance : model->first_allowance};
     outcome.effect = balance_move(&balance, &by, booking->command->approved_by.len != 0);
     lots_restore_marks(model, booking, &balance, &outcome);
-    int64_t unseen = lots_foresee(model, booking, &outcome);
-    int64_t withdrawn = shrink_guess(&balance.observed, &by, stock_basis_ms(&now));
-    unseen += outcome.effect.was_seen ? withdrawn : 0;
+    int64_t unseen = lots_foresee(model, booking, &balance.observed, &outcome);
     balance.quantity += unseen;
     outcome.effect.quantity += unseen;
     /* Version 4 could leave units on hand beside a shortfall. Only an arrival repays it. */

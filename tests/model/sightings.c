@@ -164,20 +164,6 @@ static struct plan make_plan(struct model *model, const struct ledger_command *c
 
 /* ---- booking ---- */
 
-static void note_guess(struct stock_observed *observed, const struct sighting *sighting,
-                       int64_t previous_basis_ms)
-{
-    if (sighting->guessed_units == 0) {
-        observed->guess_margin = observed->guess_since_ms = 0;
-    } else if (sighting->guessed_units > observed->guessed_units) {
-        observed->guess_margin = within_limit(sighting->guess_margin);
-        observed->guess_since_ms = previous_basis_ms;
-    } else {
-        observed->guess_margin = within_limit(observed->guess_margin + sighting->guess_margin);
-    }
-    observed->guessed_units = sighting->guessed_units;
-}
-
 static struct stock_observed observed_after(const struct sighting *sighting,
                                             const struct plan *plan, bool is_unchanged_feed_row,
                                             int64_t previous_basis_ms)
@@ -193,7 +179,8 @@ static struct stock_observed observed_after(const struct sighting *sighting,
         }
         observed.basis_ms = sighting->time_ms;
         observed.net_of = sighting->net_of;
-        note_guess(&observed, sighting, previous_basis_ms);
+        observed.unnamed_units = sighting->unnamed_units;
+        observed.omitted_units = sighting->omitted_units;
         observed.orders_until_ms = sighting->orders_until_ms;
     }
     observed.time_ms = is_unchanged_feed_row ? observed.time_ms : sighting->time_ms;

@@ -215,8 +215,8 @@ struct sighting {
     struct bytes lost_marks; /* as quantities: the marked units that each lot no longer had */
     int64_t largest_lot_change;
     int64_t more_blocked;
-    int64_t guessed_units; /* as in struct stock_observed */
-    int64_t guess_margin;
+    int64_t unnamed_units; /* as in struct stock_observed */
+    int64_t omitted_units;
 };
 
 struct import {

@@ -230,7 +230,6 @@ static void fix_observed(const struct leap *rewind, struct stock_observed *obser
     fix(rewind, &observed->assumed_ms);
     fix(rewind, &observed->lots_ms);
     fix(rewind, &observed->lots_booked_ms);
-    fix(rewind, &observed->guess_since_ms);
     fix(rewind, &observed->lots_counted_ms);
     fix(rewind, &observed->marks[DAMAGED].stated_ms);
     fix(rewind, &observed->marks[INSPECTION].stated_ms);

@@ -2204,7 +2204,8 @@ type SetStockRequest struct {
 	// Requires ledger version 5.
 	Metadata string `protobuf:"bytes,40,opt,name=metadata,proto3" json:"metadata,omitempty"`
 	// Makes this an observation by lot. The rest of on_hand is unassigned. An omitted lot becomes 0, but an omitted
-	// blocked lot keeps its units, in addition to on_hand. Excludes net figures. Without lots, only `unassigned` changes.
+	// blocked lot keeps its units: they are taken from that rest, and any others are added to on_hand. Excludes net
+	// figures. Without lots, only `unassigned` changes.
 	Lots  []*NamedLot `protobuf:"bytes,41,rep,name=lots,proto3" json:"lots,omitempty"`
 	ByLot bool        `protobuf:"varint,42,opt,name=by_lot,json=byLot,proto3" json:"by_lot,omitempty"` // an observation by lot even if `lots` is empty; requires ledger version 5
 }

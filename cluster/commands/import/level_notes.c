@@ -89,10 +89,12 @@ void note_kept_lots(struct noted_level level, const hf_v1_command_result *result
     if (result->replayed || !stock_list_row(level.list, level.row)->omits_blocked_lots) {
         return;
     }
-    /* Only the message, from ledger/commands/lots/named_lots.c, reveals a guess. */
-    bool has_guessed = strstr(result->message, "guessed") != NULL;
+    uint32_t group = stock_list_row(level.list, level.row)->lots;
     NOTE(level, "has blocked lots that the file omits, and they have kept their units; %s",
-         has_guessed ? result->message : "if they are gone, list them with 0 units");
+         lot_rows_totals(&level.list->lots, group).unassigned > 0
+             ? "the units without a lot were read as including them. To be exact, list those lots, "
+               "with 0 units if they are gone"
+             : "if they are gone, list them with 0 units");
 }
 
 void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock)

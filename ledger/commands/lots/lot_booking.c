@@ -92,9 +92,9 @@ static bool is_left_out(const struct level_lots *lots, const struct level_lot *l
                : lot_inclusion_of(lots, lot, plan) == LOT_NOT_INCLUDED;
 }
 
-/* Returns how the movement changes the units that the ledger has added to the observed figure. */
+/* Returns how the movement changes the units of the lots that the observation left out. */
 static int64_t change_of_left_out_units(struct ledger *ledger, const struct posting *posting,
-                                        const struct movement_plan *plan, int64_t explained)
+                                        const struct movement_plan *plan)
 {
     const struct stock_record *stock = &posting->stock->record;
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
@@ -117,16 +117,19 @@ static int64_t change_of_left_out_units(struct ledger *ledger, const struct post
                        : lot_units_before(&later, &after) - lot_units_before(&later, &lot->balance);
         }
     }
-    if (is_net || units <= 0) {
-        return units;
+    return units;
+}
+
+/* Applies that change to `observed`, and returns the change of the quantity. As far as the omitted
+ * lots fit into the units that were reported without a lot, the quantity already includes them. */
+static int64_t change_omitted_units(struct stock_observed *observed, int64_t change)
+{
+    if (observed->unnamed_units == 0) {
+        return change;
     }
-    /* A feed by lot may have reported the arriving units as a surplus without a lot. */
-    int64_t unassigned = stock->on_hand - stock->observed.shortfall - later.on_hand;
-    for (const struct level_lot *lot = lots->first; lot != NULL && unassigned > 0;
-         lot = lot->next) {
-        unassigned -= lot_units_before(&later, &lot->balance);
-    }
-    return units - clamp(smaller(explained, unassigned), 0, units);
+    int64_t before = larger(observed->unnamed_units, observed->omitted_units);
+    observed->omitted_units = clamp(observed->omitted_units + change, 0, LIMIT_QUANTITY);
+    return larger(observed->unnamed_units, observed->omitted_units) - before;
 }
 
 int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
@@ -151,7 +154,7 @@ int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *pos
 }
 
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
-                         struct movement_plan *plan)
+                         struct movement_plan *plan, struct stock_observed *observed)
 {
     const struct stock_record *stock = &posting->stock->record;
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
@@ -175,8 +178,13 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
         }
     }
     int64_t left_out =
-        has_left_out_lot ? change_of_left_out_units(ledger, posting, plan, explained) : 0;
+        has_left_out_lot
+            ? change_omitted_units(observed, change_of_left_out_units(ledger, posting, plan))
+            : 0;
     /* As far as the movement still changes the quantity, its lots may follow. */
+    if (observed->unnamed_units != 0) {
+        plan->reassignable += larger(left_out, 0);
+    }
     plan->reassignable += larger(
         posting->change.on_hand > 0 ? plan->effect.quantity : -plan->effect.quantity - left_out, 0);
     return left_out;
@@ -258,6 +266,8 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
     int64_t exempt =
         is_plain_return ? plan->after.on_hand - posting->stock->record.on_hand : plan->reassignable;
     bool is_late_departure = plan->effect.is_included && posting->change.on_hand < 0;
+    /* An omitted lot can gain units that a feed has reported without a lot. */
+    bool may_be_unnamed = plan->effect.is_included && plan->observed.unnamed_units != 0;
     /* The ledger may assume that a net figure left out the marked units that depart. */
     bool is_assumed =
         !plan->effect.is_included && posting->change.on_hand < smaller(plan->effect.quantity, 0);
@@ -271,7 +281,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
         int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
         if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_assumed ||
-            is_late_departure) {
+            is_late_departure || may_be_unnamed) {
             /* Without their blocked lot, these units would be sellable once the shortfall ends. */
             bool must_book = is_plain_return && lot_is_blocked(ledger, lots, lot);
             int64_t excess = limit_reassignment(

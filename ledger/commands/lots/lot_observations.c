@@ -54,8 +54,7 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
     struct observation *observation = measuring->observation;
     struct level_lots *lots = measuring->lots;
     struct lot_units stated;
-    int64_t reported_unassigned = observation->found;
-    int64_t expected_unassigned = observation->found - observation->difference;
+    int64_t unnamed = observation->found;
     int64_t omitted = 0;
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         lot->is_stated = false;
@@ -65,23 +64,23 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
         struct level_lot *lot = ledger_resolve_lot(measuring->ledger, command, lots, &stated);
         lot->is_stated = true;
         lot->planned += stated.quantity;
-        reported_unassigned -= stated.quantity;
+        unnamed -= stated.quantity;
     }
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         int64_t later = later_change_of(&measuring->later, lot->balance.lot).quantity;
-        int64_t expected = lot_units_before(&measuring->later, &lot->balance);
         lot->is_stated = lot->is_stated || (observation->net_of & NET_OF_OMITTED_LOTS) == 0 ||
                          !lot_was_blocked_since(measuring->ledger, lots, lot, observation->time_ms);
         lot->planned =
             lot->is_stated ? smaller(lot->planned + later, LIMIT_QUANTITY) : lot->balance.quantity;
-        omitted += lot->is_stated ? 0 : expected;
-        expected_unassigned -= expected;
+        omitted += lot->is_stated ? 0 : lot_units_before(&measuring->later, &lot->balance);
     }
-    /* An unexpected rise of the unassigned units may be the omitted lots, without their names. */
-    int64_t guessed = clamp(reported_unassigned - larger(expected_unassigned, 0), 0, omitted);
-    observation->guessed_units = guessed;
-    observation->guess_margin = reported_unassigned - expected_unassigned - guessed;
-    return omitted - guessed;
+    /* The units without a lot may be those of the omitted lots. Counting both could put recalled
+     * goods on sale. */
+    if (unnamed > 0 && (observation->net_of & NET_OF_OMITTED_LOTS) != 0) {
+        observation->unnamed_units = unnamed;
+        observation->omitted_units = smaller(omitted, LIMIT_QUANTITY);
+    }
+    return larger(omitted - observation->unnamed_units, 0);
 }
 
 /* Finds the marked units that the stated lots no longer had. Stated marks take precedence. */
@@ -218,8 +217,8 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     if ((observation->net_of & NET_OF_OMITTED_LOTS) == 0) {
         observed->lots_counted_ms = time_ms;
     }
-    if (observation->guessed_units != 0) {
-        ledger_note_lots(ledger, LOT_NOTE_GUESSED);
+    if (observation->omitted_units != 0) {
+        ledger_note_lots(ledger, LOT_NOTE_OMITTED);
     }
     level->record.has_lots = 1;
     ledger_save_lots(ledger, lots);

@@ -12,7 +12,6 @@ struct lot_undo {
     const struct stock_observed *restored;
     struct lot_list corrections; /* those that must be reversed */
     struct lot_list included;    /* late movements that precede the restored observation */
-    bool revises_guess;          /* one of those may bear on its guess (lot_guess.h) */
 };
 
 static int64_t basis_ms(const struct stock_observed *observed)
@@ -24,8 +23,6 @@ static bool add_dated_row(void *context, const struct history_record *row)
 {
     struct lot_undo *undo = context;
     if (!history_op_is_correction(row->op)) {
-        undo->revises_guess = undo->revises_guess || (undo->restored->guessed_units != 0 &&
-                                                      row->occurred_ms <= basis_ms(undo->restored));
         return row->occurred_ms > basis_ms(undo->restored) ||
                lot_list_add_row(undo->ledger, &undo->included, row);
     }
@@ -77,7 +74,6 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
     }
     bool is_inexact =
         moved_omitted_lot(&undo, lots) || restores_marks(&level->record, withdrawal) ||
-        undo.revises_guess ||
         level->record.observed.lossy_lot_observations != undo.restored->lossy_lot_observations;
     for (uint32_t i = 0; i < undo.corrections.count; i++) {
         (void)level_lots_get(ledger, lots, undo.corrections.items[i].lot);

@@ -240,9 +240,9 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
                                "because on_hand did not change; count the stock level by lot",
         [LOT_NOTE_REPLACED] = "another lot was assumed when the units left, so the lots at their "
                               "source may be wrong; count the source by lot",
-        [LOT_NOTE_GUESSED] =
-            "more units have no lot than expected, so the ledger guessed that they "
-            "include the omitted blocked lots; count the stock level by lot",
+        [LOT_NOTE_OMITTED] =
+            "the units without a lot were read as including the omitted blocked lots; to be exact, "
+            "list those lots, with 0 units if they are gone, or count the stock level by lot",
     };
     bool replaces = ledger->result->message == NULL;
     for (size_t i = 0; i < (size_t)note; i++) {

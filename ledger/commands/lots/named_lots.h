@@ -55,7 +55,7 @@ enum lot_note {
     LOT_NOTE_KEPT,
     LOT_NOTE_UNCHANGED,
     LOT_NOTE_REPLACED,
-    LOT_NOTE_GUESSED,
+    LOT_NOTE_OMITTED,
 };
 /* Sets the result's message, unless it has one that is more important or not about lots. */
 void ledger_note_lots(struct ledger *ledger, enum lot_note note);

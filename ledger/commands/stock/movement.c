@@ -7,7 +7,6 @@
 
 #include <assert.h>
 
-#include "commands/lots/lot_guess.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/cutoffs.h"
@@ -76,8 +75,7 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     if (posting_has_lots(posting)) {
         signed_stock_restore_marks(&level, ledger_overlooked_units(ledger, posting, &plan),
                                    &plan.effect);
-        int64_t left_out = ledger_plan_lots(ledger, posting, &plan);
-        left_out += lot_guess_revise(&level.observed, posting, &plan);
+        int64_t left_out = ledger_plan_lots(ledger, posting, &plan, &level.observed);
         level.quantity += left_out;
         plan.effect.quantity += left_out;
     }

@@ -7,7 +7,6 @@
 #include <assert.h>
 
 #include "base/planted.h"
-#include "commands/lots/lot_guess.h"
 #include "commands/lots/lot_observations.h"
 #include "commands/lots/lot_sweep.h"
 #include "commands/stock/adjustments.h"
@@ -81,7 +80,8 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
         observed.basis_ms = time_ms;
         observed.debt_lead_ms = next_debt_lead_ms(ledger, stock, observation);
         observed.net_of = observation->net_of;
-        lot_guess_replace(&observed, observation, stock_basis_ms(stock));
+        observed.unnamed_units = observation->unnamed_units;
+        observed.omitted_units = observation->omitted_units;
         observed.orders_until_ms = observation->orders_until_ms;
         observed.shortfall = correction - observation->difference;
         bool has_time = observed.shortfall != 0 && !ledger_has(ledger, FEATURE_SIGNED_STOCK);

@@ -40,8 +40,8 @@ struct observation {
     int64_t largest_lot_change; /* with its sign */
     int64_t blocked_change;
     int64_t missing_lot_marks; /* marked units that were not found in their lots */
-    int64_t guessed_units;     /* as in struct stock_observed */
-    int64_t guess_margin;
+    int64_t unnamed_units;     /* as in struct stock_observed */
+    int64_t omitted_units;
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;

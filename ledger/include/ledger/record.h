@@ -124,12 +124,11 @@ struct stock_observed {
     /* Nonzero if an observation replaced a shortfall without being later than the previous one. For
      * debts, it counts as this much later than its time (commands/stock/departure.h). */
     int64_t debt_lead_ms;
-    /* The units that the observation at basis_ms reported without a lot, and that the ledger took
-     * for omitted blocked lots. Late arrivals after guess_since_ms withdraw that guess, except for
-     * their first guess_margin units. All three are 0 if there is no guess. */
-    int64_t guessed_units;
-    int64_t guess_margin;
-    int64_t guess_since_ms;
+    /* If the observation at basis_ms is a SetStock by lot: the units that it reported without a
+     * lot, and the units that its omitted blocked lots had at that time. on_hand includes only the
+     * larger of the two. omitted_units is kept only if unnamed_units is not 0. */
+    int64_t unnamed_units;
+    int64_t omitted_units;
 };
 
 /* The data for limiting a stock level's unmatched units, which are units that moved without a

@@ -114,7 +114,8 @@ static struct ledger_command draw_format(struct shop *shop, struct episode *epis
     return feed;
 }
 
-/* Lists the lots of a row. Some files leave out the blocked lots, and with them their units. */
+/* Lists the lots of a row. Some files leave out the blocked lots. The units of each such lot are
+ * either left out too, or reported without a lot. */
 static void export_lots(struct shop *shop, struct episode *episode, struct job *job,
                         const struct shelf *shelf)
 {
@@ -129,7 +130,7 @@ static void export_lots(struct shop *shop, struct episode *episode, struct job *
                                  .parcel = observed_lots(shop, episode, shelf, *figure)};
     for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
         if (omits_blocked && is_blocked(shop, shelf, lot)) {
-            *figure -= lots->parcel.units[lot];
+            *figure -= random_percent(&episode->picking, 50) ? lots->parcel.units[lot] : 0;
         } else {
             lots->is_listed[lot] = lots->parcel.units[lot] != 0 || lists_empty_lots;
         }

@@ -141,11 +141,8 @@ static void compare_omitted_lots(struct comparison *comparison, int64_t stated_u
         }
     }
     comparison->prediction->omits_blocked_lots = kept > 0;
-    /* If the unassigned units rise, the ledger assumes that the file lists the omitted blocked
-     * units there, and does not add them a second time. */
-    int64_t unassigned = comparison->stock->unassigned;
-    int64_t rise = stated_unassigned - (unassigned > 0 ? unassigned : 0);
-    kept -= rise > 0 ? rise : 0;
+    /* The ledger reads the units without a lot as including the omitted blocked lots. */
+    kept -= stated_unassigned > 0 ? stated_unassigned : 0;
     comparison->prediction->kept = kept > 0 ? kept : 0;
 }
 

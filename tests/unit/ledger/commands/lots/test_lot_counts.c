@@ -3,13 +3,15 @@
  */
 #include "fixture.h"
 
+#include "script_answer.h"
+
 /* OLD expires first. The stock level is two hours old. */
 #define TWO_LOTS                                                                                   \
     "set A 10 lot=NEW:5:20d lot=OLD:5:10d => OK ...\n"                                             \
     "wait 2h\n"
 
 /* The feed has 7 units without a lot, of which the ledger takes 5 for OLD. */
-#define GUESS                                                                                      \
+#define OMITTED                                                                                    \
     TWO_LOTS "block A OLD => OK existed\n"                                                         \
              "wait 90m\n"                                                                          \
              "set A 12 lot=NEW:5 import=i => OK existed 12/0 ...\n"                                \
@@ -80,37 +82,58 @@ static const struct fixture_case cases[] = {
      TWO_LOTS "block A OLD => OK existed\n"
               "set A 10 lot=NEW:5 => OK 10/0 ...\n"
               "lots A => NEW=5 OLD=5\n"},
-    {"late arrivals withdraw a guess as far as they explain the rise",
-     GUESS "adjust A +2 occurred=-1h => OK 12/0 ...\n"
-           "adjust A +3 occurred=-1h => OK 15/0 ...\n"
-           "adjust A +9 occurred=-1h => OK 17/0 ...\n"
-           "lots A => NEW=5 OLD=5 unassigned=7\n"},
-    {"other arrivals leave the guess alone",
-     GUESS "adjust A +7 occurred=-4h => OK 12/0 ...\n"
-           "adjust A +7 lot=NEW occurred=-1h => OK 12/0 ...\n"
-           "adjust A +7 occurred=-1s => OK 19/0 ...\n"
-           "adjust A +7 occurred=-1h => OK 24/0 ...\n"},
-    {"a repeated feed keeps the guess open", GUESS "set A 12 lot=NEW:5 => OK 12/0 ...\n"
-                                                   "adjust A +6 occurred=-1h => OK 16/0 ...\n"},
-    {"stating the lot ends the guess", GUESS "set A 12 lot=NEW:5 lot=OLD:5 => OK 12/0 ...\n"
-                                             "adjust A +7 occurred=-1h => OK 12/0 ...\n"},
-    {"a backdated sale and its return do not withdraw a guess",
-     GUESS "sell o A=7 occurred=-1h force => OK ...\n"
-           "return o A=7 occurred=-30m => OK ...\n"
-           "lots A => NEW=5 OLD=5 unassigned=2\n"},
-    {"the return of an offset sale withdraws a guess only within the allowance",
-     GUESS "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n"
-           "sell o A=7 occurred=-4h force till => OK ...\n"
-           "return o A=7 occurred=-1h till => OK ...\n"
-           "lots A => NEW=5 OLD=5 unassigned=3\n"},
-    {"an undo counts the arrival that withdrew a guess once",
-     GUESS "adjust A +6 occurred=-1h => OK 16/0 ...\n"
-           "undo i => OK restored=1 ...\n"
-           "lots A => NEW=5 OLD=5 unassigned=6\n"},
-    {"an undo names the stock level if a late arrival precedes the restored guess",
-     GUESS "set A 13 import=j => OK ...\n"
-           "adjust A +7 occurred=-1h => OK 13/0 ...\n"
-           "undo j => OK restored=0 skipped=1 ...\n"},
+    {"units without a lot include an omitted lot even if the ledger expected them",
+     TWO_LOTS "adjust A +5 => OK ...\n"
+              "block A OLD => OK existed\n"
+              "wait 2h\n"
+              "set A 10 lot=NEW:5 => OK ...\n"
+              "sell o A=5 occurred=-1h force => OK ...\n"
+              "lots A => NEW=5 OLD=5\n"},
+    {"late movements without a lot do not release an omitted lot",
+     OMITTED "adjust A +7 occurred=-1h => OK 12/0 ...\n"
+             "sell o A=7 occurred=-30m force => OK ...\n"
+             "lots A => NEW=5 OLD=5 unassigned=2\n"},
+    {"late movements of an omitted lot change on_hand only beyond the units without a lot",
+     OMITTED "adjust A +1 lot=OLD occurred=-1h => OK 12/0 ...\n"
+             "adjust A +4 lot=EXPIRED:4:1m occurred=-1h => OK 15/0 ...\n"
+             "adjust A -2 lot=OLD occurred=-1h => OK 13/0 ...\n"
+             "adjust A -4 lot=OLD occurred=-1h => OK 12/0 ...\n"
+             "lots A => EXPIRED=4 NEW=5 unassigned=3\n"},
+    {"listing the blocked lot makes the feed exact",
+     OMITTED "set A 17 lot=NEW:5 lot=OLD:5 => OK 17/0 ...\n"
+             "lots A => NEW=5 OLD=5 unassigned=7\n"},
+    {"a sale from before the recall and its return cancel out",
+     OMITTED "sell o A=7 occurred=-2h force => OK ...\n"
+             "return o A=7 occurred=-30m => OK ...\n"
+             "lots A => NEW=5 OLD=5 unassigned=2\n"},
+    {"a sale from after the recall and its return cancel out",
+     OMITTED "sell o A=7 occurred=-1h force => OK ...\n"
+             "return o A=7 occurred=-30m => OK ...\n"
+             "lots A => NEW=5 OLD=5 unassigned=2\n"},
+    {"a late sale releases units of an omitted lot only within the allowance",
+     OMITTED "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n"
+             "sell o A=5 lot=OLD occurred=-1h force till => OK ...\n"
+             "lots A => NEW=5 OLD=4 unassigned=3\n"
+             "return o occurred=-30m till => OK ...\n"
+             "stock A => 12/0 ...\n"},
+    {"a made-up return of an omitted lot blocks unassigned units only within the allowance",
+     "set A 105 lot=OLD:5 => OK ...\n"
+     "block A OLD => OK existed\n"
+     "wait 2h\n"
+     "set A 105 by-lot => OK ...\n"
+     "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n"
+     "sell o A=100 lot=OLD occurred=-3h force till => OK ...\n"
+     "return o occurred=-1h till => OK ...\n"
+     "lots A => OLD=6 unassigned=99\n"},
+    {"an undo applies a late arrival that the feed included",
+     OMITTED "adjust A +6 occurred=-1h => OK 12/0 ...\n"
+             "undo i => OK restored=1 ...\n"
+             "lots A => NEW=5 OLD=5 unassigned=6\n"},
+    {"an undo restores how the previous feed was read",
+     OMITTED "set A 13 import=j => OK ...\n"
+             "adjust A +7 occurred=-1h => OK 13/0 ...\n"
+             "undo j => OK restored=1 ...\n"
+             "adjust A +3 lot=OLD occurred=-1h => OK 13/0 ...\n"},
     {"an omitted lot keeps its units if it was blocked since as_of",
      TWO_LOTS "block A OLD => OK existed\n"
               "wait 2h\n"
@@ -211,7 +234,48 @@ static const struct fixture_case cases[] = {
      "submit c A=5 lot=L:5 => COUNT_STALE ...\n"},
 };
 
+/* A sale of OLD and its return precede a feed, which is reported at `position` among them. */
+static void check_report_order(int unnamed, int sold, int returned, int position)
+{
+    struct fixture fixture;
+    struct text steps[2] = {0};
+    struct text feed = {0};
+    struct text result = {0};
+    int blocked = 5 - sold + returned;
+    text_add(&steps[0], "sell o A=%d lot=OLD occurred=-50m force => OK ...", sold);
+    text_add(&steps[1], "return o A=%d occurred=-40m => OK ...", returned);
+    text_add(&feed, "set A %d lot=NEW:5 as-of=-30m => OK ...", 5 + unnamed);
+    text_add(&result, "lots A => NEW=5 OLD=%d", blocked);
+    if (unnamed > blocked) {
+        text_add(&result, " unassigned=%d", unnamed - blocked);
+    }
+    fixture_open(&fixture);
+    fixture_run(&fixture, TWO_LOTS "block A OLD => OK existed\n");
+    for (int i = 0, next = 0; i < 3; i++) {
+        fixture_run(&fixture, i == position ? feed.data : steps[next++].data);
+    }
+    fixture_run(&fixture, result.data);
+    fixture_close(&fixture);
+}
+
+static void an_omitted_lot_is_the_same_in_any_order_of_reports(void **state)
+{
+    (void)state;
+    for (int unnamed = 0; unnamed <= 7; unnamed++) {
+        for (int sold = 2; sold <= 7; sold++) {
+            for (int position = 0; position < 3; position++) {
+                check_report_order(unnamed, sold, sold, position);
+                check_report_order(unnamed, sold, sold - 1, position);
+            }
+        }
+    }
+}
+
 int main(void)
 {
-    return fixture_run_cases("ledger/lot_counts", cases, sizeof cases / sizeof *cases, NULL, 0);
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(an_omitted_lot_is_the_same_in_any_order_of_reports),
+    };
+    return fixture_run_cases("ledger/lot_counts", cases, sizeof cases / sizeof *cases, others,
+                             sizeof others / sizeof *others);
 }
