@@ -8,6 +8,7 @@
 
 #include "commands/orders/backorder.h"
 #include "commands/shared_ids.h"
+#include "ledger/lot.h"
 
 /* ---- orders ---- */
 
@@ -220,6 +221,23 @@ static uint64_t arrival_weight(struct bytes arrivals_key, int64_t quantity)
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
 }
 
+static void sum_line_arrivals(struct audit_run *run, const struct transfer_record *transfer,
+                              const struct transfer_line *line)
+{
+    const struct stock_key destination = {line->sku, transfer->to_warehouse};
+    struct ledger_key key;
+    struct lot_units item;
+    ledger_key_arrivals(&key, destination, transfer->expected_ms);
+    run->transfers_hash += arrival_weight(ledger_key_bytes(&key), line->quantity);
+    if (transfer->expected_ms == 0 || line->quantity == 0) {
+        return;
+    }
+    for (struct reader in = reader_of(line->lots); lot_units_next(&in, &item);) {
+        ledger_key_lot_arrivals(&key, destination, transfer->expected_ms, item.lot);
+        run->transfers_hash += arrival_weight(ledger_key_bytes(&key), item.quantity - item.arrived);
+    }
+}
+
 /* Checks that the stock levels at both ends of each line exist. */
 static void check_transfer_levels(struct audit_run *run, struct bytes id,
                                   const struct transfer_record *transfer)
@@ -257,10 +275,7 @@ bool audit_transfer(struct audit_run *run, struct bytes id, struct bytes value, 
             audit_violation(run, "transfer %.*s: line %" PRIu32 " is out of order", (int)id.len,
                             (const char *)id.data, i + 1);
         }
-        struct ledger_key arrivals;
-        ledger_key_arrivals(&arrivals, (struct stock_key){line->sku, transfer.to_warehouse},
-                            transfer.expected_ms);
-        run->transfers_hash += arrival_weight(ledger_key_bytes(&arrivals), line->quantity);
+        sum_line_arrivals(run, &transfer, line);
     }
     return true;
 }

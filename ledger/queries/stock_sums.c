@@ -26,9 +26,11 @@ struct query {
     const struct pool_record *pool; /* NULL for all warehouses */
     const struct ledger_promise_time *by;
     uint32_t *records_left;
-    uint32_t count;         /* entries in ledger->places, one per warehouse */
-    uint32_t at;            /* the entry whose arrivals are being read */
-    uint32_t arrival_count; /* entries in ledger->arrivals, for all warehouses */
+    uint32_t count;              /* entries in ledger->places, one per warehouse */
+    uint32_t at;                 /* the entry whose arrivals are being read */
+    uint32_t arrival_count;      /* entries in ledger->arrivals, for all warehouses */
+    struct buffer arriving_lots; /* the lots of the arriving units, sorted by warehouse */
+    struct reader unread_lots;   /* those of the warehouses that have not been summed yet */
     struct error *error;
     bool failed;
 };
@@ -118,10 +120,11 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
     struct ledger_stock_place *places = query->ledger->places.items;
     struct stock_key level;
     struct ledger_arrival arrival;
+    struct bytes lot;
     if (!charge_record(query) || !arrivals_record_decode(value, &arrival.quantity, query->error)) {
         return fail(query);
     }
-    bool is_key = ledger_key_read_arrivals(key, &level, &arrival.expected_ms);
+    bool is_key = ledger_key_read_arrivals(key, &level, &arrival.expected_ms, &lot);
     if (is_key && !includes_warehouse(query, level.warehouse)) {
         return true;
     }
@@ -132,7 +135,14 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
         ledger_contradiction(query->error, "an expected arrival refers to a missing stock level");
         return fail(query);
     }
-    add_arrival(query, &places[query->at], arrival);
+    if (lot.len == 0) {
+        add_arrival(query, &places[query->at], arrival);
+    } else if (arrival.expected_ms >= query->by->now_ms &&
+               arrival.expected_ms <= query->by->by_ms) {
+        const struct lot_units item = {
+            .lot = lot, .warehouse = level.warehouse, .quantity = arrival.quantity};
+        lot_units_write(&query->arriving_lots, &item);
+    }
     return true;
 }
 
@@ -151,6 +161,24 @@ static void project_lots(struct query *query, struct stock_key level, struct sto
     }
 }
 
+/* Adds the arriving units that will be blocked or short-dated at the requested time to those
+ * totals. It must be called for each warehouse in order. */
+static void project_arriving_lots(struct query *query, struct stock_key level,
+                                  struct stock_record *stock)
+{
+    int64_t time_ms = larger(query->by->by_ms, ledger_now_ms(query->ledger));
+    struct reader in = query->unread_lots;
+    struct lot_units item;
+    while (lot_units_next(&in, &item) && item.warehouse == level.warehouse) {
+        struct lot_record lot;
+        (void)ledger_read_lot(query->ledger, level.sku, item.lot, &lot);
+        enum lot_state state = lot_state_at(&lot, stock, time_ms);
+        stock->blocked += state == LOT_BLOCKED ? item.quantity : 0;
+        stock->short_dated += state == LOT_SHORT_DATED ? item.quantity : 0;
+        query->unread_lots = in;
+    }
+}
+
 /* Returns the quantity that would be available if all arrivals due by the requested time were on
  * hand. Like stock_available, it excludes holds, safety stock and backorders. Arrivals repay a
  * shortfall first. Lots count in the state that they will have at that time. */
@@ -163,6 +191,7 @@ static int64_t promisable(struct query *query, struct bytes sku,
     if (then.has_lots != 0) {
         project_lots(query, (struct stock_key){sku, place->warehouse}, &then);
     }
+    project_arriving_lots(query, (struct stock_key){sku, place->warehouse}, &then);
     if (!ledger_has(ledger, FEATURE_SIGNED_STOCK) || place->arriving == 0) {
         then.on_hand += place->arriving;
         return stock_available(&then);
@@ -185,6 +214,7 @@ static bool sum_places(struct query *query, struct bytes sku, struct ledger_stoc
     struct ledger *ledger = query->ledger;
     uint32_t count = query->count;
     const struct ledger_arrival *arrivals = ledger->arrivals.items;
+    query->unread_lots = reader_of(buffer_bytes(&query->arriving_lots));
     for (uint32_t i = 0; i < count && !query->failed; i++) {
         struct ledger_stock_place *place = &ledger->places.items[i];
         place->arrivals = place->arrival_count > 0 ? arrivals : NULL;
@@ -228,9 +258,11 @@ bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct
     if (!ledger_id_check("sku", sku, &why)) { /* an invalid SKU has no stock levels */
         return true;
     }
-    return scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
-           (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
-           sum_places(&query, sku, sum);
+    bool is_summed = scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
+                     (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
+                     sum_places(&query, sku, sum);
+    buffer_free(&query.arriving_lots);
+    return is_summed;
 }
 
 bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledger_promise_time *by,

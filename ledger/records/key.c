@@ -163,6 +163,13 @@ struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key 
     return key;
 }
 
+struct ledger_key *ledger_key_lot_arrivals(struct ledger_key *key, struct stock_key level,
+                                           int64_t expected_ms, struct bytes lot)
+{
+    add_bytes(ledger_key_arrivals(key, level, expected_ms), lot);
+    return key;
+}
+
 /* Builds a bound for a SKU's keys by appending one byte: 0 for the lower bound, or 1 for the upper
  * bound. In the SKU's own keys the SKU is followed by a NUL, while a longer SKU has a greater byte
  * in that position. */
@@ -375,15 +382,19 @@ bool ledger_key_read_history(struct bytes key, struct stock_key *level, uint64_t
     return reader_finished(&in);
 }
 
-bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms)
+bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms,
+                              struct bytes *lot)
 {
     struct reader in = reader_of(key);
-    if (!read_stock_part(&in, 8, level)) {
+    const uint8_t *nul = key.len != 0 ? memchr(key.data, 0, key.len) : NULL;
+    size_t level_bytes = nul != NULL ? (size_t)(nul - key.data) + 1 + 4 : key.len;
+    if (level_bytes + 8 > key.len || !read_stock_part(&in, key.len - level_bytes, level)) {
         return false;
     }
     uint64_t expected = read_u64_be(&in);
     *expected_ms = (int64_t)expected;
-    return reader_finished(&in) && expected <= LIMIT_TIME_MS;
+    *lot = read_raw(&in, reader_left(&in));
+    return lot->len <= LIMIT_LOT_BYTES && expected <= LIMIT_TIME_MS;
 }
 
 bool ledger_key_read_node(struct bytes key, uint64_t *node_id)

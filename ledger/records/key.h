@@ -17,6 +17,7 @@
  *   WAREHOUSE, DISABLED, CUTOFF  warehouse u32
  *   TRANSFER, CLOSED_TRANSFER  transfer id
  *   ARRIVALS   sku NUL warehouse u32, expected time u64 (0 if unknown)
+ *              For the part of those units that is in one lot: the same, followed by the lot.
  *   COUNT      count id
  *              For a count line: NUL, index u64 and sub u32 at which the count was opened, sku.
  *              All lines thus sort before all counts.
@@ -51,8 +52,8 @@
 
 struct ledger_key {
     uint16_t len;
-    /* The kind byte, followed by the key. EMPTY_LOT keys are the longest. */
-    uint8_t data[1 + LIMIT_ID_BYTES + 1 + 4 + LIMIT_LOT_BYTES];
+    /* The kind byte, followed by the key. The ARRIVALS keys of lots are the longest. */
+    uint8_t data[1 + LIMIT_ID_BYTES + 1 + 4 + 8 + LIMIT_LOT_BYTES];
 };
 
 /* The names of META records. */
@@ -91,6 +92,8 @@ struct ledger_key *ledger_key_changes(struct ledger_key *key, uint64_t index, ui
 struct ledger_key *ledger_key_transfer(struct ledger_key *key, struct bytes transfer_id);
 struct ledger_key *ledger_key_arrivals(struct ledger_key *key, struct stock_key level,
                                        int64_t expected_ms);
+struct ledger_key *ledger_key_lot_arrivals(struct ledger_key *key, struct stock_key level,
+                                           int64_t expected_ms, struct bytes lot);
 /* These functions build the lower and upper bounds of a SKU's keys across all warehouses. The keys
  * of `kind` must start with a SKU. */
 struct ledger_key *ledger_key_sku_begin(struct ledger_key *key, enum ledger_kind kind,
@@ -161,7 +164,9 @@ static const uint8_t ledger_row_mark[1] = {1};
 bool ledger_key_read_stock(struct bytes key, struct stock_key *level);
 bool ledger_key_read_history(struct bytes key, struct stock_key *level, uint64_t *index,
                              uint32_t *sub);
-bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms);
+/* *lot is empty if the record has the total of all lots. */
+bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms,
+                              struct bytes *lot);
 bool ledger_key_read_changes(struct bytes key, uint64_t *index, uint32_t *sub);
 bool ledger_key_read_expiry(struct bytes key, int64_t *expires_hold_ms, struct bytes *order_id);
 bool ledger_key_read_purge(struct bytes key, int64_t *when_ms, enum ledger_kind *kind,

@@ -323,11 +323,15 @@ static bool visit_arrival(void *context, struct bytes key, struct bytes value)
     struct stock_key destination;
     int64_t expected_ms;
     int64_t units;
-    if (!ledger_key_read_arrivals(key, &destination, &expected_ms)) {
+    struct bytes lot;
+    if (!ledger_key_read_arrivals(key, &destination, &expected_ms, &lot)) {
         return report_scan_check(scan, ledger_contradiction(scan->error, "invalid arrivals key"));
     }
     if (!report_scan_check(scan, arrivals_record_decode(value, &units, scan->error))) {
         return false;
+    }
+    if (lot.len != 0) { /* the record without a lot includes these units */
+        return report_scan_step(scan);
     }
     struct bytes level_key = bytes_of(key.data, key.len - sizeof expected_ms);
     while (walk->at + 1 < walk->count &&

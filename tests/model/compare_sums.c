@@ -27,6 +27,43 @@ static int64_t coming(const struct model *model, const struct stock *stock, int6
     return sum;
 }
 
+/* Returns the line's units in transit that the stock level could not hold at time_ms. */
+static int64_t unfit_units(const struct model *model, const struct stock *stock,
+                           const struct transfer_line *line, int64_t time_ms)
+{
+    struct shelf shelf = lots_load(model, LEVEL_OF(stock), line->lots);
+    struct lot_units item;
+    int64_t units = 0;
+    shelf.now_ms = time_ms;
+    FOR_EACH_LOT (item, line->lots) {
+        const struct lot *lot = lots_on(&shelf, item.lot);
+        if (lots_is_blocked(&shelf, lot) || lots_is_short_dated(&shelf, lot)) {
+            units += item.quantity - item.arrived;
+        }
+    }
+    lots_free(&shelf);
+    return units;
+}
+
+static int64_t unfit_arrivals(const struct model *model, const struct stock *stock,
+                              const struct ledger_promise_time *by)
+{
+    int64_t sum = 0;
+    for (uint32_t i = 0; i < model->shipments.count; i++) {
+        const struct shipment *shipment = &model->shipments.items[i];
+        const struct transfer_record *record = &shipment->record;
+        bool counts = record->to_warehouse == stock->warehouse &&
+                      record->expected_ms >= by->now_ms && record->expected_ms <= by->by_ms;
+        for (uint32_t k = 0; counts && k < shipment->lines.count; k++) {
+            const struct transfer_line *line = &shipment->lines.items[k];
+            if (line->quantity > 0 && bytes_equal(line->sku, stock->sku)) {
+                sum += unfit_units(model, stock, line, by->by_ms);
+            }
+        }
+    }
+    return sum;
+}
+
 static void add_stock(const struct model *model, const struct stock *stock,
                       const struct ledger_promise_time *by, struct ledger_stock_sum *sum)
 {
@@ -48,7 +85,8 @@ static void add_stock(const struct model *model, const struct stock *stock,
     sum->available += left > 0 ? left : 0;
     struct stock_record then = *now;
     lots_sum(model, LEVEL_OF(stock), by->by_ms, &then);
-    left += conditions_holdable(&then) - conditions_holdable(now);
+    left +=
+        conditions_holdable(&then) - conditions_holdable(now) - unfit_arrivals(model, stock, by);
     if (model_version(model) >= 5 &&
         arriving != 0) { /* they repay the shortfall, and fill hidden marks */
         const struct balance balance = balance_of(now);

@@ -237,6 +237,7 @@ static void apply_ship(struct shipment *shipment)
             transfer->lines[i].departure =
                 ledger_post_departure(shipment->ledger, command, line, &transfer->lines[i].lots);
             lot_bytes += lot_list_maximum_bytes(transfer->lines[i].lots);
+            ledger_change_lot_arrivals(shipment->ledger, &transfer->record, &transfer->lines[i], 1);
         }
         change_incoming(shipment, line->sku, line->quantity);
     }
@@ -311,9 +312,11 @@ static void apply_receive(struct shipment *shipment)
         int64_t arrived = PLANTED(TRANSFER_STAYS_ON_ITS_WAY) ? 0 : line->quantity;
         assert(shipped != NULL && shipped->quantity >= line->quantity);
         change_incoming(shipment, line->sku, -arrived);
+        ledger_change_lot_arrivals(shipment->ledger, &shipment->transfer->record, shipped, -1);
         post_arrival(shipment, shipped, to, line->quantity);
         shipped->quantity -= arrived;
         shipped->received += arrived;
+        ledger_change_lot_arrivals(shipment->ledger, &shipment->transfer->record, shipped, 1);
     }
     save_transfer(shipment->ledger, shipment->command->transfer_id, shipment->transfer);
 }
@@ -354,6 +357,7 @@ static void apply_cancel(struct shipment *shipment)
         const struct summed_line *line = &shipment->lines->items[i];
         struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
         assert(shipped != NULL && shipped->quantity == line->quantity);
+        ledger_change_lot_arrivals(shipment->ledger, transfer, shipped, -1);
         if (shipment->command->lost) {
             /* Record the loss at the source, or at the destination for a delivery from outside. */
             shipped->lost = line->quantity;

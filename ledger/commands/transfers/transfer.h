@@ -18,5 +18,8 @@ struct departure ledger_post_departure(struct ledger *ledger, const struct ledge
 /* Changes the number of units that a stock level expects at a time (arrivals.c). */
 void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
                             int64_t change);
+/* Adds the lots that a line has in transit to the expected ones, or removes them if sign is -1. */
+void ledger_change_lot_arrivals(struct ledger *ledger, const struct transfer_record *transfer,
+                                const struct transfer_line *line, int64_t sign);
 
 #endif

@@ -77,6 +77,20 @@ static const struct fixture_case cases[] = {
      "sum A by=6d => 7/0 available=3 promise=3 ...\n"
      "sum A by=7d => 7/0 available=3 promise=2 ...\n"
      "sum A by=20d => 7/0 available=3 promise=0 ...\n"},
+    {"units in transit are promised by the state of their lots at the destination",
+     "set A 15 lot=OLD:1:10d lot=NEW:2:20d lot=BAD:4 => OK ...\n"
+     "ship t A=15 to=2 expected=2d => OK ...\n"
+     "policy A@2 shelf-life=1d window=2d => OK ...\n"
+     "sum A by=6d => 0/0 available=0 incoming=15 promise=15 arriving=15 ...\n"
+     "block A BAD => OK existed\n"
+     "sum A by=6d => 0/0 available=0 incoming=15 promise=11 arriving=15 ...\n"
+     "sum A by=7d => 0/0 available=0 incoming=15 promise=10 ...\n"
+     "sum A by=20d => 0/0 available=0 incoming=15 promise=8 ...\n"
+     "receive t A=3 lot=BAD:1 lot=NEW:2 => OK ...\n"
+     "sum A by=1d => 3/0 available=2 incoming=12 promise=2 ...\n"
+     "sum A by=6d => 3/0 available=2 incoming=12 promise=11 ...\n"
+     "wait 3d\n"
+     "sum A by=6d => 3/0 available=2 incoming=12 promise=2 ...\n"},
     {"setting time back ends a wrong expiry, but not a recall",
      "set A 7 lot=L:5:10d lot=BAD:2 => OK ...\n"
      "wait 30d\n"
