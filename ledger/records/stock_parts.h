@@ -30,7 +30,8 @@
     X(lossy_lot_observations, 0, LIMIT_EXPECTED)                                                   \
     X(lots_booked_ms, 0, LIMIT_TIME_MS)                                                            \
     X(debt_lead_ms, 0, LIMIT_TIME_MS)                                                              \
-    X(unnamed_units, 0, LIMIT_QUANTITY) X(omitted_units, 0, LIMIT_QUANTITY)
+    X(unnamed_units, 0, LIMIT_QUANTITY)                                                            \
+    X(omitted_units, 0, LIMIT_QUANTITY) X(overlap_units, 0, LIMIT_QUANTITY)
 #define OBSERVED_MARK_NUMBERS(name, X)                                                             \
     X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \

@@ -191,6 +191,13 @@ class Updating(LotCase):
         self.assertEqual(self.lots(), MILK_LOTS)
         self.assertIn("but 30 in lots", self.load("sku,on_hand\nMILK,28\n", "--as-of", self.moment()))
 
+    def test_a_net_figure_adds_marked_units_of_a_blocked_lot_once(self):
+        self.do("lot block MILK L1", "stock mark MILK 2 --as damaged")
+        feed = ("sku,on_hand\nMILK,23\n", "--net-of", "unsellable", "--as-of", self.moment())
+        self.assertIn("corrected for the marked units", self.load(*feed, "--dry-run"))
+        self.load(*feed)
+        self.assertEqual(self.lots(), MILK_LOTS)
+
     def test_a_large_change_of_one_lot_awaits_approval(self):
         self.do("settings largest_adjustment=5 larger_adjustments_wait=yes")
         self.environment = {"HOLDFAST_ACTOR": "erp"}

@@ -68,7 +68,8 @@ static struct lot_balance moved_balance(const struct shelf *shelf, const struct 
 
 /* Returns how the `left_out` part of the movement changes what was added to the observed figure. */
 static int64_t change_of_added_units(struct model *model, const struct booking *booking,
-                                     const struct outcome *outcome, struct bytes left_out)
+                                     const struct outcome *outcome, struct bytes left_out,
+                                     struct balance *balance)
 {
     const struct stock_record now = state_record(model, booking->sku, booking->warehouse);
     bool is_net = (now.observed.net_of & NET_OF_UNSELLABLE) != 0;
@@ -86,6 +87,18 @@ static int64_t change_of_added_units(struct model *model, const struct booking *
             is_net ? lots_unmarked_before(&after, later.lots) -
                          lots_unmarked_before(before, later.lots)
                    : lots_units_before(&after, later.lots) - lots_units_before(before, later.lots);
+    }
+    if (is_net) {
+        int64_t marks = -later.damaged - later.inspection;
+        for (int i = 0; i < MARKS; i++) {
+            marks += balance->marks[i] - greater(balance->observed.marks[i].assumed, 0);
+        }
+        FOR_EACH_LOT (change, booking->by.lots) {
+            lots_on(&shelf, change.lot)->balance = moved_balance(&shelf, booking, outcome, change);
+        }
+        balance->observed.overlap_units =
+            lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks);
+        units -= balance->observed.overlap_units - now.observed.overlap_units;
     }
     lots_free(&shelf);
     return units;
@@ -122,8 +135,8 @@ void lots_restore_marks(struct model *model, const struct booking *booking, stru
     }
 }
 
-int64_t lots_foresee(struct model *model, const struct booking *booking,
-                     struct stock_observed *observed, struct outcome *outcome)
+int64_t lots_foresee(struct model *model, const struct booking *booking, struct balance *balance,
+                     struct outcome *outcome)
 {
     if (!outcome->effect.was_seen) {
         return 0;
@@ -146,9 +159,15 @@ int64_t lots_foresee(struct model *model, const struct booking *booking,
             lots_append(model, &left_out, change);
         }
     }
+    struct stock_observed *observed = &balance->observed;
+    bool bears_on_overlap =
+        (observed->net_of & NET_OF_UNSELLABLE) != 0 &&
+        (shelf.stock.has_lots != 0 || booking->by.lots.len != 0) &&
+        (observed->overlap_units | booking->by.damaged | booking->by.inspection) != 0;
     lots_free(&shelf);
-    int64_t added =
-        left_out.len != 0 ? change_of_added_units(model, booking, outcome, left_out) : 0;
+    int64_t added = left_out.len != 0 || bears_on_overlap
+                        ? change_of_added_units(model, booking, outcome, left_out, balance)
+                        : 0;
     if (observed->unnamed_units > 0) { /* only the omitted units beyond these were added */
         int64_t added_before = greater(observed->omitted_units - observed->unnamed_units, 0);
         observed->omitted_units = between(0, observed->omitted_units + added, LIMIT_QUANTITY);

@@ -17,7 +17,8 @@ bool lots_moved_since(struct model *model, struct level level, int64_t time_ms,
         const struct history_record *row = &stock->changes.items[i].row;
         if (!observations_corrects(row) && row->op != HISTORY_BLOCKED_SALE &&
             (row->occurred_ms == 0 || row->occurred_ms > time_ms)) {
-            sum->on_hand += observations_change(row).on_hand;
+            sum->damaged += observations_change(row).damaged;
+            sum->inspection += observations_change(row).inspection;
             lots_add_all(model, &sum->lots, row->lots);
         }
     }
@@ -58,12 +59,25 @@ static int64_t stated_quantity(const struct lot *lot, const struct sighting *sig
     return within_limit(quantity);
 }
 
-static int64_t blocked_units_then(struct model *model, const struct shelf *shelf,
-                                  const struct sighting *sighting)
+int64_t lots_overlap(const struct shelf *shelf, int64_t time_ms, struct bytes later, int64_t marks)
+{
+    int64_t blocked = 0;
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        int64_t unmarked = lots_unmarked_before(&lot->balance, later);
+        marks -= lots_units_before(&lot->balance, later) - unmarked;
+        blocked += lots_was_blocked_at(shelf, lot, time_ms) ? unmarked : 0;
+    }
+    return between(0, marks, within_limit(blocked));
+}
+
+static int64_t blocked_units_then(struct model *model, struct shelf *shelf,
+                                  struct sighting *sighting)
 {
     int64_t units = 0;
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
-        const struct lot *lot = &shelf->lots.items[i];
+        struct lot *lot = &shelf->lots.items[i];
+        lots_drop_marks(&lot->balance, sighting->cleared_marks);
         if (sighting->time_ms < lot->record.forgotten_until_ms) {
             lots_refuse(model, shelf->level, LEDGER_TIME_OUT_OF_RANGE);
         }
@@ -71,7 +85,9 @@ static int64_t blocked_units_then(struct model *model, const struct shelf *shelf
             units += lots_unmarked_before(&lot->balance, sighting->later_lots);
         }
     }
-    return units;
+    sighting->overlap_units =
+        lots_overlap(shelf, sighting->time_ms, sighting->later_lots, sighting->reported_marks);
+    return units - sighting->overlap_units;
 }
 
 /* Returns the units of omitted lots, less those that may have been reported as unassigned. */
@@ -221,11 +237,23 @@ void lots_submit(struct model *model, const struct ledger_command *command, cons
 
 /* ---- undo ---- */
 
-/* Sums the corrections to reverse, and the late movements that the restored observation saw. */
-static void sum_rows_since(struct model *model, const struct stock *stock,
+static bool marks_without_lot(const struct history_record *row)
+{
+    struct lot_units item;
+    int64_t in_lots = 0;
+    FOR_EACH_LOT (item, row->lots) {
+        in_lots += item.marked;
+    }
+    return in_lots != observations_change(row).damaged + observations_change(row).inspection;
+}
+
+/* Sums the corrections to reverse, and the late movements that the restored observation saw.
+ * Returns whether one of those may change the overlap of a net figure. */
+static bool sum_rows_since(struct model *model, const struct stock *stock,
                            const struct imported_level *did, struct bytes *corrections,
                            struct bytes *seen)
 {
+    bool changes_overlap = false;
     for (uint32_t i = stock->changes.count; i > 0; i--) {
         const struct history_record *row = &stock->changes.items[i - 1].row;
         if (row->occurred_ms == 0 || !observations_is_from(row, did->from)) {
@@ -233,11 +261,14 @@ static void sum_rows_since(struct model *model, const struct stock *stock,
         }
         if (!observations_corrects(row)) {
             bool was_seen = row->occurred_ms <= greater(did->before.time_ms, did->before.basis_ms);
+            changes_overlap |=
+                was_seen && (did->before.overlap_units > 0 || marks_without_lot(row));
             lots_add_all(model, seen, was_seen ? row->lots : NO_LOTS);
         } else if (row->import_id.len != 0 || row->occurred_ms > did->before.lots_ms) {
             lots_add_all(model, corrections, row->lots);
         }
     }
+    return changes_overlap && (did->before.net_of & NET_OF_UNSELLABLE) != 0;
 }
 
 /* Returns whether the restored observation may have left out one of these lots. */
@@ -277,7 +308,7 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     struct bytes corrections = NO_LOTS;
     struct bytes seen = NO_LOTS;
     uint32_t remaining = 0;
-    sum_rows_since(model, stock, &withdrawn->oldest, &corrections, &seen);
+    bool changes_overlap = sum_rows_since(model, stock, &withdrawn->oldest, &corrections, &seen);
     if (lots_length(corrections) > LIMIT_LISTED_LOTS || lots_length(seen) > LIMIT_LISTED_LOTS) {
         withdrawn->verdict = LEDGER_TIME_OUT_OF_RANGE;
         return;
@@ -285,6 +316,7 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     withdrawn->involved_lots = corrections;
     withdrawn->by.lots = lots_without_zeros(model, lots_negated(model, corrections));
     withdrawn->is_incomplete = may_have_omitted(model, LEVEL_OF(stock), seen, withdrawn) ||
+                               changes_overlap ||
                                has_marks_of_unknown_lots(state_stock_now(stock), withdrawn) ||
                                state_stock_now(stock)->observed.lossy_lot_observations !=
                                    withdrawn->oldest.before.lossy_lot_observations;

@@ -166,8 +166,8 @@ enum lot_sight { SAW_NOTHING, SAW_TOTAL, SAW_LOT };
 enum lot_sight lots_sight(const struct shelf *shelf, const struct lot *lot,
                           const struct outcome *outcome);
 /* Sets outcome->reassignable. Returns the moved units that the observation had left out. */
-int64_t lots_foresee(struct model *model, const struct booking *booking,
-                     struct stock_observed *observed, struct outcome *outcome);
+int64_t lots_foresee(struct model *model, const struct booking *booking, struct balance *balance,
+                     struct outcome *outcome);
 /* A late arrival of blocked lots brings back marks for which a feed by lot had too few units. */
 void lots_restore_marks(struct model *model, const struct booking *booking, struct balance *balance,
                         struct outcome *outcome);
@@ -193,6 +193,8 @@ bool lots_moved_since(struct model *model, struct level level, int64_t time_ms,
 /* Completes a measured observation. Returns false if the history no longer tells its lots. */
 bool lots_measure(struct model *model, const struct ledger_command *command, struct level level,
                   struct sighting *sighting);
+/* Returns how many of the `marks` at time_ms have no known lot, and fit into blocked lots. */
+int64_t lots_overlap(const struct shelf *shelf, int64_t time_ms, struct bytes later, int64_t marks);
 /* Stores the lots of an observation by lot, and updates `stock`, which is about to be written. */
 void lots_observe(struct model *model, const struct ledger_command *command, struct level level,
                   const struct sighting *sighting, bool overrules, struct stock_record *stock);

@@ -56,7 +56,7 @@ struct outcome movements_foresee(struct model *model, const struct booking *book
                                   now.version != 0 ? now.allowance : model->first_allowance};
     outcome.effect = balance_move(&balance, &by, booking->command->approved_by.len != 0);
     lots_restore_marks(model, booking, &balance, &outcome);
-    int64_t unseen = lots_foresee(model, booking, &balance.observed, &outcome);
+    int64_t unseen = lots_foresee(model, booking, &balance, &outcome);
     balance.quantity += unseen;
     outcome.effect.quantity += unseen;
     /* Version 4 could leave units on hand beside a shortfall. Only an arrival repays it. */

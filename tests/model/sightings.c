@@ -52,6 +52,12 @@ static bool measure(struct model *model, const struct ledger_command *command,
             command->has_damaged ? command->damaged : balance.marks[DAMAGED] - since.damaged;
         sighting->found += command->has_inspection ? command->inspection
                                                    : balance.marks[INSPECTION] - since.inspection;
+        int64_t marks = sighting->found - command->quantity - of_orders;
+        sighting->cleared_marks = balance.marks[DAMAGED] + balance.marks[INSPECTION] -
+                                  since.damaged - since.inspection - marks;
+        marks -= command->has_damaged ? 0 : greater(now.observed.marks[DAMAGED].assumed, 0);
+        marks -= command->has_inspection ? 0 : greater(now.observed.marks[INSPECTION].assumed, 0);
+        sighting->reported_marks = marks;
     }
     sighting->difference = sighting->found + since.on_hand - now.on_hand;
     if (!lots_measure(model, command, level_of_command(command), sighting)) {
@@ -181,6 +187,7 @@ static struct stock_observed observed_after(const struct sighting *sighting,
         observed.net_of = sighting->net_of;
         observed.unnamed_units = sighting->unnamed_units;
         observed.omitted_units = sighting->omitted_units;
+        observed.overlap_units = sighting->overlap_units;
         observed.orders_until_ms = sighting->orders_until_ms;
     }
     observed.time_ms = is_unchanged_feed_row ? observed.time_ms : sighting->time_ms;

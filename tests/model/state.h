@@ -217,6 +217,10 @@ struct sighting {
     int64_t more_blocked;
     int64_t unnamed_units; /* as in struct stock_observed */
     int64_t omitted_units;
+    int64_t overlap_units;
+    /* Only for a figure that is net of unsellable units: */
+    int64_t reported_marks; /* the marks at time_ms, without those that were only assumed */
+    int64_t cleared_marks;  /* by how much the stated marks are below the expected ones */
 };
 
 struct import {

@@ -332,12 +332,19 @@ void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms
     }
 }
 
+void lot_balance_forget_marks(struct lot_balance *balance, int64_t units)
+{
+    if (units > 0) {
+        balance->unsettled_marks = smaller(balance->unsettled_marks, 0);
+        balance->marked = larger(balance->marked - units, 0);
+    }
+}
+
 void level_lots_forget_marks(struct level_lots *lots, int64_t units)
 {
     for (struct level_lot *lot = lots->first; lot != NULL && units > 0; lot = lot->next) {
         if (lot->balance.marked != 0 || lot->balance.unsettled_marks > 0) {
-            lot->balance.unsettled_marks = smaller(lot->balance.unsettled_marks, 0);
-            lot->balance.marked = larger(lot->balance.marked - units, 0);
+            lot_balance_forget_marks(&lot->balance, units);
             lot->is_balance_changed = true;
         }
     }

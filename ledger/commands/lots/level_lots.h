@@ -91,5 +91,6 @@ static inline void lot_balance_settle_marks(struct lot_balance *balance)
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms);
 /* Records that `units` lost their mark in an unknown lot. Each lot may have been the one. */
 void level_lots_forget_marks(struct level_lots *lots, int64_t units);
+void lot_balance_forget_marks(struct lot_balance *balance, int64_t units);
 
 #endif

@@ -94,27 +94,23 @@ static bool is_left_out(const struct level_lots *lots, const struct level_lot *l
 
 /* Returns how the movement changes the units of the lots that the observation left out. */
 static int64_t change_of_left_out_units(struct ledger *ledger, const struct posting *posting,
-                                        const struct movement_plan *plan)
+                                        const struct movement_plan *plan,
+                                        struct later_movements *later)
 {
     const struct stock_record *stock = &posting->stock->record;
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
-    struct later_movements later;
     struct lot_units change;
     bool is_net = (stock->observed.net_of & NET_OF_UNSELLABLE) != 0;
     int64_t units = 0;
-    /* A movement cannot be refused. Without the history, the current balances are the best guess.
-     */
-    (void)ledger_load_later_movements(ledger, lots, stock_basis_ms(stock), (struct row_link){0},
-                                      &later);
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         const struct lot_balance after = balance_after(ledger, posting, lot, &change, plan);
         if (is_left_out(lots, lot, plan)) {
             /* For a net figure, signed_stock_move counts the marked units. */
             units +=
-                is_net ? lot_unmarked_before(&later, &after) -
-                             lot_unmarked_before(&later, &lot->balance)
-                       : lot_units_before(&later, &after) - lot_units_before(&later, &lot->balance);
+                is_net
+                    ? lot_unmarked_before(later, &after) - lot_unmarked_before(later, &lot->balance)
+                    : lot_units_before(later, &after) - lot_units_before(later, &lot->balance);
         }
     }
     return units;
@@ -130,6 +126,46 @@ static int64_t change_omitted_units(struct stock_observed *observed, int64_t cha
     int64_t before = larger(observed->unnamed_units, observed->omitted_units);
     observed->omitted_units = clamp(observed->omitted_units + change, 0, LIMIT_QUANTITY);
     return larger(observed->unnamed_units, observed->omitted_units) - before;
+}
+
+/* Returns overlap_units as it would be if the movement had been reported before the net figure. */
+static int64_t overlap_after(struct ledger *ledger, const struct posting *posting,
+                             const struct movement_plan *plan, const struct signed_stock *moved,
+                             struct later_movements *later)
+{
+    const struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    struct unsellable_units sum = {.unknown_marks = -later->marked};
+    struct lot_list changes;
+    lot_list_decode(&changes, posting->lots);
+    for (int i = 0; i < STOCK_MARK_COUNT; i++) {
+        sum.unknown_marks += signed_stock_reported_mark(moved, i);
+    }
+    for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        const struct lot_units *change = lot_list_find(&changes, lot->balance.lot);
+        const struct lot_balance after =
+            change != NULL ? balance_after(ledger, posting, lot, change, plan) : lot->balance;
+        unsellable_add_lot(&sum, later, &after, is_left_out(lots, lot, plan));
+    }
+    return unsellable_overlap(sum);
+}
+
+/* Returns how the movement changes the units that the ledger has added to the observed figure. */
+static int64_t revise_added_units(struct ledger *ledger, const struct posting *posting,
+                                  const struct movement_plan *plan, struct signed_stock *moved)
+{
+    struct stock_observed *observed = &moved->observed;
+    struct later_movements later;
+    /* A movement cannot be refused. Without the history, the current balances are used. */
+    (void)ledger_load_later_movements(ledger, ledger_load_lots(ledger, posting->stock),
+                                      stock_basis_ms(&posting->stock->record), (struct row_link){0},
+                                      &later);
+    int64_t change = change_of_left_out_units(ledger, posting, plan, &later);
+    if ((observed->net_of & NET_OF_UNSELLABLE) == 0) {
+        return change_omitted_units(observed, change);
+    }
+    change += observed->overlap_units;
+    observed->overlap_units = overlap_after(ledger, posting, plan, moved, &later);
+    return change - observed->overlap_units;
 }
 
 int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
@@ -154,7 +190,7 @@ int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *pos
 }
 
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
-                         struct movement_plan *plan, struct stock_observed *observed)
+                         struct movement_plan *plan, struct signed_stock *moved)
 {
     const struct stock_record *stock = &posting->stock->record;
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
@@ -177,12 +213,14 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
             plan->reassignable = explained;
         }
     }
-    int64_t left_out =
-        has_left_out_lot
-            ? change_omitted_units(observed, change_of_left_out_units(ledger, posting, plan))
-            : 0;
+    bool may_change_overlap =
+        (stock->observed.net_of & NET_OF_UNSELLABLE) != 0 &&
+        (stock->observed.overlap_units != 0 || quantities_have_marks(posting->change));
+    int64_t left_out = has_left_out_lot || may_change_overlap
+                           ? revise_added_units(ledger, posting, plan, moved)
+                           : 0;
     /* As far as the movement still changes the quantity, its lots may follow. */
-    if (observed->unnamed_units != 0) {
+    if (stock->observed.unnamed_units != 0) {
         plan->reassignable += larger(left_out, 0);
     }
     plan->reassignable += larger(

@@ -43,9 +43,10 @@ enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct 
 int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
                                 const struct movement_plan *plan);
 /* Sets plan->reassignable. Returns the change of the quantity from lots that the observation left
- * out, if the observation otherwise includes the movement. Updates observed->omitted_units. */
+ * out, if the observation otherwise includes the movement. `moved` is the stock level after
+ * the movement, and its omitted_units and overlap_units are updated. */
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
-                         struct movement_plan *plan, struct stock_observed *observed);
+                         struct movement_plan *plan, struct signed_stock *moved);
 /* Changes the lots' balances, before the movement's history rows are written. Returns the
  * corrections that offset the part of the movement that was not applied. */
 struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posting,

@@ -30,21 +30,23 @@ static const char *load_later_movements(struct measuring *measuring)
 /* Returns the blocked units that a figure net of unsellable units leaves out, besides the marks. */
 static int64_t blocked_then(struct measuring *measuring)
 {
-    int64_t units = 0;
+    struct observation *observation = measuring->observation;
+    struct unsellable_units sum = {.unknown_marks = observation->reported_marks};
     for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
-        if (measuring->observation->time_ms < lot->record.forgotten_until_ms) {
+        if (observation->time_ms < lot->record.forgotten_until_ms) {
             const struct stock_key level = measuring->lots->level->key;
             ledger_refuse(measuring->ledger, refusal_of(level, LEDGER_TIME_OUT_OF_RANGE),
                           LOT_FORMAT " has been blocked twice since as_of, so its state at that "
                                      "time is unknown; observe the stock level again",
                           LOT_ARGUMENTS(level.sku, lot->balance.lot));
         }
-        if (lot_was_blocked_at(measuring->lots, lot, measuring->observation->time_ms)) {
-            units = smaller(units + lot_unmarked_before(&measuring->later, &lot->balance),
-                            LIMIT_EXPECTED);
-        }
+        struct lot_balance balance = lot->balance;
+        lot_balance_forget_marks(&balance, observation->cleared_marks);
+        unsellable_add_lot(&sum, &measuring->later, &balance,
+                           lot_was_blocked_at(measuring->lots, lot, observation->time_ms));
     }
-    return units;
+    observation->overlap_units = unsellable_overlap(sum);
+    return sum.blocked - observation->overlap_units;
 }
 
 /* Sets is_stated and `planned` in each lot. Returns the units of omitted blocked lots that must be

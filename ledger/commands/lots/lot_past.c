@@ -19,8 +19,9 @@ static bool add_if_later(void *context, const struct history_record *row)
     if (!is_movement || (row->occurred_ms != 0 && row->occurred_ms <= summing->time_ms)) {
         return true;
     }
-    summing->later->on_hand += history_change(row).on_hand;
-    return is_within_expected(summing->later->on_hand) &&
+    const struct stock_quantities change = history_change(row);
+    summing->later->marked += STOCK_UNSELLABLE(&change);
+    return is_within_expected(summing->later->marked) &&
            lot_list_add_row(summing->ledger, &summing->later->lots, row);
 }
 
@@ -91,4 +92,18 @@ int64_t lot_unmarked_before(struct later_movements *later, const struct lot_bala
     int64_t marked =
         balance->marked + balance->unsettled_marks - later_change_of(later, balance->lot).marked;
     return units - clamp(marked, 0, units);
+}
+
+void unsellable_add_lot(struct unsellable_units *sum, struct later_movements *later,
+                        const struct lot_balance *balance, bool was_blocked)
+{
+    int64_t unmarked = lot_unmarked_before(later, balance);
+    sum->blocked = smaller(sum->blocked + (was_blocked ? unmarked : 0), LIMIT_EXPECTED);
+    sum->unknown_marks =
+        larger(sum->unknown_marks - lot_units_before(later, balance) + unmarked, 0);
+}
+
+int64_t unsellable_overlap(struct unsellable_units sum)
+{
+    return clamp(sum.unknown_marks, 0, smaller(sum.blocked, LIMIT_QUANTITY));
 }

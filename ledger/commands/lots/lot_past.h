@@ -12,13 +12,13 @@
 
 /* The sum of the movements that occurred after some time. */
 struct later_movements {
-    int64_t on_hand;
+    int64_t marked;
     struct lot_list lots;
 };
 
 static inline void later_movements_clear(struct later_movements *later)
 {
-    later->on_hand = 0;
+    later->marked = 0;
     lot_list_clear(&later->lots);
 }
 
@@ -38,5 +38,17 @@ bool ledger_removed_unnamed_marks_since(struct ledger *ledger, const struct stoc
 /* These two return the units before the later movements, and at least 0. */
 int64_t lot_units_before(struct later_movements *later, const struct lot_balance *balance);
 int64_t lot_unmarked_before(struct later_movements *later, const struct lot_balance *balance);
+
+/* The unsellable units of a stock level at the time of a figure that is net of them. */
+struct unsellable_units {
+    int64_t blocked;       /* without those that are known to be marked */
+    int64_t unknown_marks; /* starts with all marks; each lot subtracts its own */
+};
+
+void unsellable_add_lot(struct unsellable_units *sum, struct later_movements *later,
+                        const struct lot_balance *balance, bool was_blocked);
+/* Returns the most units that can be in both numbers. If they were added twice, the surplus would
+ * go on sale once the lot is written off. */
+int64_t unsellable_overlap(struct unsellable_units sum);
 
 #endif

@@ -12,6 +12,7 @@ struct lot_undo {
     const struct stock_observed *restored;
     struct lot_list corrections; /* those that must be reversed */
     struct lot_list included;    /* late movements that precede the restored observation */
+    bool changes_overlap;        /* one of those may change its overlap_units */
 };
 
 static int64_t basis_ms(const struct stock_observed *observed)
@@ -19,10 +20,24 @@ static int64_t basis_ms(const struct stock_observed *observed)
     return larger(observed->basis_ms, observed->time_ms);
 }
 
+static bool may_change_overlap(const struct stock_observed *restored,
+                               const struct history_record *row)
+{
+    const struct stock_quantities change = history_change(row);
+    struct lot_units item;
+    int64_t unknown_marks = STOCK_UNSELLABLE(&change);
+    for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item);) {
+        unknown_marks -= item.marked;
+    }
+    return (restored->net_of & NET_OF_UNSELLABLE) != 0 && row->occurred_ms <= basis_ms(restored) &&
+           (restored->overlap_units != 0 || unknown_marks != 0);
+}
+
 static bool add_dated_row(void *context, const struct history_record *row)
 {
     struct lot_undo *undo = context;
     if (!history_op_is_correction(row->op)) {
+        undo->changes_overlap = undo->changes_overlap || may_change_overlap(undo->restored, row);
         return row->occurred_ms > basis_ms(undo->restored) ||
                lot_list_add_row(undo->ledger, &undo->included, row);
     }
@@ -73,7 +88,8 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
         return;
     }
     bool is_inexact =
-        moved_omitted_lot(&undo, lots) || restores_marks(&level->record, withdrawal) ||
+        moved_omitted_lot(&undo, lots) || undo.changes_overlap ||
+        restores_marks(&level->record, withdrawal) ||
         level->record.observed.lossy_lot_observations != undo.restored->lossy_lot_observations;
     for (uint32_t i = 0; i < undo.corrections.count; i++) {
         (void)level_lots_get(ledger, lots, undo.corrections.items[i].lot);

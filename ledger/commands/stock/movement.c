@@ -75,7 +75,7 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     if (posting_has_lots(posting)) {
         signed_stock_restore_marks(&level, ledger_overlooked_units(ledger, posting, &plan),
                                    &plan.effect);
-        int64_t left_out = ledger_plan_lots(ledger, posting, &plan, &level.observed);
+        int64_t left_out = ledger_plan_lots(ledger, posting, &plan, &level);
         level.quantity += left_out;
         plan.effect.quantity += left_out;
     }

@@ -82,6 +82,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
         observed.net_of = observation->net_of;
         observed.unnamed_units = observation->unnamed_units;
         observed.omitted_units = observation->omitted_units;
+        observed.overlap_units = observation->overlap_units;
         observed.orders_until_ms = observation->orders_until_ms;
         observed.shortfall = correction - observation->difference;
         bool has_time = observed.shortfall != 0 && !ledger_has(ledger, FEATURE_SIGNED_STOCK);

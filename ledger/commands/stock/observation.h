@@ -42,6 +42,10 @@ struct observation {
     int64_t missing_lot_marks; /* marked units that were not found in their lots */
     int64_t unnamed_units;     /* as in struct stock_observed */
     int64_t omitted_units;
+    int64_t overlap_units;
+    /* Only for a figure that is net of unsellable units: */
+    int64_t reported_marks; /* the marks at time_ms, without those that were only assumed */
+    int64_t cleared_marks;  /* by how much the stated marks are below the expected ones */
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;

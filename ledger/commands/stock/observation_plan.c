@@ -61,7 +61,11 @@ const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot 
         const struct stated_marks stated = stated_marks_of(command);
         const struct signed_stock past = signed_stock_from(then, &level->record.observed, 0);
         for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-            left_out += stated.is_stated[i] ? stated.units[i] : past.marks[i];
+            int64_t units = stated.is_stated[i] ? stated.units[i] : past.marks[i];
+            left_out += units;
+            observation->reported_marks +=
+                stated.is_stated[i] ? units : signed_stock_reported_mark(&past, i);
+            observation->cleared_marks += past.marks[i] - units;
         }
     }
     observation->found = command->quantity + left_out;

@@ -95,4 +95,10 @@ static inline int64_t observed_hidden_marks(const struct stock_observed *observe
     return units;
 }
 
+/* Returns a mark without the units that were assumed so that a movement could remove them. */
+static inline int64_t signed_stock_reported_mark(const struct signed_stock *stock, int mark)
+{
+    return stock->marks[mark] - larger(stock->observed.marks[mark].assumed, 0);
+}
+
 #endif

@@ -129,6 +129,9 @@ struct stock_observed {
      * larger of the two. omitted_units is kept only if unnamed_units is not 0. */
     int64_t unnamed_units;
     int64_t omitted_units;
+    /* If that observation is net of unsellable units: the marked units of unknown lots that may
+     * also be blocked ones, and that were therefore added only once. */
+    int64_t overlap_units;
 };
 
 /* The data for limiting a stock level's unmatched units, which are units that moved without a

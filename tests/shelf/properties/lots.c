@@ -21,10 +21,10 @@ static void compare_lots(struct shop *shop, const struct shelf *shelf)
                        lot, SHELF_ARGUMENTS(shelf), real.units[lot], booked.units[lot]);
         }
     }
-    if (shelf_total_is_unknown(shelf)) {
-        return;
-    }
-    if (booked.units[UNLABELED] != 0) {
+    /* An unknown total may be too low, but never too high. */
+    if (shelf_total_is_unknown(shelf)
+            ? booked.units[UNLABELED] > 0 && !shelf->had_marked_units_stolen
+            : booked.units[UNLABELED] != 0) {
         story_fail(shop->story, SHELF_FORMAT " has unassigned units", SHELF_ARGUMENTS(shelf));
     }
     /* A count does not show a theft of marked units if other units were marked meanwhile. */

@@ -12,7 +12,8 @@ static int64_t positive_part(int64_t number)
     return number > 0 ? number : 0;
 }
 
-static const char *find_unknown(const hf_v1_stock *stock, const struct observed_level *observed)
+static const char *find_unknown(const hf_v1_stock *stock, const struct observed_level *observed,
+                                int64_t marked)
 {
     const struct net_figure *net = &observed->net;
     if (observed->as_of_ms != 0 && stock->updated_at_ms > observed->as_of_ms) {
@@ -24,6 +25,10 @@ static const char *find_unknown(const hf_v1_stock *stock, const struct observed_
     if (net->orders_until_ms != 0 && stock->updated_at_ms > net->orders_until_ms &&
         stock->confirmed > 0) {
         return "minus the orders confirmed after --orders-until";
+    }
+    if (net->unsellable && stock->has_lots &&
+        ((stock->blocked > 0 && marked > 0) || marked < STOCK_UNSELLABLE(stock))) {
+        return "corrected for the marked units of blocked lots";
     }
     return NULL;
 }
@@ -131,7 +136,7 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
     level.found = observed->quantity + (observed->net.confirmed ? stock->confirmed : 0) +
                   (observed->net.unsellable ? STOCK_UNSELLABLE(&level) + stock->blocked : 0) +
                   lots->kept;
-    level.unknown = find_unknown(stock, observed);
+    level.unknown = find_unknown(stock, observed, STOCK_UNSELLABLE(&level));
     if (level.unknown != NULL) {
         return level;
     }

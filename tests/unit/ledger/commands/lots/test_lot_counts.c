@@ -175,6 +175,35 @@ static const struct fixture_case cases[] = {
               "set A 4 net-unsellable as-of=-1h => OK 8/0 ...\n"
               "adjust A -2 lot=OLD occurred=-90m => OK 6/0 ...\n"
               "sum A => 6/0 available=4 ...\n"},
+    {"a net figure does not add marked units twice if they may be blocked ones",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 5 net-unsellable damaged=2 => OK 10/0 ...\n"
+              "mark A 2 from=damaged discard lot=OLD => OK ...\n"
+              "adjust A -3 lot=OLD => OK ...\n"
+              "sum A => 5/0 available=5 ...\n"},
+    {"a net figure adds the marked units of other lots, and those beyond the blocked units",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "mark A 2 as=damaged lot=NEW => OK ...\n"
+              "set A 3 net-unsellable => OK 10/0 ...\n"
+              "set A 1 net-unsellable damaged=9 => OK 10/0 ...\n"},
+    {"a net figure adds the blocked units whose marks it removes",
+     TWO_LOTS "mark A 2 as=damaged lot=OLD => OK ...\n"
+              "block A OLD => OK existed\n"
+              "set A 5 net-unsellable damaged=0 => OK 10/0 ...\n"},
+    {"late marks and write-offs do not add units to a net figure twice",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "wait 2h\n"
+              "set A 5 net-unsellable => OK 10/0 ...\n"
+              "mark A 2 as=damaged occurred=-1h => OK 10/0 ...\n"
+              "mark A 2 from=damaged discard lot=OLD occurred=-30m => OK 8/0 ...\n"
+              "lots A => NEW=5 OLD=3\n"},
+    {"an undo names the stock level if a mark without a lot precedes the restored net figure",
+     TWO_LOTS "block A OLD => OK existed\n"
+              "set A 5 net-unsellable => OK 10/0 ...\n"
+              "wait 1m\n"
+              "set A 11 import=i => OK ...\n"
+              "mark A 2 as=damaged occurred=-1h => OK ...\n"
+              "undo i => OK restored=0 skipped=1 | A ...\n"},
     {"a net figure may be dated within the last two recalls, but not within an older one",
      TWO_LOTS "block A OLD => OK existed\n"
               "wait 2h\n"
