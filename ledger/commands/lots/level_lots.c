@@ -100,8 +100,8 @@ static bool was_recalled(const struct lot_record *lot, int64_t from_ms, int64_t 
            (lot->earlier_recalled_ms <= to_ms && lot->earlier_unblocked_ms > from_ms);
 }
 
-/* Returns when an observation last stated the lot as 0 by omitting it. If the lot was blocked
- * between its time and its booking, only a count did. */
+/* Returns the time of the last observation that set the lot to 0 by not listing it. A count always
+ * does that. A SetStock does not if the lot was blocked between its as_of and its booking. */
 static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct level_lot *lot)
 {
     const struct stock_observed *observed = &lots->level->record.observed;
@@ -110,8 +110,9 @@ static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct
     return was_blocked ? observed->lots_counted_ms : observed->lots_ms;
 }
 
-/* Observations do not update the records of empty lots, so that is done here. After an undo, a
- * deficit can be newer than the observation. */
+/* Applies the last observation by lot to an empty lot, because observations do not update the
+ * records of empty lots. A deficit is cleared unless it is newer than the observation, which can
+ * happen after an undo. */
 static void apply_omission(const struct level_lots *lots, struct level_lot *lot)
 {
     lot->balance = *lot->stored_empty;
@@ -164,7 +165,7 @@ void level_lots_set_date(struct level_lots *lots, struct level_lot *lot,
     lot->record.expires_ms = lot_expiry_ms(named->expires, named->expires_ms);
     lot->is_record_changed = true;
     if (lot->stored_empty != NULL && !lot->is_balance_changed) {
-        apply_omission(lots, lot); /* by this date, the lot may have been blocked */
+        apply_omission(lots, lot); /* the new date may mean that the lot was blocked */
     }
     while (*link != lot) {
         link = &(*link)->next;

@@ -3,6 +3,10 @@
  *
  * Dates and recalls are read from the lots' own records whenever a stock level is loaded, so a
  * command never acts on an outdated copy. The stock record stores only the totals.
+ *
+ * A unit is "marked" if it is damaged or in inspection. A lot is "blocked" if it is recalled,
+ * expired or past its minimum shelf life. Its "deficit" is the number of units that were reported
+ * to leave it although it did not have them. docs/internals/lots.md explains the rules.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LEVEL_LOTS_H
 #define LEDGER_COMMANDS_LOTS_LEVEL_LOTS_H
@@ -19,8 +23,9 @@ struct level_lot {
     bool has_record;
     bool is_record_changed;
     bool is_balance_changed;
-    bool has_lost_deficit; /* an observation replaced it, but the stored balance still has it */
-    /* The plan of an observation: whether it states this lot, and the resulting quantity. */
+    bool has_lost_deficit; /* an observation cleared the deficit, but that is not saved yet */
+    /* Set while a SetStock or count is planned: whether it sets this lot's quantity, and the
+     * resulting quantity. */
     bool is_stated;
     int64_t planned;
     int64_t missing_marks; /* marked units that the observation did not find */
@@ -42,7 +47,7 @@ bool ledger_read_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
 void ledger_write_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
                       const struct lot_record *record);
 
-/* Returns the lots in the record cache. */
+/* Loads the stock level's lots. The result lives in the record cache. */
 struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *level);
 /* Returns a lot of the stock level. An unknown lot is returned as empty. */
 struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id);
@@ -79,17 +84,19 @@ static inline bool lot_was_blocked_since(const struct ledger *ledger, const stru
     return lot_is_blocked(ledger, lots, lot) || lot->record.unblocked_ms > time_ms;
 }
 
-/* Call lot_balance_add afterwards, which sets aside the marks that still do not fit. */
+/* Moves unsettled_marks back into `marked`. That may put `marked` out of range, so call
+ * lot_balance_add afterwards. */
 static inline void lot_balance_settle_marks(struct lot_balance *balance)
 {
     balance->marked += balance->unsettled_marks;
     balance->unsettled_marks = 0;
 }
 
-/* Adds a signed change to the quantity. Missing units become a deficit as of now_ms, and marks that
- * do not fit become unsettled. */
+/* Adds a signed change to the quantity. Missing units become a deficit as of now_ms. `marked` is
+ * kept between 0 and the quantity, and the difference is moved to unsettled_marks. */
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms);
-/* Records that `units` lost their mark in an unknown lot. Each lot may have been the one. */
+/* Records that `units` units of an unknown lot are no longer marked. They may be in any lot, so
+ * `marked` is lowered in every lot. The second function does this for one lot. */
 void level_lots_forget_marks(struct level_lots *lots, int64_t units);
 void lot_balance_forget_marks(struct lot_balance *balance, int64_t units);
 

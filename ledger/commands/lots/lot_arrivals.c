@@ -15,8 +15,8 @@ struct receiving {
     struct level_lots *lots; /* of the destination */
     struct lot_list arriving;
     struct lot_list line; /* the lots that left with the order or transfer line */
-    struct lot_list kept; /* lots of the line that get units which were named otherwise */
-    bool is_ambiguous;    /* the units that are away allow more than one choice */
+    struct lot_list kept; /* units that keep their recorded lot, although another was named */
+    bool is_ambiguous;    /* only some units arrive, and their lot is uncertain */
 };
 
 /* Counts up to `units` as arrived in the line's item, and returns their number. */
@@ -55,7 +55,8 @@ static int64_t take_shipped(struct receiving *receiving, bool blocked, int64_t u
     return total;
 }
 
-/* Like take_shipped, but takes only units whose lot was assumed when they left. */
+/* Like take_shipped, but takes only units whose lot was assumed when they left. If keeps_lot is
+ * set, they arrive in that assumed lot, and otherwise in the lot that the command names. */
 static int64_t take_assumed(struct receiving *receiving, bool blocked, int64_t units,
                             bool keeps_lot)
 {
@@ -92,7 +93,8 @@ static int64_t taken_earlier(struct receiving *receiving)
     return units;
 }
 
-/* Moves units from the named lots to the kept ones. Named units that matched their lot stay. */
+/* Adds the units in `kept` to `arriving`, and removes as many from the named lots. unmatched[i] is
+ * the most that named lot i can lose: its units that did not leave under that name. */
 static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatched,
                               uint32_t named_count)
 {
@@ -112,9 +114,10 @@ static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatc
     }
 }
 
-/* Matches the named lots with those that left. A named lot that did not leave stands for unassigned
- * units first, then for assumed lots, and never replaces a reported lot. Returns the blocked units
- * that were replaced, since those become sellable. */
+/* Matches the named lots with those that left. If a named lot did not leave, it is matched first
+ * with units that left without a lot, and then with units whose lot the ledger assumed. It never
+ * replaces a lot that the client named at departure. Returns the number of units that move from a
+ * blocked lot to a named one, because those become sellable. */
 static int64_t match_named(struct receiving *receiving, const struct posting *posting,
                            struct units_away away, int64_t unassigned)
 {
@@ -127,7 +130,8 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
         unmatched[i] = item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
         left += unmatched[i];
     }
-    /* Until its lots are observed, the source still has the units in their true lot. */
+    /* If the wrong lot was assumed at departure, returning the units to that lot cancels the error,
+     * unless an observation by lot has already corrected the source. */
     bool cancels_guess = posting->returns_to_source &&
                          posting->stock->record.observed.lots_ms < larger(away.since_ms, 1);
     bool keeps_blocked = cancels_guess || posting->op == HISTORY_RETURN;
@@ -147,9 +151,10 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
     return keeps_blocked ? 0 : blocked;
 }
 
-/* A line does not record the lots of its units that are off the books. If a command chooses which
- * units are restocked, by lot, time or `discard`, it could restock those in place of blocked ones.
- * Returns the units for which that is possible. */
+/* Returns how many blocked units this arrival could exchange for sellable ones. Some units of a
+ * line may have left without lowering the source's quantity (off_the_books), and the line does not
+ * record their lots. A command that selects units by lot, time or `discard` could restock those in
+ * place of blocked ones. */
 static int64_t exchangeable_units(const struct receiving *receiving, const struct posting *posting,
                                   struct units_away away, int64_t blocked)
 {

@@ -1,8 +1,12 @@
 /*
  * lot_booking.c - applies a movement to the balances of its lots. See lot_movements.h.
  *
- * Each lot follows the rule of a stock level: its quantity is the newest observation that stated
- * it, plus the movements that occurred later.
+ * A lot's quantity is the one from its newest observation (a SetStock or count), plus the movements
+ * that occurred later. An observation "includes" a movement that occurred before it but is reported
+ * late.
+ *
+ * "Marks" are the units that are damaged or in inspection. A "net figure" is a SetStock whose
+ * quantity excludes marked and blocked units, which the ledger then adds itself.
  */
 #include <stdlib.h>
 
@@ -116,8 +120,9 @@ static int64_t change_of_left_out_units(struct ledger *ledger, const struct post
     return units;
 }
 
-/* Applies that change to `observed`, and returns the change of the quantity. As far as the omitted
- * lots fit into the units that were reported without a lot, the quantity already includes them. */
+/* Adds `change` to the units of the blocked lots that a SetStock omitted, and returns the change of
+ * the stock level's quantity. The units that the SetStock reported without a lot may be the same
+ * units, so the quantity includes only the larger of the two numbers. */
 static int64_t change_omitted_units(struct stock_observed *observed, int64_t change)
 {
     if (observed->unnamed_units == 0) {
@@ -155,7 +160,8 @@ static int64_t revise_added_units(struct ledger *ledger, const struct posting *p
 {
     struct stock_observed *observed = &moved->observed;
     struct later_movements later;
-    /* A movement cannot be refused. Without the history, the current balances are used. */
+    /* Unavailable history must not cause a refusal. In that case `later` is empty, so the current
+     * balances are used. */
     (void)ledger_load_later_movements(ledger, ledger_load_lots(ledger, posting->stock),
                                       stock_basis_ms(&posting->stock->record), (struct row_link){0},
                                       &later);
@@ -206,8 +212,9 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         has_left_out_lot = has_left_out_lot || is_left_out(lots, lot, plan);
-        /* Any sender can make `unassigned` negative, by naming a lot that has no units. A made-up
-         * return must not block all unassigned units either. */
+        /* For a blocked lot, `unassigned` gives no exemption from the allowance. Any client can
+         * make it negative by naming an empty lot, and could then take units out of a recall.
+         * Likewise, a false return could move all unassigned units into the blocked lot. */
         if ((posting->change.on_hand < 0 || posting->op == HISTORY_RETURN) &&
             lot_is_blocked(ledger, lots, lot)) {
             plan->reassignable = explained;
@@ -219,7 +226,8 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     int64_t left_out = has_left_out_lot || may_change_overlap
                            ? revise_added_units(ledger, posting, plan, moved)
                            : 0;
-    /* As far as the movement still changes the quantity, its lots may follow. */
+    /* Units that change the stock level's quantity may also change their lot without using the
+     * allowance. */
     if (stock->observed.unnamed_units != 0) {
         plan->reassignable += larger(left_out, 0);
     }
@@ -255,9 +263,9 @@ static int64_t limit_reassignment(struct ledger *ledger, const struct posting *p
     return sign * excess;
 }
 
-/* A marked arrival in an assumed lot makes that lot's marks a guess. If marks are removed without
- * naming their lots, they may have come from any lot, also from one whose marks are reported late.
- */
+/* Sets has_guessed_marks in the lots whose number of marked units is uncertain. That applies to a
+ * lot that was assumed for marked units. If marks are removed without naming a lot, it applies to
+ * every lot that has marks, including marks that are reported late. */
 static void flag_guessed_marks(struct ledger *ledger, const struct posting *posting,
                                const struct movement *movement)
 {
@@ -320,7 +328,8 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
         if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_assumed ||
             is_late_departure || may_be_unnamed) {
-            /* Without their blocked lot, these units would be sellable once the shortfall ends. */
+            /* A return must be booked to its blocked lot, because otherwise the units would become
+             * sellable once the shortfall ends. */
             bool must_book = is_plain_return && lot_is_blocked(ledger, lots, lot);
             int64_t excess = limit_reassignment(
                 ledger, posting, after.quantity - lot->balance.quantity, must_book, &exempt);
@@ -406,7 +415,8 @@ void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting)
     int64_t overcommitted = stock_overcommitted(stock);
     ledger_post_movement(ledger, &chosen);
     if (posting->departure != NULL) {
-        /* Units that leave their block behind are limited like those that leave their marks. */
+        /* If blocked units left but their lot was not reduced, they could arrive elsewhere as
+         * sellable. Count them like marked units, so that such an arrival uses the allowance. */
         posting->departure->marked += larger(missing_blocked_units(stock) - missing, 0);
     }
     if (posting->op == HISTORY_DEDUCT || posting->command->expected_at_ms != 0) {

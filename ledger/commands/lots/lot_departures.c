@@ -57,7 +57,8 @@ static bool find_previous_observation(void *context, const struct history_record
     return true;
 }
 
-/* The offsets of other late movements count too, so that a difference is explained only once. */
+/* Adds a correction's lots to picking->observed. Corrections that cancel other late movements are
+ * added too, so that two movements cannot claim the same missing units. */
 static bool add_correction(void *context, const struct history_record *row)
 {
     struct picking *picking = context;
@@ -65,8 +66,9 @@ static bool add_correction(void *context, const struct history_record *row)
            lot_list_add_row(picking->ledger, &picking->observed, row);
 }
 
-/* An observation by lot has already removed the units. The lots in which it found units missing
- * are then the best guess. If the history does not show them, the units stay unassigned. */
+/* Fills picking->observed for a late departure whose units an observation by lot has already
+ * removed. The lots in which it found units missing are the best guess for the departure. If the
+ * history does not show those lots, the units stay unassigned. */
 static void load_observed_differences(struct picking *picking)
 {
     struct ledger *ledger = picking->ledger;
@@ -179,7 +181,8 @@ static void check_pins(struct picking *picking, const struct level_lot *lot,
     }
 }
 
-/* Refuses to take a lot's marked units as sellable ones. Their marks would stay behind. */
+/* Refuses to take a lot's damaged or inspection units as sellable ones, because the stock level
+ * would go on counting them as damaged or in inspection. */
 static void check_marks(struct picking *picking, const struct lot_units *item)
 {
     const struct posting *posting = picking->posting;

@@ -19,7 +19,8 @@ static inline void lot_list_clear(struct lot_list *list)
     list->has_overflowed = false;
 }
 
-/* Returns the units of a line's item that left under this name, and have not arrived. */
+/* For one lot of an order or transfer line, returns the units that have left and not arrived. Units
+ * whose lot the ledger only assumed are excluded. */
 static inline int64_t lot_reported_away(const struct lot_units *shipped)
 {
     return shipped->is_assumed != 0 ? shipped->reported : shipped->quantity - shipped->arrived;

@@ -17,7 +17,7 @@ struct units_away {
     struct stock_key source;
     int64_t units;
     int64_t since_ms;      /* the first departure */
-    int64_t off_the_books; /* those that would arrive without having left the books */
+    int64_t off_the_books; /* those whose departure did not reduce the source's stock */
 };
 
 /* Chooses the lots of arriving units, and counts them in posting->line_lots (lot_arrivals.c). */
@@ -38,13 +38,16 @@ enum lot_inclusion {
 enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct level_lot *lot,
                                     const struct movement_plan *plan);
 
-/* Returns the unmarked units of a late arrival that a feed may have left out when it removed marks
- * for lack of units. */
+/* Returns the units of a late arrival that a feed may have omitted because their lot was blocked.
+ * Damaged and inspection units are excluded. If the ledger lowered `damaged` or `inspection` to fit
+ * that feed's total, the caller restores up to this many units. */
 int64_t ledger_overlooked_units(struct ledger *ledger, const struct posting *posting,
                                 const struct movement_plan *plan);
-/* Sets plan->reassignable. Returns the change of the quantity from lots that the observation left
- * out, if the observation otherwise includes the movement. `moved` is the stock level after
- * the movement, and its omitted_units and overlap_units are updated. */
+/* Plans the lots of a late movement that an observation includes, and returns 0 for any other
+ * movement. Sets plan->reassignable, the units that may enter or leave lots without using the
+ * allowance (stock/limits.h). Returns the change of the stock level's quantity that is due to
+ * blocked lots which the observation left out. `moved` is the stock level after the movement; its
+ * omitted_units and overlap_units are updated. */
 int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
                          struct movement_plan *plan, struct signed_stock *moved);
 /* Changes the lots' balances, before the movement's history rows are written. Returns the

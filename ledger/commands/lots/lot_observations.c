@@ -27,7 +27,9 @@ static const char *load_later_movements(struct measuring *measuring)
                                        observation->from, &measuring->later);
 }
 
-/* Returns the blocked units that a figure net of unsellable units leaves out, besides the marks. */
+/* For a SetStock with net_of_unsellable, returns the blocked units to add to its quantity, and sets
+ * overlap_units. Units that may be damaged or in inspection are excluded, because those have
+ * already been added. */
 static int64_t blocked_then(struct measuring *measuring)
 {
     struct observation *observation = measuring->observation;
@@ -85,7 +87,8 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
     return larger(omitted - observation->unnamed_units, 0);
 }
 
-/* Finds the marked units that the stated lots no longer had. Stated marks take precedence. */
+/* Sets missing_marks in each lot for which the observation found fewer units than were damaged or
+ * in inspection. It is 0 if the command itself reports `damaged` or `inspection`. */
 static void plan_missing_marks(struct measuring *measuring, const struct ledger_command *command)
 {
     struct later_movements *later = &measuring->later;

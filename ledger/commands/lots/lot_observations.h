@@ -1,9 +1,10 @@
 /*
- * lot_observations.h - what observations, and their undo, do to the lots of a stock level.
+ * lot_observations.h - what observations (SetStock and counts), and their undo, do to the lots of a
+ * stock level.
  *
- * An observation by lot states every lot: an omitted lot is 0. The exception is a blocked lot,
- * which many systems leave out. It keeps its units, unless the observation is a count. An
- * observation without lots changes only the unassigned units.
+ * An observation by lot sets ("states") the quantity of every lot, and an omitted lot becomes 0.
+ * The exception is a blocked lot, which many systems leave out. It keeps its units, unless the
+ * observation is a count. An observation without lots changes only the units that are in no lot.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LOT_OBSERVATIONS_H
 #define LEDGER_COMMANDS_LOTS_LOT_OBSERVATIONS_H
@@ -31,7 +32,8 @@ void ledger_submit_lots(struct ledger *ledger, const struct ledger_command *comm
 
 /* ---- lot_undo.c ---- */
 
-/* Adds the changes of the lots to a planned withdrawal. */
+/* Adds the changes of the lots to a withdrawal, the plan for undoing an import in one stock
+ * level. */
 void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
                                 struct withdrawal *withdrawal);
 void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,

@@ -1,8 +1,9 @@
 /*
  * lot_past.h - the units that a lot had at the time of an observation.
  *
- * They are its signed quantity minus the movements that occurred later. A deficit counts as
- * negative units, so the result does not depend on which later movements have been reported.
+ * They are the lot's quantity, minus its deficit (level_lots.h), minus the movements that occurred
+ * later. Subtracting the deficit makes the result independent of which later movements have been
+ * reported. "Marks" are the units that are damaged or in inspection.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LOT_PAST_H
 #define LEDGER_COMMANDS_LOTS_LOT_PAST_H
@@ -22,8 +23,9 @@ static inline void later_movements_clear(struct later_movements *later)
     lot_list_clear(&later->lots);
 }
 
-/* Reads them from the history, and loads their lots. `from` is as in ledger_booked_at. Returns
- * NULL, or a message that explains why they are unknown; `later` is then empty. */
+/* Sums the movements after time_ms from the history, and loads their lots. `from` is as in
+ * ledger_booked_at. Returns NULL, or a message that explains why the movements are unknown; `later`
+ * is then empty. */
 const char *ledger_load_later_movements(struct ledger *ledger, struct level_lots *lots,
                                         int64_t time_ms, struct row_link from,
                                         struct later_movements *later);
@@ -39,16 +41,17 @@ bool ledger_removed_unnamed_marks_since(struct ledger *ledger, const struct stoc
 int64_t lot_units_before(struct later_movements *later, const struct lot_balance *balance);
 int64_t lot_unmarked_before(struct later_movements *later, const struct lot_balance *balance);
 
-/* The unsellable units of a stock level at the time of a figure that is net of them. */
+/* The unsellable units of a stock level at the time of a SetStock with net_of_unsellable.
+ * Initialize unknown_marks with all marked units, then call unsellable_add_lot for each lot. */
 struct unsellable_units {
-    int64_t blocked;       /* without those that are known to be marked */
-    int64_t unknown_marks; /* starts with all marks; each lot subtracts its own */
+    int64_t blocked;       /* units in blocked lots, except those known to be marked */
+    int64_t unknown_marks; /* marked units whose lot is unknown */
 };
 
 void unsellable_add_lot(struct unsellable_units *sum, struct later_movements *later,
                         const struct lot_balance *balance, bool was_blocked);
-/* Returns the most units that can be in both numbers. If they were added twice, the surplus would
- * go on sale once the lot is written off. */
+/* Returns the maximum number of units that can be in both `blocked` and unknown_marks. If they were
+ * added to on_hand twice, the surplus would go on sale once the lot is written off. */
 int64_t unsellable_overlap(struct unsellable_units sum);
 
 #endif

@@ -12,7 +12,7 @@ struct lot_undo {
     const struct stock_observed *restored;
     struct lot_list corrections; /* those that must be reversed */
     struct lot_list included;    /* late movements that precede the restored observation */
-    bool changes_overlap;        /* one of those may change its overlap_units */
+    bool changes_overlap;        /* such a movement may change restored->overlap_units */
 };
 
 static int64_t basis_ms(const struct stock_observed *observed)
@@ -41,7 +41,8 @@ static bool add_dated_row(void *context, const struct history_record *row)
         return row->occurred_ms > basis_ms(undo->restored) ||
                lot_list_add_row(undo->ledger, &undo->included, row);
     }
-    /* A correction without an import offsets a late movement. */
+    /* A correction without an import cancels a late movement that an observation included. It stays
+     * in force if the restored observation by lot includes that movement too. */
     bool stays_offset = row->import_id.len == 0 && row->occurred_ms <= undo->restored->lots_ms;
     return stays_offset || lot_list_add_row(undo->ledger, &undo->corrections, row);
 }
@@ -63,8 +64,8 @@ static bool moved_omitted_lot(const struct lot_undo *undo, struct level_lots *lo
     return false;
 }
 
-/* Returns whether the import has stated or removed marks. The undo restores their number, but not
- * their lots. */
+/* Returns whether the undo restores damaged or inspection units that the import had set or removed.
+ * The undo restores their number, but not their lots. */
 static bool restores_marks(const struct stock_record *stock, const struct withdrawal *withdrawal)
 {
     bool were_observed = false;

@@ -30,15 +30,16 @@ int64_t ledger_take_named_lots(struct ledger *ledger, const struct ledger_comman
  * command if the lot is unknown or has another date. ledger_save_lots stores a new lot. */
 struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_command *command,
                                      struct level_lots *lots, const struct lot_units *named);
-/* Refuses the command if the stock level has the policy lots_required. */
+/* Call this if some units have no named lot. Refuses the command if the stock level has the policy
+ * lots_required, unless the command is forced. */
 void ledger_check_lots_optional(struct ledger *ledger, const struct ledger_command *command,
                                 const struct stock_slot *level);
 /* Refuses the command if the list has overflowed. */
 void ledger_check_lot_list(struct ledger *ledger, struct stock_key level,
                            const struct lot_list *list);
 
-/* Returns how many of a line's units are named, and present, in blocked lots. They are not
- * sellable, so the line does not need them to be. */
+/* Returns how many of a line's units the command takes by name from blocked lots that have them.
+ * The line needs no sellable stock for these units. */
 int64_t ledger_named_blocked_units(struct ledger *ledger, struct stock_slot *level, int64_t units);
 /* Clears the INSUFFICIENT_STOCK refusal of a departing line if the units that it lacks are named in
  * blocked lots, or in short-dated lots that no hold needs. */
