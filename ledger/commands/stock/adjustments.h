@@ -41,8 +41,8 @@ uint32_t ledger_withdraw_pending(struct ledger *ledger, struct bytes import_id, 
 
 extern const char ADJUSTMENT_SUPERSEDED[]; /* the message for a superseded adjustment */
 /* Ends the stock level's pending adjustments that are dated no later than time_ms, which is the
- * time of the command's observation. Transfers, undos and MarkStocks that state a time stay
- * pending.
+ * time of the command's observation. Transfers, undos, an AdjustStock with lots and a MarkStock
+ * with occurred_at stay pending.
  *
  * If only_feed_rows is set, only adjustments that came from a feed are ended. Set it if the command
  * is a feed row that made no correction. */

@@ -270,7 +270,8 @@ static struct units_away units_away_of(struct ledger *ledger, const struct arriv
                               .units = arrival->away,
                               .since_ms = arrival->departure->first_ms};
     if (!is_at_source(arrival)) {
-        /* The source keeps the shortfall, marks and blocks that the units left behind. */
+        /* An arrival elsewhere does not repay the source's shortfall, or reduce its marked or
+         * blocked units. All units that left one of those behind therefore count. */
         away.off_the_books = arrival->departure->unmatched + arrival->departure->marked;
     } else if (arrival->departure->unmatched != 0) {
         away.off_the_books = units_off_the_books(arrival->departure,
@@ -286,7 +287,7 @@ void ledger_post_arrival(struct ledger *ledger, struct arrival arrival)
     assert(units > 0 && !quantities_have_marks(arrival.posting.change));
     set_units(&arrival, units);
     arrival.posting.returns_to_source = arrival.departure != NULL && is_at_source(&arrival);
-    /* ledger_post chooses the lots of other deliveries from outside. */
+    /* For a delivery from outside that is not discarded, ledger_post chooses the lots. */
     if (command->discard || arrival.departure != NULL) {
         ledger_choose_arriving_lots(ledger, &arrival.posting, units_away_of(ledger, &arrival));
     }

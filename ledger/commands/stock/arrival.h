@@ -49,8 +49,8 @@ static inline int64_t condition_units(const struct stock_record *stock,
  * never available. Discarded units arrive as damaged and are written off in a second row. */
 void ledger_post_arrival(struct ledger *ledger, struct arrival arrival);
 
-/* Counts units that left `source` as destroyed, because they were discarded or lost. Units that
- * never left the books are taken first, and do not count. */
+/* Counts discarded or lost units against the adjustment limit of `source`. Units whose departure
+ * did not lower the recorded quantity are taken first, and are exempt. */
 void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *command,
                             struct departure *departure, struct stock_key source, int64_t units);
 

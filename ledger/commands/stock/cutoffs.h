@@ -16,13 +16,13 @@
 
 #include "state.h"
 
-/* Returns the cutoff of the newest complete feed of time_ms or later that left the stock level out,
- * or NULL. Skips the import with the tag ignored_import, which may be 0. */
+/* Returns the cutoff of the newest complete feed that left the stock level out and is dated time_ms
+ * or later, or NULL. Skips the import with the tag ignored_import, which may be 0. */
 const struct cutoff *ledger_find_cutoff(struct ledger *ledger, const struct stock_slot *level,
                                         int64_t time_ms, int64_t ignored_import);
 
-/* If the stock level was never observed, and a complete feed of time_ms or later left it out,
- * records that feed's row. */
+/* Records a feed row with 0 units if the stock level was never observed, and a complete feed dated
+ * time_ms or later left it out. */
 void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms);
 
 #endif

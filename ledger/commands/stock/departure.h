@@ -13,9 +13,9 @@
 #include "ledger/record.h"
 #include "numbers.h"
 
-/* Returns the time up to which observations have replaced debts. Unlike the time of the
- * observation, it advances whenever a shortfall is replaced, and so separates the debts before that
- * from those after it. */
+/* Returns the time up to which observations have replaced debts. This time advances whenever an
+ * observation replaces a negative quantity, even if that observation is not dated later than the
+ * previous one. It therefore separates the replaced debts from newer ones. */
 static inline int64_t stock_debt_basis_ms(const struct stock_record *stock)
 {
     return stock_basis_ms(stock) + stock->observed.debt_lead_ms;
@@ -69,8 +69,9 @@ static inline void departure_begin(struct departure *departure, const struct sto
     }
 }
 
-/* Adds owed units that left at time_ms. A shipment can cause a debt even if it precedes the
- * source's observation, if that was net of its order. Only a later observation replaces it. */
+/* Adds owed units that left at time_ms. A shipment that precedes the source's observation can still
+ * cause a debt, if the observed quantity was net of the shipment's order. The debt is then dated
+ * just after that observation, so that only a later one replaces it. */
 static inline void departure_add_debt(struct departure *departure,
                                       const struct stock_record *source, int64_t units,
                                       int64_t time_ms)
@@ -85,9 +86,10 @@ static inline void departure_add_debt(struct departure *departure,
     departure->unmatched += units;
 }
 
-/* Caps the unmatched units at the units that are `away`, after a shipment was posted. A backdated
- * hold and its sale may have counted the same units, as offset and as owed. Together, the two did
- * not change the quantity, so the excess is taken from the debt. */
+/* Call this after a shipment is posted. Caps the unmatched units at `away`, the units that have
+ * left and not arrived. A unit can be counted twice: once because an observation included its
+ * backdated hold, and again because its sale made it owed. Together, the hold and the sale did not
+ * change the quantity, so the excess is taken from the debt. */
 static inline void departure_end(struct departure *departure, int64_t away)
 {
     if (departure->unmatched > away) {

@@ -159,7 +159,8 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
 /* `removed` is a level record that is being removed, and `imported` is the next one for the same
  * stock level. Copies the "before" state of `removed` into `imported`, so that an undo can still
  * restore it. If several consecutive records are removed, only the state before the first is kept.
- * Its skipped_ms then shows that the later states are lost. */
+ * skipped_ms is then set to the time of the newest state that was dropped, so that an undo can
+ * detect the gap. */
 static void inherit_removed_record(struct imported_level *imported,
                                    const struct imported_level *removed)
 {
@@ -173,8 +174,9 @@ static void inherit_removed_record(struct imported_level *imported,
     imported->replaced.before.skipped_ms = removed->before.basis_ms;
 }
 
-/* Returns whether the last feed row stated a mark, or the lots, that `observation` does not state
- * again. The row then still offsets late changes of them. */
+/* Returns whether the last feed row reported `damaged`, `inspection` or lots, and `observation`
+ * does not report them again. The row then still decides whether a late movement changes those
+ * values, so its record must be kept for an undo. */
 static bool outlasts_observation(const struct stock_record *stock, const struct imported_level *row,
                                  const struct observation *observation)
 {
@@ -279,8 +281,9 @@ void ledger_note_imported_pending(struct ledger *ledger, const struct ledger_com
 }
 
 /* Returns whether an import that repeats a policy's value needs a level record. It does if another
- * import introduced the value, because undoing both must restore the earlier one. After
- * LIMIT_POLICY_IMPORTS imports the value is final, or a frequent feed would pile up records. */
+ * import introduced the value, because undoing both imports must restore the previous value. Once a
+ * value has been set by LIMIT_POLICY_IMPORTS imports in a row, it can no longer be undone. Without
+ * that limit, a frequent feed would pile up records. */
 static bool can_undo_repeated_policy(struct ledger *ledger, struct stock_slot *level, int policy)
 {
     if (!ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
@@ -320,7 +323,7 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
             (*owner == tag && (tag == 0 || (slot.record.flags & IMPORTED_POLICY << i) != 0))) {
             continue;
         }
-        /* There is nothing to undo if the command has no import or repeats a final value. */
+        /* Save nothing if the command has no import, or repeats a value that cannot be undone. */
         if (tag == 0 ||
             (*stock_policy(stock, i) == values[i] && !can_undo_repeated_policy(ledger, level, i))) {
             *owner = 0;

@@ -36,8 +36,9 @@ static int64_t repay_shortfall(struct stock_observed *observed, int64_t occurred
     return repaid;
 }
 
-/* Returns whether the movement precedes a feed row that is the basis of on_hand but made no
- * correction. Such a movement shows that the feed row did differ from the ledger. */
+/* Returns whether the movement precedes the feed row from which on_hand is computed, and that row
+ * made no correction. The row only seemed to agree with the ledger, because this movement had not
+ * been booked yet. */
 static bool contradicts_feed(const struct stock_observed *observed, int64_t occurred_ms,
                              int64_t net)
 {
