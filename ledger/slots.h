@@ -22,7 +22,8 @@ struct stock_slot {
     bool is_low;
     bool is_overcommitted;
     bool in_stock;
-    bool to_cover;            /* it has a TO_COVER row (cover.c) */
+    /* True if a TO_COVER row lists the stock level as having backorders to fill (cover.c). */
+    bool to_cover;
     bool is_queue_head_exact; /* record.waits_index is exact, not only a lower bound */
     /* A pending change of record.quota_remaining, which is applied when the next history row is
      * written. The `available` values in that row reflect both the row's own change and the
