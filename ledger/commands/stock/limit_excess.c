@@ -23,7 +23,8 @@ static const char *advice_on_unmatched(const struct ledger_command *command, int
         !command->has_destination && has_lots) {
         return "count the stock level by lot, and send it again without discard";
     }
-    /* A return that creates units is not refused, so these must be units that lose their marks. */
+    /* A return is not refused for creating units. The excess must therefore consist of damaged or
+     * inspection units that the return would make sellable. */
     if (command->kind == LEDGER_RETURN_ORDER && command->has_destination && change > 0) {
         return "the sale took units that were not sellable, so return them as damaged or for "
                "inspection";

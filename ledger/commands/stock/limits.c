@@ -4,6 +4,9 @@
  * An observation is a report of the units on hand, such as a count. A movement that is booked late
  * is "offset" if an observation already includes it. Units are "unmatched" if only one of their
  * departure and their arrival changed the recorded quantity.
+ *
+ * A "mark" is a number of unsellable units, such as `damaged`. The "allowance" is the number of
+ * unmatched units that a stock level accepts between two observations.
  */
 #include "commands/stock/limits.h"
 #include "base/planted.h"
@@ -93,7 +96,7 @@ static int64_t side_effect_of(const struct posting *posting, struct movement_eff
          * assume that more units were marked (signed_stock.c). */
         return posting->change.on_hand == 0 ? effect.quantity : 0;
     }
-    if (posting->change.on_hand == 0) { /* a mark or a release */
+    if (posting->change.on_hand == 0) { /* a change of condition, or a released hold */
         return llabs(effect.quantity) > llabs(sellable) ? effect.quantity : sellable;
     }
     return effect.quantity != posting->change.on_hand ? -effect.marked : 0;

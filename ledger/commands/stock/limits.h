@@ -5,17 +5,18 @@
  * stock level. Sales, returns and transfers only move units, and are exempt.
  *
  * A departure and an arrival can still create or destroy stock, if only one of the two changes the
- * recorded quantity. For example, a backdated sale changes nothing if an observation already
- * includes it, but its return adds units. Such units are "unmatched".
+ * recorded quantity. For example, a backdated sale changes nothing if an observation (a count or a
+ * SetStock) already includes it, but its return adds units. Such units are "unmatched".
  *
  * If an observation found a difference and a late movement accounts for it, the units of that
  * movement do not count as unmatched. Each stock level has a cumulative allowance for unmatched
  * units, and each observation renews it (struct stock_allowance).
  *
  * The effect is known only once the postings are made. A command that may exceed a limit therefore
- * is guarded (commands/guard.h). Its postings count their effect here, and if one exceeds a limit,
- * the command is rolled back, and then waits for approval or is refused. SetStock, AdjustStock and
- * PostCount know their size beforehand, and test it in their own checks.
+ * runs under a guard, which can roll it back (commands/guard.h). Its postings count their effect
+ * here, and if one exceeds a limit, the command is rolled back, and then waits for approval or is
+ * refused. SetStock, AdjustStock and PostCount know their size beforehand, and test it in their own
+ * checks.
  */
 #ifndef LEDGER_COMMANDS_STOCK_LIMITS_H
 #define LEDGER_COMMANDS_STOCK_LIMITS_H

@@ -39,8 +39,9 @@ static int64_t units_to_take(const struct stock_record *stock, const struct ledg
         units += state->hidden;
     }
     if (command->occurred_at_ms != 0 && command->occurred_at_ms <= stock->observed.assumed_ms) {
-        /* A later count or SetStock found too few units and reduced the mark. The units were still
-         * marked at occurred_at, so the command may take them. */
+        /* A later count or SetStock may have found too few units, and reduced the number in
+         * from_condition. `assumed` is then negative. Those units were still in that condition at
+         * occurred_at, so the command may take them. */
         units += larger(-state->assumed, 0);
     }
     return units;

@@ -1,7 +1,9 @@
 /*
  * movement.c - plans and writes the stock movements that may need a correction (see movement.h).
  *
- * ledger/record.h defines the terms observation, movement, mark and shortfall.
+ * An observation is a report of the units on hand, such as a count or a row of a stock feed. A mark
+ * is a number of unsellable units, such as `damaged`. The shortfall is the amount by which the
+ * stock is below zero while on_hand shows 0.
  */
 #include "commands/stock/movement.h"
 

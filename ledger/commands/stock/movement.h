@@ -1,7 +1,7 @@
 /*
  * movement.h - posts the stock movements whose effect may differ from their amounts. These are late
  * movements, forced movements, and all movements of a stock level that is below zero or has more
- * marked units than on_hand.
+ * marked (damaged or inspection) units than on_hand.
  *
  * The history row of a movement always shows its full amount. Correction rows before or after it
  * bring the stock level to the quantities that signed_stock.h computes. For example, if a sale is
@@ -26,9 +26,9 @@ static inline bool ledger_is_backdated(const struct ledger *ledger,
            (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
 }
 
-/* Returns the time to use for a step that was booked at booked_ms. The step must come after the
- * observation that on_hand is based on. If both have the same millisecond, the step therefore
- * counts as one millisecond later. */
+/* Returns the effective time of a movement that was booked at booked_ms. on_hand is based on an
+ * observation, such as a count. If that observation has the same millisecond, the movement counts
+ * as one millisecond later, so that the observation does not seem to include it. */
 static inline int64_t stock_time_after_observation(const struct stock_record *stock,
                                                    int64_t booked_ms)
 {
@@ -71,13 +71,15 @@ struct movement_plan {
     struct movement_effect effect;
     struct stock_quantities after;
     struct stock_observed observed;
-    /* The units that a late movement can reassign between its lots and `unassigned`, because that
-     * explains what an observation without lots found. */
+    /* How many units a late movement may shift between its lots and the units that have no lot. An
+     * observation that listed no lots has corrected only the total, and the movement shows which
+     * lots the difference belongs to. */
     int64_t reassignable;
 };
 
 /* Computes the result of the posting, which occurred at its occurred_ms or else at the command's
- * time. If a complete feed left the stock level out, first records that observation (cutoffs.h). */
+ * time. May write to the store: if a later complete feed omitted a stock level that was never
+ * observed, that is first recorded as an observation of 0 units (cutoffs.h). */
 struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct posting *posting);
 /* Writes the movement and its corrections. */
 void ledger_write_movement(struct ledger *ledger, const struct posting *posting,

@@ -49,7 +49,10 @@ bool observation_overflows(const struct observation *observation, const struct s
            observation->difference < -LIMIT_QUANTITY;
 }
 
-/* Returns debt_lead_ms for an observation that becomes the basis of on_hand. */
+/* Returns the new stock_observed.debt_lead_ms when on_hand becomes based on this observation. If
+ * the observation replaces a negative quantity, stock_debt_basis_ms (departure.h) must advance,
+ * even if the observation is no later than the previous one. debt_lead_ms is the time added to
+ * achieve that. */
 static int64_t next_debt_lead_ms(const struct ledger *ledger, const struct stock_record *stock,
                                  const struct observation *observation)
 {
@@ -96,19 +99,22 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     assert(observed.shortfall >= 0);
     observed.import = observation->import;
     if (observation->import == 0) {
-        /* These two times are needed only to undo an import. An undo never reverts the stock level
-         * past an observation that was not imported, so it cannot withdraw a newer feed row that
-         * arrived earlier. That row keeps some of its effects. */
+        /* stale_ms and skipped_ms tell the undo of an import which reports it cannot restore. They
+         * can be reset here, because an undo never goes back past an observation that was not
+         * imported. There is one exception: a feed row with a later time (newest_ms) may already
+         * have been booked. That row keeps some effects and can no longer be withdrawn, so stale_ms
+         * records its time. */
         observed.stale_ms = ledger_has(ledger, FEATURE_COMPLETE_UNDO) ? observed.newest_ms : 0;
         observed.skipped_ms = 0;
     }
     return observed;
 }
 
-/* Returns whether the observation is timestamped now and has no import, net_of, shortfall,
- * approval or bookkeeping of marks. Such an observation needs no `observed` state, because
- * counted_ms or created_ms holds its time and all older observations are stale. A stock level with
- * only plain observations therefore keeps the shorter record format. */
+/* Returns whether the observation is timestamped now and needed no approval, and the `observed`
+ * state has no import, net_of, shortfall or member that ledger version 5 added. Such an observation
+ * needs no `observed` state, because counted_ms or created_ms holds its time and all older
+ * observations are stale. A stock level with only plain observations therefore keeps the shorter
+ * record format. */
 static bool is_plain(const struct ledger *ledger, const struct observation *observation,
                      const struct posting *correction)
 {
@@ -160,7 +166,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
         ledger_save_stock_bookkeeping(ledger, slot);
     }
     if (!has_row && observation->marks_change < 0 && stock->has_lots != 0) {
-        ledger_refresh_lots(ledger, slot, correction.command); /* lots have lost hidden marks */
+        /* Fewer units are damaged or in inspection. Only units beyond on_hand were affected, so
+         * there was no posting that would have updated the lots. */
+        ledger_refresh_lots(ledger, slot, correction.command);
     }
     if (is_dated) {
         ledger_supersede_pending(ledger, slot, observation->time_ms, is_unchanged_feed_row,

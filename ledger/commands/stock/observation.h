@@ -5,6 +5,11 @@
  * SetStock, count lines and approvals take three steps. They measure the difference between the
  * observed and the expected quantity (past.h), plan the change, and book it as a correction.
  * docs/internals/observations.md explains the design.
+ *
+ * An observation is a report of the units on hand at a given time. A "net figure" is a reported
+ * quantity from which the sender has subtracted confirmed orders or unsellable units. A "mark" is a
+ * number of unsellable units, such as `damaged`. The part of a mark that exceeds on_hand is
+ * "hidden" from readers.
  */
 #ifndef LEDGER_COMMANDS_STOCK_OBSERVATION_H
 #define LEDGER_COMMANDS_STOCK_OBSERVATION_H
@@ -24,7 +29,7 @@ struct observation {
     bool is_feed;
     int64_t import; /* the import's tag, or 0 if there is no import */
     bool is_by_lot;
-    struct bytes lots; /* the stated lots */
+    struct bytes lots; /* the lots that the report lists */
     bool is_approved;
     int64_t approved_change; /* the change that the approver saw */
 
@@ -45,13 +50,13 @@ struct observation {
     int64_t overlap_units;
     /* Only for a figure that is net of unsellable units: */
     int64_t reported_marks; /* the marks at time_ms, without those that were only assumed */
-    int64_t cleared_marks;  /* by how much the stated marks are below the expected ones */
+    int64_t cleared_marks;  /* the expected marks minus those in the report */
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;
     int64_t signed_change; /* like change.on_hand, but includes changes below zero */
     bool changes_marks;    /* including hidden marks */
-    int64_t marks_change;  /* the sum, including hidden marks */
+    int64_t marks_change;  /* the total change of all marks, including hidden ones */
     int64_t removed_marks;
     struct stock_observed observed; /* with the new marks, but still the old times */
 };
@@ -63,8 +68,8 @@ static inline bool observation_changes(const struct observation *observation)
            observation->changes_marks || observation->lot_changes.len != 0;
 }
 
-/* Makes the observation one by lot if it states lots, or if it says `by_lot` about a stock level
- * that has some. */
+/* Sets `lots` and is_by_lot. An observation is by lot if it lists any lots, or if `by_lot` is set
+ * and the stock level tracks lots. */
 static inline void observation_set_lots(struct observation *observation,
                                         const struct stock_record *stock, bool by_lot,
                                         struct bytes lots)
@@ -73,7 +78,8 @@ static inline void observation_set_lots(struct observation *observation,
     observation->lots = lots;
 }
 
-/* Returns the change that approvals look at: that of the quantity, or a larger one of a lot. */
+/* Returns the change that decides whether approval is needed. This is the change of the total
+ * quantity or of a single lot, whichever has the larger magnitude. */
 static inline int64_t observation_size(const struct observation *observation)
 {
     return larger_magnitude(observation->signed_change, observation->largest_lot_change);
@@ -105,18 +111,19 @@ int64_t observation_correction(const struct observation *observation,
                                const struct stock_record *stock);
 bool observation_overflows(const struct observation *observation, const struct stock_record *stock);
 
-/* Sets the measurement of a SetStock. Returns NULL, or a message that explains why the expected
- * quantity cannot be determined. */
+/* Compares a SetStock with the expected quantity, and stores the results in `observation`. Returns
+ * NULL, or a message that explains why the expected quantity cannot be determined. */
 const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot *level,
                                        const struct ledger_command *command,
                                        struct observation *observation);
-/* Sets the plan of a measured observation that does not overflow. */
+/* Computes the changes to book, and stores them in `observation`. The observation must have been
+ * measured, and observation_overflows must be false. */
 void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *level,
                              const struct ledger_command *command, struct observation *observation);
 /* Guards against an observation that is dated between a backdated sale and its return. The sale and
- * the return cancel out. But the observation would offset only the sale, so the return would create
- * units. Returns a refusal message if it would create too many, and NULL otherwise. The check
- * applies to every sender. */
+ * the return cancel out. But the observation would override the sale and not the return, so the
+ * return would create units. Returns a refusal message if it would create too many, and NULL
+ * otherwise. The check applies to every sender. */
 const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
                                        const struct observation *observation);
 /* Posts the planned correction, creating the stock level if necessary, and ends the pending

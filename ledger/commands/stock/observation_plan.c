@@ -2,9 +2,9 @@
  * observation_plan.c - computes what an observation will change, without writing anything. See
  * observation.h.
  *
- * An observation changes only what it states. A mark is a number of unsellable units, such as
- * `damaged`. A mark that the observation does not state is unchanged, unless fewer units were found
- * than were marked at that time.
+ * An observation changes only the numbers that it reports (the "stated" ones). A mark is a number
+ * of unsellable units, such as `damaged`. A mark that the observation does not state is unchanged,
+ * unless fewer units were found than were marked at that time.
  */
 #include <assert.h>
 
@@ -129,8 +129,9 @@ static int64_t unmarked_units(const struct mark_plan *plan)
     return units;
 }
 
-/* Returns the marks in plan->then that were only assumed, so that a later movement could remove
- * them. They may have been made after the observation, which then need not find their units. */
+/* Returns the part of plan->then that is only assumed. If a movement removes more marked units than
+ * are recorded, the ledger assumes that the rest had been marked earlier. They may have been marked
+ * after this observation, so the observation is not expected to find them. */
 static int64_t unproven_marks(const struct mark_plan *plan)
 {
     const struct stock_observed *observed = &plan->stock->observed;
@@ -148,7 +149,8 @@ static int64_t remove_missing_marks(struct mark_plan *plan)
 {
     struct stock_observed *observed = &plan->stock->observed;
     int64_t time_ms = plan->observation->time_ms;
-    /* As far as the total has not fallen, the marked units may be there under another name. */
+    /* Marked units that are missing from their lots may have been counted under another lot. Treat
+     * them as gone only up to the amount by which the total quantity fell. */
     int64_t from_lots =
         clamp(-plan->observation->signed_change, 0, plan->observation->missing_lot_marks);
     int64_t missing = larger(-unmarked_units(plan) - unproven_marks(plan), from_lots);

@@ -146,7 +146,7 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
 }
 
 /* Returns whether the posting creates or destroys units by itself. A CORRECTION row that only
- * offsets a movement does not. */
+ * cancels out a late movement does not. */
 static bool is_adjustment(const struct posting *posting)
 {
     switch (posting->op) {
@@ -162,7 +162,9 @@ static bool is_adjustment(const struct posting *posting)
     }
 }
 
-/* Call it before the posting is applied. Creating a stock level is never unusual. */
+/* Schedules an UNUSUAL alert if the posting is an adjustment that exceeds the settings
+ * unusual_units and unusual_percent. Call it before the posting is applied. Creating a stock level
+ * is never unusual. */
 static void note_if_unusual(const struct ledger *ledger, const struct posting *posting)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
@@ -269,7 +271,8 @@ void ledger_post(struct ledger *ledger, const struct posting *posting)
 {
     assert(posting->stock != NULL);
     assert(history_op_moves_units(posting->op) || posting->op == HISTORY_CREATE);
-    /* A command that involves lots is always guarded, which makes the usual case a single test. */
+    /* The guard (commands/guard.h) is active in every command that involves lots. Testing it first
+     * lets most other commands skip the tests for lots. */
     if (ledger->guard.is_active && posting_kind(posting) == POSTING_MOVEMENT &&
         (posting_has_lots(posting) || ledger_names_lots(ledger, posting->stock->key))) {
         ledger_post_with_lots(ledger, posting);

@@ -52,7 +52,8 @@ static inline bool posting_has_lots(const struct posting *posting)
 }
 
 /* Returns whether no quantity is negative, on_hand and reserved are within LIMIT_QUANTITY, and the
- * marks do not exceed on_hand. A bitwise OR is negative if any operand is. */
+ * damaged and inspection units together do not exceed on_hand. A bitwise OR is negative if any
+ * operand is. */
 static inline bool quantities_are_valid(struct stock_quantities quantities)
 {
 #define X(name, unused) | quantities.name

@@ -8,6 +8,9 @@
  *
  * The functions here are pure. A command converts a stock record to a struct signed_stock, applies
  * a movement or an observation to it, and caps the result again.
+ *
+ * An observation is a report of the units on hand, such as a count or a row of a stock feed. A mark
+ * is a number of unsellable units. The shortfall is the amount by which the quantity is below zero.
  */
 #ifndef LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
 #define LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
@@ -76,13 +79,14 @@ void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int
 /* Returns the units that were removed from the marks because observations found too few units. */
 int64_t signed_stock_missing_marks(const struct signed_stock *stock);
 
-/* Brings back up to `units` of those marks, and adds that to the effect of a movement. */
+/* Marks up to `units` units again, out of those that signed_stock_missing_marks counts. Adds the
+ * resulting changes to `effect`. */
 void signed_stock_restore_marks(struct signed_stock *stock, int64_t units,
                                 struct movement_effect *effect);
 
-/* Resolves a conflict between an unchanged feed row and a movement that occurred before it. If
- * feed_wins is set, the row becomes a full observation. Otherwise the row stops being the basis of
- * on_hand. */
+/* Resolves the conflict that arises if a feed row agreed with the ledger, and a movement from
+ * before that row is reported afterwards. If feed_wins is set, the row is treated as an observation
+ * that made a correction. Otherwise on_hand is no longer based on the row. */
 void observed_resolve_feed_conflict(struct stock_observed *observed, bool feed_wins);
 
 /* Returns the marked units that exceed on_hand. */
@@ -95,7 +99,7 @@ static inline int64_t observed_hidden_marks(const struct stock_observed *observe
     return units;
 }
 
-/* Returns a mark without the units that were assumed so that a movement could remove them. */
+/* Returns a mark without the units that the ledger added to keep it from becoming negative. */
 static inline int64_t signed_stock_reported_mark(const struct signed_stock *stock, int mark)
 {
     return stock->marks[mark] - larger(stock->observed.marks[mark].assumed, 0);

@@ -1,6 +1,6 @@
 /*
- * stock_commands.c - SetStock, which is an observation, and AdjustStock, which is a movement
- * (observation.h).
+ * stock_commands.c - SetStock, which reports the units on hand (an observation), and AdjustStock,
+ * which adds or removes units (a movement). See observation.h.
  *
  * A stock level that does not exist has version 0. A change above the setting largest_adjustment is
  * refused with LIMIT_EXCEEDED, even if stock is also insufficient. If approvals are enabled, the
@@ -149,12 +149,13 @@ static enum ledger_verdict evaluate(struct stock_command *set,
         return LEDGER_OVERFLOW;
     }
     ledger_plan_observation(ledger, level, set->command, observation);
-    if (observation_overflows(observation, &level->record)) { /* the plan may add assumed marks */
+    /* Test again, because planning may have added units that it assumes to be unsellable. */
+    if (observation_overflows(observation, &level->record)) {
         return LEDGER_OVERFLOW;
     }
-    /* With approvals on, the limit applies to the signed change, because replacing a shortfall
-     * creates units too. With approvals off, the limit only guards against typing errors, so it
-     * applies to the change of on_hand. */
+    /* With approvals on, the limit includes the part of the change that is below zero, because
+     * raising a negative quantity to 0 creates units too. With approvals off, the limit only guards
+     * against typing errors, so it applies to the change of on_hand. */
     set->size =
         ledger_limits_effects(ledger) ? observation_size(observation) : observation->change.on_hand;
     set->result->message = ledger_check_later_returns(ledger, level, observation);

@@ -8,6 +8,9 @@
  * One command handles a bounded number of stock levels, and the import's record stores the cursor
  * for the next command. If the undo exceeds a limit (limits.h), one approval covers all of its
  * commands. A dry run makes the same changes and rolls them back, so its caller passes the cursor.
+ *
+ * An observation is a report of the units on hand, and a feed row is an observation from a stock
+ * feed. A "level record" (struct imported_level) stores what the import did to one stock level.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -89,7 +92,9 @@ static void restore_observation(struct undo *undo, struct stock_slot *level,
     }
     stock->observed = withdrawal->observed;
     stock->retired = stock->retired || withdrawal->retires;
-    if (withdrawal->signed_change != 0) { /* a wrong figure must not leave an allowance behind */
+    /* The withdrawn quantity was wrong, so it must no longer raise the allowance for unmatched
+     * units (limits.h). */
+    if (withdrawal->signed_change != 0) {
         limits_use_explanation(stock, llabs(stock->allowance.unexplained));
         stock->allowance.observed =
             smaller(stock->allowance.observed, stock->on_hand + withdrawal->change.on_hand);
@@ -118,9 +123,10 @@ static void list_correction(struct undo *undo, struct stock_key level, int64_t c
     result->placed_lines = lines->items;
 }
 
-/* A feed row that changed nothing may still have offset late movements and made other feed rows
- * stale. That stops mattering once on_hand is based on a newer observation, except for stated
- * marks and lots, which outlast such an observation. */
+/* Returns whether a feed row that made no correction may still affect the stock level. Such a row
+ * cancels out earlier movements that are reported after it, and causes older feed rows to be
+ * refused as stale. These effects end once on_hand is based on a newer observation. However, any
+ * damaged, inspection or lot quantities that the row reported can remain in force after that. */
 static bool may_still_matter(const struct stock_record *stock,
                              const struct imported_level *imported)
 {
@@ -245,14 +251,17 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         ledger_save_stock_bookkeeping(ledger, level);
     }
     if (!corrects && level->record.has_lots != 0) {
-        ledger_refresh_lots(ledger, level, undo->command); /* lots may have lost hidden marks */
+        /* The undo may have removed damaged or inspection units beyond on_hand. That needs no
+         * posting, so the lots have not been updated yet. */
+        ledger_refresh_lots(ledger, level, undo->command);
     }
     report_level(undo, level_key, &level->record, &imported, &withdrawal);
 }
 
 /* ---- one command ---- */
 
-/* Tests the import's largest correction against the limit, although it may be on a later page. */
+/* Tests the import's largest correction against largest_adjustment now, even if a later command
+ * will undo it. The undo can then wait for approval before it has changed anything. */
 static void check_largest_change(const struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
@@ -296,7 +305,9 @@ static struct bytes apply(struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
     struct import_record *import = &undo->import.record;
-    if (!undo->import.found) { /* it has only pending adjustments of ledger version 4 */
+    /* An import has no record if it consists only of adjustments that have been pending since
+     * ledger version 4. */
+    if (!undo->import.found) {
         ledger_begin_import(ledger, undo->import.tag);
         ledger_load_import(ledger, undo->import.tag, &undo->import);
     }

@@ -3,8 +3,13 @@
  *
  * The import's level record (imports.h) stores the stock level's `observed` state before the
  * import, and the position in the history at that time. Since then, ordinary movements have had the
- * same effect with and without the import. All other rows are dated. The corrections among them are
- * taken back, and the late movements are applied again, against the earlier observation.
+ * same effect with and without the import. All other history rows have occurred_ms set, and are
+ * called dated (past.h). The corrections among them are taken back, and the late movements are
+ * applied again, against the earlier observation.
+ *
+ * An observation is a report of the units on hand, such as a count or a row of a stock feed. It
+ * "offsets" a movement that occurred before it but is booked after it: the reported quantity
+ * already includes the movement, so a correction cancels the movement out.
  */
 #include "commands/stock/withdrawal.h"
 
@@ -57,8 +62,9 @@ static bool load_earlier(struct ledger *ledger, const struct stock_slot *level,
            !row_is_before(imported->from, earlier->from);
 }
 
-/* Moves withdrawal->oldest back to the oldest observation that must be withdrawn. It may pass feed
- * rows whose level records are lost. Returns the time of the newest such row, or 0. */
+/* Moves withdrawal->oldest back to the oldest observation that must be withdrawn. It may skip feed
+ * rows whose level records were removed because the rows made no correction. Returns the time of
+ * the newest such row, or 0. */
 static int64_t find_oldest(struct ledger *ledger, const struct stock_slot *level,
                            struct withdrawal *withdrawal)
 {
@@ -107,9 +113,11 @@ struct dated_rows {
     int64_t restored_basis_ms;
     int64_t withdrawn_basis_ms;
     uint64_t approved_undo_index;
-    /* Sums of the late movements between the two basis times, which the undo stops offsetting. */
+    /* Sums of the late movements that occurred after the restored observation (restored_basis_ms),
+     * and no later than the withdrawn one (withdrawn_basis_ms). The undo makes them take effect. */
     int64_t returned;
-    int64_t transferred_since_request; /* of an approved undo; arrivals minus departures */
+    /* Transfers in minus transfers out, booked since the undo was submitted for approval. */
+    int64_t transferred_since_request;
 };
 
 static void sum_offset_movement(struct dated_rows *rows, const struct history_record *row)
@@ -169,7 +177,8 @@ static bool exceeds_allowance(const struct ledger *ledger, const struct dated_ro
     return rows->returned > limit || llabs(rows->transferred_since_request) > limit;
 }
 
-/* Lowers *earliest_ms to the time of the earliest movement that is applied again. */
+/* Computes *stock without the import: takes back all dated rows since oldest->from, and applies the
+ * movements among them again. Lowers *earliest_ms to the time of the earliest such movement. */
 static enum ledger_verdict replay(struct ledger *ledger, const struct import_slot *import,
                                   const struct stock_slot *level,
                                   const struct imported_level *oldest, struct signed_stock *stock,
@@ -220,17 +229,21 @@ static void plan(struct ledger *ledger, const struct import_slot *import, struct
     if (record->has_lots != 0) {
         ledger_plan_lot_withdrawal(ledger, level, withdrawal);
     }
-    /* The lost feed rows agreed with the quantity, so they matter only once it changes. */
+    /* The feed rows that find_oldest skipped cannot be applied again. They agreed with the recorded
+     * quantity, so that matters only if the undo changes the stock level. */
     bool changes = withdrawal->signed_change != 0 || withdrawal_corrects(withdrawal);
     bool passes_lost_rows = changes && skipped_ms > larger(observed->time_ms, observed->basis_ms);
     /* This import may have observed the stock level twice, with another import in between. */
     bool is_still_imported =
         observed->import == record->observed.import || is_undone(ledger, observed->import);
-    /* A feed row stays the newest observation after an older count, but its import is then unknown,
-     * and may have been undone. Ledger version 4 did not record that in stale_ms. */
+    /* If a count is booked after a feed row but dated before it, newest_ms keeps the row's time
+     * while `import` is cleared. It is then unknown whether the row's import has been undone.
+     * Ledger version 4 did not record this case in stale_ms, so it is tested here. */
     const struct stock_observed *before = &withdrawal->oldest.before;
     bool has_unknown_row = before->import == 0 && before->newest_ms != 0;
-    /* Without the import, a late movement would have brought in the row of a complete feed. */
+    /* Without the import, the stock level would never have been observed. A late movement would
+     * then have made the ledger record 0 units for a complete feed that omitted the level
+     * (cutoffs.h). The undo does not add that observation. */
     bool lacks_cutoff_row = larger(before->time_ms, before->newest_ms) == NEVER_OBSERVED_MS &&
                             ledger_find_cutoff(ledger, level, earliest_ms, import->tag) != NULL;
     withdrawal->is_incomplete = withdrawal->is_incomplete ||

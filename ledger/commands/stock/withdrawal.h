@@ -1,6 +1,7 @@
 /*
  * withdrawal.h - computes what a stock level would be if an import had never observed it.
- * undo_import.c writes the result.
+ * undo_import.c writes the result. A "level record" (struct imported_level) stores what an import
+ * did to one stock level.
  */
 #ifndef LEDGER_COMMANDS_STOCK_WITHDRAWAL_H
 #define LEDGER_COMMANDS_STOCK_WITHDRAWAL_H
@@ -14,7 +15,8 @@ enum { MAX_UNDO_CHAIN = 16 };
 struct withdrawal {
     /* LEDGER_OK, or why the stock level cannot be restored. The other members are then zero. */
     enum ledger_verdict verdict;
-    /* The stock level is restored, but lacks a report that the withdrawn observations displaced. */
+    /* True if the stock level is restored but may be inexact, for example because another report
+     * was refused as stale while the import was in effect. */
     bool is_incomplete;
     bool retires; /* a withdrawn observation had revived the SKU */
     struct stock_quantities change;
@@ -31,8 +33,8 @@ static inline bool withdrawal_corrects(const struct withdrawal *withdrawal)
     return !quantities_are_zero(withdrawal->change) || withdrawal->lot_changes.len != 0;
 }
 
-/* `imported` is the level record of `import`, and has IMPORTED_STOCK. Writes
- * nothing. */
+/* Computes the changes that undo the import in this stock level, without writing anything.
+ * `imported` is the level record of `import`, and must have the flag IMPORTED_STOCK. */
 struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, const struct import_slot *import,
                                          struct stock_slot *level,
                                          const struct imported_level *imported);
