@@ -57,7 +57,7 @@ static inline int64_t lot_shipping_ends_ms(const struct lot_record *lot,
 
 enum lot_state {
     LOT_AVAILABLE,
-    LOT_SHORT_DATED, /* it can be shipped, but does not back new holds */
+    LOT_SHORT_DATED, /* it can be shipped, but is not available for new holds */
     LOT_BLOCKED,     /* recalled, or past the minimum shelf life */
 };
 
@@ -82,22 +82,23 @@ struct lot_balance {
     int64_t quantity;
     int64_t marked; /* the part of `quantity` that is known to be damaged or in inspection */
     int64_t pinned; /* held for orders that asked for this lot; may exceed `quantity` */
-    /* Units that left although the ledger did not have them in this lot, and when that was last
-     * booked. An arrival that occurred by then makes up for them. */
+    /* `deficit` counts the units that left this lot beyond its recorded quantity, and deficit_ms is
+     * when such a departure was last booked. An arrival that occurred by deficit_ms reduces the
+     * deficit before it adds to `quantity`. */
     int64_t deficit;
     int64_t deficit_ms;
-    int64_t stated_ms;  /* the newest observation that stated the lot's quantity */
+    int64_t stated_ms;  /* when a count or SetStock last reported the lot's quantity */
     int64_t arrived_ms; /* the earliest arrival; 0 if an observation found the lot first */
-    /* Marks beyond `quantity` (positive), or removed marks that the lot did not have (negative),
-     * and when that was last booked. A movement that occurred by then adds them to `marked` again.
-     */
+    /* `marked` is clamped between 0 and `quantity`. unsettled_marks is the amount that was cut off,
+     * which is negative if `marked` would have been below 0. unsettled_ms is when that last
+     * happened. A late movement that occurred by unsettled_ms adds the amount back to `marked`. */
     int64_t unsettled_marks;
     int64_t unsettled_ms;
-    int64_t has_guessed_marks; /* 1 if `marked` depends on a movement whose lots were assumed */
+    int64_t has_guessed_marks; /* 1 if `marked` depends on lots that the ledger had to guess */
 };
 
-/* A LOT_TABLE record lists the balances that have units or pins. An EMPTY_LOT record has the same
- * format, and holds one balance that has neither. */
+/* A LOT_TABLE record lists the balances in which `quantity` or `pinned` is nonzero. An EMPTY_LOT
+ * record has the same format, and holds one balance that has neither. */
 struct lot_table {
     int64_t due_ms;        /* when a date next changes the state of a lot; 0 if never */
     struct bytes balances; /* read them with lot_balance_next */
@@ -133,7 +134,9 @@ struct lot_units {
     int64_t expires;
     int64_t expires_ms;
     int64_t is_assumed; /* 1 if the ledger chose the lot for any of the units */
-    int64_t reported;   /* only with is_assumed: the units that were named, and have not arrived */
+    /* Set only with is_assumed: the units for which the client named this lot, and that have not
+     * been returned or received yet. */
+    int64_t reported;
 };
 
 void lot_units_write(struct buffer *out, const struct lot_units *units);

@@ -11,8 +11,8 @@
 #include "ledger/ledger.h"
 #include "ledger/lot.h"
 
-/* Returns the cost of a list of lots to a page, as a number of examined records. Charging it bounds
- * both the work for a page and its size. */
+/* Returns how many examined records a list of lots counts as. A query examines a limited number of
+ * records per page, so adding this cost bounds both the work for a page and its size. */
 static inline uint32_t lot_list_page_cost(struct bytes list)
 {
     struct lot_units item;
@@ -46,7 +46,8 @@ struct stocked_lot {
     struct lot_record record;
 };
 
-/* A stock level with its matching lots that have units or pins, earliest expiry first. */
+/* A stock level and its lots that match the filter, earliest expiry first. A lot is included only
+ * if it has units, or if orders hold units of that specific lot. */
 struct lot_stock {
     struct stock_key level;
     const struct stock_record *stock;

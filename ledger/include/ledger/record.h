@@ -107,8 +107,9 @@ struct stock_observed {
     /* The orders_until of the observation at basis_ms, if it is earlier than that observation. */
     int64_t orders_until_ms;
     /* The time of the newest observation that was refused as stale. If the observation that
-     * superseded it is undone, this time shows that the stock level has missed a report. An
-     * unchanged feed row also counts, once an older count or SetStock has been applied after it. */
+     * superseded it is undone, this time shows that the stock level has missed a report. It is also
+     * set to the time of a feed row that made no correction, if a count or SetStock with an earlier
+     * time is booked after that row. */
     int64_t stale_ms;
     /* The time of the newest feed row that an undo had to skip. An undo skips a row whose record
      * was removed because the row made no correction (commands/stock/imports.c). */
@@ -118,19 +119,21 @@ struct stock_observed {
     int64_t restorable_marks; /* the marks that keep_missing_marks may still bring back */
     int64_t lots_ms;          /* the newest observation by lot */
     int64_t lots_booked_ms;   /* when that was booked */
-    int64_t lots_counted_ms;  /* the newest count by lot, which also states the blocked lots */
+    int64_t lots_counted_ms;  /* the newest count by lot; a count covers blocked lots too */
     /* The number of observations by lot that an undo cannot reverse exactly. */
     int64_t lossy_lot_observations;
-    /* Nonzero if an observation replaced a shortfall without being later than the previous one. For
-     * debts, it counts as this much later than its time (commands/stock/departure.h). */
+    /* Nonzero if an observation replaced a shortfall without being later than the previous
+     * observation. It is added to the observation's time when deciding whether the shortfall caused
+     * by a shipment has been replaced (commands/stock/departure.h). */
     int64_t debt_lead_ms;
     /* If the observation at basis_ms is a SetStock by lot: the units that it reported without a
      * lot, and the units that its omitted blocked lots had at that time. on_hand includes only the
      * larger of the two. omitted_units is kept only if unnamed_units is not 0. */
     int64_t unnamed_units;
     int64_t omitted_units;
-    /* If that observation is net of unsellable units: the marked units of unknown lots that may
-     * also be blocked ones, and that were therefore added only once. */
+    /* If the observation at basis_ms excluded unsellable units, the ledger added back both the
+     * marked units and those of blocked lots. A marked unit whose lot is unknown may be in both
+     * groups. This is the number of such units, which were added only once. */
     int64_t overlap_units;
 };
 
@@ -155,12 +158,13 @@ struct stock_allowance {
 struct departure {
     int64_t first_ms; /* 0 if some units left at an earlier ledger version */
     int64_t last_ms;
-    /* The units whose departure was offset or exceeded the stock, and that have not arrived yet. */
+    /* The units that left without reducing on_hand, and have not been returned or received yet.
+     * Either an observation already included their departure, or they exceeded the stock. */
     int64_t unmatched;
     int64_t owed;      /* the part of `unmatched` that became a shortfall */
     int64_t owed_ms;   /* an observation before this time includes none of `owed` */
     int64_t owed_last; /* the part of `owed` that left at last_ms */
-    int64_t marked;    /* other units, which were marked but were forced to leave as sellable */
+    int64_t marked;    /* unsellable units forced to leave as sellable; not in `unmatched` */
 };
 
 /* The value of stock_observed.time_ms for a stock level that was created by a movement of units,
@@ -209,7 +213,7 @@ struct stock_record {
     int64_t has_lots;
     int64_t in_lots;     /* the sum of all lots; the rest of on_hand is unassigned */
     int64_t blocked;     /* unmarked units of lots that must not be shipped */
-    int64_t short_dated; /* unmarked units of lots that must not back new holds */
+    int64_t short_dated; /* unmarked units of lots that expire too soon for new holds */
     int64_t min_shelf_life_ms;
     int64_t shipping_window_ms;
     int64_t lots_required;
@@ -268,7 +272,7 @@ static inline int64_t stock_overcommitted(const struct stock_record *stock)
     return missing > 0 ? missing : 0;
 }
 
-/* Returns the sellable units beyond short-dated lots, holds and safety stock. Backorders have first
+/* Returns the sellable units minus short-dated lots, holds and safety stock. Backorders have first
  * claim on them. The result may be negative. */
 static inline int64_t stock_free(const struct stock_record *stock)
 {
