@@ -10,7 +10,8 @@
 #include "records/store_access.h"
 #include "records/stored_times.h"
 
-/* Costs, as the number of records that a scan reads in the same time. */
+/* The costs of starting a scan and of looking up a key. The unit is the time that a scan takes to
+ * read one record. */
 enum { NEW_SCAN_COST = 10, LOOKUP_COST = 5 };
 
 struct lot_search {
@@ -172,7 +173,7 @@ bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter, st
 
 /* ---- the lots of stock levels ---- */
 
-/* Stops the scan at a stock level with lots, because they cannot be loaded during a scan. */
+/* Stops the scan at a stock level with lots, because its lots cannot be loaded during a scan. */
 static bool find_level(void *context, struct bytes key, struct bytes value)
 {
     struct lot_search *search = context;
