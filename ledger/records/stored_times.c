@@ -368,7 +368,7 @@ void stored_user_encode(const struct time_record *times, struct buffer *out,
     user_record_encode(out, &stored);
 }
 
-/* An expiry follows the calendar, and is not converted. */
+/* expires_ms is not converted, because it comes from a printed date and not from ledger time. */
 static void convert_lot(const struct time_record *times, conversion convert,
                         struct lot_record *record)
 {
