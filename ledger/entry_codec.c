@@ -26,9 +26,9 @@
  *   total length u32, then for each field in ascending order: number u8, value
  *
  * The reader uses the total length to skip a command with an unknown kind, field or enum value.
- * ledger_begin_version has checked that this program supports the entry's ledger version. An
- * unknown command must therefore belong to a later version than its entry, and every release agrees
- * that the command is malformed.
+ * Skipping cannot make replicas diverge. A node applies an entry only if it supports the entry's
+ * ledger version (ledger_begin_version), so an unknown command must belong to a later version than
+ * its entry. A newer release that knows the command also refuses it as malformed, for that reason.
  *
  * Reading fails with an error if the bytes are truncated, too long, invalid or in a newer format.
  * The commands themselves are validated in command.c.
@@ -353,7 +353,7 @@ bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, s
 }
 
 /* Searches the raw bytes for the start of a RegisterNode: its kind byte, followed by a flags byte
- * of 0. Other data may contain the same two bytes, so a match is only a possibility. */
+ * of 0. Other data may contain the same two bytes, so false positives are possible. */
 bool ledger_entry_may_register(const struct ledger_entry_reader *reader)
 {
     const uint8_t *end = reader->rest.data + reader->rest.len;

@@ -59,8 +59,8 @@ static bool load_clock(struct ledger *ledger, struct error *error)
     }
     ledger->clock.changes = (struct bytes){NULL, 0}; /* kept in ledger->changes instead */
 
-    /* The stored clock never decreases. Subtract the total by which ledger time has been set
-     * back. */
+    /* The stored values never decrease, because they include rewound_ms, the total by which ledger
+     * time has been set back. Subtract it to get the current values. */
     ledger->clock.time_ms -= ledger->times.rewound_ms;
     ledger->clock.credits_ms -= ledger->times.rewound_ms;
     return true;
@@ -191,8 +191,9 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
 void ledger_execute_kind(struct ledger *ledger, const struct ledger_command *command,
                          struct ledger_result *result)
 {
-    if (command->lots.len != 0 &&
-        command->kind != LEDGER_SET_STOCK) { /* it has no lines to match */
+    /* Prepare to match the command's lots to its lines. SetStock is excluded because it has no
+     * lines. */
+    if (command->lots.len != 0 && command->kind != LEDGER_SET_STOCK) {
         ledger_begin_named_lots(ledger, command);
     }
     switch (command->kind) {
@@ -243,9 +244,9 @@ static void execute(struct ledger *ledger, const struct ledger_command *command,
 }
 
 /* Validates the command and checks that the ledger version supports it. Returns the refusal, or
- * LEDGER_VERDICT_UNSPECIFIED if the command is valid. The refusal need not be stored for retries.
- * An invalid command fails again on every retry, and admission keeps commands of a later version
- * out of the log. */
+ * LEDGER_VERDICT_UNSPECIFIED if the command is valid. The refusal need not be stored for retries:
+ * an invalid command fails the same way every time, and nodes refuse a command of a later version
+ * before it enters the log. */
 static enum ledger_verdict validate_command(const struct ledger *ledger,
                                             const struct ledger_command *command)
 {
@@ -255,8 +256,8 @@ static enum ledger_verdict validate_command(const struct ledger *ledger,
     if (form.verdict == LEDGER_MALFORMED_COMMAND || form.since > ledger_version(ledger)) {
         return LEDGER_MALFORMED_COMMAND;
     }
-    /* From version 2 on, longest_ttl is a setting that may change before a retry. It is therefore
-     * checked after duplicate detection. */
+    /* Only ledger version 1 checks longest_ttl here. Later versions check it after duplicate
+     * detection, because the setting may change between a request and its retry. */
     if (command->has_ttl && command->ttl_ms > ledger->state.settings.longest_ttl &&
         !ledger_has(ledger, FEATURE_SETTINGS)) {
         return LEDGER_LIMIT_EXCEEDED;
@@ -411,7 +412,8 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
     record_cache_clear(&ledger->cache);
     int64_t rewound_ms = ledger->times.rewound_ms;
     ledger_advance_time(ledger, &reader.header);
-    if (ledger->times.rewound_ms != rewound_ms) { /* lots may no longer be expired */
+    /* If ledger time was set back, some expired lots may be valid again. */
+    if (ledger->times.rewound_ms != rewound_ms) {
         ledger_schedule_lot_refresh(ledger, bytes_of(NULL, 0));
     }
     sweep(ledger, &reader, entry.len);
