@@ -46,7 +46,8 @@ static void *grow(void *items, size_t *capacity, size_t count, size_t item_bytes
 }
 
 /* Returns how many failed lines of a result to copy. At ledger version 1 an entry can have any
- * number of them. Beyond LIMIT_ENTRY_FAILED_LINES, only the first of each command is kept. */
+ * number of them. If the total would exceed LIMIT_ENTRY_FAILED_LINES, only the command's first
+ * failed line is kept. */
 static uint32_t lines_to_keep(const struct results *results, const struct ledger_result *result)
 {
     bool is_full = results->line_count + result->failed_line_count > LIMIT_ENTRY_FAILED_LINES;

@@ -15,7 +15,7 @@
 #define MARK "\xff"
 
 enum {
-    PREFIX_BYTES = 1 + 32, /* the mark and the hash of the id */
+    PREFIX_BYTES = 1 + 32, /* MARK and the hash of the id */
     RESULT_KEY_BYTES = PREFIX_BYTES + 1 + 16,
     ALIAS_KEY_BYTES = PREFIX_BYTES + 1 + 32,
 };
@@ -89,7 +89,9 @@ bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
     struct request_record request;
     struct failed_lines failed_lines = {0};
     struct bytes value;
-    struct error unreadable; /* ignored: the caller detects and reports the mismatch */
+    /* Ignored. If the record cannot be decoded, the key of the first request with this id is
+     * returned, and the caller reports that this request does not match the adjustment. */
+    struct error unreadable;
     shared_id_result_key(key, adjustment->request_id, shared_id_owner(adjustment->actor));
     enum store_result result =
         store.ops->get(store.store, LEDGER_KIND_REQUEST, ledger_key_bytes(key), &value, error);
@@ -139,8 +141,8 @@ bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
     if (!has_alias && owner == 0) {
         return false;
     }
-    /* An alias means that a request with these fields exists, and names its owner. Without one,
-     * look for another request of the caller with this id. */
+    /* An alias means that a request with these fields exists, and names its owner. If there is no
+     * alias, look for a request that `owner` sent with the same id but different fields. */
     make_result_key(&key, prefix, has_alias ? record->owner : owner);
     bool found = load(ledger, &key, record);
     if (has_alias && !found) {

@@ -7,8 +7,9 @@
  *     0xff hash(id) 'u' owner     the result, looked up by user
  *     0xff hash(id) 'f' fields    an alias that names the owner, looked up by the command's fields
  *
- * Hashes are written in hexadecimal, because the id in a purge row cannot contain NUL. Request ids
- * are UTF-8, so none begins with 0xff. The alias has no purge row, and is removed together with the
+ * Hashes are written in hexadecimal, because the result's key becomes part of the key of its purge
+ * row (the index entry that schedules its deletion), where NUL is not allowed. Request ids are
+ * UTF-8, so none begins with 0xff. The alias has no purge row, and is removed together with the
  * result. Both records may outlive the first request.
  */
 #ifndef LEDGER_SHARED_IDS_H
@@ -44,7 +45,8 @@ void ledger_look_for_shared_ids(struct ledger *ledger);
 bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
                                 struct hash128 fields, uint64_t owner,
                                 struct request_record *record);
-/* Adds or removes the alias of the result that has this key. Both use ledger->value. */
+/* Adds or removes the alias of the result that has this key. Both functions overwrite the scratch
+ * buffer ledger->value. */
 void ledger_put_alias(struct ledger *ledger, struct bytes key, const struct request_record *result);
 void ledger_remove_alias(struct ledger *ledger, struct bytes key,
                          const struct request_record *result);
