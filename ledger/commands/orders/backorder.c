@@ -35,14 +35,13 @@ void ledger_check_backorder(const struct ledger *ledger, struct summed_line *lin
     /* The units that are already promised to other orders, and count against the limit. */
     int64_t other_backorders = stock->record.backordered - own.backordered;
     if (ledger_has(ledger, FEATURE_OVERCOMMIT_IS_BACKORDER)) {
-        /* Units that orders hold, but that are missing, are promised too. */
+        /* If orders hold more units than are in stock, the excess also counts against the limit. */
         other_backorders += stock_overcommitted(&stock->record);
     }
-    /* `allowance` is the maximum that this line may backorder. It is at least own.backordered,
-     * the backorders that the order (or the order that it replaces) already has. It can be
-     * higher only if the line was refused for lack of stock. The line may then use the part of
-     * the limit that other orders do not use. Any other refusal, such as a retired SKU, allows
-     * no new backorders. */
+    /* `allowance` is the most units that this line may backorder. If the line was refused for lack
+     * of stock, it may use whatever other orders leave of the limit. Any other refusal, such as a
+     * retired SKU, allows no new backorders. In both cases the order keeps the backorders that it
+     * already has or inherits from a replaced order (own.backordered). */
     int64_t allowance = line->reason == LEDGER_INSUFFICIENT_STOCK
                             ? stock->record.backorder_limit - other_backorders
                             : own.backordered;
@@ -70,6 +69,8 @@ void ledger_keep_backorder(struct summed_line *line, int64_t backordered)
 
 /* ---- queue entries ---- */
 
+/* waits_index and waits_sub are the line's position in the queue: the log index and the sequence
+ * number of the history row that created the backorder. */
 static void make_queue_key(struct ledger_key *key, const struct order_line *line)
 {
     ledger_key_backorder(key, STOCK_KEY_OF(line), line->waits_index, line->waits_sub);

@@ -5,14 +5,15 @@
 #include "commands/orders/order.h"
 
 /* Accepts a refused line if its missing units can be backordered: clears its refusal reason and
- * sets its `backordered`. Call it after ledger_check_line_hold. */
+ * sets its `backordered`. `own` has the units that the order, or the order that it replaces,
+ * already holds or has backordered. Call this after ledger_check_line_hold. */
 void ledger_check_backorder(const struct ledger *ledger, struct summed_line *line,
                             struct own_units own);
 /* Like ledger_check_backorder, but accepts the line only if no more units are missing than the
  * order has already backordered. */
 void ledger_keep_backorder(struct summed_line *line, int64_t backordered);
-/* Backorders the `backordered` units of context->lines. The lines must just have been added to the
- * order. */
+/* Creates a backorder for each line of context->lines whose `backordered` is not 0. Call it right
+ * after adding those lines to the order. */
 void ledger_backorder_lines(const struct order_context *context);
 /* Adds backordered units to a line of the order, which moves to the end of the queue. */
 void ledger_add_backorder(const struct order_context *context, struct order_line *line,

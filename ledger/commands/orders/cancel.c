@@ -1,10 +1,11 @@
 /*
  * cancel.c - Cancel: undoes an order in any state. Held units are released, and sold units are
- * returned. An unknown order gets a tombstone, so that a Reserve that arrives late holds nothing.
- * If there is nothing left to undo, the result is OK and replayed.
+ * returned. An unknown order is stored as already released (a tombstone), so that a Reserve that
+ * arrives late holds nothing. If there is nothing left to undo, the command succeeds and sets the
+ * result's `replayed` flag.
  *
- * Cancel requires a request id. A late payment with `reacquire` can revive the order, and a delayed
- * duplicate of the Cancel must not cancel it again.
+ * Cancel requires a request id. A Confirm or Deduct with `reacquire` can revive a cancelled order,
+ * and without the id, a delayed duplicate of the Cancel would cancel that order again.
  */
 #include <assert.h>
 
@@ -20,8 +21,8 @@ static enum ledger_verdict check(struct order_context *cancel)
         return LEDGER_OK;
     }
     ledger_check_returns(cancel);
-    /* The lines now list the sold units to return. A closed order without any has nothing to
-     * undo. */
+    /* cancel->lines now lists the sold units to return. If there are none and the order is closed,
+     * there is nothing to undo. */
     cancel->result->replayed =
         cancel->order->record.state != ORDER_ACTIVE && cancel->lines->count == 0;
     return ledger_lines_verdict(cancel->ledger, cancel->lines, cancel->result);

@@ -3,7 +3,7 @@
  * records the shipment.
  *
  * The order's held units count as `confirmed` in their stock levels. So do units that it receives
- * later, through an edit or a covered backorder. Confirmed orders have priority when stock is
+ * later, when it is edited or its backorder is filled. Confirmed orders have priority when stock is
  * overcommitted. An order can therefore be confirmed only if enough units are present for it and
  * for all orders that are already confirmed.
  *
@@ -27,7 +27,8 @@ static enum ledger_verdict check(struct order_context *confirm)
     }
     bool is_closed = order->state != ORDER_ACTIVE;
     if (is_closed && !(confirm->command->reacquire && ledger_can_reacquire(confirm))) {
-        /* For an order that was confirmed and then sold in full, a repeated Confirm is a replay. */
+        /* If the order was confirmed and then sold in full, another Confirm succeeds and changes
+         * nothing. */
         return ledger_check_closed(confirm, order->confirmed_ms != 0);
     }
     if (!is_closed && order->confirmed_ms != 0) {

@@ -3,17 +3,18 @@
  * backorder may be covered in part. The allocated units become ordinary held units.
  *
  * Units become free in many ways: receipts, releases, expiry, returns, or a lower safety stock.
- * None of these handles backorders itself. Instead, a stock level gets a TO_COVER row when it is
- * saved with both backorders and free units, and loses the row when that is no longer true. The
- * marked stock levels are processed at the end of each log entry. `available` excludes backordered
- * units, so a new order cannot take the free units in the meantime.
+ * None of these handles backorders itself. Instead, a stock level that is saved with both
+ * backorders and free units is marked with an index row of the kind TO_COVER. The row is removed
+ * when the level runs out of either. The marked levels are processed after the commands of each log
+ * entry. `available` excludes backordered units, so a new order cannot take the free units in the
+ * meantime.
  *
  * Each stock level has a queue of backorders. A step loads the order with the oldest backorder, and
  * covers each of its lines that is at the head of a queue. An order with many lines is thus read
  * and written once for the step, instead of once for each line.
  *
- * The work per log entry is limited. Any remainder is due immediately, so the leader proposes
- * another entry.
+ * The work per log entry is limited. If work remains, ledger_next_due_ms returns the current time,
+ * which makes the leader propose another entry.
  *
  * Deleted TO_COVER rows and queue entries leave tombstones in the database, which slow down a scan.
  * Three hints avoid scanning over them:
@@ -36,9 +37,10 @@
 #include "commands/stock/stock.h"
 #include "records/store_access.h"
 
-/* Costs, measured in lines touched, like the work limit of a log entry. Covering a line costs 4,
- * because finding the queue's head searches all queue entries that the current log entry has
- * changed. Reading and writing an order costs 1 for every 16 lines. */
+/* Costs that count against the work limit of a log entry. The unit is the work of touching one
+ * order line. Covering a line costs 4, because finding the queue's head searches all queue entries
+ * that the current log entry has changed. Reading and writing an order costs 1 for every 16
+ * lines. */
 enum { COVERED_LINE_COST = 4, ORDER_LINES_PER_COST_UNIT = 16 };
 
 struct covering {
@@ -63,8 +65,8 @@ void ledger_update_to_cover_row(struct ledger *ledger, struct stock_slot *slot)
     }
     ledger->has_to_cover = true;
     write_bytes16(&ledger->to_cover, ledger_key_bytes(&row));
-    /* If earlier entries left stock levels over, the next scan starts at `from`. It must include
-     * this row. */
+    /* If earlier log entries left marked stock levels unprocessed, the next scan starts at `from`.
+     * Move `from` back if the scan would otherwise miss this row. */
     if (from->len != 0 && bytes_compare(ledger_key_bytes(&row), ledger_key_bytes(from)) < 0) {
         *from = row;
     }
@@ -156,6 +158,8 @@ static void load_marked_levels(struct covering *covering, uint32_t max_rows)
 
 /* ---- finding the oldest backorder ---- */
 
+/* Returns the position of the level's oldest backorder. Unless is_queue_head_exact is set, this is
+ * only a lower bound. */
 static struct ledger_position queue_head(const struct stock_slot *stock)
 {
     return (struct ledger_position){stock->record.waits_index, stock->record.waits_sub};
@@ -242,8 +246,8 @@ static struct order_slot *load_head_order(struct covering *covering, const struc
 }
 
 /* Returns whether the level still has units for backorders after its lots are refreshed. A lot may
- * have expired or been recalled since the level was marked. If no units are left, the check is
- * charged to the work limit. */
+ * have expired or been recalled since the level was marked. If no units are left, the refresh
+ * counts against the work limit like one covered line. */
 static bool recheck_free_units(struct covering *covering, struct stock_slot *stock)
 {
     if (stock->record.has_lots != 0) {

@@ -2,19 +2,21 @@
  * deduct.c - Deduct: turns a hold into a sale.
  *
  * For an ACTIVE order, the units leave on_hand and reserved together. Without lines, the command
- * deducts all open units. With lines, the rest stays held, unless `final` is set, which releases
- * it. The order is closed as DEDUCTED when no units remain open. Backordered units cannot be
- * deducted.
+ * deducts all open units, which are those not yet sold, released or expired. With lines, the rest
+ * stays held, unless `final` is set, which releases it. The order is closed as DEDUCTED when no
+ * units remain open. Backordered units cannot be deducted.
  *
- * With `reacquire`, a late payment can deduct the units that expired, or that were freed by the
- * Release that closed the order. They must be available, and leave on_hand immediately.
+ * `reacquire` is for a payment that arrives after the hold has ended. The command then deducts the
+ * units that expired, or that were freed by the Release that closed the order. Those units must
+ * still be available, and they leave on_hand immediately.
  *
- * With `force`, the units have already left. They are deducted even if they are backordered,
- * missing or held by other orders, and a closed order is reacquired.
+ * `force` records a shipment that has already left the warehouse. The units are deducted even if
+ * they are backordered, missing or held by other orders. `force` implies `reacquire`.
  *
  * Refusals, in order of precedence:
  * - The order is unknown.
- * - The order is closed. Repeating a whole-order Deduct is OK and replayed instead.
+ * - The order is closed. However, a Deduct without lines for an order that was sold in full
+ *   succeeds, and sets the result's `replayed` flag.
  * - The request is outside the retry window (REQUEST_EXPIRED).
  * - A line asks for more units than the order can deduct.
  * - There is not enough stock.
@@ -30,9 +32,9 @@
 #include "commands/orders/terms.h"
 #include "commands/stock/movement.h"
 
-/* Handles a shipment that is reported late: the goods left, and the confirmed order was then
- * released by mistake. Returns the time of that release, so that the hold can be restored as of
- * that time. Returns 0 for any other Deduct. */
+/* Detects this sequence: the goods of a confirmed order were shipped, the order was released by
+ * mistake, and a backdated Deduct now reports the shipment. Returns the time of that release, so
+ * that the hold can be restored as of that time. Returns 0 for any other Deduct. */
 static int64_t mistaken_release_ms(const struct order_context *deduct,
                                    const struct summed_line *line)
 {
@@ -55,8 +57,9 @@ static int64_t mistaken_release_ms(const struct order_context *deduct,
  *
  * The observation cannot reflect the shipment in two cases:
  * - The units were backordered.
- * - The order was confirmed and open at that time, and the reported quantity excluded the units of
- *   such orders. The quantity is then the same whether or not the goods had left. */
+ * - The order was confirmed and open at the time of the observation, and the reported quantity
+ *   excluded the units of confirmed orders. That quantity is the same whether or not the goods had
+ *   left. */
 static bool may_be_observed(const struct order_context *deduct, const struct summed_line *line)
 {
     const struct order_record *order = &deduct->order->record;
@@ -84,7 +87,9 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
             ledger_allow_named_units(deduct->ledger, line);
         } else {
             int64_t present = ledger_shippable(deduct->order, &line->stock->record);
-            if (line->stock->record.blocked != 0) { /* LOT_BLOCKED is the more useful refusal */
+            /* If the command names blocked lots, count their units as present. A later check can
+             * then refuse with LOT_BLOCKED, which is more useful than INSUFFICIENT_STOCK. */
+            if (line->stock->record.blocked != 0) {
                 present += ledger_named_blocked_units(deduct->ledger, line->stock, line->quantity);
             }
             ledger_check_line_available(line, smaller(order_line_held(line->selected), present));
@@ -141,8 +146,8 @@ static void deduct_line(const struct order_context *deduct, const struct summed_
     } else if (mistaken_release_ms(deduct, line) == 0) {
         line_change_reacquire(&change, order_line, line->quantity);
     } else {
-        /* Restore the hold as of the mistaken release. The units are then deducted from it
-         * below. */
+        /* Restore the hold, backdated to the mistaken release. The call below then deducts the
+         * units from that hold. */
         struct line_change hold = {.op = HISTORY_RESERVE,
                                    .command = deduct->command,
                                    .stock = line->stock,

@@ -3,10 +3,10 @@
  * hold.
  *
  * As with Reserve, the order stores the request that created it, so a retry is recognized in any
- * later state. A different request for an existing order changes nothing. It is OK if exactly these
- * units were sold to the order and none were returned. An ACTIVE order is refused with
- * ORDER_CONFLICT and must be sold with Deduct, so that the meaning of DeductNow never depends on
- * the order's state.
+ * later state. A different request for an existing order changes nothing. Such a request succeeds
+ * if exactly these units were sold to the order and none were returned. An ACTIVE order is refused
+ * with ORDER_CONFLICT and must be sold with Deduct, so that the meaning of DeductNow never depends
+ * on the order's state.
  */
 #include <assert.h>
 
@@ -41,10 +41,12 @@ static enum ledger_verdict check_existing(struct order_context *sale)
     return LEDGER_OK;
 }
 
-/* If a backdated sale replaces a confirmed order, returns how many of that order's held units
- * are sold. Returns 0 for any other sale. The stock level's `confirmed` must drop by these units
- * as of the time of the sale. So they are subtracted by the sale's backdated history row, and
- * not by the release of the replaced order. */
+/* For a backdated sale that replaces a confirmed order, returns how many of that order's held units
+ * the sale takes. Returns 0 for any other sale.
+ *
+ * These units stopped being confirmed when the sale occurred, not now. The sale's backdated history
+ * row therefore subtracts them from the stock level's `confirmed`, and the release of the replaced
+ * order does not. */
 static int64_t confirmed_until_sold(const struct order_context *sale,
                                     const struct order_line *order_line, int64_t quantity)
 {
@@ -56,8 +58,8 @@ static int64_t confirmed_until_sold(const struct order_context *sale,
     return quantity < order_line_held(order_line) ? quantity : order_line_held(order_line);
 }
 
-/* Makes the checks that follow ledger_check_availability. `replaced` is the replaced order's line,
- * or NULL. */
+/* Revises the outcome of ledger_check_availability for one line, using the rules that apply to a
+ * sale but not to a hold. `replaced` is the replaced order's line, or NULL. */
 static void check_line(const struct order_context *sale, struct summed_line *line,
                        const struct order_line *replaced)
 {
@@ -66,14 +68,17 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     if (replaced != NULL) {
         line->confirmed = confirmed_until_sold(sale, replaced, line->quantity);
     }
-    /* The replaced order's units count as available, but may be missing after a count. */
+    /* The replaced order's held units were treated as available, but a stocktake may have found
+     * them missing. Only units that are present can be sold. */
     if (replaced != NULL && line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         ledger_check_line_available(line, ledger_shippable(sale->replaced, stock));
     }
     /* If the units left before the last observation (a count or SetStock), on_hand already reflects
-     * the sale, so they need not be in stock now. This does not apply if the reported quantity
-     * excluded the confirmed units of the replaced order. The ledger added those units back to
-     * on_hand, so they must still be in stock. */
+     * the sale, so they need not be in stock now.
+     *
+     * The exception is an observation that excluded confirmed units, among them those of the
+     * replaced order. The ledger added those units to the reported quantity, so on_hand does not
+     * reflect their sale, and they must still be in stock. */
     if (replaced == NULL || line->confirmed <= stock_sellable(stock) ||
         !ledger_observation_omits_order(sale->ledger, stock, sale->replaced->record.confirmed_ms)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);

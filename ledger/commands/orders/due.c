@@ -1,20 +1,21 @@
 /*
- * due.c - expires orders and purges old records at the start of each entry. Both sweeps scan index
- * rows that are sorted by time and then by id. The stock history is trimmed at the same point
+ * due.c - expires orders and purges old records at the start of each log entry. Both sweeps scan
+ * index rows that are sorted by time and then by id. The stock history is trimmed at the same point
  * (trim_history.c).
  *
- * Each entry does a fixed amount of this work, plus as much as its own commands can create. Without
- * the second part, large entries could make the backlog grow forever. The limits rely on these
- * bounds:
+ * Each entry has a budget for this work: a fixed amount, plus as much work as the entry's commands
+ * can create for later sweeps. With only a fixed budget, large entries could make the backlog grow
+ * forever. The budget relies on these bounds:
  * - A command creates at most one order to expire, and two records to purge: a request and an
  *   order.
- * - A command with `replaces` can create a third record, but is as long as two commands. ledger.c
- *   derives the command count from the size.
- * - Stored lines are less than four times as long as the same lines in the entry.
+ * - A command with `replaces` can create a third record, but its encoding is at least twice the
+ *   minimum size of a command. It therefore counts as two commands, because ledger.c estimates
+ *   their number from the entry's size.
+ * - A line takes less than four times as many bytes in a record as in the entry.
  *
- * The exception is a whole-order ReturnOrder with `hold_again`, which creates an order from lines
- * that it does not list. A backlog of such orders is cleared by the entries that the leader
- * proposes when it is idle.
+ * One command exceeds these bounds. A ReturnOrder with `hold_again` and no lines is small, but
+ * creates an order with all the returned lines. A backlog of such orders is cleared by the entries
+ * that the leader proposes when it is idle.
  *
  * Expiries are stored in hold time, which is ledger time minus outages. An order counts as expired
  * only once it has been swept. If the sweep lags, orders thus expire late, in order of expiry time
@@ -71,8 +72,8 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Collects the due rows of a kind. `first_ms` is a lower bound of their times. Starting there
- * avoids skipping over deleted rows. */
+/* Collects the due rows of a kind. `first_ms` is a lower bound of their times. The scan starts
+ * there, so that it need not step over the deleted rows of earlier sweeps. */
 static void scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first_ms,
                      struct due_scan *scan)
 {
@@ -187,8 +188,9 @@ _Static_assert(LIMIT_LINES *(LIMIT_ID_BYTES + 112) + LIMIT_DOCUMENT_LOT_BYTES + 
 
 /* ---- purging ---- */
 
-/* Purges a count and its lines, and charges *bytes_left for each line. A large count takes several
- * entries. *bytes_left becomes negative if work remains. */
+/* Purges a count (stocktake) and its lines, and subtracts a fixed size from *bytes_left for each
+ * line. A large count is purged over several log entries. *bytes_left becomes negative if work
+ * remains. */
 static void purge_count(struct ledger *ledger, int64_t when_ms, struct bytes id,
                         int64_t *bytes_left)
 {
@@ -254,8 +256,9 @@ static void purge_record(struct ledger *ledger, int64_t when_ms, enum ledger_kin
     ledger_remove_row(ledger, &key);
 }
 
-/* Like purge_record for an order, but uses the summary in its purge row instead of reading the
- * order. Returns false if the row has no summary. */
+/* Like purge_record for an order, but does not read the order. `row` is the value of the order's
+ * purge row, and holds a summary with the record's hash and size. Returns false if the row has no
+ * summary. */
 static bool purge_summarized_order(struct ledger *ledger, int64_t when_ms, struct bytes id,
                                    struct bytes row, int64_t *bytes_left)
 {
@@ -307,7 +310,8 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         return;
     }
     scan_due(ledger, LEDGER_KIND_PURGE, ledger->first_purge_ms, &scan);
-    ledger->first_purge_ms = INT64_MAX; /* a purge may schedule its record again */
+    /* A record may be rescheduled below instead of purged, which lowers first_purge_ms again. */
+    ledger->first_purge_ms = INT64_MAX;
     struct reader keys = reader_of(buffer_bytes(scan.keys));
     while (reader_left(&keys) > 0 && !ledger_failed(ledger)) {
         int64_t when_ms;
@@ -372,6 +376,7 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
     int64_t first = smaller(smaller(expiry, purge),
                             smaller(ledger->history_due_ms, ledger_quotas_due_ms(ledger)));
     first = smaller(first, larger(ledger->first_lot_ms, ledger_now_ms(ledger)));
-    /* If the last entry left backorders to cover, the next one is due immediately. */
+    /* If the last entry left backorders that free units can fill (cover.c), the next entry is due
+     * immediately. */
     return ledger->has_to_cover && ledger_now_ms(ledger) < first ? ledger_now_ms(ledger) : first;
 }

@@ -1,6 +1,7 @@
 /*
  * extend.c - Extend: makes a hold last for `ttl` from now, for example during a slow payment. If
- * the hold already lasts that long, it is unchanged, and the result is OK and replayed.
+ * the hold already lasts that long, the command succeeds without changing it, and sets the result's
+ * `replayed` flag.
  *
  * The setting longest_hold limits an order's total age, so that a runaway client cannot hold goods
  * forever. An order with backorders may be extended to that limit in one step. For other orders,

@@ -7,8 +7,9 @@
 
 #include "commands/orders/hold.h"
 
-/* With split_lines, the placement has divided a line among warehouses. If one of its parts is
- * refused, the line is not completely available, so all parts are refused. */
+/* With split_lines, placement.c may have divided a requested line into one part for each warehouse.
+ * FILL_LINES grants only complete lines, so if any part of a SKU was refused, this function sets
+ * is_incomplete on all of its parts. */
 static void refuse_incomplete_skus(struct line_set *lines)
 {
     for (uint32_t first = 0, end = 0; first < lines->count; first = end) {
@@ -28,7 +29,7 @@ static int64_t granted_units(const struct summed_line *line, enum ledger_fill fi
     if (line->reason == LEDGER_VERDICT_UNSPECIFIED) {
         return line->is_incomplete ? 0 : line->quantity;
     }
-    /* This guarantees that the caller's loop ends, because each round reduces the order. */
+    /* A refused line always shrinks, so the loop that reduces and rechecks the order terminates. */
     assert(line->available < line->quantity);
     return fill == LEDGER_FILL_UNITS ? line->available : 0;
 }

@@ -265,7 +265,8 @@ void ledger_hold(const struct order_context *context)
                                            .stock = line->stock,
                                            .ordered = line->quantity - line->backordered};
         if (PLANTED(SKIPPED_LINE) && i > 0 && i + 1 == lines->count) {
-            /* A deliberate bug for testing the tests: the last line does not hold its stock. */
+            /* A deliberate bug, enabled only to verify that the tests detect it: the last line does
+             * not hold its stock. */
             order_line->reserved = change.ordered;
         } else if (change.ordered > 0) {
             ledger_change_line(ledger, context->order, order_line, &change);

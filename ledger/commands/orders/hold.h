@@ -53,8 +53,8 @@ void ledger_load_replaced(struct order_context *context);
 enum ledger_verdict ledger_check_replaced(const struct order_context *context);
 /* Returns true if ledger_release_replaced has anything to do. */
 bool ledger_must_release_replaced(const struct order_context *context);
-/* Releases the replaced order. `more_follows` means that the caller will post to the stock levels
- * of context->lines next, so their alerts are deferred until then. */
+/* Releases the replaced order. Set `more_follows` if the caller is about to change the stock levels
+ * of context->lines again. Their stock alerts are then evaluated only after that second change. */
 void ledger_release_replaced(const struct order_context *context, bool more_follows);
 
 /* ---- reacquire.c ---- */
@@ -66,8 +66,9 @@ static inline bool ledger_asks_to_reacquire(const struct ledger_command *command
 
 /* Returns true if a closed order may reacquire units that it lost when its hold ended. */
 bool ledger_can_reacquire(const struct order_context *context);
-/* Returns the verdict of a Deduct or Confirm on a closed order. This is a refusal, unless
- * `may_replay` is set and the order was sold in full, in which case the result is a replay. */
+/* Returns the verdict of a Deduct or Confirm on a closed order. If `may_replay` is set and the
+ * order was sold in full, returns OK and sets the result's `replayed` flag. Otherwise returns a
+ * refusal. */
 enum ledger_verdict ledger_check_closed(const struct order_context *context, bool may_replay);
 /* Updates `change` so that it reopens `quantity` expired or released units of the line. */
 void line_change_reacquire(struct line_change *change, const struct order_line *line,
@@ -82,13 +83,13 @@ bool ledger_reduce_to_granted(const struct order_context *context);
 
 /* ---- placement.c ---- */
 
-/* If the command has sources or a pool, rebuilds context->lines with a warehouse chosen for each
- * line. Returns a refusal only if the pool cannot be used. */
+/* If the command names candidate warehouses (`sources` or `pool`), rebuilds context->lines with a
+ * warehouse chosen for each line. Returns a refusal only if the pool cannot be used. */
 enum ledger_verdict ledger_place_lines(struct order_context *context);
 
 /* ---- set_lines.c ---- */
 
-/* The two steps of a Reserve with SET_LINES, for an ACTIVE order. */
+/* These functions check and apply a Reserve that edits an ACTIVE order (mode SET_LINES). */
 enum ledger_verdict ledger_check_set_lines(struct order_context *context);
 void ledger_apply_set_lines(struct order_context *context);
 

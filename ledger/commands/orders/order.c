@@ -2,9 +2,10 @@
  * order.c - operations that the order commands share: loading, releasing, closing and saving an
  * order, reporting it in a result, and matching its lines with those of a command.
  *
- * An order is ACTIVE exactly while it has open units. Otherwise its state names the step that
- * closed the last unit. An ACTIVE order has an expiry row, and a closed order has a purge row.
- * These rows are index entries, sorted by the time at which the order expires or is purged.
+ * An order is ACTIVE exactly while it has open units, which are held or backordered units. Once it
+ * has none, it is closed, and its state shows whether the last open units were deducted, released
+ * or expired. An ACTIVE order has an expiry row, and a closed order has a purge row. These rows are
+ * index entries, sorted by the time at which the order expires or is purged.
  *
  * These functions fail only on a storage error, or if an order holds units of a stock level that
  * does not exist. No command can cause the latter.
@@ -65,8 +66,9 @@ struct order_slot *ledger_load_order(struct ledger *ledger, struct bytes id)
 
 /* ---- change times ---- */
 
-/* Adds a time to the order's sorted set of change times. Only the earliest LIMIT_ORDER_TIMES are
- * kept, so any omitted time is later than all stored ones. */
+/* Adds a time to the order's change times, a sorted set that a history search uses to find the
+ * order's history rows. Only the earliest LIMIT_ORDER_TIMES are kept, so any omitted time is later
+ * than all stored ones. */
 static void add_change_time(struct ledger *ledger, struct order_slot *order, int64_t ledger_ms)
 {
     int64_t time_ms = time_to_stored(&ledger->times, ledger_ms);
@@ -152,9 +154,8 @@ static void check_size_of_lots(struct ledger *ledger, const struct order_record 
 static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
     /* If history rows were written since the order was loaded (state.sub has advanced), add the
-     * current time to the order's change times. A history search uses those times to find the
-     * order's rows. It always tests the creation and closing times, so those two need not be
-     * added. */
+     * current time to the order's change times. The creation and closing times need not be added,
+     * because a history search always checks them. */
     int64_t now_ms = ledger_now_ms(ledger);
     if (now_ms != order->record.created_ms && now_ms != order->record.closed_ms &&
         ledger->state.sub != order->sub && !order->record.tombstone &&
@@ -239,8 +240,9 @@ void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
             .released = command != NULL ? open : 0,
             .expired = command != NULL ? 0 : open,
             .backordered = -line->backordered,
-            /* Keep the units that a backdated sale takes over in the stock level's `confirmed`. The
-             * sale subtracts them itself (deduct_now.c). */
+            /* If a backdated sale replaces this order, the release must not subtract the sold units
+             * from the stock level's `confirmed`, because the sale does that (deduct_now.c). This
+             * delta adds them back. */
             .confirmed = next != NULL ? next->confirmed : 0,
             .more_follows = next != NULL && next->quantity > 0,
         };
@@ -266,9 +268,10 @@ static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_m
     return ORDER_CONFIRMED_ROWS_MS + time_to_stored(&ledger->times, confirmed_ms);
 }
 
-/* Called when a confirmed order's expiry row is added or removed. first_confirmed_ms must remain a
- * lower bound on the confirmation times of open orders. If this order may be the oldest confirmed
- * one, updates the bound, and sets a flag so that the exact value is looked up later. */
+/* Called when a confirmed order's expiry row is added or removed. `row_ms` is the time in that
+ * row's key. ledger->first_confirmed_ms must remain a lower bound on the confirmation times of open
+ * orders. If this order may be the oldest confirmed one, updates the bound, and sets a flag so that
+ * the exact value is looked up later. */
 static void update_first_confirmed(struct ledger *ledger, int64_t row_ms)
 {
     int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;
@@ -408,10 +411,10 @@ enum order_state ledger_reported_state(const struct ledger *ledger,
     return ledger_has(ledger, FEATURE_ORDER_OUTCOME) ? order_outcome(order) : order->state;
 }
 
-/* An order that was closed under ledger version 1 stores its expiry only in hold time. Converting
- * that to ledger time would need the outage credits at closing, which are unknown. The hold time is
- * therefore returned unchanged. It is a lower bound of the true expiry, and does not change between
- * reads. */
+/* An order that was closed under ledger version 1 stores its expiry only in hold time, a clock that
+ * stops during outages. Converting it to ledger time would need the total outage time up to the
+ * closing, which was not stored. The hold time is therefore returned unchanged. It is a lower bound
+ * of the true expiry, and does not change between reads. */
 int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order)
 {
     if (order->confirmed_ms != 0) {

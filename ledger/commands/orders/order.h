@@ -14,7 +14,7 @@ struct order_context {
     struct ledger_result *result;
     struct order_slot *order;
     struct order_slot *replaced; /* NULL if the command replaces no order */
-    struct order_terms terms;    /* the order's terms after the command */
+    struct order_terms terms;    /* the channel and purchase limits after the command */
     struct line_set *lines;      /* the units that the command acts on */
     /* The time at which the order is confirmed once the command is applied, or 0 if it stays
      * unconfirmed (ledger_confirmation_ms). */
@@ -40,7 +40,8 @@ static inline struct order_context ledger_order_context(struct ledger *ledger,
 void ledger_save_order(struct ledger *ledger, struct order_slot *order);
 /* Saves an order that has just been closed, and schedules its purge. */
 void ledger_save_closed_order(struct ledger *ledger, struct order_slot *order);
-/* Saves the order. If no unit is open any longer, closes it first with the state `closed_state`. */
+/* Saves the order. If it has no open (held or backordered) units left, closes it first with the
+ * state `closed_state`. */
 void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
                          enum order_state closed_state);
 /* Like ledger_settle_order, after a Release or Cancel. If a backdated command closes a confirmed
@@ -49,14 +50,15 @@ void ledger_settle_released_order(const struct order_context *context);
 /* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
                             const struct ledger_command *command);
-/* Adds time_ms to the order's change times, which change_search.c uses. Does nothing if the order
- * does not exist. */
+/* Adds time_ms to the order's change times, which change_search.c uses to find the order's history
+ * rows. Does nothing if the order does not exist. */
 void ledger_note_order_time(struct ledger *ledger, struct bytes id, int64_t time_ms);
 
 /* ---- changes; the caller saves the order ---- */
 
-/* Releases all open units, or expires them if `command` is NULL. The caller will post to the stock
- * levels in `changed_next`, so their alerts are deferred. `changed_next` may be NULL. */
+/* Releases all open units, or expires them if `command` is NULL. `changed_next` lists the stock
+ * levels that the caller is about to change again, or is NULL. Their stock alerts are evaluated
+ * only after that second change. */
 void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
                                const struct ledger_command *command,
                                const struct line_set *changed_next);
@@ -71,8 +73,9 @@ void ledger_extend_order(struct ledger *ledger, struct order_slot *order, int64_
 
 /* Refuses a hold of `ttl_ms` from now if the order's total age would exceed longest_hold. */
 enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms);
-/* Returns the refusal for a command on a closed order. The verdict names the step that closed the
- * order, or is ORDER_RETURNED if all sold units were returned. */
+/* Returns the refusal for a command on a closed order. This is ORDER_RETURNED if all sold units
+ * were returned. Otherwise it is ORDER_DEDUCTED, ORDER_RELEASED or ORDER_EXPIRED, depending on how
+ * the order was closed. */
 enum ledger_verdict ledger_closed_verdict(const struct order_context *context);
 /* Returns how many units of a stock level the order can ship. Confirmed orders have priority. */
 static inline int64_t ledger_shippable(const struct order_slot *order,
@@ -83,7 +86,8 @@ static inline int64_t ledger_shippable(const struct order_slot *order,
 
 /* ---- lines ---- */
 
-/* The next two functions walk two sorted lists in step. *at is the cursor, and starts at 0. */
+/* The next two functions search a sorted list of lines, starting at index *at, and advance *at. Set
+ * *at to 0, and then look up the lines in ascending order. */
 /* Returns the order's line for the same stock level, or NULL. */
 struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
                                      const struct summed_line *line);
@@ -91,27 +95,30 @@ struct order_line *ledger_order_line(struct order_slot *order, uint32_t *at,
 const struct summed_line *ledger_wanted_line(const struct line_set *lines, uint32_t *at,
                                              const struct order_line *line);
 
-/* Returns the units of a line that a command can act on, such as the open or the sold units. */
+/* A callback that returns the units of a line that a command can act on, such as the open or the
+ * sold units. */
 typedef int64_t (*line_units)(const struct order_line *line);
 bool ledger_order_has_units(const struct order_record *order, line_units units);
-/* Sets context->lines to the command's lines. If the command has none, selects all units of the
- * order that `units` counts. A line that asks for more than `units` returns gets the reason
- * QUANTITY_EXCEEDS_OPEN. */
+/* Sets context->lines to the command's lines. A line gets the refusal reason QUANTITY_EXCEEDS_OPEN
+ * if its quantity exceeds units() of the matching order line. If the command has no lines, calls
+ * ledger_select_all_units. */
 void ledger_select_units(struct order_context *context, line_units units);
-/* Sets context->lines to all units that `units` counts, ignoring the command's lines. */
+/* Sets context->lines to the order's lines, each with the quantity units(line), and omits those
+ * with quantity 0. Ignores the command's lines. */
 void ledger_select_all_units(struct order_context *context, line_units units);
 
 /* ---- replies ---- */
 
 /* These two functions return an order's state and expiry as replies report them. The expiry is in
- * ledger time, and is 0 for a tombstone. At ledger version 1, the reported state is the step that
- * closed the order, and later outage credits are still added to the expiry of a closed order. */
+ * ledger time, and is 0 for a tombstone. At ledger version 1, the reported state shows only how the
+ * last open units were closed, and the reported expiry of a closed order still moves later with
+ * each outage. */
 enum order_state ledger_reported_state(const struct ledger *ledger,
                                        const struct order_record *order);
 int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order);
-/* Stores the order's state and expiry in the result. On success, also stores the placed lines if
- * the command has sources or `fill`, and the backordered lines if the command can leave
- * backorders. */
+/* Stores the order's state and expiry in the result. On success, also stores:
+ * - the order's lines with their warehouses, if the command has `sources`, `pool` or `fill`
+ * - the backordered lines, if the command can create or keep backorders */
 void ledger_report_hold(const struct order_context *context);
 
 #endif

@@ -24,7 +24,8 @@ static void update_line(struct order_line *line, const struct line_change *chang
     line->expired += change->expired;
     line->returned += change->returned;
     line->backordered += change->backordered;
-    /* Only the last release can be reacquired. Reacquiring appears here as a negative release. */
+    /* released_last is the number of units in the most recent release, the only released units that
+     * `reacquire` can take back. Taking them back is a change with a negative `released`. */
     line->released_last =
         change->released > 0 ? change->released : line->released_last + change->released;
     assert(line->reserved <= LIMIT_QUANTITY && line->returned <= line->deducted);
@@ -59,8 +60,8 @@ static bool restocks_line(const struct ledger_command *command, const struct ord
            command->condition <= LEDGER_SELLABLE && !command->discard;
 }
 
-/* Counts the change in the order's quota and purchase limits. Selling held units changes neither.
- */
+/* Updates the used units of the channel's quota, and the counters of the order's purchase limits.
+ * Selling held units changes neither. */
 static void count_under_terms(struct ledger *ledger, const struct order_terms *terms,
                               struct order_line *line, const struct line_change *change)
 {
@@ -75,8 +76,9 @@ static void count_under_terms(struct ledger *ledger, const struct order_terms *t
     }
 }
 
-/* Posts returned units. `away` is the number of sold units that were still out before this return.
- * line->returned already includes the return, so its units (change.on_hand) are added back. */
+/* Posts returned units. `away` is the number of sold units that had not been returned before this
+ * command. line->returned already includes this return, so the formula adds its units
+ * (change.on_hand) back. */
 static void post_return(struct ledger *ledger, struct order_line *line,
                         const struct posting *posting)
 {

@@ -2,8 +2,9 @@
  * order_line.h - the only way to change the quantities of an order line.
  *
  * Holds, edits, sales, releases, expiry, returns and backorders all go through ledger_change_line.
- * It derives the stock posting from the change of the line, so an order and its stock levels cannot
- * disagree. It also maintains the used units of quotas and the counters of purchase limits.
+ * That function derives the change of the stock level from the change of the line, so an order and
+ * its stock levels cannot disagree. It also maintains the used units of quotas and the counters of
+ * purchase limits.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_ORDER_LINE_H
 #define LEDGER_COMMANDS_ORDERS_ORDER_LINE_H
@@ -14,7 +15,8 @@ struct line_change {
     enum history_op op;
     const struct ledger_command *command; /* NULL if no command causes the change */
     struct stock_slot *stock;             /* optional; avoids a second lookup */
-    /* Deltas for the members of the order line. `ordered` applies to its `reserved`. */
+    /* Deltas for the members of the order line. `ordered` is added to order_line.reserved, which
+     * despite its name is the total ordered quantity. */
     int64_t ordered;
     int64_t deducted;
     int64_t released;
@@ -24,11 +26,13 @@ struct line_change {
     /* An extra delta for the stock level's `confirmed`. Changes to the held units of a confirmed
      * order are counted automatically. */
     int64_t confirmed;
-    /* Optional: the confirmation time of the order that `confirmed` belongs to. */
+    /* If the units in `confirmed` belong to another order (the replaced one), the time at which
+     * that order was confirmed. Otherwise 0. */
     int64_t confirmed_ms;
-    /* Optional: when the hold began, if it is booked late. */
+    /* For a backdated hold, the time at which it began. Otherwise 0. */
     int64_t occurred_ms;
-    bool more_follows; /* as in struct posting */
+    /* The command will change this stock level again, so stock alerts wait until then. */
+    bool more_follows;
 };
 
 /* Changes a line of the order, and posts the effect on stock. A line that no longer has backordered

@@ -15,10 +15,12 @@
  * their available units, in order, and then their backorders. An existing order first keeps the
  * units that it already has in the sources.
  *
- * A partial order takes what it can get, so FILL_LINES implies `split`, and FILL_UNITS implies
- * `split_lines`. With FILL_UNITS, the lines are first reduced to what the purchase limits allow.
+ * An order with `fill` accepts as many units as can be supplied, so FILL_LINES implies `split`, and
+ * FILL_UNITS implies `split_lines`. With FILL_UNITS, the lines are first reduced to what the
+ * purchase limits allow.
  *
- * The entry is charged for looking up every line in every source, even if the search ends early.
+ * The log entry's work limit is charged one lookup for every combination of line and source, even
+ * if the search ends early.
  */
 #include <assert.h>
 
@@ -73,8 +75,9 @@ static uint32_t warehouse_in_order(const struct order_record *order, struct byte
     return 0;
 }
 
-/* Like ledger_check_availability. The units of a replaced order count as available, but a sale
- * cannot take those that are missing. A forced or dated sale may already have taken them. */
+/* Like ledger_check_availability, with one more check for a DeductNow that replaces an order: the
+ * units must be physically present, even if the replaced order holds them. A sale with `force` or
+ * occurred_at is exempt, because its units may already have left the warehouse. */
 static void check_supply(struct order_context *context, struct order_slot *edited,
                          bool may_backorder)
 {
@@ -186,8 +189,8 @@ static void check_share(const struct placement *placement, uint32_t source, enum
         struct summed_line *line = &context->lines->items[i];
         if (share == SHARE_OWN) {
             const struct order_line *order_line = ledger_order_line(context->order, &at, line);
-            /* SET_LINES describes only the open units. Any other Reserve also counts the sold
-             * ones. */
+            /* With SET_LINES, the requested quantity covers only held and backordered units. In the
+             * other modes, it also includes units that were sold and not returned. */
             int64_t own = order_line == NULL
                               ? 0
                               : order_line_open(order_line) +
@@ -200,8 +203,8 @@ static void check_share(const struct placement *placement, uint32_t source, enum
     }
 }
 
-/* Takes one kind of share from each source in turn. If a source supplies only part of a line, that
- * part becomes a new line, and the remainder stays unplaced. */
+/* Assigns units of the kind `share` to the unplaced lines, from each source in turn. If a source
+ * supplies only part of a line, that part becomes a new line, and the remainder stays unplaced. */
 static void divide(struct placement *placement, enum share share)
 {
     const struct ledger_command *command = placement->context->command;
@@ -265,7 +268,8 @@ static void place_in(struct order_context *context, const struct pool_record *so
     struct ledger_command_lines *space = &context->ledger->placed;
     uint32_t count = command->line_count;
     ledger_touch(context->ledger, count * sources->count);
-    /* In the worst case, each kind of share at each source splits a new line off every line. */
+    /* divide runs at most once for each value of enum share. Each run can add one line for every
+     * combination of command line and source. */
     uint32_t max_lines =
         count * (1 + (divides_lines(command) ? (SHARE_REST + 1) * sources->count : 0));
     /* One array holds both placement.lines (first half) and placement.tried (second half). */

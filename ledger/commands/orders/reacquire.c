@@ -1,6 +1,7 @@
 /*
- * reacquire.c - late payments. Deduct or Confirm can take back the units that expired, or that were
- * freed by the Release that closed the order. See hold.h.
+ * reacquire.c - payments that arrive after the hold has ended. With `reacquire`, a Deduct or
+ * Confirm can take back the units that expired, or that were freed by the Release that closed the
+ * order. See hold.h.
  */
 #include <assert.h>
 

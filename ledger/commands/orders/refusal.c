@@ -2,10 +2,10 @@
  * refusal.c - RESERVE_FAILED history rows, which show demand that could not be met. They are
  * written only if the setting reserve_failed_events is on.
  *
- * A refused command writes one row, for the first line that lacked stock, with the same numbers as
- * the result. A refusal therefore writes less data than a successful order would. The refusal is
- * also stored under its request id (idempotency.c), so a retry gets the same result and writes no
- * second row. These functions fail only on a storage error.
+ * A refused command writes one row, for the first line that lacked stock, with the requested and
+ * available quantities from the result. A refusal therefore writes less data than a successful
+ * order would. The refusal is also stored under its request id (idempotency.c), so a retry gets the
+ * same result and writes no second row. These functions fail only on a storage error.
  */
 #include "commands/orders/refusal.h"
 
@@ -47,7 +47,8 @@ void ledger_record_order_refusal(struct ledger *ledger, const struct ledger_comm
         return;
     }
     struct stock_slot *stock = ledger_load_stock(ledger, STOCK_KEY_OF(line));
-    if (stock->found) { /* a stock level created by a refused batch has been rolled back */
+    /* The stock level no longer exists if a refused batch created it and was then rolled back. */
+    if (stock->found) {
         ledger_record_refusal(ledger, stock, &subject, line);
     }
 }

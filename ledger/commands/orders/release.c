@@ -1,19 +1,20 @@
 /*
  * release.c - Release: ends a hold without a sale.
  *
- * The command releases the listed units of an ACTIVE order, or all open units if it has no lines.
- * Backordered units are released before held ones. The order is closed as RELEASED when no units
- * remain open.
+ * The command releases the listed units of an ACTIVE order, or all open (held or backordered) units
+ * if it has no lines. Backordered units are released before held ones. The order is closed as
+ * RELEASED when no units remain open.
  *
- * Without lines, the command is idempotent. For a released or expired order, the result is OK and
- * replayed. An unknown order gets a tombstone, so that a Reserve that arrives late cannot leak a
- * hold.
+ * Without lines, the command is idempotent. For a released or expired order, it succeeds and sets
+ * the result's `replayed` flag. An unknown order is stored as already released (a tombstone), so
+ * that a Reserve that arrives late holds nothing.
  *
  * The command is refused if:
  * - The order was deducted or returned.
  * - The request is outside the retry window (REQUEST_EXPIRED).
  * - It has unless_confirmed, and the order is confirmed (ORDER_CONFLICT).
- * - It lists lines, and the order is unknown, is closed, or has fewer open units.
+ * - It lists lines, and the order is unknown, is closed, or has fewer open units than a line asks
+ *   for.
  */
 #include <assert.h>
 

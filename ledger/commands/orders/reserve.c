@@ -1,14 +1,18 @@
 /*
  * reserve.c - Reserve: holds the lines of an order, all or nothing.
  *
- * An order stores the request that created it. A retry of that request is OK and replayed, in any
- * state of the order. If another request names an existing order, OK means that the order has
- * exactly these units, and holds them for at least the ttl. ADD_LINES adds the lines that the order
- * lacks, and SET_LINES edits the order (set_lines.c). The order does not store these later
- * requests, so their results are stored under their request ids.
+ * An order stores the request that created it. A retry of that request succeeds and sets the
+ * result's `replayed` flag, whatever the order's state.
+ *
+ * By default, a different request for an existing order succeeds only if the order has exactly the
+ * requested units, and the hold then lasts for at least the requested ttl. Two modes can change the
+ * lines: ADD_LINES adds the lines that the order lacks, and SET_LINES edits the order
+ * (set_lines.c). The order does not store these later requests, so their results are stored under
+ * their request ids.
  *
  * With `allow_backorder`, missing units may be backordered (backorder.c). Without it, backordered
- * units do not satisfy a line. A refusal leaves the order unchanged, and does not use up its id.
+ * units do not satisfy a line. A refusal leaves the order unchanged, and the id of a refused new
+ * order can be used again.
  *
  * With `force`, a paid order holds its units even if that overcommits the stock level. Confirmed
  * orders ship first, so the forced order displaces unconfirmed holds.
@@ -147,7 +151,8 @@ static void apply(struct order_context *reserve, struct order_request request)
     ledger_hold(reserve);
 }
 
-/* A deliberate bug for testing the tests (see PLANTED): a retry holds the units again. */
+/* A deliberate bug, enabled only to verify that the tests detect it (see PLANTED): a retry holds
+ * the units again. */
 static void leak_hold(const struct order_context *reserve)
 {
     struct line_set *lines = ledger_command_lines(reserve->ledger, reserve->command);

@@ -3,11 +3,13 @@
  *
  * The command returns the listed units or, without lines, all units that were sold and not yet
  * returned. The order's lines count them as returned, and a closed order stays closed. The units
- * may go to another warehouse, or be marked or discarded on arrival (arrival.h).
+ * may go to another warehouse, be recorded as damaged or awaiting inspection, or be discarded
+ * (arrival.h).
  *
  * `hold_again` is for failed shipments. It names a new order that immediately holds the returned
  * units for the default TTL, so that no other order can take them. Without `force`, the command is
- * refused if they do not become sellable, for example because the stock was below zero.
+ * refused if the returned units do not become sellable, for example because the stock was below
+ * zero.
  *
  * Refusals, in order of precedence:
  * - The order is unknown.
@@ -41,8 +43,9 @@ void ledger_check_returns(struct order_context *context)
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         const struct stock_key target = {line->sku, ledger_destination(command, line->warehouse)};
-        /* With a destination, all lines of a SKU go to the same stock level and share its headroom.
-         * Without one, each line returns to its own stock level. */
+        /* With a destination, all lines of a SKU go to the same stock level and share its headroom,
+         * the units that on_hand can still grow by. Without one, each line returns to its own stock
+         * level. */
         if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
             headroom = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
         }
@@ -64,7 +67,8 @@ void ledger_return_units(const struct order_context *context)
     }
 }
 
-/* Does not load the order, because that would count its lines as work of the entry. */
+/* Avoids ledger_load_order, which would count the order's lines against the log entry's work
+ * limit. */
 static bool order_exists(struct ledger *ledger, struct bytes id)
 {
     struct ledger_key key;

@@ -1,7 +1,7 @@
 /*
- * set_lines.c - Reserve with SET_LINES, which edits an order. On success, the order's open units
- * are exactly the listed lines. On refusal, nothing changes. Sold, released and expired units stay
- * recorded in the order. A line with no units of any kind is dropped.
+ * set_lines.c - Reserve with SET_LINES, which edits an order. On success, the order's open (held or
+ * backordered) units are exactly the listed lines. On refusal, nothing changes. Sold, released and
+ * expired units stay recorded in the order. A line with no units of any kind is dropped.
  *
  * An edit is never refused for units that the order already holds. The order also keeps its
  * backorders, but it can add more only with `allow_backorder`. (Before ledger version 4, an edit
@@ -46,7 +46,8 @@ static uint32_t count_lines(const struct order_context *context)
     return count;
 }
 
-/* Refuses each line whose quantity, plus its closed units, would exceed LIMIT_QUANTITY. */
+/* Refuses each line whose quantity, plus the line's sold, released and expired units, would exceed
+ * LIMIT_QUANTITY. */
 static void check_overflow(const struct order_context *context)
 {
     uint32_t at = 0;

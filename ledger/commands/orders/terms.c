@@ -1,5 +1,6 @@
 /*
- * terms.c - see terms.h.
+ * terms.c - determines an order's channel and purchase limits, and checks its lines against those
+ * limits. See terms.h.
  */
 #include "commands/orders/terms.h"
 
@@ -7,7 +8,8 @@
 
 #include "commands/allocation/purchase_limits.h"
 
-/* `which` names an order in the message, and `channel` is that order's channel. */
+/* Refuses a change of channel. `which` is the subject of the error message, such as "the order",
+ * and `channel` is that order's channel. */
 static enum ledger_verdict refuse_channel(const struct order_context *context, const char *which,
                                           struct bytes channel)
 {
@@ -27,8 +29,8 @@ static enum ledger_verdict refuse_channel(const struct order_context *context, c
 }
 
 /* Sets the channel of a new order, and refuses a command that would move units to another channel.
- * `inherited` is the channel of the replaced order. If that order has no channel, its units are
- * public, and an order of any channel can replace it. */
+ * `inherited` is the channel of the replaced order. If that order has no channel, its units belong
+ * to no channel's quota, and an order of any channel can replace it. */
 static enum ledger_verdict resolve_channel(struct order_context *context, struct bytes inherited)
 {
     struct bytes *channel = &context->terms.channel;
@@ -45,8 +47,8 @@ static enum ledger_verdict resolve_channel(struct order_context *context, struct
     return LEDGER_OK;
 }
 
-/* A limit that has already ended would silently allow everything, so only a forced sale may have
- * one. */
+/* Refuses a purchase limit whose end time is too far ahead or in the past. A limit that has ended
+ * would silently allow any quantity, so it is accepted only with `force`. */
 static enum ledger_verdict check_limit_ends(const struct order_context *context)
 {
     int64_t now_ms = ledger_now_ms(context->ledger);
@@ -94,7 +96,9 @@ enum ledger_verdict ledger_merge_terms(struct order_context *context)
     return verdict == LEDGER_OK ? resolve_limits(context, inherited.limits) : verdict;
 }
 
-/* Adds to the purchase plan the counter changes that do not come from the command's lines:
+/* Each purchase limit has a counter of the units bought. A check first computes the values that the
+ * counters would have after the command, called the plan (purchase_limits.h). This function adds to
+ * the plan the changes that do not come from the command's lines:
  * - The open units of the replaced order are released.
  * - The order's existing units move from its old limits to its new limits. In an edit, only the
  *   sold units move, because the command's lines replace the open units. */
@@ -172,8 +176,9 @@ void ledger_check_purchase_limits(const struct order_context *context, bool is_e
             is_complete = is_complete && lines->items[i].reason == LEDGER_VERDICT_UNSPECIFIED;
             i++;
         } while (i < lines->count && !line_set_begins_sku(lines, i));
-        /* fill.c drops all parts of an incomplete line. Take the granted parts out of the plan, so
-         * that other SKUs can use that allowance. */
+        /* If a line was divided among warehouses and one part is refused, fill.c drops all of its
+         * parts. Subtract the granted parts from the planned counters, so that other SKUs can use
+         * that allowance. */
         if (!is_complete && command->fill == LEDGER_FILL_LINES && command->split_lines) {
             ledger_plan_purchase(ledger, limits, lines->items[i - 1].sku, -granted);
         }

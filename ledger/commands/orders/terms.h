@@ -3,8 +3,9 @@
  *
  * The terms are stored in the order. A later command, such as a Release, therefore updates the
  * right quotas and counters without repeating the terms. A new order inherits the terms of the
- * order that it replaces, or whose returned units it holds again. The channel never changes. Later
- * commands can add limits, and change their maximums.
+ * order that it replaces. An order created by ReturnOrder with `hold_again` inherits those of the
+ * returned order. The channel never changes. Later commands can add limits, and change their
+ * maximums.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_TERMS_H
 #define LEDGER_COMMANDS_ORDERS_TERMS_H
@@ -32,15 +33,17 @@ static inline bool ledger_changes_limits(const struct order_context *context)
     return !bytes_equal(context->terms.limits, context->order->record.terms.limits);
 }
 
-/* Refuses a command that adds a limit to an existing order, if the units that the order keeps
- * exceed it. A forced command is not refused. */
+/* Refuses a command that adds a purchase limit to an existing order whose units already exceed that
+ * limit. With `is_edit`, only sold units count, because the command replaces the open ones. A
+ * forced command is not refused. */
 enum ledger_verdict ledger_check_added_limits(const struct order_context *context, bool is_edit);
-/* Refuses the lines that would raise a counter beyond its maximum, unless the command is forced.
- * Lines that are already refused are skipped. With `is_edit`, the lines replace the order's open
- * units. */
+/* Refuses the lines that would raise the units counted against a purchase limit above its maximum,
+ * unless the command is forced. Lines that are already refused are skipped. With `is_edit`, the
+ * lines replace the order's open units. */
 void ledger_check_purchase_limits(const struct order_context *context, bool is_edit);
-/* Reduces each line of a new order to its SKU's remaining allowance. A line without any allowance
- * stays as it is, for ledger_check_purchase_limits to refuse. */
+/* Reduces each line of a new order to the quantity that the purchase limits still allow for its
+ * SKU. If they allow none, the line stays unchanged, and ledger_check_purchase_limits refuses
+ * it. */
 void ledger_reduce_to_allowances(const struct order_context *context, struct ledger_line *lines,
                                  uint32_t count);
 /* Gives the order context->terms, and counts its existing units against its new limits. Call it
