@@ -2,12 +2,13 @@
  * shipment.c - transfers with a transit phase: ShipTransfer, ReceiveTransfer and CancelTransfer.
  *
  * Shipped units leave their source and count as `incoming` at the destination until they are
- * received, at once or in parts. A delivery from outside has no source. Cancelling returns the
- * units that are still in transit to their source, or writes them off as lost.
+ * received, at once or in parts. A delivery from a supplier (`from_outside`) has no source
+ * warehouse. Cancelling returns the units that are still in transit to their source, or writes them
+ * off as lost.
  *
- * From ledger version 4 on, a closed transfer is kept under a separate key for order_retention. Its
- * id can be reused immediately, and the next transfer that closes with that id replaces the record.
- * History rows carry the transfer id.
+ * From ledger version 4 on, a closed transfer is kept under a separate key for as long as closed
+ * orders are kept (the setting order_retention). Its id can be reused immediately, and the next
+ * transfer that closes with that id replaces the record. History rows carry the transfer id.
  */
 #include <assert.h>
 
@@ -128,9 +129,9 @@ static struct shipment begin(struct ledger *ledger, const struct ledger_command 
     return (struct shipment){ledger, command, result, transfer, lines};
 }
 
-/* Returns whether the transfer that the command means is in transit. If the command had to wait for
- * approval, asked_ms is when it was sent. A transfer that was created after that time merely reuses
- * the id, and does not count. */
+/* Returns whether the transfer that the command refers to is in transit. If the command had to wait
+ * for approval, asked_ms is when it was sent. A transfer that was created after that time merely
+ * reuses the id, and does not count. */
 static bool is_in_transit(const struct shipment *shipment)
 {
     int64_t asked_ms = shipment->command->asked_ms;
@@ -154,7 +155,8 @@ static struct posting movement(const struct shipment *shipment, struct stock_key
                             .command = shipment->command};
 }
 
-/* Posts the arrival of units that are still counted as in transit in `shipped`. */
+/* Adds `units` of a transfer line to the stock in `warehouse`. Call it before subtracting them from
+ * shipped->quantity. */
 static void post_arrival(struct shipment *shipment, struct transfer_line *shipped,
                          uint32_t warehouse, int64_t units)
 {
@@ -257,8 +259,8 @@ void ledger_execute_ship_transfer(struct ledger *ledger, const struct ledger_com
 
 /* ---- ReceiveTransfer ---- */
 
-/* Returns the transfer's line for the same stock level, or NULL. Both lists are sorted, and *at is
- * the cursor in the transfer's lines. */
+/* Returns the transfer's line for the same stock level, or NULL. The search starts at index *at and
+ * advances it, so lines must be looked up in ascending order. */
 static struct transfer_line *find_line(struct transfer_slot *transfer, uint32_t *at,
                                        const struct summed_line *line)
 {
@@ -284,7 +286,8 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
         const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
-        /* All lines of a SKU arrive in the same stock level, so they share its headroom. */
+        /* All lines of a SKU arrive in the same stock level, so they share its headroom, the units
+         * that on_hand can still grow by. */
         if (line_set_begins_sku(lines, i)) {
             const struct stock_key target = {line->sku, to};
             headroom = LIMIT_QUANTITY - ledger_load_stock(shipment->ledger, target)->record.on_hand;

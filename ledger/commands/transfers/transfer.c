@@ -39,7 +39,8 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
 {
     uint32_t to = ledger_warehouse(command->to_warehouse);
     int64_t headroom = 0;
-    /* Count the destinations as work of the entry. The sources are already counted. */
+    /* Count the destination stock levels against the log entry's work limit. The sources are
+     * already counted. */
     ledger_touch(ledger, lines->count);
     if (!command->from_outside) {
         ledger_load_stocks(ledger, lines);
@@ -50,7 +51,8 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
     }
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
-        /* All lines of a SKU go to the same stock level, so they share its headroom. */
+        /* All lines of a SKU go to the same stock level, so they share its headroom, the units that
+         * it can still take without exceeding LIMIT_QUANTITY. */
         if (line_set_begins_sku(lines, i)) {
             const struct stock_record *target =
                 &ledger_load_stock(ledger, (struct stock_key){line->sku, to})->record;

@@ -4,18 +4,20 @@
 
 #include "state.h"
 
-/* Checks that the lines of a Transfer or ShipTransfer are available and fit at the destination.
- * Loads their source stock levels, unless they come from outside. */
+/* Checks that the lines of a Transfer or ShipTransfer are available and would not overflow the
+ * quantities at the destination. Loads their source stock levels, unless they come from outside. */
 enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
                                            struct line_set *lines, struct ledger_result *result);
 
-/* Posts the departure of a line from its source, and returns the record of that departure. Adds the
- * lots that left to *lots. */
+/* Subtracts a line's units from its source stock level, and writes the history row. Returns the
+ * details of the departure, such as its time, which are needed to record the arrival. Adds the lots
+ * that left to *lots. */
 struct departure ledger_post_departure(struct ledger *ledger, const struct ledger_command *command,
                                        const struct summed_line *line, struct bytes *lots);
 
-/* Changes the number of units that a stock level expects at a time (arrivals.c). */
+/* Adds `change` to the units that are expected to arrive at a stock level at `expected_ms`
+ * (arrivals.c). */
 void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
                             int64_t change);
 /* Adds the lots that a line has in transit to the expected ones, or removes them if sign is -1. */
