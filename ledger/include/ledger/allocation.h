@@ -13,6 +13,7 @@
 
 /* ---- quotas ---- */
 
+/* A number of units of one stock level that are set aside for one sales channel. */
 struct quota {
     /* The position of the history row that created the quota. It distinguishes this quota from an
      * earlier quota of the same channel. */
@@ -28,8 +29,8 @@ struct quota {
     bool borrow;
 };
 
-/* The quotas of one stock level, in the order in which they are served: by descending priority, and
- * then oldest first. */
+/* The quotas of one stock level, in the order in which they receive units: by descending priority,
+ * and then oldest first. */
 struct quota_table {
     /* The time at which the quotas were last evaluated. stock_record.quota_remaining counts the
      * quotas that were active at this time. */
@@ -64,8 +65,9 @@ int64_t quota_table_next_change_ms(const struct quota_table *table);
  * none. */
 int64_t quota_table_last_change_ms(const struct quota_table *table);
 
-/* The division of a stock level's units among its quotas and the public, at one point in time. The
- * units to divide are those that would be available without quotas. */
+/* The division of a stock level's units at one point in time: a share for each quota, and the
+ * public units, which belong to no quota. The units to divide are those that would be available
+ * without quotas. */
 struct quota_shares {
     int64_t shares[LIMIT_QUOTAS];    /* in the order of the table */
     int64_t available[LIMIT_QUOTAS]; /* the units that each quota's channel can order */
@@ -106,7 +108,9 @@ bool purchase_limits_check(struct bytes list, struct error *error);
 /* The units that count against all purchase limits with one key and end time. */
 struct purchase_counter {
     int64_t units;
-    int64_t purge_ms; /* in retention time */
+    /* When the counter is purged, on the clock that measures retention periods ("retention time" in
+     * records/time_record.h). */
+    int64_t purge_ms;
 };
 
 void purchase_counter_encode(struct buffer *out, const struct purchase_counter *counter);
@@ -115,6 +119,7 @@ bool purchase_counter_decode(struct bytes value, struct purchase_counter *counte
 
 /* ---- pools and positions ---- */
 
+/* A pool is a named list of warehouses that can supply an order. */
 struct pool_record {
     uint32_t count;
     uint32_t warehouses[LIMIT_POOL_WAREHOUSES]; /* in order of preference */

@@ -5,8 +5,9 @@
 #include "ledger/ledger.h"
 
 struct ledger_audit_options {
-    /* Memory for the set of existing stock levels, which takes 10 bytes for each. A reference to a
-     * level that does not fit costs a read of the store. */
+    /* The memory limit for the audit's cache of which stock levels exist, at 10 bytes per level. If
+     * a record refers to a level that did not fit in the cache, the audit reads the store
+     * instead. */
     size_t level_set_bytes;
     const atomic_bool *stop;           /* cancels the audit when set; may be NULL */
     _Atomic uint64_t *records_checked; /* incremented as the audit proceeds; may be NULL */

@@ -3,8 +3,8 @@
  * no state.
  *
  * An entry is a header followed by commands. Commands use a fixed binary layout instead of
- * protobuf. Every replica decodes each command, and an older node must not silently ignore an
- * unknown field (docs/internals/decisions.md, 1).
+ * protobuf, because every replica decodes each command, and because an older node must not silently
+ * ignore an unknown field (docs/internals/decisions.md, 1).
  *
  * Ownership: a decoded command points into the entry's bytes. Its `lines` array belongs to the
  * struct ledger_command_lines that was passed in.
@@ -33,6 +33,7 @@ enum ledger_command_kind {
 /* Clients may send only kinds below this value. The others are internal to the cluster. */
 #define LEDGER_FIRST_INTERNAL_KIND LEDGER_REGISTER_NODE
 
+/* Returns true for the commands that act on a count (stocktake). */
 static inline bool ledger_is_on_count(enum ledger_command_kind kind)
 {
     return kind >= LEDGER_OPEN_COUNT && kind <= LEDGER_CANCEL_COUNT;
@@ -94,13 +95,14 @@ struct ledger_command {
     bool resent;             /* an earlier attempt with this id may have run, or may still run */
     int64_t requested_at_ms; /* Unix time; 0 if not given */
     struct bytes actor;
-    /* True if `actor` is the authenticated user, to whom the request id then belongs. From ledger
-     * version 4 on. */
+    /* True if `actor` is an authenticated user. Another user can then use the same request id for a
+     * different command. From ledger version 4 on. */
     bool authenticated;
     /* Set by the node if access control is on and the caller lacks the role `stock` for a stock
-     * level that the command touches. The ledger then always limits how many units the command may
-     * move without a matching change of on_hand ("unmatched" units, see commands/stock/limits.h).
-     * From ledger version 5 on. */
+     * level that the command touches. A backdated movement can create or destroy stock: for
+     * example, a sale that a stocktake already reflects subtracts nothing, but its return adds
+     * units. For such a caller, the ledger always limits these "unmatched" units
+     * (commands/stock/limits.h). From ledger version 5 on. */
     bool lacks_stock_role;
     struct bytes reason;
     struct bytes remark;
@@ -233,8 +235,9 @@ static inline bool ledger_command_has_sources(const struct ledger_command *comma
  * request id. It returns true if the command is valid, and otherwise sets an error that names the
  * field. If `form` is not NULL, the function also fills in this struct.
  *
- * Admission calls the function to refuse a command with INVALID_ARGUMENT. ledger_apply repeats the
- * check, and gives an invalid command the verdict MALFORMED_COMMAND.
+ * A node calls the function before a command enters the log (admission), and refuses an invalid
+ * command with INVALID_ARGUMENT. ledger_apply repeats the check, and gives an invalid command the
+ * verdict MALFORMED_COMMAND.
  */
 struct ledger_command_form {
     enum ledger_verdict verdict; /* OK, OVERFLOW or MALFORMED_COMMAND */
@@ -242,8 +245,9 @@ struct ledger_command_form {
 };
 bool ledger_command_check(const struct ledger_command *command, struct ledger_command_form *form,
                           struct error *error);
-/* Validates a command in a batch, which must not have its own request id. An overflowing sum passes
- * this check, and is refused when the command is executed. */
+/* Validates a command in a batch, which must not have its own request id. A command whose line
+ * quantities overflow when summed passes this check, and is refused when the command is
+ * executed. */
 bool ledger_batch_member_check(const struct ledger_command *command, struct error *error);
 /* These functions apply the same validation to the ids, texts and lines of read requests. */
 bool ledger_id_check(const char *field, struct bytes id, struct error *error);
@@ -280,21 +284,26 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
 #define LEDGER_VERSION_FIRST 1
 /* The first version in which a command may be `authenticated`. */
 #define LEDGER_VERSION_REQUEST_OWNERS 4
-/* The first version in which a stock level's quantity is signed, and a command may have
+/* The first version in which a stock level's quantity may be negative, and a command may have
  * `lacks_stock_role`. */
 #define LEDGER_VERSION_SIGNED_STOCK 5
 /* The first version that distinguishes clock jumps from elapsed time
  * (commands/admin/ledger_time.h). */
 #define LEDGER_VERSION_CLOCKS 5
 
-/* What the leader knows about the clocks. All 0 below LEDGER_VERSION_CLOCKS. */
+/* The leader's corrections for wrong clocks. Ledger time is the replicated clock, which the time_ms
+ * of each entry sets. All members are 0 below LEDGER_VERSION_CLOCKS. */
 struct ledger_entry_clocks {
     /* The total number of milliseconds by which ledger time has been set back, according to the
      * leader. The sum of time_ms and rewound_ms never decreases. If rewound_ms exceeds the total in
      * the ledger's state, the entry sets ledger time back. */
     int64_t rewound_ms;
-    int64_t wall_offset_ms; /* the voters' clocks minus time_ms after a clock step; otherwise 0 */
-    bool is_confirmed;      /* the outage credit is a clock step that an operator confirmed */
+    /* After a sudden change (step) of the voting nodes' wall clocks, their time minus time_ms.
+     * Otherwise 0. */
+    int64_t wall_offset_ms;
+    /* True if the header's outage_credit_ms is a clock step that an operator confirmed as real
+     * elapsed time. */
+    bool is_confirmed;
 };
 
 struct ledger_entry_header {

@@ -24,8 +24,8 @@
  * - all its fields
  * - {version, fields} for each ledger version that added fields
  *
- * Below the version that added a command or field, admission refuses the command, and every node
- * treats the command as malformed if it is in the log.
+ * While the ledger version is older than a command or one of its fields, a node refuses the command
+ * before it enters the log. If it is in the log anyway, every node treats it as malformed.
  *
  * BATCH is an Execute call in atomic mode. Commands numbered 64 and higher come only from the
  * cluster itself.
@@ -213,7 +213,7 @@ enum ledger_identity {
     BY_REQUEST,        /* only by its request id */
     BY_ORDER_IF_WHOLE, /* like BY_ORDER if the command has no lines, else BY_REQUEST */
     /* Like BY_ORDER, but like BY_REQUEST if the command has SET_LINES or reacquire. A later command
-     * can undo their effects, so the order's state does not identify a retry. */
+     * can undo the effect of such a command, so the order's state does not identify a retry. */
     BY_ORDER_UNLESS_SET,
 };
 

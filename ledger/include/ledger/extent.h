@@ -12,9 +12,10 @@
 bool ledger_count_lists_sku(struct ledger *ledger, const struct count_record *count,
                             struct bytes sku, bool *is_listed, struct error *error);
 
-/* Calls test->accept for the import's first stock level only, whereas ledger_test_import calls it
- * for all of them. If the import has no stock level, tests its pending adjustments and cutoffs
- * (commands/stock/cutoffs.h) instead. An import that is unknown or empty is accepted. */
+/* Like ledger_test_import, but calls test->accept only for the import's first stock level. If the
+ * import has no stock level, calls it for the import's pending adjustments and cutoffs instead. A
+ * cutoff is a warehouse and SKU prefix for which the import was declared complete
+ * (commands/stock/cutoffs.h). An import that is unknown or empty is accepted. */
 bool ledger_sample_import(struct ledger *ledger, struct bytes import_id,
                           struct ledger_import_test *test, struct error *error);
 

@@ -3,9 +3,9 @@
  * Order processing never reads items.
  *
  * The search uses an index in which each key consists of a term and a SKU. An item has a term for
- * each word of its name and barcode, and one for its whole barcode. The index is part of the
- * digest, so the rules for splitting words (commands/items.c) cannot change within a ledger
- * version.
+ * each word of its name and barcode, and one for its whole barcode. The index is part of the state
+ * digest, which must be equal on all replicas, so the rules for splitting words (commands/items.c)
+ * cannot change within a ledger version.
  */
 #ifndef LEDGER_ITEM_H
 #define LEDGER_ITEM_H
@@ -32,7 +32,8 @@ struct item_word {
 /* Takes the next word from `text`, which has at most LIMIT_TEXT_BYTES. Returns false at the end. */
 bool item_next_word(struct bytes *text, struct item_word *word);
 
-/* A prefix of a word, or a hash of a barcode, padded with zeros. A term and a SKU fit in a key. */
+/* A prefix of a word, or a hash of a barcode, padded with zeros. The size is chosen so that a term
+ * and the longest SKU fit in one store key. */
 struct item_term {
     uint8_t data[15];
 };

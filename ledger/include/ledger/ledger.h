@@ -41,7 +41,7 @@ void ledger_bound_entries(struct ledger *ledger, uint32_t lines);
 struct ledger_result {
     enum ledger_verdict verdict;
     bool more; /* another result of the same batch follows */
-    /* For a whole batch: the 1-based position of the refused command. */
+    /* In the overall result of a refused batch: the 1-based position of the refused command. */
     uint32_t refused;
     /* Details of the verdict, or NULL if ledger_verdict_text is enough. */
     const char *message;
@@ -49,7 +49,8 @@ struct ledger_result {
     uint64_t log_index;
     uint32_t log_position;
     enum order_state order_state; /* ORDER_STATE_NONE if no order is involved */
-    bool existed;                 /* Release, Cancel: the order had really been created */
+    /* Release, Cancel: false if the order was never created */
+    bool existed;
     /* The expiry in ledger time, or 0 if there is none. A later outage can postpone it. */
     int64_t expires_at_ms;
     const struct ledger_failed_line *failed_lines;
@@ -57,7 +58,7 @@ struct ledger_result {
     /* For a successful command with `sources`: the order's lines, with their warehouses. */
     const struct ledger_line *placed_lines;
     uint32_t placed_line_count;
-    bool has_count; /* true for a command on an existing count */
+    bool has_count; /* true for a command on an existing count (stocktake) */
     struct count_totals count;
     /* For a successful Reserve with `allow_backorder`: the backordered units. */
     const struct ledger_line *backordered_lines;
@@ -71,11 +72,11 @@ struct ledger_result {
     struct stock_record stock;
     int64_t correction; /* the change of on_hand by a SetStock, from ledger version 4 on */
     bool has_undo;      /* true for UndoImport; `undo` is its current progress */
-    /* UndoImport also uses placed_lines for its corrections, and a dry run uses stock_sku and
-     * stock_warehouse for the stock level at which to continue. */
+    /* UndoImport reuses other members too. placed_lines lists its stock corrections. After a dry
+     * run, stock_sku and stock_warehouse name the stock level at which the next call continues. */
     struct undo_totals undo;
-    /* The damaged or inspection marks that a count or SetStock removed because it found too few
-     * units. */
+    /* The number of units that are no longer recorded as damaged or awaiting inspection, because a
+     * count or SetStock found too few units on hand. */
     int64_t removed_marks;
     struct bytes lots; /* the lots that were moved, corrected or pinned (lot.h) */
 };
@@ -86,7 +87,8 @@ typedef void (*ledger_result_visit)(void *context, uint32_t position,
                                     const struct ledger_result *result);
 
 /* Visits the key of each stock level that the entry's commands name, so that a store can prefetch
- * them. The keys are only a guess. Stops silently if the entry is damaged. */
+ * them. Applying the entry may read other keys, or skip some of these. Stops silently if the entry
+ * is damaged. */
 void ledger_visit_named_stock(struct ledger *ledger, struct bytes entry,
                               void (*visit)(void *context, struct bytes key), void *context);
 
@@ -114,31 +116,33 @@ bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint3
                 ledger_result_visit visit, void *context, bool *gave_up, struct error *error);
 /* Returns a new ledger in the state that `given_up` had before ledger_try, or NULL on failure. The
  * store must have dropped the changes. Unlike ledger_open, this function does not search the store
- * for the next expiry and purge. That search is slow, because it must skip the tombstones of all
- * earlier expiries and purges. */
+ * for the next expiry and purge. That search is slow, because it must skip the database's deletion
+ * markers from all earlier expiries and purges. */
 struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error);
 
 /* ---- state that the node reads between entries ---- */
 
 /* Returns the ledger version that a leader writes into entry headers. */
 unsigned ledger_version(const struct ledger *ledger);
-/* Returns the timestamp of the last entry, or 0 before the first entry. */
+/* Returns ledger time, the replicated clock. This is the timestamp of the last entry, or 0 before
+ * the first entry. */
 int64_t ledger_time_ms(const struct ledger *ledger);
 /* The first function returns how far ledger time has been set back in total. The second returns
  * whether ledger time can be set back again. */
 int64_t ledger_rewound_ms(const struct ledger *ledger);
 bool ledger_can_rewind(const struct ledger *ledger);
-/* If ledger time is ahead of the clients' clocks, the ledger tolerates that lead so that it still
- * accepts their requests. Returns the tolerated lead, or 0 if there is none. */
+/* Returns how far ledger time is allowed to be ahead of the clients' clocks, or 0 if no such lead
+ * has been accepted. Without this tolerance, their requests would be refused as too old. */
 int64_t ledger_accepted_lead_ms(const struct ledger *ledger);
-/* Returns order_retention minus request_retention, or 0 if that is negative. */
+/* Returns how much longer closed orders are kept than request ids: order_retention minus
+ * request_retention, or 0 if that is negative. */
 int64_t ledger_order_spare_ms(const struct ledger *ledger);
-/* Returns the sum of all outage credits, minus ledger_rewound_ms. Expiries are stored in hold time,
- * a clock that stops during outages. Adding the result to such an expiry converts it to ledger
- * time. */
+/* Returns the offset to add to a stored expiry to convert it to ledger time. Expiries are stored in
+ * hold time, a clock that stops during outages. The offset is the total outage time (the sum of
+ * outage_credit_ms over all entries), minus ledger_rewound_ms. */
 int64_t ledger_credits_ms(const struct ledger *ledger);
 /* Returns the ledger time at which there will be holds to expire, records to purge or backorders to
- * cover, or INT64_MAX if nothing is scheduled. The result may be early, but is never late. At that
+ * fill, or INT64_MAX if nothing is scheduled. The result may be early, but is never late. At that
  * time, the leader proposes an empty entry (a tick) unless it has another entry to write. */
 int64_t ledger_next_due_ms(const struct ledger *ledger);
 /* Returns true if any hold may still expire. False positives are possible, but false negatives are
@@ -146,8 +150,11 @@ int64_t ledger_next_due_ms(const struct ledger *ledger);
 bool ledger_has_holds(const struct ledger *ledger);
 /* Returns when the oldest open confirmed order was confirmed, or 0 if there is none. */
 int64_t ledger_oldest_confirmed_ms(const struct ledger *ledger);
+/* Returns the digest, a hash of the replicated records that is equal on all nodes at the same log
+ * index. */
 struct hash128 ledger_digest(const struct ledger *ledger);
-/* ledger_list_nodes visits every node that ever registered an incarnation, including former
+/* An incarnation is a number that identifies one lifetime of a node's data directory.
+ * ledger_list_nodes visits every node that ever registered an incarnation, including former
  * members, in order of node id. The visitor must not call the ledger. ledger_nodes_registered
  * returns the number of registrations since the ledger was opened. */
 typedef void (*ledger_node_visit)(void *context, uint64_t node_id, uint64_t incarnation);
@@ -165,11 +172,11 @@ bool ledger_remove_node_registrations(struct ledger *ledger, struct error *error
 /* ---- reads ---- */
 
 /* Gets a stock level. Like the other getters, it sets *found and returns false only on a store
- * error. An invalid id is not found. Pointers in a record are valid until the next call. */
+ * error. For an invalid id, *found is false. Pointers in a record are valid until the next call. */
 bool ledger_get_stock(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                       struct stock_record *stock, bool *found, struct error *error);
-/* Gets an order as replies show it. `state` is the order's outcome, and `expires_ms` is when its
- * hold expires or would have expired. */
+/* Gets an order as replies show it. `state` summarizes what happened to all of the order's units
+ * (order_outcome), and `expires_ms` is when its hold expires or would have expired. */
 bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order_record *order,
                       bool *found, struct error *error);
 
@@ -196,7 +203,7 @@ bool ledger_get_transfer(struct ledger *ledger, struct bytes transfer_id, bool c
                          struct transfer_record *transfer, bool *found, struct error *error);
 
 /* Gets a pending adjustment. If it is not found, *has_ended is true if the adjustment once existed
- * and has ended. Numbers are never reused. */
+ * but is no longer pending. Numbers are never reused. */
 bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
                            struct adjustment_record *adjustment, bool *found, bool *has_ended,
                            struct error *error);
@@ -209,7 +216,8 @@ bool ledger_waiting_command(const struct adjustment_record *adjustment,
 /* An authorization check for undoing an import. ledger_test_import calls `accept` for everything
  * that the undo would change, and the test passes if all calls return true. */
 struct ledger_import_test {
-    /* Receives a stock level, or the SKU prefix and the warehouse of a cutoff. */
+    /* Receives a stock level, or the SKU prefix and the warehouse for which the import was declared
+     * complete (commands/stock/cutoffs.h). */
     bool (*accept)(void *context, struct bytes sku, uint32_t warehouse);
     void *context;
     uint32_t records_left; /* the test fails if it would have to read more records */
@@ -232,7 +240,8 @@ struct ledger_stock_place {
     bool disabled; /* the warehouse accepts no new holds */
     struct stock_record stock;
     /* The next four quantities and `arrivals` are set only if the caller passed a
-     * ledger_promise_time. The first three are parts of stock.incoming. */
+     * ledger_promise_time. "The promise time" is its by_ms. `arriving`, `overdue` and `undated` are
+     * parts of stock.incoming. */
     int64_t arriving; /* expected between now and the promise time */
     int64_t overdue;  /* expected before now */
     int64_t undated;  /* without an expected time */
@@ -270,9 +279,10 @@ bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledg
                       uint32_t *records_left, struct ledger_stock_sum *sum, struct error *error);
 
 /* Evaluates a Reserve for a new order without changing anything. Uses the command's lines,
- * replaces, sources, split, split_lines and allow_backorder. Sets the result's failed lines, and
- * its placed lines if there are sources and no line failed. Lines that ledger_lines_check refuses
- * fail with MALFORMED_COMMAND, and sums that overflow fail with OVERFLOW. */
+ * replaces, sources, split, split_lines and allow_backorder. Sets result->failed_lines. If no line
+ * failed and the command names candidate warehouses, also sets result->placed_lines. Lines that
+ * ledger_lines_check refuses fail with MALFORMED_COMMAND, and sums that overflow fail with
+ * OVERFLOW. */
 bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
                         struct ledger_result *result, struct error *error);
 
@@ -338,7 +348,7 @@ struct ledger_counted {
     struct count_line line;
     struct stock_record stock;    /* the current stock level */
     bool is_stale;                /* the line must be recounted before it can be posted */
-    struct bytes lot_differences; /* what posting adds, or added, to each lot (lot.h) */
+    struct bytes lot_differences; /* the change of each lot by PostCount (lot.h) */
 };
 /* Count lines are listed by SKU. The list is empty if the count does not exist. One call examines a
  * bounded number of records, and sets `next_cursor` as ledger_list_orders does. */
@@ -533,7 +543,8 @@ struct ledger_audit {
 /*
  * Reads every record of a store that does not change (a snapshot), and checks the ledger's
  * invariants:
- * - on_hand >= 0 and 0 <= reserved <= on_hand, unless an observation left the stock overcommitted.
+ * - on_hand >= 0 and 0 <= reserved <= on_hand, unless a count or SetStock left the stock
+ *   overcommitted.
  * - reserved is the sum of the open holds.
  * - on_hand and reserved are the sums of the changes in the history.
  * - Each history row begins with the quantities with which the previous row ended.

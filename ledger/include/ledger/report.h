@@ -28,8 +28,9 @@ enum report_kind {
     REPORT_STOCK,
 };
 
-/* From this version on, a cursor identifies its result, so later pages need no scan. Before that,
- * the next page may go to a node of an earlier release, which would refuse such a cursor. */
+/* From this ledger version on, a cursor identifies the report_result that it came from, so later
+ * pages can be served without another scan. At earlier versions, the request for the next page
+ * could reach a node of an older release, which would refuse such a cursor. */
 #define LEDGER_VERSION_REPORT_RESULTS 5
 
 #define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
@@ -49,13 +50,13 @@ struct report_request {
     int64_t lead_time_ms;
     double service_level;
     bool keep_safety_stock;
-    bool by_occurred;   /* count changes when they occurred, not when they were booked */
-    uint64_t log_index; /* of the snapshot; identifies the result in cursors */
+    bool by_occurred;   /* date each change by when it occurred, not when it was recorded */
+    uint64_t log_index; /* the snapshot's log index, which identifies the result in cursors */
     /* Memory for the result's rows. The result always has at least the requested page. */
     size_t row_bytes;
     /* Memory for the records that a scan must remember: lines of counts, or the changes of one
-     * stock level (by_occurred). A report that needs more reads them in several passes. 0 means the
-     * maximum, 1 GiB. */
+     * stock level (by_occurred). If the records do not fit, the report reads them in several
+     * passes. 0 means the maximum, 1 GiB. */
     size_t work_bytes;
 };
 

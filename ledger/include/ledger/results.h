@@ -10,7 +10,7 @@
 
 #include "ledger/ledger.h"
 
-/* Zero-initialise. */
+/* A zero-initialized struct is an empty list. */
 struct results {
     struct ledger_result *items;
     size_t count;
@@ -21,7 +21,7 @@ struct results {
     struct ledger_line *order_lines; /* their placed and backordered lines */
     size_t order_line_count;
     size_t order_line_capacity;
-    struct buffer texts; /* for each result: its message, its SKU and the SKUs of its lines */
+    struct buffer texts; /* for each result: its message, SKU, lots, and the SKUs of its lines */
 };
 
 void results_free(struct results *results);

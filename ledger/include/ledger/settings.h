@@ -26,7 +26,8 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
  * not allowed), and a description.
  *
  * The node enforces read_only before a command enters the log (node/requests/read_only.h). If the
- * ledger refused the command instead, every retry would get that refusal too.
+ * ledger refused the command instead, the refusal would be stored under the request id, and retries
+ * would get it even after read_only is turned off.
  */
 #define LEDGER_SETTINGS(X)                                                                         \
     X(default_ttl, DURATION, DEFAULT_TTL_MINUTES *INT64_C(60000), 1000, SETTING_YEAR_MS, NULL,     \
@@ -107,7 +108,7 @@ bool ledger_setting_check(const char *name, int64_t value, struct error *error);
  * future. Its maximum age is the request retention minus this margin. */
 #define LEDGER_REQUEST_MARGIN_MS SETTING_HOUR_MS
 
-/* How long a count is retained after it was opened. */
+/* How long a count (stocktake) is retained after it was opened. */
 #define LEDGER_COUNT_RETENTION_MS (90 * SETTING_DAY_MS)
 
 /* How long a pending adjustment waits for approval. */

@@ -3,7 +3,8 @@
  * the records, and a store keeps their bytes by (kind, key).
  *
  * The kind is a separate argument so that a store can treat kinds differently. For example, a store
- * may cache hot stock levels in memory, and keep filters for the kinds that are looked up by key.
+ * may cache hot stock levels in memory, and keep Bloom filters for the kinds that are looked up by
+ * key.
  *
  * Contract: a get or scan sees every earlier put and remove. Nothing is durable until the store's
  * owner commits. The owner commits all changes of a log entry atomically with that entry's index
@@ -15,7 +16,9 @@
  * caller must then stop the node.
  *
  * In the keys below, "index sub" is the position of a history row: a log index, and a sequence
- * number within that entry. NUL is a zero byte.
+ * number within that entry. NUL is a zero byte. A "tag" is a hash of an import id. Hold time is
+ * ledger time minus outages. Retention time is the clock that measures retention periods
+ * (records/time_record.h).
  */
 #ifndef LEDGER_STORE_H
 #define LEDGER_STORE_H
@@ -43,9 +46,9 @@ enum ledger_kind {
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: a pending adjustment */
     LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: index of pending adjustments */
     LEDGER_KIND_IMPORT = 'F',     /* tag: an import; tag sku NUL warehouse: an imported_level */
-    LEDGER_KIND_CUTOFF = 'f',     /* warehouse: the newest complete feeds of that warehouse */
+    LEDGER_KIND_CUTOFF = 'f',     /* warehouse: the newest imports declared complete for it */
     LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: a backordered order line */
-    LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: can fill backorders */
+    LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: has backorders and free units */
     LEDGER_KIND_ITEM = 'G',       /* sku: its name and barcode */
     LEDGER_KIND_ITEM_INDEX = 'g', /* term sku: the search index (item.h) */
     LEDGER_KIND_USER = 'U',       /* name */

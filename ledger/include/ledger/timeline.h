@@ -4,8 +4,9 @@
  * make them.
  *
  * A timeline is the history of one cluster, and has that cluster's id. The timeline record is not
- * part of the digest, so older releases preserve the record without understanding it. These
- * functions leave their changes in the store, for the store's owner to commit.
+ * part of the state digest that replicas compare, so older releases preserve the record without
+ * understanding it. These functions leave their changes in the store, for the store's owner to
+ * commit.
  */
 #ifndef LEDGER_TIMELINE_H
 #define LEDGER_TIMELINE_H
@@ -29,7 +30,8 @@ struct ledger_ancestor {
     uint64_t id;
     /* The highest log index of this ancestor that was known when its successor was created. */
     uint64_t known_index;
-    int64_t left_ms; /* Unix time of that recovery; 0 if an older release did not record it */
+    /* When the successor was created, in Unix time. 0 if an older release created it. */
+    int64_t left_ms;
 };
 
 /* All zero in a state that was never restored. */

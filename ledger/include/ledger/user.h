@@ -21,7 +21,7 @@ enum ledger_role {
     LEDGER_ROLE_SELL = 2,   /* orders */
     LEDGER_ROLE_STOCK = 3,  /* stock levels, warehouses, transfers, counts */
     LEDGER_ROLE_ADMIN = 4,  /* everything; never limited to a warehouse or SKU prefix */
-    LEDGER_ROLE_BACKUP = 5, /* backups and archiving; unrestricted, like ADMIN */
+    LEDGER_ROLE_BACKUP = 5, /* backups and archiving; never limited to a warehouse or prefix */
     LEDGER_ROLE_RECORD = 6, /* SELL, and `force` on order commands */
 };
 
