@@ -90,7 +90,9 @@ struct archiver_state {
     uint64_t base_bytes;
     uint64_t gaps;
     uint64_t damage_count;
-    bool has_diverged; /* true if a restore would not use this timeline by default */
+    /* True if a restore that names no timeline would not choose the archived cluster's timeline. It
+     * would either choose another timeline of the archive, or refuse to choose. */
+    bool has_diverged;
     uint64_t errors[TASKS];
 };
 
