@@ -24,10 +24,13 @@ struct stock_list {
     size_t capacity;
     bool is_feed;
     bool is_sorted; /* true if the file's rows are sorted by SKU and warehouse */
-    /* True if the file is a feed whose damaged or inspection column, respectively, is read. */
+    /* states_damaged is true if the file is a feed and the import applies its `damaged` column.
+     * states_inspection is the same for its `inspection` column. */
     bool states_damaged;
     bool states_inspection;
-    /* The next four are used only for missing_levels.h. */
+    /* The next four members are used only to find the stock levels that a feed omits, which
+     * --zero-missing and --complete set to 0 (missing_levels.h). A SKU is "covered" if none of its
+     * stock levels counts as omitted, in any warehouse. */
     bool rows_cover_skus;    /* true if a row covers its SKU in all warehouses */
     struct id_table skus;    /* the covered SKUs, except those of spilled rows */
     struct id_table skipped; /* with --complete: the stock levels of skipped rows */
@@ -44,7 +47,7 @@ static inline size_t stock_list_count(const struct stock_list *list)
     return list->spilled_count + list->keys.count;
 }
 struct stock_row *stock_list_row(const struct stock_list *list, size_t row);
-/* Returns the row's stock level as a text of stock_keys.h. */
+/* Returns the row's SKU and warehouse, encoded as one string that stock_keys_parse decodes. */
 const char *stock_list_key_text(const struct stock_list *list, size_t row);
 static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t row)
 {
@@ -53,7 +56,8 @@ static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t 
 /* Returns NULL if the list has no row for the stock level. */
 const struct stock_row *stock_list_find(const struct stock_list *list, const char *sku,
                                         uint32_t warehouse);
-/* Returns true if the SKU is not missing in any warehouse (missing_levels.h). */
+/* Returns true if the file counts as listing this SKU in every warehouse. None of the SKU's stock
+ * levels is then set to 0 for being absent from the file (missing_levels.h). */
 bool stock_list_covers_sku(const struct stock_list *list, const char *sku);
 
 /* Reads and validates the file. On failure, adds the errors to `line_errors` and returns false,
@@ -71,7 +75,8 @@ void stock_list_sort(struct stock_list *list);
  * the list is unchanged. */
 bool stock_list_spill(struct stock_list *list, struct error *error);
 
-/* Sets the quantity and the lots of the row's SetStock. `named` receives the lots. */
+/* Fills in the quantity and the lots of `request`, which is the SetStock request for `row`. The
+ * lots are stored in the buffer `named`, which must outlive the request. */
 void stock_list_set_quantity(const struct stock_list *list, const struct stock_row *row,
                              struct buffer *named, hf_request *request);
 
