@@ -3,8 +3,9 @@
 
 #include "cli/moment.h"
 
-/* Parses --limit-until, which must include a date. The two checks only give specific errors for
- * text without a date. parse_time_argument handles everything else. */
+/* Parses --limit-until, which must be an absolute time, that is, one with a date. Text without a
+ * date is rejected here, so that the error can ask for an absolute time. Text with a date is passed
+ * to parse_time_argument, which reports any other error. */
 static bool parse_until(struct cli *cli, const char *text, int64_t *until_ms)
 {
     struct error ignored;
