@@ -33,8 +33,9 @@
  * - A complete feed (CompleteImport) has no rows, so it counts as an observation of 0 units. It
  *   covers one private stock level, which does not exist yet and whose SKU is the feed's prefix.
  * - An observation that has no time, or that excludes confirmed units, is sent only to a private
- *   stock level. Only Deduct and Release may follow it, because the history does not record when an
- *   order was confirmed.
+ *   stock level. After such an observation, the client may change that stock level only with Deduct
+ *   and Release. The checker could not predict the effect of other commands, because the test
+ *   history does not record the time at which an order was confirmed.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -67,7 +68,8 @@ struct step {
     uint32_t import; /* import id, or NAME_NONE; also set for an undo */
     bool net_of_confirmed;
     bool net_of_unsellable;
-    /* The key by which this observation was undone. It is 0 before the undo is replayed. */
+    /* The latest log position at which the undo of this observation can have taken effect. It is 0
+     * until the checker has replayed such an undo. */
     uint64_t undone_by;
     /* For an undo or a dry run: the response that reports its correction, or NAME_NONE. */
     uint32_t response;
@@ -515,8 +517,10 @@ static void replay(struct shelves *shelves)
 
 /* ---- items ---- */
 
-/* Checks a read of an item. `order` identifies the item. A PutItem uses its request id as the name,
- * and the read returns the name in `note`. */
+/* Checks that operation `at`, a read of an item, returned a name that can be the latest one. Item
+ * operations reuse two fields of struct operation: `order` identifies the item, and `note` is the
+ * name that a read returned. The workload uses each PutItem's request id as the item's new name, so
+ * a name identifies the PutItem that wrote it. */
 static void check_item(struct shelves *shelves, uint32_t at)
 {
     const struct operation *operations = shelves->history->operations.items;
