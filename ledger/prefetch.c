@@ -51,13 +51,14 @@ void ledger_prefetch(struct ledger *ledger, struct ledger_entry_reader *ahead, u
     }
 }
 
-/* ---- a whole entry at once ---- */
+/* ---- listing the stock levels that an entry names ---- */
 
 struct stock_visitor {
     void (*visit)(void *context, struct bytes key);
     void *context;
-    /* The number of keys that may still be visited. The limit is needed because each line is
-     * visited once for each source. */
+    /* The number of keys that may still be visited. An entry can name far more keys than it has
+     * lines, because a line without a warehouse yields one key for each of the command's candidate
+     * warehouses (command->sources). */
     uint32_t left;
 };
 

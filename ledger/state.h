@@ -3,8 +3,9 @@
  * that commands reuse to avoid allocation.
  *
  * Storage errors are sticky. The first one stays in ledger->error. From then on, reads find nothing
- * and writes do nothing, and ledger_apply reports the error after the command. The rules therefore
- * never pass errors around. Queries and ledger_open return false with a struct error instead.
+ * and writes do nothing, and ledger_apply reports the error after the command. The code that
+ * executes commands therefore never returns storage errors. Queries and ledger_open return false
+ * with a struct error instead.
  */
 #ifndef LEDGER_STATE_H
 #define LEDGER_STATE_H
@@ -25,8 +26,8 @@
 struct trimmed_record {
     struct ledger_position last; /* all rows up to this position are purged */
     int64_t last_ms;
-    /* During the migration of history rows from ledger version 1 into the change feed, the position
-     * at which those rows end. 0 once all of them have been added. */
+    /* History rows from ledger version 1 are added to the change feed gradually. old_end is the
+     * position at which those rows end, or 0 once all of them have been added. */
     struct ledger_position old_end;
     int64_t old_end_ms;    /* when version 1 ended */
     int64_t old_step_ms;   /* when the last migration step ran */
@@ -48,7 +49,7 @@ struct ledger_state {
     /* The next four describe the history rows that are buffered in ledger->changes. */
     uint32_t changes_count;
     uint32_t changes_loaded;     /* rows that were loaded when the ledger was opened */
-    struct hash128 changes_hash; /* the sum of the hashes of the other rows */
+    struct hash128 changes_hash; /* the sum of the hashes of the rows added since then */
     uint64_t changes_index;      /* the log index of the last row, if it is in the current entry */
 };
 
@@ -61,9 +62,12 @@ struct undo_log {
 };
 
 enum excess_kind {
-    EXCESS_SIZE,      /* the command creates or destroys more units than largest_adjustment */
-    EXCESS_UNMATCHED, /* its unmatched units exceed the stock level's allowance */
-    EXCESS_HOLD,      /* hold_again would hold returned units that did not become sellable */
+    EXCESS_SIZE, /* the command creates or destroys more units than largest_adjustment */
+    /* The command moves more units without a matching change of on_hand than the stock level allows
+     * (struct stock_allowance). */
+    EXCESS_UNMATCHED,
+    /* A return with the option hold_again would reserve more units than it made sellable. */
+    EXCESS_HOLD,
 };
 
 /* The largest change by which the current command exceeds a limit (commands/stock/limits.h). */
@@ -74,7 +78,8 @@ struct limit_excess {
     struct ledger_key level; /* a STOCK key, which outlives the rollback of the command */
 };
 
-/* See commands/guard.h. */
+/* The state for refusing a command that has already written records, which are then rolled back
+ * (commands/guard.h). */
 struct command_guard {
     bool is_active;
     struct ledger_failed_line refusal; /* its reason is unspecified unless a rule has failed */
@@ -91,25 +96,30 @@ struct ledger {
     struct limit_excess excess;
     struct command_guard guard;
     struct named_lot *named_lots; /* of the current command (commands/lots/named_lots.h) */
-    struct ledger_result *result; /* the current command's result; postings add warnings to it */
+    /* The current command's result. The code that changes stock levels adds warnings to it. */
+    struct ledger_result *result;
     struct record_cache cache;
-    bool has_looked_for_shared_ids; /* commands/shared_ids.h */
+    /* These two cache whether the store may contain a request id that several users have used
+     * (commands/shared_ids.h). */
+    bool has_looked_for_shared_ids;
     bool may_have_shared_ids;
     bool is_id_taken; /* another user's request has the current command's request id */
     /* The work budget of an entry, in lines, from ledger version 2 on. See ledger_apply. */
     uint32_t entry_lines;
     /* The newest ledger version that this node can apply. */
     uint16_t version_known;
-    struct clock_record clock; /* in ledger time; the stored record adds rewound_ms */
+    /* The clock, in ledger time. The time in the stored record is greater by times.rewound_ms, the
+     * total by which ledger time has been set back. */
+    struct clock_record clock;
     bool clock_stored;
     struct hash128 clock_hash; /* valid if clock_stored */
     uint64_t nodes_registered; /* registrations since the ledger was opened */
     uint32_t counts_opened;    /* counts opened by the current entry */
 
     /* Lower bounds on the times of the first expiry and purge rows, or INT64_MAX if there are none.
-     * The bounds let most entries skip the scan for due rows. A sweep makes the bounds exact, and a
-     * put lowers them. Removing the first row leaves a bound too low, which is harmless and costs
-     * one extra scan. */
+     * The bounds let most entries skip the scan for due rows. That scan makes the bounds exact, and
+     * writing an earlier row lowers them. Removing the first row leaves a bound too low, which is
+     * harmless and costs one extra scan. */
     int64_t first_expiry_hold_ms;
     int64_t first_purge_ms;
     /* A lower bound on the time of the next start or end of a quota, in ledger time. */
@@ -118,9 +128,9 @@ struct ledger {
     int64_t last_quota_ms;
     /* A lower bound on the time of the first LOT_DUE row (commands/lots/lot_sweep.h). */
     int64_t first_lot_ms;
-    /* When the oldest open confirmed order was confirmed, in stored time, or INT64_MAX if there is
-     * none. It is exact between entries, but only a lower bound while first_confirmed_changed is
-     * set. */
+    /* When the oldest open confirmed order was confirmed, or INT64_MAX if there is none. The time
+     * is in its stored form (see time_to_stored). It is exact between entries, but only a lower
+     * bound while first_confirmed_changed is set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
     /* The values of first_expiry_hold_ms, first_purge_ms and first_confirmed_ms when ledger_try
@@ -156,20 +166,21 @@ struct ledger {
     /* The progress of history purging (trim_history.c). */
     struct trimmed_record trimmed;
     struct ledger_key old_from; /* trimmed.old_from points into this */
-    /* Maintenance of the history (purging or backfilling) is not needed before history_due_ms.
-     * awaits_changes is true if purging is blocked only because the newest change-feed record must
-     * be kept. Both may be inexact until the first maintenance after the ledger was opened. */
+    /* Maintenance of the history (purging rows, or adding version 1 rows to the change feed) is not
+     * needed before history_due_ms. awaits_changes is true if purging is blocked only because the
+     * newest change-feed record must be kept. Both may be inexact until the first maintenance after
+     * the ledger was opened. */
     int64_t history_due_ms;
     bool awaits_changes;
     bool history_waits; /* purging is waiting for the history to be exported */
 
     /* The entry being applied. */
     uint64_t index;
-    int64_t wall_offset_ms; /* from its header */
+    int64_t wall_offset_ms; /* copied from the entry's header */
     /* The original command while a copy with converted times is executed; otherwise NULL. */
     const struct ledger_command *sent;
-    uint32_t touched;     /* lines, as ledger_try counts them */
-    uint32_t max_touched; /* the limit of ledger_try; 0 for none */
+    uint32_t touched;     /* the work done so far, in order lines (see ledger_touch) */
+    uint32_t max_touched; /* the work limit that was passed to ledger_try; 0 for none */
     bool gave_up;         /* the entry exceeded max_touched */
 
     /* Reused from command to command. */
@@ -216,7 +227,8 @@ static inline int64_t ledger_hold_now_ms(const struct ledger *ledger)
     return ledger->clock.time_ms - ledger->clock.credits_ms;
 }
 
-/* Returns retention time, in which purge times are stored (records/time_record.h). */
+/* Returns retention time, the clock that decides when records are purged. Unlike ledger time, it
+ * excludes unconfirmed clock jumps and purge delays (records/time_record.h). */
 static inline int64_t ledger_retention_now_ms(const struct ledger *ledger)
 {
     return ledger->clock.time_ms + ledger->times.rewound_ms - ledger->times.uncounted_ms -

@@ -17,7 +17,8 @@
 /* Each value is the first ledger version that has the feature. Each comment describes the OLD
  * behavior, in the versions that lack the feature. */
 enum ledger_feature {
-    /* An entry executed all its commands, and its sweep grew with their number. */
+    /* An entry had no work limit. It executed all its commands, and the more commands it had, the
+     * more due expiries and purges it processed. */
     FEATURE_BOUNDED_ENTRIES = 2,
     /* The longest ttl was a fixed limit, checked before duplicate detection. */
     FEATURE_SETTINGS = 2,
@@ -31,7 +32,7 @@ enum ledger_feature {
     FEATURE_ORDER_REQUESTS = 2,
     /* An order did not record when its lines changed. */
     FEATURE_ORDER_TIMES = 2,
-    /* Replies showed the action that closed an order, even if a part of the order had been sold. */
+    /* Replies showed a closed order as released or expired even if a part of it had been sold. */
     FEATURE_ORDER_OUTCOME = 2,
     /* The expiry of a closed order was stored in hold time, so later outages still moved the
      * expiry. */
@@ -41,15 +42,18 @@ enum ledger_feature {
     FEATURE_EXACT_RESERVE = 2,
     /* A Reserve never moved the expiry of an existing order. */
     FEATURE_RESERVE_PROLONGS = 2,
-    /* Only expired units could be reacquired. */
+    /* Only expired units of an order could be reacquired (taken from stock again for a late
+     * Deduct). Released units could not. */
     FEATURE_REACQUIRE_RELEASED = 2,
     /* After a partial reacquisition, a Deduct of the whole order counted as a retry. */
     FEATURE_REACQUIRE_REST = 2,
 
-    /* SetStock, counts and approvals took effect when they were booked. */
+    /* SetStock, counts and approvals took effect when the ledger applied them, not at the time when
+     * the stock was observed. */
     FEATURE_OBSERVATIONS = LEDGER_VERSION_OBSERVATIONS,
-    /* History rows had no `available`. Policies, retirement and warehouses wrote no rows, and a
-     * shipment created its destination with a TRANSFER_IN row. */
+    /* History rows did not store `available`. Changing a policy, retiring a stock level or changing
+     * a warehouse wrote no row. A shipment wrote a TRANSFER_IN row if it created the destination's
+     * stock level. */
     FEATURE_AVAILABILITY_HISTORY = LEDGER_VERSION_OBSERVATIONS,
     /* Purging had to read each order and history row to learn its hash. */
     FEATURE_PURGE_SUMMARIES = LEDGER_VERSION_OBSERVATIONS,
@@ -67,7 +71,7 @@ enum ledger_feature {
 
     /* The rules of commands/stock/legacy_movement.c applied:
      * - Stock below zero (a shortfall) was made up only by an arrival that was dated before it.
-     * - Damaged and inspection marks that had to be reduced were never restored.
+     * - If the damaged or inspection quantity was reduced to fit on_hand, it was never restored.
      * - A release could not be backdated.
      * - Units could be returned at a time before they had left. */
     FEATURE_SIGNED_STOCK = LEDGER_VERSION_SIGNED_STOCK,
@@ -75,16 +79,17 @@ enum ledger_feature {
      * SetStock and AdjustStock could wait for approval. A stock level could have several pending
      * SetStocks. */
     FEATURE_LIMITS_BY_EFFECT = LEDGER_VERSION_SIGNED_STOCK,
-    /* Undoing an import did not withdraw its pending adjustments, and did not account for stock
-     * feeds that were repeated. */
+    /* Undoing an import did not withdraw its pending adjustments. It also did not account for
+     * successive imports that reported the same values. */
     FEATURE_COMPLETE_UNDO = LEDGER_VERSION_SIGNED_STOCK,
-    /* Overcommitted units did not count against the backorder limit. */
+    /* Units that were reserved beyond the sellable stock (overcommitted) did not count against the
+     * backorder limit. */
     FEATURE_OVERCOMMIT_IS_BACKORDER = LEDGER_VERSION_SIGNED_STOCK,
-    /* A count line remembered only its last contributor, and a counted_at just before the opening
-     * of the count was moved to the opening. */
+    /* A count line recorded only the last actor who counted it. A counted_at shortly before the
+     * count was opened was changed to the opening time. */
     FEATURE_EXACT_COUNT_LINES = LEDGER_VERSION_SIGNED_STOCK,
-    /* A DeductNow could be placed in a source in which the replaced order's units were missing, and
-     * was then refused. */
+    /* A DeductNow that replaced an order could be assigned to a warehouse in which that order's
+     * reserved units were no longer in stock. The DeductNow was then refused. */
     FEATURE_PLACES_PRESENT_UNITS = LEDGER_VERSION_SIGNED_STOCK,
 };
 
