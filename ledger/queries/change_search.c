@@ -4,8 +4,8 @@
  *
  * An order's changes are found through the times in its record: creation, closing, and the other
  * change times that order.c records. Only log entries from those milliseconds are examined, however
- * busy the order's SKUs are. If the order's list of times is full, all changes after the last
- * recorded time are examined too.
+ * busy the order's SKUs are. An order records at most LIMIT_ORDER_TIMES change times. If it has
+ * that many, all changes after the last recorded time are examined too.
  *
  * A cursor is a letter that identifies the type of list, followed by the time and the position
  * (struct ledger_position) of a row. A search fails on a storage error or an invalid cursor.
@@ -75,8 +75,8 @@ static void add_time(struct spans *spans, int64_t time_ms)
     spans->items[spans->count++] = (struct span){time_ms, time_ms + 1};
 }
 
-/* Fills `spans` with the sorted, distinct times at which the order changed. `order` must come from
- * the most recent store lookup. */
+/* Fills `spans` with the sorted, distinct times at which the order changed. order->changed points
+ * into the store's memory, so the store must not have been called since the order was read. */
 static void collect_order_times(const struct ledger *ledger, struct spans *spans,
                                 const struct order_record *order)
 {
@@ -87,8 +87,8 @@ static void collect_order_times(const struct ledger *ledger, struct spans *spans
         last_ms = time_from_stored(&ledger->times, read_i64(&change_times));
         add_time(spans, last_ms);
     }
-    /* The count includes the creation time, so this means that all LIMIT_ORDER_TIMES slots are
-     * used. */
+    /* spans->count is the number of change times plus one for the creation. If it exceeds
+     * LIMIT_ORDER_TIMES, the order has no space to record further change times. */
     bool is_full = spans->count > LIMIT_ORDER_TIMES;
     if (order->closed_ms != 0) {
         add_time(spans, order->closed_ms);

@@ -5,9 +5,10 @@
  * a reader of the feed scans these records and fetches only the rows that it needs.
  *
  * A record is a sequence of references: SKU length u8, SKU, warehouse u32. The references of each
- * log entry are preceded by a marker: length 0, then the index u64 and sub u32 of the next row. The
- * key of a record is the position of its last row, so a scan from any position finds the record
- * that contains it.
+ * log entry are preceded by a marker: length 0, then the index u64 and sub u32 of the next row.
+ * (`index` is the entry's log index, and `sub` numbers the rows within the entry.) The key of a
+ * record is the position of its last row, so a scan from any position finds the record that
+ * contains it.
  *
  * Until there are enough references for a record, they are buffered in the clock record, which
  * every entry writes anyway. Writing a record for each entry would make Reserve 10 % more expensive
@@ -75,7 +76,7 @@ struct hash128 ledger_hash_change(struct ledger *ledger, const struct change *ch
 
 /* Appends the summary to the buffered changes. Rows that were buffered before the ledger was opened
  * must be read again, because the clock record does not store their hashes. There are fewer than
- * MIN_CHANGES_PER_RECORD of them. */
+ * MIN_CHANGES_PER_RECORD such rows. */
 static void write_summary(struct ledger *ledger)
 {
     struct hash128 sum = ledger->state.changes_hash;
@@ -208,9 +209,9 @@ static bool copy_record(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* Returns the position from which the index is complete. Scans start there, because earlier keys
- * are either tombstones of purged records, which are slow to skip, or version 1 changes that are
- * only partly indexed. */
+/* Returns the position from which the change feed lists every history row. Scans start there to
+ * avoid two kinds of earlier keys: the tombstones of purged records, which are slow to skip, and
+ * the changes from ledger version 1, of which only some have been added to the feed. */
 static struct ledger_position first_position(const struct ledger *ledger)
 {
     const struct trimmed_record *history = &ledger->trimmed;
@@ -391,8 +392,9 @@ bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
 
 /* ---- transfers ---- */
 
-/* The search for a transfer's source starts this many rows before the destination's row, which is
- * nearly always enough. The rows in between are corrections, alarms and superseded adjustments. */
+/* A transfer writes a history row for its source, and then one for its destination. Rows for
+ * corrections, alarms and superseded adjustments can lie between the two. The search for the
+ * source's row first goes back this many rows, which is nearly always enough. */
 #define ROWS_SEARCHED_FIRST 8
 
 struct other_end {

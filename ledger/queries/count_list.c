@@ -164,7 +164,9 @@ struct line_list {
     struct buffer cursor;
     uint32_t found;    /* SKUs in the current batch */
     uint32_t examined; /* records examined in total */
-    uint32_t lot_cost; /* the work on lots, in records; it has a limit of its own */
+    /* The cost of processing lots, as an equivalent number of records. The page ends when either
+     * this or `examined` reaches LIMIT_PAGE_RECORDS. */
+    uint32_t lot_cost;
     bool more;
     bool ended; /* the visitor stopped the listing */
     bool failed;
@@ -235,7 +237,8 @@ static bool matches_filter(const struct line_list *list, const struct ledger_cou
     case COUNT_LINES_COUNTED:
         return line->line.is_counted;
     case COUNT_LINES_DIFFERENT:
-        /* The lots of a stale line cannot be compared, so they may differ. */
+        /* A stale line is one that must be recounted. Its lots cannot be compared with the
+         * ledger's, so a stale line that was counted by lot is listed as different. */
         return line->line.is_counted &&
                (line->line.counted != line->line.expected || line->lot_differences.len != 0 ||
                 (line->line.is_by_lot && line->is_stale));
@@ -260,8 +263,9 @@ static bool find_posting(void *context, const struct history_record *row)
     return false;
 }
 
-/* Sets the lot_differences of a line that was counted by lot. A posted line takes them from its
- * history row, and has none if that was purged or is too far back. */
+/* Sets the lot_differences of a line that was counted by lot. For a posted line, they are copied
+ * from the history row that the posting wrote. They stay empty if that row was purged, or if the
+ * search of the history gives up before reaching it. */
 static void compare_lots(struct line_list *list, struct stock_slot *level,
                          struct ledger_counted *line)
 {

@@ -13,8 +13,9 @@
  * The bounds of a binary search for a time in the log. Entries up to `before` are earlier than
  * time_ms. Entries from `from` on are at or after time_ms. The entries in between are undecided.
  *
- * Rows of any stock level narrow the bounds, so reuse the struct to look up the same time in many
- * stock levels.
+ * Bounds that were found from one stock level's rows are valid for all stock levels. To look up the
+ * same time in many stock levels, reuse the struct, so that each search starts with narrower
+ * bounds.
  */
 struct time_bounds {
     int64_t time_ms;
@@ -31,8 +32,8 @@ bool ledger_narrow_by_stock(struct ledger *ledger, struct stock_key level,
 bool ledger_narrow_by_changes(struct ledger *ledger, struct time_bounds *bounds,
                               struct error *error);
 
-/* Returns whether the row matches the filter's order id and actor. Rows about a warehouse never
- * match. The caller must check the time range and the filter's warehouse. */
+/* Returns whether the row matches the filter's order id and actor. Rows that record a change to a
+ * warehouse itself never match. The caller must check the time range and the filter's warehouse. */
 bool ledger_history_matches(const struct ledger_history_filter *filter,
                             const struct history_record *row);
 

@@ -4,7 +4,8 @@
  *
  * Each affected SKU and warehouse is passed to the caller's test->accept. They come from the
  * import's stock levels, its pending adjustments, and its cutoffs. A cutoff records that the import
- * was a complete feed of a warehouse, or of a SKU prefix in it (commands/stock/cutoffs.h).
+ * listed all the stock of a warehouse, or all of it with a given SKU prefix
+ * (commands/stock/cutoffs.h).
  */
 #include "commands/stock/imports.h"
 #include "ledger/extent.h"
@@ -15,7 +16,7 @@ struct extent {
     struct ledger_import_test *test;
     struct bytes import_id;
     bool is_empty;
-    bool is_sample; /* one stock level is enough */
+    bool is_sample; /* stop after testing the import's first stock level */
     struct cutoff cutoffs[LIMIT_CUTOFFS];
 };
 

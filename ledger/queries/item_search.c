@@ -1,9 +1,10 @@
 /*
  * item_search.c - gets and searches items.
  *
- * A search scans one key range, and loads each candidate to test it against the whole filter. The
- * range consists of the index rows for the barcode, or else those for the query's rarest word. If
- * the filter has neither, the search scans the item records directly.
+ * A search scans one key range, and loads each candidate to test it against the whole filter. If
+ * the filter has a barcode, the range is the item index's rows for that barcode. Otherwise it is
+ * the rows for the rarest word of the query. If the filter has no query either, the search scans
+ * the item records directly.
  *
  * A cursor is 'i', the position of the chosen word in the query, and the last key examined.
  */

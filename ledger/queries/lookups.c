@@ -149,11 +149,12 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
                error_refuse(error, ERROR_ARGUMENT, "%s", result->message);
     }
     ledger_check_availability(&check, NULL, reserve->allow_backorder);
-    /* The only purchase limits here are those inherited from the replaced order. */
+    /* An availability check has no purchase limits of its own. It can only inherit them from the
+     * order that it would replace. */
     ledger_check_purchase_limits(&check, false);
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];
-        /* Duplicate lines have added up to more than the limit. */
+        /* Lines for the same stock level were summed, so their total can exceed LIMIT_QUANTITY. */
         if (line->quantity > LIMIT_QUANTITY) {
             line->quantity = LIMIT_QUANTITY;
             line->reason = LEDGER_OVERFLOW;
@@ -463,10 +464,11 @@ static int compare_numbers(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Finishes a listing that has met too many superseded adjustments. A frequent stock feed can leave
- * any number of those, so the rest of the listing reads the PENDING index instead of scanning the
- * records. Nothing is missed, because every pending adjustment that is newer than a superseded one
- * is in that index. */
+/* Finishes a listing that has skipped too many superseded adjustments, which are those that a newer
+ * report of the stock made obsolete. Frequent imports can leave any number of them. The rest of the
+ * listing therefore reads the PENDING index, which omits them, instead of scanning the records. The
+ * index lacks adjustments from before ledger version 4, but those are older than any superseded
+ * one, so the scan has already passed them. */
 static bool list_indexed_adjustments(struct adjustment_list *list)
 {
     const struct bytes none = {NULL, 0};

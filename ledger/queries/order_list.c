@@ -154,7 +154,8 @@ static bool list_open(struct order_list *list, struct bytes from)
     const struct ledger_store *store = &list->ledger->store;
     struct buffer next = {0};
     struct expiry_rows rows = {.keys = &list->ledger->due, .more = true};
-    /* Expiry rows are keyed by hold time, which is ledger time minus the outage credits. */
+    /* Expiry rows are keyed by hold time, a clock that stops during outages. It is ledger time
+     * minus credits_ms. */
     rows.before_hold_ms = list->filter->expires_before_ms == 0
                               ? INT64_MAX
                               : list->filter->expires_before_ms - list->ledger->clock.credits_ms;

@@ -26,8 +26,8 @@ bool ledger_get_adjustment(struct ledger *ledger, uint64_t number,
         !ledger_load(ledger, ledger_key_adjustment(&key, number), &value, found, error)) {
         return false;
     }
-    /* Numbers are assigned in sequence. A used number without a record belongs to an adjustment
-     * that is over. */
+    /* Numbers are assigned in sequence. If a number has been assigned but has no record, its
+     * adjustment is no longer pending. */
     *has_ended = !*found && number <= totals.last;
     return !*found || stored_adjustment_decode(&ledger->times, value, adjustment, error);
 }

@@ -146,7 +146,8 @@ static bool gather_arrivals(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Sets the totals of the stock level's lots as of the requested time. */
+/* Updates the lot totals in *stock, such as the blocked and short-dated units, to the values that
+ * they will have at the requested time. */
 static void project_lots(struct query *query, struct stock_key level, struct stock_record *stock)
 {
     struct ledger *ledger = query->ledger;
@@ -180,8 +181,9 @@ static void project_arriving_lots(struct query *query, struct stock_key level,
 }
 
 /* Returns the quantity that would be available if all arrivals due by the requested time were on
- * hand. Like stock_available, it excludes holds, safety stock and backorders. Arrivals repay a
- * shortfall first. Lots count in the state that they will have at that time. */
+ * hand. Like stock_available, it excludes holds, safety stock and backorders. If the stock is below
+ * zero (a shortfall), arrivals make up for that first. The shelf life of lots is evaluated at the
+ * requested time. */
 static int64_t promisable(struct query *query, struct bytes sku,
                           const struct ledger_stock_place *place)
 {

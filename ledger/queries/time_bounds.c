@@ -78,10 +78,12 @@ static bool run_probe(struct probe *probe, uint64_t from, uint64_t to)
            !probe->failed;
 }
 
-/* Narrows the bounds until no matching row lies between them. Entries up to bounds->before are
- * earlier than the time, and entries from bounds->from on are not. `end` is the upper limit of this
- * search. It can be lower than bounds->from, because a range without matching rows needs no further
- * probes but shows nothing about the times of its entries. */
+/* Narrows the bounds until no matching row lies between them. A row matches if it belongs to the
+ * probe's stock level, or if the probe names none.
+ *
+ * A probe that finds no row in a range learns nothing about the times of the entries there, so it
+ * must not lower bounds->from. It lowers only the local limit `end`, so that this search does not
+ * probe the range again. */
 static bool narrow(struct probe *probe, struct time_bounds *bounds)
 {
     uint64_t end = bounds->from; /* no matching row has an index in [end, bounds->from) */
