@@ -253,7 +253,8 @@ struct ledger_key *ledger_key_count_line(struct ledger_key *key, const struct co
 struct ledger_key *ledger_key_count_end(struct ledger_key *key, const struct count_record *count)
 {
     struct count_record next = *count;
-    /* The upper bound is the lower bound of the count that would have been opened next. */
+    /* The lines of a count are keyed by (opened_index, opened_sub), so they all sort before the
+     * first key with the next opened_sub. */
     next.opened_sub++;
     return ledger_key_count_line(key, &next, bytes_of(NULL, 0));
 }

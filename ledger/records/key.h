@@ -3,7 +3,8 @@
  *
  * Lists and sweeps visit records in the byte order of their keys. Numbers are therefore big-endian,
  * and a SKU is followed by a NUL, so that it sorts before any longer SKU that starts with it.
- * "index" is a log index, and "sub" numbers the history rows within that log entry.
+ * "index" is a log index, and "sub" numbers the history rows within that log entry. state.h defines
+ * hold time and retention time.
  *
  *   META       one of the LEDGER_META_ names below
  *   STOCK      sku NUL warehouse u32
@@ -23,7 +24,7 @@
  *              All lines thus sort before all counts.
  *   ADJUSTMENT number u64
  *   PENDING    sku NUL warehouse u32, number u64 of a pending adjustment (ledger version 4)
- *   IMPORT     tag u64
+ *   IMPORT     tag u64 (a hash of the import id)
  *              For a stock level of the import: tag u64, sku NUL warehouse u32.
  *   BACKORDER  the HISTORY key of the row that backordered the order line.
  *              The value is a format byte and the order id.

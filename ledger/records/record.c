@@ -9,7 +9,8 @@
  *   every record written at a ledger version that it supports.
  * - Integers are little-endian. Texts and ids are a u16 length followed by the bytes.
  *
- * In the layouts, a type applies to all the numbers listed before it.
+ * In the layouts, "a, b i64" means that both a and b are i64. A line's "departure" records when its
+ * sold units left the stock level (struct departure).
  *
  *   order    state u8, tombstone u8, created, expires (hold time), closed, purge i64,
  *            actor, reason, line count u32, then for each line: sku, warehouse u32, reserved,
@@ -22,10 +23,10 @@
  *               8  the order was closed at ledger version 1, so `expires` is in hold time
  *              16  each line ends with backordered i64 and, if that is not 0, waits_index u64
  *                  and waits_sub u32
- *              32  all deducted units left when the order closed, and none are unmatched
+ *              32  no departures are stored, because each one consists only of the closing time
  *              64  the record ends with released_ms i64 and each line's departure (stock_parts.h)
- *             128  then the channel and the purchase limits. With a channel, then for each line
- *                  its units in a quota i64 and, if they are not 0, the quota's id
+ *             128  the channel and the purchase limits follow. If there is a channel, each line's
+ *                  units drawn from a quota i64 come next, with the quota's id unless they are 0
  *   format 3 Format 2, then confirmed i64, replaced_by. At least one of the two is set. In an
  *            open confirmed order, `expires` is ORDER_CONFIRMED_ROWS_MS + confirmed.
  *   format 4 Format 2, then the list of lots of each line. At least one list is not empty.
@@ -102,9 +103,9 @@ static bool has_request(const struct order_record *order)
     return (order->request.id | order->request.fields) != 0;
 }
 
-/* Flags in the tombstone byte. It holds either ORDER_TOMBSTONE alone, or flags for the record's
- * optional parts (see the layout above). ORDER_RELEASED_LAST and ORDER_BACKORDERED are never set
- * together, because only a closed order has released_last, and only an open order has
+/* Flags in the third byte of an order record. The byte holds either ORDER_TOMBSTONE alone, or flags
+ * for the record's optional parts (see the layout above). ORDER_RELEASED_LAST and ORDER_BACKORDERED
+ * are never set together, because only a closed order has released_last, and only an open order has
  * backorders. */
 enum {
     ORDER_TOMBSTONE = 1,
@@ -130,8 +131,8 @@ static uint8_t optional_line_parts(const struct order_record *order)
 }
 
 /* Returns the flag that says how the order's departures (when its sold units left) are stored, or 0
- * if it has none. Usually all units leave when the order closes. ORDER_LEFT_AT_CLOSING then implies
- * the departures, and they take no bytes. */
+ * if it has none. Usually all units leave when the order closes. In that case, the flag is
+ * ORDER_LEFT_AT_CLOSING, and the decoder rebuilds the departures from the closing time. */
 static uint8_t departure_part(const struct order_record *order)
 {
     bool has_any = false;

@@ -1,10 +1,10 @@
 /*
  * record_cache.h - caches the records that the current command has loaded.
  *
- * Each record has one slot (slots.h), however often it is loaded, so every step of a command sees
- * the changes of the steps before it. Slots and other memory of the cache keep their addresses
- * until the cache is cleared. The cache never writes to the store, so a step that changes a slot
- * must save the slot itself.
+ * A slot (slots.h) is the decoded copy of a record. Each record has one slot, however often it is
+ * loaded, so every step of a command sees the changes of the steps before it. Slots and other
+ * memory of the cache keep their addresses until the cache is cleared. The cache never writes to
+ * the store, so a step that changes a slot must save the slot itself.
  *
  * The ledger clears the cache before each unit of work: an entry, a command, a sweep step, an
  * allocation of stock to backorders, or a query that loads slots. The limits on a command therefore

@@ -15,8 +15,8 @@
  *               if flag 32 is set   allowance.unexplained, allowance.unexplained_ms i64
  *               if flag 64 is set   allowance.used i64
  *               if flag 128 is set  the extension of `observed` (stock_parts.h)
- *             The allowance uses fixed-width numbers for speed, because nearly every stock level
- *             has one, and it is decoded for every order.
+ *             `allowance` (struct stock_allowance) uses fixed-width numbers for speed. It is set in
+ *             nearly every stock level, and is decoded for every order.
  *
  * A request record stores a stock level in one of the first three formats, because replies do not
  * show the members that format 4 adds.
@@ -64,8 +64,7 @@ static const struct sparse_number numbers[] = {
 #undef X
 };
 
-/* Format 4. The "signed" in its name refers to signed stock (FEATURE_SIGNED_STOCK in
- * versions.h). */
+/* Format 4. It is named after FEATURE_SIGNED_STOCK (versions.h), the rules for stock below zero. */
 enum { STOCK_FORMAT_SIGNED = 4 };
 
 /* The flags of format 4. */

@@ -12,8 +12,8 @@
 
 /* Returns whether the record exists. *value is valid until the next call on the store. */
 bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct bytes *value);
-/* Like ledger_get, for loading a slot. *value is a copy in the record cache, and *hash is the
- * record's contribution to the digest. */
+/* Like ledger_get, but copies *value into the record cache, where it stays valid until the cache is
+ * cleared. Sets *hash to the record's contribution to the digest. */
 bool ledger_get_copy(struct ledger *ledger, const struct ledger_key *key, struct bytes *value,
                      struct hash128 *hash);
 /* Reads a record for a query or ledger_open. Sets *found, and returns false with `error` set if the

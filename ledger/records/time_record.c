@@ -85,8 +85,9 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
 
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms)
 {
-    /* A time before the end of the gap was correct, and is unchanged. A later time is set back, but
-     * never to before pivot_ms (see struct time_rewind). */
+    /* A rewind sets ledger time back by by_ms after it ran ahead (see struct time_rewind). Times
+     * before gap_end_ms were correct, and stay unchanged. Later times are set back too, but never
+     * to before pivot_ms. */
     if (time_ms < rewind->gap_end_ms) {
         return time_ms;
     }

@@ -85,9 +85,9 @@ bool ledger_grants_read(const struct ledger_grants *grants,
     return grants->count <= LIMIT_GRANTS && reader_finished(&in);
 }
 
-/* Returns the first ledger version that supports all the grants, or 0 if none of them uses a
- * newer feature. Channels and the RECORD role need the highest version, so either ends the
- * search. */
+/* Returns the lowest ledger version that supports all the grants, or 0 if they need no particular
+ * version. The loop can return at the first channel or RECORD role, because no grant needs a higher
+ * version than these do. */
 unsigned ledger_grants_since(const struct ledger_grants *grants)
 {
     struct reader in = reader_of(grants->encoded);
