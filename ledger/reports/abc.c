@@ -12,7 +12,7 @@ static const double percent_before_next_class[REPORT_CLASSES - 1] = {80, 95};
 enum { MIN_UNMERGED_BYTES = 1024 };
 
 struct sales_bucket {
-    int64_t net_sold; /* by each of the SKUs */
+    int64_t net_sold; /* the net sales that each SKU in this bucket had */
     uint64_t skus;
 };
 

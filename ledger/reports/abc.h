@@ -16,7 +16,8 @@ struct abc {
     int64_t minimum[REPORT_CLASSES - 1]; /* the lowest net sales in class A, and in class B */
 };
 
-/* Fails the scan if the SKUs have too many different sales totals. */
+/* Adds one SKU's net sales. Fails the scan if there are more than REPORT_MAX_RECORDS distinct
+ * values. */
 void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold);
 /* Computes the class boundaries and totals, after the last abc_add. */
 void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES]);

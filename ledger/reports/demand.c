@@ -31,8 +31,9 @@ struct order_step {
     /* A hash of the order's id. */
     uint64_t order;
     int64_t units;
-    uint32_t position; /* in the history; keeps an order's steps in sequence when sorting */
-    uint16_t day;      /* day_count if the step occurred before the period */
+    /* The step's position in the history. It keeps an order's steps in sequence when sorting. */
+    uint32_t position;
+    uint16_t day; /* see day_of */
     uint8_t kind;
 };
 
@@ -110,7 +111,8 @@ static int compare_steps(const void *a, const void *b)
     return (first->position > second->position) - (first->position < second->position);
 }
 
-/* Frees a quarter of the array, by leaving the orders with the highest hashes to the next pass. */
+/* Frees at least a quarter of demand->steps by dropping the orders with the highest hashes. A later
+ * pass over the history collects those orders again. */
 static void shorten_pass(struct demand *demand)
 {
     const struct order_step *steps = demand->steps;
@@ -186,7 +188,7 @@ static int64_t take(int64_t *balance, int64_t units)
  * stack, which is the newest demand. */
 static void add_order(struct demand *demand, struct order_step *steps, uint32_t count)
 {
-    int64_t backordered = 0; /* counted as demand, and neither sold nor given up yet */
+    int64_t backordered = 0; /* units counted as demand, but not yet sold, released or expired */
     int64_t sold = 0;
     uint32_t kept = 0;
     for (uint32_t i = 0; i < count; i++) {
@@ -245,8 +247,9 @@ bool demand_next_pass(struct demand *demand)
 void demand_finish(struct demand *demand, int64_t since_ms)
 {
     uint32_t selling_days = 0;
-    /* The loop goes from the newest day to the oldest. Demand on a day without stock makes that day
-     * and the six days before it selling days. implied_end is the first day index beyond them. */
+    /* Only "selling days" count towards a week (demand.h). They are the days with stock, plus each
+     * day that had demand without stock and the six days before it. The loop goes from the newest
+     * day to the oldest. While i < implied_end, day i is within such a run of seven days. */
     uint32_t implied_end = 0;
     bool has_demand = false;
     if (!demand->has_steps || since_ms >= demand->until_ms) {

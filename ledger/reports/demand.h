@@ -24,7 +24,9 @@ struct demand {
      * selling days, there is one partial week. */
     int64_t *weeks;
     uint32_t week_count;
-    int64_t history_ms; /* from the first available units or demand to the end of the period */
+    /* The time from when the stock level first had available units or demand in the period, to the
+     * end of the period. */
+    int64_t history_ms;
     /* private */
     int64_t since_ms;
     int64_t until_ms;
@@ -45,9 +47,10 @@ struct demand {
 };
 
 void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms);
-/* Only the rows of a single order can exceed max_steps. */
+/* Starts a new stock level. A step is a history row that affects demand. A pass keeps at most
+ * max_steps of them in memory, unless a single order needs more. */
 void demand_begin(struct demand *demand, uint32_t max_steps);
-/* Adds a history row, in the order of booking. */
+/* Adds a history row. Rows must be added in log order. */
 void demand_add_row(struct demand *demand, const struct history_record *row);
 /* Adds a part of the period in which units were available. Call it after the last row. */
 void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms);

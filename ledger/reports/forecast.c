@@ -51,8 +51,8 @@ static int64_t to_units(double amount)
 /* Sets the forecast and its errors, and returns the standard deviation of a week's demand. */
 static double forecast(const int64_t *weeks, uint32_t week_count, struct report_figures *figures)
 {
-    /* weeks[0] is the newest week. The oldest week sets the initial level, and each later week is
-     * predicted from the weeks before it. */
+    /* weeks[0] is the newest week. `level` is the smoothed weekly demand. It starts as the oldest
+     * week's demand, and each later week is predicted from the weeks before it. */
     uint32_t predicted = week_count - 1;
     /* The reported errors are averages over the newest `evaluated` weeks. */
     uint32_t evaluated = predicted < EVALUATED_WEEKS ? predicted : EVALUATED_WEEKS;
@@ -105,7 +105,8 @@ void reorder_advise(const struct reorder_rule *rule, const struct stock_record *
 {
     /* The inventory position: the units that are here or due within the lead time, minus those
      * already promised. If the stock is below zero (a shortfall), arrivals must make up for that
-     * first. Short-dated units cannot serve new demand. */
+     * first. Units that are too close to their expiry date (short_dated) cannot serve new
+     * demand. */
     int64_t position = larger(stock_sellable(stock) - stock->short_dated, 0) -
                        stock->observed.shortfall - stock->reserved - stock->backordered +
                        figures->incoming_due;

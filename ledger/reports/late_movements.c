@@ -4,8 +4,9 @@
  *
  * The stock level's history is read backwards, newest row first. A count line does not store when
  * it was posted, only the stock level's version afterwards. Each row that changes on_hand raised
- * that version by one, so counting the version down shows when the scan reaches the posting.
- * "Later" rows were booked after the posting, and "earlier" rows up to it.
+ * that version by one, so the scan starts with the current version and subtracts one for each such
+ * row. It has reached the posting when the result equals the count line's version. "Later" rows
+ * were booked after the posting, and "earlier" rows up to it.
  */
 #include "reports/late_movements.h"
 
@@ -16,7 +17,9 @@
 struct late_search {
     struct report_scan *scan;
     const struct late_query *query;
-    uint64_t version; /* the stock level's version after the next row to be visited */
+    /* The version that the stock level had just after the row that the scan visits next was
+     * written. */
+    uint64_t version;
     struct late_movements found;
 };
 

@@ -1,6 +1,7 @@
 /*
  * late_movements.h - finds the movements that occurred before a count, but were booked after the
- * count was posted. They change what the ledger should have expected.
+ * count was posted. A movement is a change such as a sale or a receipt. The count's expected
+ * quantity would have included these movements if they had been reported on time.
  */
 #ifndef LEDGER_REPORTS_LATE_MOVEMENTS_H
 #define LEDGER_REPORTS_LATE_MOVEMENTS_H
@@ -18,8 +19,8 @@ struct late_query {
 };
 
 struct late_movements {
-    int64_t change;      /* of on_hand */
-    int64_t earliest_ms; /* the time of the earliest one; 0 if there are none */
+    int64_t change;      /* the movements' total change of on_hand */
+    int64_t earliest_ms; /* when the earliest movement occurred; 0 if there are none */
     /* The time of the previous observation that has a history row. The search goes back only to
      * earliest_ms, so this may be 0 if that observation is older than earliest_ms. */
     int64_t observed_ms;

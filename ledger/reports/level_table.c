@@ -21,7 +21,7 @@ static struct level_entry entry_of(struct stock_key level, int64_t value)
 void level_table_add(struct level_table *table, struct stock_key level, int64_t value,
                      size_t max_bytes)
 {
-    /* An entry counts twice, because qsort may copy the table. */
+    /* Budget twice the size of each entry, because qsort may allocate a copy of the table. */
     if (table->count >= max_bytes / (2 * sizeof *table->entries)) {
         table->is_incomplete = true;
         return;

@@ -1,6 +1,6 @@
 /*
- * level_table.h - numbers that belong to stock levels, collected by one scan for use during
- * another. Add all numbers, sort the table once, and then look them up.
+ * level_table.h - a map from each stock level to a set of numbers, such as the times at which it
+ * was counted. Add all numbers, sort the table once, and then look them up.
  *
  * A stock level is represented by a 64-bit hash, so that an entry takes only 16 bytes.
  */
@@ -17,7 +17,8 @@ struct level_table {
     bool is_incomplete;
 };
 
-/* Sets is_incomplete instead, if the table would need more than max_bytes. */
+/* Adds a number for the stock level. If the table would then need more than max_bytes, adds nothing
+ * and sets is_incomplete. */
 void level_table_add(struct level_table *table, struct stock_key level, int64_t value,
                      size_t max_bytes);
 void level_table_sort(struct level_table *table);

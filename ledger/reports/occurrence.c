@@ -81,8 +81,9 @@ static void sort_changes(struct occurrence *occurrence)
     }
 }
 
-/* Frees a quarter of the array. Merges simultaneous changes, and leaves the latest ones to the next
- * pass. */
+/* Frees at least a quarter of occurrence->changes. First merges changes that have the same time. If
+ * that is not enough, drops the latest changes, which a later pass over the history collects
+ * again. */
 static void shorten_pass(struct occurrence *occurrence)
 {
     struct level_change *changes = occurrence->changes;
@@ -117,7 +118,8 @@ static void keep_change(struct occurrence *occurrence, const struct level_change
 
 /* ---- when a row takes effect ---- */
 
-/* Records an observation, and returns when its correction takes effect. */
+/* Records the time of an observation. Returns the time at which the replay applies the
+ * observation's change of on_hand. */
 static int64_t add_observation(struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t time_ms = history_occurred_ms(row);
@@ -136,8 +138,9 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
     return time_ms;
 }
 
-/* Returns the time at which a CORRECTION row takes effect. A row that offsets a late-reported
- * movement takes effect at the first observation at or after that movement. Any other row takes
+/* Returns the time at which a CORRECTION row takes effect. A backdated row cancels out a
+ * late-reported movement that an observation already included, and has that movement's time. It
+ * takes effect at the first observation at or after the movement. Any other CORRECTION row takes
  * effect when it was booked. */
 static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
 {
@@ -192,7 +195,8 @@ void occurrence_add(struct occurrence *occurrence, const struct history_record *
 
 /* ---- the replay ---- */
 
-/* Clamps the sums, which can be negative if an earlier change has not been reported yet. */
+/* Converts summed changes to a state. The sums are clamped, because they can be negative, for
+ * example if a sale has been reported but the receipt before it has not. */
 static struct level_state state_of(const struct level_change *sum)
 {
     struct level_state state = {.on_hand = clamp(sum->on_hand, 0, LIMIT_QUANTITY)};

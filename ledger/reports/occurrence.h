@@ -5,8 +5,8 @@
  *
  * If a movement is reported after an observation that already reflects it, the ledger cancels it
  * out with a CORRECTION row. In the replay, that row takes effect at the first observation after
- * the movement, because it amends that observation's correction. Other CORRECTION rows take effect
- * when they were booked.
+ * the movement, because the movement explains part of the difference that this observation found.
+ * Other CORRECTION rows take effect when they were booked.
  *
  * Movements may be dated before the SetStock that created the stock level. The opening quantity is
  * then chosen so that those movements lead to the quantity that was set.
@@ -33,15 +33,18 @@ struct level_change {
     int64_t on_hand;
     int64_t unsellable;
     int64_t withheld; /* reserved, backordered and short-dated units, and the safety stock */
-    /* 1 for a retirement, -1 for a revival. */
+    /* 1 if the stock level was retired, and -1 if its retirement was reversed. */
     int64_t retired;
 };
 
-/* Set the first two members, and the rest to zero. It can be reused for many stock levels. */
+/* The state of a replay. To initialize it, set until_ms and max_changes, and zero the rest. It can
+ * be reused for many stock levels. */
 struct occurrence {
     int64_t until_ms;     /* the replay ends here */
-    uint32_t max_changes; /* in memory; at least 2 */
-    int64_t first_ms;     /* the creation of the stock level, or the earliest time of its rows */
+    uint32_t max_changes; /* the maximum number of changes in memory; at least 2 */
+    /* Output: when the stock level was created, or when its earliest change occurred if that is
+     * earlier. */
+    int64_t first_ms;
     /* private */
     const struct stock_record *stock;
     struct level_change sum; /* of all rows so far */
@@ -52,7 +55,7 @@ struct occurrence {
     struct level_change *changes;
     uint32_t count;
     uint32_t capacity;
-    int64_t *observations; /* their times, ascending */
+    int64_t *observations; /* the times of the observations, ascending */
     uint32_t observation_count;
     uint32_t observation_capacity;
     bool has_rows;
@@ -66,9 +69,10 @@ static inline int64_t history_occurred_ms(const struct history_record *row)
 
 /* `stock` must stay valid until the replay. */
 void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock);
-/* Pass every row from the starting position to the end of the history, in order, to one of these
- * two functions. occurrence_add includes the row in the replay, and
- * occurrence_skip leaves it out. */
+/* occurrence_add includes a row in the replay, and occurrence_skip leaves it out. After the first
+ * row, every later row of the stock level must be passed to one of them, in log order. The replay
+ * needs them all, because it subtracts them from the current quantities to find the initial
+ * ones. */
 void occurrence_add(struct occurrence *occurrence, const struct history_record *row);
 void occurrence_skip(struct occurrence *occurrence, const struct history_record *row);
 

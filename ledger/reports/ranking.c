@@ -137,7 +137,8 @@ static bool is_wanted(const struct ranking *ranking, struct sort_key key)
            !(ranking->is_truncated && is_after(key, &ranking->last));
 }
 
-/* Also drops the rows after ranking->last. If `keep` is NULL, it drops only those. */
+/* Drops the rows that `keep` rejects, unless `keep` is NULL. If the ranking is truncated, also
+ * drops the rows that sort after ranking->last. */
 void ranking_filter(struct ranking *ranking, ranking_test *keep, const void *context)
 {
     assert(ranking->sorted == NULL);
@@ -191,7 +192,8 @@ void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32
     }
     pack(&ranking->packed, key, figures);
     ranking->count++;
-    /* The margin above min_rows avoids a sort for each new row. */
+    /* Dropping rows requires a sort, and keeps at least min_rows. Wait until there are a third more
+     * than that, because otherwise every new row could cause a sort. */
     if (ranking_bytes(ranking) > ranking->max_bytes &&
         ranking->count > ranking->min_rows + ranking->min_rows / 3) {
         drop_last_rows(ranking);

@@ -159,8 +159,9 @@ static bool scan_rows(struct builder *builder)
     return scanned && !builder->scan.failed;
 }
 
-/* Keeps only the rows of the requested class. The classes are known only after the scan, so if that
- * had to drop rows for lack of memory, a second scan collects the class. */
+/* Keeps only the rows of the requested ABC class. The class boundaries are known only after the
+ * first scan. If that scan dropped rows for lack of memory, a second scan collects the rows of the
+ * class. */
 static bool select_class(struct builder *builder)
 {
     struct ranking *rows = &builder->result->rows;

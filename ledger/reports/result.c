@@ -19,7 +19,8 @@ static uint32_t page_rows(const struct report_request *request)
     return request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS;
 }
 
-/* Encodes the report's kind, direction and time basis. */
+/* Encodes in one byte what determines the order of the rows: the report's kind, the sort direction,
+ * and whether changes count when they occurred or when they were booked. */
 static uint8_t sort_code(const struct report_request *request)
 {
     return (uint8_t)(128 * is_by_occurred(request) + 2 * (int)request->kind + request->ascending);
@@ -32,7 +33,9 @@ static void write_real(struct buffer *out, double value)
     write_u64(out, bits);
 }
 
-/* Access control relies on the warehouse and the prefix being part of the selection. */
+/* Encodes the request's "selection": the fields, other than the period, that determine the rows. A
+ * cached result is reused only for an equal selection. The warehouse and the SKU prefix must be
+ * included, because otherwise a user could receive cached rows that the user may not read. */
 static void write_selection(struct buffer *out, const struct report_request *request)
 {
     write_u8(out, sort_code(request));

@@ -11,8 +11,10 @@ struct report_result {
     int64_t requested_since_ms;
     int64_t requested_until_ms;
     int64_t booked_until_ms;
-    bool is_named_in_cursors; /* its cursors include the log index */
-    struct report summary;    /* the parts that all pages share */
+    /* True if cursors include this result's log index, so that a request for a later page can be
+     * served from this result without a new scan. */
+    bool is_named_in_cursors;
+    struct report summary; /* the parts that all pages share */
     struct ranking rows;
     struct abc abc;
 };
@@ -22,15 +24,17 @@ struct report_cursor {
     uint64_t log_index; /* of the result that the cursor came from; UINT64_MAX if unknown */
     int64_t since_ms;
     int64_t until_ms;
-    /* With by_occurred: the time of the first page. A movement that is booked later is left out
-     * even if it occurred in the period, because it could change the ranking. */
+    /* When the first page was computed. Used only if the report counts changes at the time when
+     * they occurred (by_occurred). A movement that is booked later is left out even if it occurred
+     * in the period, because it could change the ranking. */
     int64_t booked_until_ms;
     struct report_key after; /* the last row of the previous page */
 };
 
 /* Returns an empty result for this request. */
 struct report_result *report_result_new(const struct report_request *request);
-/* Returns false if the request's cursor is malformed, or is from a report with another order. */
+/* Parses the request's cursor. Returns false if it is malformed, or comes from a report of another
+ * kind or sort order. */
 bool report_cursor_read(const struct report_request *request, struct report_cursor *cursor);
 
 #endif

@@ -9,9 +9,10 @@
 
 struct demand;
 
-/* A scan that runs out of working memory makes several passes. This limit applies to the records
- * that cannot be divided among passes: the different sales totals of SKUs, a stock level's
- * observations, and the rows of one order in one stock level. */
+/* The maximum number of records of each type that must be in memory at once. A scan normally saves
+ * memory by making several passes, but three sets cannot be divided among passes: the distinct
+ * sales totals of the SKUs, the counts and SetStocks of one stock level, and the history rows of
+ * one order in one stock level. */
 #define REPORT_MAX_RECORDS 4000000
 
 /* The result for one stock level or count. */
@@ -31,8 +32,8 @@ struct report_scan {
     struct bytes sku_prefix;
     int64_t since_ms;
     int64_t until_ms;
-    /* If set, changes count when they occurred, and rows booked from booked_until_ms on are left
-     * out. */
+    /* If by_occurred is set, a change counts at the time when it occurred, instead of the time when
+     * the ledger booked it. Rows booked at or after booked_until_ms are then ignored. */
     bool by_occurred;
     int64_t booked_until_ms;
     /* Optional outputs. The scan adds daily totals to `days`, where days[0] starts at

@@ -22,7 +22,7 @@ struct posted_line {
 struct count_walk {
     struct report_scan *scan;
     uint32_t warehouse; /* 0 for all warehouses */
-    int64_t since_ms;   /* these two select lines by the time at which they were counted */
+    int64_t since_ms;   /* only lines counted in [since_ms, until_ms) are read */
     int64_t until_ms;
     struct bytes only_sku; /* if not empty, only the lines of this SKU are read */
     struct buffer cursor;
@@ -191,8 +191,8 @@ static int64_t expected_units(const struct count_walk *walk, const struct posted
                                .counted_ms = posted->line.counted_ms,
                                .version = posted->line.version};
     int64_t expected = posted->line.expected;
-    /* A count from before ledger version 4 is not an observation, so late movements do not apply
-     * to it. */
+    /* A count from before ledger version 4 took effect when it was posted, not when the units were
+     * counted. Movements that were reported late therefore do not change its expected quantity. */
     if (!walk->count.observes) {
         return expected;
     }

@@ -27,14 +27,18 @@
 
 enum {
     BATCH_LEVELS = 1024,
-    SEEK_COST_ROWS = 40,   /* a seek costs about as many instructions as reading this many rows */
-    BYTES_PER_CHANGE = 96, /* in occurrence.c and demand.c, with the space to sort */
+    SEEK_COST_ROWS = 40, /* a seek costs about as many instructions as reading this many rows */
+    /* The memory that occurrence.c and demand.c need for one history row, including space for
+     * sorting. */
+    BYTES_PER_CHANGE = 96,
     HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
 };
 
-/* A movement that is reported late is offset at the first count or SetStock after it. If the
- * movement occurred just before the period, that count or SetStock can be either before or
- * within the period. To find it, the scan starts this long before the period. */
+/* With by_occurred, the scan starts this long before the period. If a movement is reported after a
+ * count or SetStock that already included it, the ledger cancels the movement out with a
+ * correction. The replay dates that correction at the first count or SetStock after the movement.
+ * For a movement just before the period, that count or SetStock may also precede the period, so the
+ * scan must read earlier rows to find it. */
 #define OBSERVATION_LOOKBACK_MS REPORT_WEEK_MS
 
 struct batch_level {
@@ -107,8 +111,8 @@ static void close_interval(void *context, int64_t end_ms, struct level_state sta
     }
 }
 
-/* Rows from before ledger version 4 do not store the available quantity, so it is estimated using
- * the current safety stock. */
+/* Returns the stock level's state before the row. Rows from before ledger version 4 do not store
+ * the available quantity, so it is estimated using the current safety stock. */
 static struct level_state state_before(const struct history_record *row,
                                        const struct stock_record *stock)
 {
@@ -239,9 +243,10 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
 
 /* ---- the history of a batch ---- */
 
-/* Returns how many unneeded rows to read before seeking to the level's rows instead. The length of
- * the run is estimated from the level's version, which counts its changes of on_hand, assuming that
- * the unselected levels before it are similar. A wrong estimate affects only the speed. */
+/* Returns how many unneeded rows to read before seeking to this level's rows instead. The scan
+ * seeks sooner if it expects many unneeded rows. It takes the level's version, which counts its
+ * changes of on_hand, as the number of rows of this level and of each skipped level before it. A
+ * wrong estimate affects only the speed. */
 static uint32_t rows_before_seek(const struct batch_level *level)
 {
     bool is_long_run = level->stock.version > SEEK_COST_ROWS / (level->unselected_before + 1);
@@ -315,7 +320,8 @@ static void read_history(struct level_scan *walk)
 
 /* ---- the expected arrivals of a batch ---- */
 
-/* The units are all sellable, because a transfer of unsellable units has no expected time. */
+/* Adds an arrival that is expected by scan->due_ms to its level's incoming_due. Such units are all
+ * sellable, because a transfer of unsellable units has no expected time. */
 static bool visit_arrival(void *context, struct bytes key, struct bytes value)
 {
     struct level_scan *walk = context;
