@@ -62,9 +62,10 @@ bool contacts_is_reachable(const struct contacts *contacts, const struct contact
  * Checks a membership change. Returns false and sets `why` if the reachable voters would not be a
  * majority afterwards, or if the standby to promote is unreachable or has an empty log.
  *
- * Allows any change that leaves the voters as they are. Also allows changes that the replica itself
- * refuses, such as removing a non-member or the leader. `match_index` is the last entry that the
- * affected node is known to have stored.
+ * Returns true if the change does not alter the set of voters. Also returns true for an invalid
+ * change, such as removing a non-member or the leader, because the Raft replica rejects that change
+ * later with its own error. `match_index` is the last entry that the affected node is known to have
+ * stored.
  */
 bool contacts_allow_change(const struct contacts *contacts, const struct contacts_view *view,
                            const struct replica_change *change, uint64_t match_index,
