@@ -7,8 +7,11 @@
 #include "requests/decode_arena.h"
 
 struct report_source {
-    const struct report_result *cached; /* has the requested page; NULL to scan */
-    size_t row_bytes; /* this and work_bytes limit a scan (struct report_request) */
+    /* The result of an earlier scan that contains the requested page. If it is NULL, the report is
+     * computed by a new scan of the ledger. */
+    const struct report_result *cached;
+    /* row_bytes and work_bytes limit the memory of a new scan (see struct report_request). */
+    size_t row_bytes;
     size_t work_bytes;
     /* Set by query_run. */
     struct report_result *computed; /* the result of a scan, which the caller frees; or NULL */
