@@ -102,6 +102,8 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .checks_hosts = proto->checks_hosts,
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,
+        /* True if the sender's cluster is a successor of the dialing node's cluster, which means
+         * that it was recovered from that cluster. */
         .succeeds_caller = proto->succeeds_caller,
         .keeps_marks = proto->keeps_marks,
         .seen_mark = decode_mark(proto->seen_mark),
@@ -304,6 +306,8 @@ static bool decode_digest_differs(const DigestDiffers *proto, struct peer_messag
            error_set(error, "a digest mismatch has the invalid index %" PRIu64, proto->index);
 }
 
+/* Decodes the confirmation that a majority of the voters has the same state digest as the receiver.
+ * "Borne out" in the names means "confirmed". */
 static bool decode_digest_confirmed(const DigestBorneOut *proto, struct peer_message *message,
                                     struct error *error)
 {
