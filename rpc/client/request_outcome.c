@@ -29,8 +29,10 @@ static enum rpc_status status_of_http(int http_status)
     }
 }
 
-/* A server marks its own errors with the RPC_SERVER_MARK header. Releases up to 0.1 do not send
- * that header. Their errors are recognized by this phrase in the message, which no proxy uses. */
+/* The phrase by which an old server's error message guarantees that the request had no effect. A
+ * current server identifies its own errors with the RPC_SERVER_MARK header, but releases up to 0.1
+ * do not send that header. No proxy uses this phrase, so it shows that the error came from the
+ * server. */
 #define UNMARKED_PROMISE "nothing was executed"
 
 /* Returns whether the status counts as the server's own, rather than a proxy's. UNAVAILABLE and
