@@ -25,8 +25,10 @@ bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why);
 /* Answers a request with an error, without the handler. The call may be freed on return. */
 void call_refuse_request(struct rpc_call *call, const struct call_refusal *why);
 
-/* Like call_refuse_request, but first calls `admit` again if the hook has not yet identified the
- * caller (rpc_call_set_fallback_denial). The hook may deny or defer the call. */
+/* Like call_refuse_request, but does not reveal `why` to a client that has yet to be authenticated.
+ * If the server's `admit` hook postponed authentication (see rpc_call_set_fallback_denial), the
+ * hook runs a second time. It can admit the call, which is then refused with `why`, or it can deny
+ * or defer the call. */
 void call_readmit_and_refuse(struct rpc_call *call, const struct call_refusal *why);
 
 #endif
