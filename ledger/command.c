@@ -1,10 +1,10 @@
 /*
  * command.c - stateless validation of commands.
  *
- * Arguments are checked first, and then sums for overflow. Admission refuses invalid commands, so
- * that they take no space in the log. ledger_apply validates again, because the outcome of an entry
- * must not depend on the node that wrote it. Nothing is allocated unless a command is a batch or
- * its quantities could overflow.
+ * The fields are validated first, and then the totals of the lines are checked for overflow. A node
+ * refuses an invalid command on receipt, so that it takes no space in the log. ledger_apply
+ * validates again, because the outcome of an entry must not depend on the node that wrote it.
+ * Nothing is allocated unless a command is a batch or its quantities could overflow.
  */
 #include "ledger/command.h"
 
@@ -124,7 +124,8 @@ static bool check_choice(unsigned field_number, unsigned value, struct error *er
            error_set(error, "%s has the unknown value %u", ledger_fields[field_number].name, value);
 }
 
-/* Limits the product of lines and sources, because each line may be looked up in each source. */
+/* Validates `sources`, the warehouses from which the ledger may fill the order. The number of lines
+ * times the number of sources is limited, because each line may be looked up in each warehouse. */
 static bool check_sources(const struct ledger_command *command, struct error *error)
 {
     uint32_t count = command->sources.count;
@@ -375,7 +376,8 @@ static bool check_transfer_route(const struct ledger_command *command, struct er
     bool moves = command->kind == LEDGER_TRANSFER || command->kind == LEDGER_SHIP_TRANSFER;
     for (uint32_t i = 0; moves && i < command->line_count; i++) {
         uint32_t from = ledger_warehouse(command->lines[i].warehouse);
-        /* A line that names no warehouse has been normalized to the default warehouse, 1. */
+        /* With from_outside, a line must not name a source warehouse. ledger_warehouse turns an
+         * unset warehouse into the default, 1, so only that value is accepted. */
         if (command->from_outside && from != 1) {
             return error_set(
                 error, "line %" PRIu32 " has source warehouse %" PRIu32 ", but from_outside is set",
@@ -468,8 +470,9 @@ static bool check_token_hash(const struct ledger_command *command, struct error 
 }
 
 /* Returns true if no stock level's total exceeds LIMIT_QUANTITY. Lines are grouped by stock level
- * only if the sum of all lines is too large. If the command has sources, all lines could be
- * assigned to the same warehouse, so the sum of all lines must fit. */
+ * only if the sum of all lines is too large. If the ledger chooses the warehouses (from `sources`
+ * or a pool), all lines could be assigned to the same warehouse, so the sum of all lines must
+ * fit. */
 static bool sums_fit(const struct ledger_command *command)
 {
     int64_t total = 0;

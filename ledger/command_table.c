@@ -4,6 +4,7 @@
  */
 #include "ledger/command.h"
 
+/* LEDGER_FIELDS calls MAYBE for a field that has a has_NAME presence flag, and X for any other. */
 const struct ledger_field ledger_fields[LEDGER_FIELD_COUNT] = {
 #define X(number, name, type, member)                                                              \
     [number] = {#name, FIELD_##type, offsetof(struct ledger_command, member), 0},
