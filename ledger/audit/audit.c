@@ -11,7 +11,8 @@
  * and purge rows, which are the index rows that schedule a record's expiry or deletion.
  *
  * Stray index rows are detected by counting: if every record has its index row, and there are as
- * many rows as records, then no row is stray. The state digest is recomputed from all records read.
+ * many rows as records, then no row is stray. The state digest, which is the sum of the records'
+ * hashes, is recomputed and compared with the stored one.
  *
  * Every violation is counted, and the first hundred get a message. The audit itself fails only if
  * the store fails or the audit is cancelled.
@@ -298,7 +299,8 @@ static bool check_item(struct audit_run *run, struct bytes key, struct bytes val
     return ok;
 }
 
-/* Checks that an index row refers to an existing item that has the term of the row. */
+/* Checks a row of the item search index. The row's key is a search term and a SKU. The item with
+ * that SKU must exist, and its name or barcode must yield that term. */
 static bool check_item_row(struct audit_run *run, struct bytes key, struct bytes value,
                            struct error *error)
 {
@@ -442,10 +444,9 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_PURGE, count_purge, error);
 }
 
-/* Runs one pass of the audit. audit_balances.c hashes records into buckets, each of which must
- * sum to 0. A bucket with any other sum is a "suspect". The caller sets `suspects` to the
- * buckets that this pass must examine record by record. The pass then overwrites `suspects` with
- * the buckets that another pass should examine. */
+/* Runs one pass of the audit. audit_balances.c hashes records into buckets, each of which must sum
+ * to 0. A bucket with any other sum is a "suspect". On entry, `suspects` flags the buckets that
+ * this pass must examine record by record. On return, it flags those for the next pass. */
 static bool run_once(struct ledger_store store, const struct ledger_audit_options *options,
                      bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
                      struct error *error)

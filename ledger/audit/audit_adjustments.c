@@ -1,6 +1,7 @@
 /*
- * audit_adjustments.c - audits pending adjustments. Their count must match the stored total, no
- * adjustment number may exceed the last one assigned, and each must have a matching request record.
+ * audit_adjustments.c - audits pending adjustments, which are stock changes that await approval.
+ * Their count must match the stored total, no adjustment number may exceed the last one assigned,
+ * and each must have a matching request record.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -53,7 +54,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
             run, "adjustment %" PRIu64 " is pending, but the last number assigned is %" PRIu64,
             number, run->adjustments.last);
     }
-    /* Version 0 means that the adjustment would create the stock level. */
+    /* adjustment.version is the stock level's version. It is 0 if the stock level did not exist, in
+     * which case the adjustment would create it. */
     if (adjustment.version != 0 &&
         !audit_refer_to_level(run, STOCK_KEY_OF(&adjustment), (struct level_units){0})) {
         audit_violation(run, "adjustment %" PRIu64 " refers to a missing stock level", number);
@@ -80,7 +82,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
         return true;
     }
     run->adjustments_found++;
-    /* Adjustments from before ledger version 4 have no `from` position and no index row. */
+    /* Adjustments are indexed by stock level from ledger version 4 on. An older one is recognized
+     * by the absence of its history position, `from`. */
     bool is_indexed = adjustment.from.index != 0;
     if (is_indexed) {
         run->adjustments_indexed++;

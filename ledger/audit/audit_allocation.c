@@ -1,8 +1,8 @@
 /*
  * audit_allocation.c - audits quotas, the counters of purchase limits, and pools.
  *
- * The used units of quotas and the purchase counters are not compared with the orders, because
- * they still include orders that have been purged.
+ * Quotas and purchase counters store how many units orders have taken. Those totals include orders
+ * that have been purged, so they cannot be compared with the remaining orders.
  */
 #include <inttypes.h>
 

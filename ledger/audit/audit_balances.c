@@ -3,10 +3,14 @@
  * lookup for each record.
  *
  * The units in orders and transfers must add up to the quantities of their stock levels, and
- * records must have their expiry and purge rows. Each stock level or row is hashed to one of
- * AUDIT_BUCKETS balances. One side of the comparison adds a weight derived from the hash, and the
- * other subtracts it, so all balances end at 0 in a consistent state. Otherwise the audit runs
- * again, and checks the records of the unbalanced buckets individually to identify the wrong ones.
+ * records must have the index rows that schedule their expiry or purge. Each stock level or row is
+ * hashed to one of AUDIT_BUCKETS buckets, each with a running sum called its balance. The hash also
+ * yields a weight. Orders and transfers add their weighted units to the balance, and the stock
+ * level subtracts its own. Likewise, a record adds the weight of the row that it should have, and
+ * the row subtracts that weight when it is read.
+ *
+ * In a consistent state, every balance ends at 0. If one does not, the audit runs again, and checks
+ * the records of the unbalanced buckets individually to identify the wrong ones.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -52,8 +56,9 @@ void audit_due_row_found(struct audit_run *run, struct bytes value)
 {
     bool is_valid = bytes_equal(value, bytes_of(ledger_row_mark, sizeof ledger_row_mark)) ||
                     audit_is_order_summary(run, buffer_bytes(&run->full_key), value);
-    /* A valid row cancels the 1 that its record adds, because UINT64_MAX is -1 modulo 2^64. An
-     * invalid row adds 2, which leaves the bucket unbalanced. */
+    /* audit_due_row adds the weight of each expected row once. A valid row subtracts it again,
+     * because the factor UINT64_MAX is -1 modulo 2^64. An invalid row uses the factor 2, so that
+     * its bucket ends up unbalanced. */
     add_row(run, hash128_of(buffer_bytes(&run->full_key)), is_valid ? UINT64_MAX : 2);
 }
 

@@ -51,9 +51,9 @@ bool audit_import(struct audit_run *run, struct bytes key, struct bytes value, s
     return audit_due_row(run, &row, "the purge row", BYTES_LITERAL("an import"), error);
 }
 
-/* Checks a warehouse's list of cutoffs. A cutoff records an import that was declared complete
- * (CompleteImport). A cutoff may outlive its import, so the only check is that the record
- * decodes. The decoder returns 0 on failure. */
+/* Checks a warehouse's list of cutoffs. A cutoff records that an import was declared complete
+ * (CompleteImport). That import may have been purged since, so the only check is that the list
+ * decodes. cutoffs_record_decode returns the number of cutoffs, or 0 on failure. */
 bool audit_cutoffs(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     struct cutoff cutoffs[LIMIT_CUTOFFS];

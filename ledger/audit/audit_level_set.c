@@ -5,8 +5,9 @@
  * audit's memory. A level that is not in the table is looked up in the store. Too little memory
  * therefore makes the audit slower, but never less thorough.
  *
- * A fingerprint has 63 bits, and the slot is chosen by other bits of the hash. A false match is
- * about as unlikely as a collision in the audit's hash sums.
+ * A fingerprint has 63 bits, and the slot is chosen by other bits of the hash. A missing stock
+ * level could match the fingerprint of another, but that is about as unlikely as a collision in the
+ * hashes that the rest of the audit relies on.
  */
 #include "audit_run.h"
 

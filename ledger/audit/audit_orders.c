@@ -121,8 +121,8 @@ static void check_order_consistency(struct audit_run *run, struct bytes id,
                         "order %.*s: closed in state %d, but no line has a quantity in that state",
                         (int)id.len, (const char *)id.data, (int)order->state);
     }
-    /* Neither a tombstone nor an order in a version 1 ledger may have the fields that version 2
-     * added. */
+    /* Ledger version 2 added these fields, so no order in a version 1 ledger may have them. Nor may
+     * a tombstone, which is a record without lines that only keeps its order id from being used. */
     if (has_version_2_fields &&
         (order->tombstone ||
          (run->has_clock && !version_has(run->clock.ledger_version, FEATURE_ORDER_REQUESTS)))) {
@@ -140,8 +140,8 @@ static void check_order_consistency(struct audit_run *run, struct bytes id,
                         (int)id.len, (const char *)id.data);
     }
     /* An unconfirmed order must expire after its creation, and an expired order must have been
-     * closed after its expiry time. Orders created before the last rewind of ledger time are
-     * exempt, because a rewind can map their distinct timestamps to the same millisecond. */
+     * closed after its expiry time. Orders created before ledger time was last set back are exempt,
+     * because that correction can map their distinct timestamps to the same millisecond. */
     const struct time_record *times = &run->times;
     bool is_rewound = times->rewind_count != 0 && time_from_stored(times, order->created_ms) <=
                                                       times->rewinds[times->rewind_count - 1].to_ms;
@@ -200,8 +200,9 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
     return audit_due_row(run, &row, "the order's purge row", id, error);
 }
 
-/* Counts backorder queue entries and TO_COVER rows (cover.c). Counting is enough, because each
- * one is also looked up from its order or stock level. */
+/* Counts backorder queue entries, and the TO_COVER rows that flag stock levels with both backorders
+ * and free units. Counting is enough to detect stray rows, because each expected row is looked up
+ * when its order or stock level is checked. */
 bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value,
                      struct error *error)
 {
@@ -214,8 +215,10 @@ bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value
 
 /* ---- transfers and requests ---- */
 
-/* Returns the weight of a quantity in the arrival sums. The weight is linear in the quantity, so
- * the sums match even if one arrival record combines several transfers. */
+/* Returns a quantity's term in two checksums that must be equal: one over the transfer lines, and
+ * one over the arrival records. An arrival record totals the units expected at one stock level at
+ * one time. The term is linear in the quantity, so the checksums match even if that total comes
+ * from several transfers. */
 static uint64_t arrival_weight(struct bytes arrivals_key, int64_t quantity)
 {
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
@@ -317,7 +320,9 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
     return true;
 }
 
-/* Checks that the result and alias records of a shared request id refer to each other. */
+/* If a user sends a new command under a request id that another user has used, the request is
+ * stored as two records, a result and an alias (shared_ids.h). Given either one, checks that the
+ * other exists and has the same owner and hash of fields. */
 static bool check_pair(struct audit_run *run, struct bytes key, const struct request_record *record,
                        struct error *error)
 {

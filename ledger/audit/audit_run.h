@@ -31,8 +31,9 @@ struct level_units {
     uint64_t incoming;    /* in transit in transfers */
 };
 
-/* A stock level in a "suspect" bucket, whose balance was not 0 in the first run (see
- * audit_balances.c). */
+/* The audit hashes stock levels into buckets. Each bucket has a checksum, its "balance", which must
+ * end at 0 (audit_balances.c). This is a stock level in a "suspect" bucket, whose balance did not
+ * end at 0 in the first run. */
 struct suspect_level {
     size_t key_offset; /* offset in audit_run.keys */
     size_t key_len;
@@ -56,10 +57,12 @@ struct level_totals {
     int64_t backordered;
     int64_t confirmed;
     uint64_t version;
+    /* Position of the last row with occurred_ms set. See check_dated. */
     struct row_link last_dated;
+    /* True once a row that creates the stock level or moves units has been read. */
     bool has_rows;
-    /* The limit on overcommitment (reserved minus sellable units) during the log entry `index`,
-     * which wrote the last row checked. See check_overcommitted. */
+    /* `index` is the log entry that wrote the last row checked. `overcommitted` is the maximum by
+     * which reserved units may exceed sellable units in that entry's rows (check_overcommitted). */
     int64_t overcommitted;
     uint64_t index;
     bool is_truncated; /* the level's oldest rows may have been purged */
@@ -145,7 +148,7 @@ struct audit_run {
         uint64_t tables_with_units;
         uint64_t tables_due;
         uint64_t due_rows;
-        uint64_t pin_checksum; /* orders add their pins, and tables subtract theirs */
+        uint64_t pin_checksum; /* compares orders and lot tables on units held in named lots */
     } lots;
 };
 
@@ -172,27 +175,28 @@ bool audit_level_exists(struct audit_run *run, struct bytes key, struct hash128 
 
 /* ---- audit_summaries.c ---- */
 
-/* These two functions add the current record to the history's summary check. The first takes a
- * change-feed record, and the second a history row. */
+/* The first function adds the hash in a change-feed record's summary to summaries.rows. The second
+ * subtracts the hash of a history row, if a summary covers that row. */
 void audit_change_summary(struct audit_run *run, struct bytes record);
 void audit_summarized_row(struct audit_run *run, struct ledger_position at, struct bytes value);
-/* These two functions add the current record to the orders' summary check. The first takes a closed
- * order, and the second a purge row. */
+/* The first function adds the summary that a closed order should have to summaries.orders. The
+ * second subtracts the summary that the order's purge row has. */
 void audit_closed_order(struct audit_run *run, const struct ledger_key *row, struct bytes value);
 bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
                          struct error *error);
-/* Returns whether `value` is an order summary, in a row that may have one. row_key begins with the
- * kind byte. */
+/* Returns whether row_key is the key of an order's purge row, `value` decodes as a summary, and the
+ * ledger version supports summaries. row_key begins with the kind byte. */
 bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, struct bytes value);
 void audit_summary_sums(struct audit_run *run);
 
 /* ---- audit_balances.c ---- */
 
-/* Checks that an expiry or purge row exists. These rows are too many to look up one by one, so the
- * row is added to a balance. Only rows in suspect buckets are looked up with audit_row. */
+/* Requires that `row`, an expiry or purge row, exists. These rows are too many to look up one by
+ * one, so the row's hash is added to a checksum (a "balance"), from which audit_due_row_found later
+ * subtracts it. Only rows in suspect buckets are looked up with audit_row. */
 bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                    struct bytes id, struct error *error);
-/* Adds the current record, an expiry or purge row, to the balances. */
+/* Subtracts the current record, an expiry or purge row, from its balance. */
 void audit_due_row_found(struct audit_run *run, struct bytes value);
 /* Call this for each stock level in key order, before any call of audit_refer_to_level. */
 void audit_level_found(struct audit_run *run, struct bytes key, const struct stock_record *stock);

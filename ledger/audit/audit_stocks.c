@@ -78,9 +78,10 @@ static void check_time_record(struct audit_run *run, struct bytes value)
         return;
     }
     int64_t now_ms = run->clock.time_ms - times->rewound_ms;
-    /* The ledger version must support this record. The unconfirmed jumps must not exceed the
-     * clock's credits_ms, which is the time that does not count toward the expiry of holds.
-     * Neither the last jump nor the last rewind may end after the current time. */
+    /* The ledger version must support this record. uncounted_ms totals the forward jumps of ledger
+     * time that no operator confirmed. It is a part of credits_ms, all the time that does not count
+     * toward the expiry of holds, and so cannot be larger. Neither the last jump nor the last
+     * rewind (a step back) may end after the current time. */
     if (run->clock.ledger_version < LEDGER_VERSION_CLOCKS ||
         times->uncounted_ms > run->clock.credits_ms ||
         (times->jump_count != 0 && times->jumps[times->jump_count - 1].to_ms > now_ms) ||
@@ -191,10 +192,10 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 /* Checks that the row does not make the stock level more overcommitted. A level is overcommitted
  * by its reserved units minus its sellable units.
  *
- * The limit, total->overcommitted, is that amount at the start of the log entry. The previous
- * row cannot serve as the limit, because one command may release units and hold them again. Only
- * these rows may raise the limit: corrections, marks, write-offs, forced commands, rows that block
- * units, and holds that are booked late. */
+ * The limit, total->overcommitted, is that amount at the start of the log entry. The previous row
+ * cannot serve as the limit, because one command may release units and hold them again. Only these
+ * rows may raise the limit: corrections, changes of condition (such as to damaged), write-offs,
+ * forced commands, rows that block a lot's units from shipping, and backdated holds. */
 static void check_overcommitted(struct audit_run *run, struct level_totals *total,
                                 struct stock_key level, uint64_t index,
                                 const struct history_record *row)
@@ -214,7 +215,9 @@ static void check_overcommitted(struct audit_run *run, struct level_totals *tota
             total->overcommitted = missing;
         }
     }
-    /* A late departure is offset after its row if doing so before it would overflow. */
+    /* If a count already reflects a backdated removal of units, a correction row adds those units
+     * back. That row normally comes first, but follows the removal if on_hand would otherwise
+     * exceed LIMIT_QUANTITY. The stock level may be overcommitted between the two rows. */
     bool awaits_offset = row->occurred_ms != 0 && row->lots.len != 0 &&
                          before.on_hand - after.on_hand > LIMIT_QUANTITY - before.on_hand;
     if (missing > 0 && missing > total->overcommitted && !awaits_offset) {
@@ -248,8 +251,8 @@ static void check_non_moving_row(struct audit_run *run, struct level_totals *tot
     }
 }
 
-/* Returns whether the marked quantities are equal. The macro expands to `true && total->damaged
- * == quantities.damaged`, and so on for each name in STOCK_MARKS. */
+/* Returns whether `total` and `quantities` have the same "marked" units, which are those that are
+ * damaged or under inspection. The macro expands to one comparison for each name in STOCK_MARKS. */
 static bool marks_match(const struct level_totals *total, struct stock_quantities quantities)
 {
 #define X(name, unused) &&total->name == quantities.name
@@ -336,9 +339,10 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
     total->confirmed = row->confirmed_after;
 }
 
-/* Checks that a dated row links to the previous dated row. A row is "dated" if it has
- * occurred_ms, the time at which its change took place (past.h). That time cannot be after the
- * time at which the row was booked. An undated correction restarts the chain. */
+/* Checks that a dated row links to the previous dated row. A row is "dated" if it has occurred_ms,
+ * the time at which its change took place (past.h). That time cannot be after the time at which the
+ * row was booked. After a correction without occurred_ms, the next dated row must have an empty
+ * link. */
 static void check_dated(struct audit_run *run, struct level_totals *total, struct stock_key level,
                         struct ledger_position at, const struct history_record *row)
 {
@@ -390,7 +394,9 @@ bool audit_history(struct audit_run *run, struct bytes key, struct bytes value, 
     }
     struct ledger_position at = {index, sub};
     audit_summarized_row(run, at, value);
-    /* A row of ledger version 1 is in the feed only once the backfill has passed its key. */
+    /* Ledger version 1 had no change feed. Its rows, which precede old_end, are added to the feed
+     * in key order after the upgrade. Only those with keys below old_from have been added so
+     * far. */
     bool belongs_in_feed = version_has(run->clock.ledger_version, FEATURE_CHANGE_FEED) &&
                            (!ledger_position_is_before(at, run->old_end) ||
                             bytes_compare(key, ledger_key_bytes(&run->old_from)) < 0);

@@ -1,13 +1,14 @@
 /*
  * audit_summaries.c - audits the purge summaries.
  *
- * Purging a record must subtract its hash from the ledger's digest. From ledger version 4 on,
- * that hash comes from a stored summary, so the record is not read. A change-feed record has the
- * summary of its history rows, and an order's purge row has that of the order. A wrong summary
- * would corrupt the digest, but not until its records are purged.
+ * Purging a record must subtract its hash from the ledger's digest. From ledger version 4 on, that
+ * hash comes from a stored summary, so the record is not read. A change-feed record has the summary
+ * of its history rows, and an order's summary is in its purge row, the index row that schedules its
+ * deletion. A wrong summary would corrupt the digest, but not until its records are purged.
  *
- * The audit adds the hashes from one side and subtracts those from the other. The result must be
- * 0, and no lookups are needed.
+ * The audit compares two totals: that of the hashes stored in the summaries, and that of the hashes
+ * computed from the history rows and orders themselves. It keeps only their difference, which must
+ * end at 0. This avoids looking up the records of each summary.
  */
 #include "audit_run.h"
 
