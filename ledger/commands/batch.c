@@ -1,6 +1,6 @@
 /*
- * batch.c - an atomic Execute. Either all commands of the batch succeed, or nothing changes and the
- * first refusal is reported.
+ * batch.c - executes an atomic batch of commands (the Execute call). Either all commands of the
+ * batch succeed, or nothing changes and the first refusal is reported.
  *
  * The commands are executed in sequence, each as if it were alone. Every write and removal is
  * recorded in an undo log (store_access.c), which is rolled back after a refusal. The batch has a
@@ -87,7 +87,8 @@ static void execute_all(struct ledger *ledger, const struct ledger_command *batc
     results_settle(&ledger->batch);
 }
 
-/* A batch cannot be checked before it is applied, because each command depends on those before. */
+/* Unlike other commands, a batch has no separate check step, because the verdict on each of its
+ * commands depends on the effects of the preceding ones. */
 void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *command,
                           struct ledger_result *result)
 {
@@ -120,8 +121,9 @@ static struct ledger_result result_at(const struct ledger *ledger,
         return (struct ledger_result){.verdict = LEDGER_BATCH_REFUSED,
                                       .replayed = batch_result->replayed};
     }
-    /* Individual results exist only for a batch that has just succeeded. For a refusal or a
-     * replayed retry, the command gets the result of the whole batch. */
+    /* Individual results exist only for a batch that has just succeeded. If the batch was refused,
+     * or is a retry that was answered from its stored result, the command gets the result of the
+     * whole batch. */
     assert(batch_result->verdict != LEDGER_OK || batch_result->replayed ||
            at < ledger->batch.count);
     struct ledger_result command_result =

@@ -1,5 +1,5 @@
 /*
- * batch.h - the results of an atomic Execute.
+ * batch.h - reporting the results of an atomic batch of commands.
  */
 #ifndef LEDGER_COMMANDS_BATCH_H
 #define LEDGER_COMMANDS_BATCH_H

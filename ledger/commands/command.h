@@ -9,8 +9,9 @@
  * 2. `apply` runs if ledger_should_apply returns true. It cannot refuse, and asserts the conditions
  * that `check` established.
  *
- * Two kinds of refusal can come later: the limits on a command's effect, and the rules for lots.
- * They are tested during `apply`. If one fails, the command's changes are rolled back (guard.h).
+ * Two kinds of rules can be tested only during `apply`: the limits on how many units a command
+ * creates or destroys, and the rules for lots. If one is broken, `apply` still runs to its end. The
+ * command is then rolled back, and its result is replaced (guard.h).
  *
  * Neither step handles storage errors. The ledger remembers the first error, and fails the whole
  * entry (state.h).
@@ -26,6 +27,8 @@
 LEDGER_COMMANDS(X)
 #undef X
 
+/* Returns true if the command passed its check, is not a retry of a command that was already
+ * applied, and no storage error has occurred. */
 static inline bool ledger_should_apply(const struct ledger *ledger,
                                        const struct ledger_result *result)
 {

@@ -28,8 +28,8 @@ void ledger_force_lines(const struct ledger_command *command, struct line_set *l
             line->reason == LEDGER_WAREHOUSE_DISABLED) {
             const struct stock_record *stock = &line->stock->record;
             line->reason = LEDGER_VERDICT_UNSPECIFIED;
-            /* A forced line can still overflow. A hold adds to `reserved`. A departure of missing
-             * units adds to the shortfall, the amount by which the stock is below zero. */
+            /* A forced line can still overflow. A hold adds to `reserved`. Removing units that are
+             * not in stock adds to the shortfall, the amount by which the stock is below zero. */
             line_check_capacity(line, LIMIT_QUANTITY -
                                           (is_hold ? stock->reserved : stock->observed.shortfall));
         }

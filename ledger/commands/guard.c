@@ -26,7 +26,7 @@ void ledger_begin_guard(struct ledger *ledger)
     }
     guard->is_active = true;
     ledger->excess.change = 0;
-    if (!ledger->is_in_batch) { /* a refusal rolls the whole batch back */
+    if (!ledger->is_in_batch) { /* a batch has already opened the undo log */
         ledger_begin_undo(ledger);
     }
 }

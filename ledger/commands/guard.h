@@ -1,9 +1,10 @@
 /*
  * guard.h - refusing a command after it has begun to write.
  *
- * Two kinds of rules depend on a command's postings: the limits on its effect (stock/limits.h), and
- * the rules for lots. A command that may meet either runs under the undo log, which is called being
- * guarded. If a rule fails, the command runs to its end, and is then rolled back.
+ * Two kinds of rules can be tested only while a command changes stock levels: the limits on how
+ * many units it creates or destroys (stock/limits.h), and the rules for lots. A command that could
+ * break such a rule is "guarded": its writes are recorded in the undo log. If it does break one,
+ * the command runs to its end, and is then rolled back.
  */
 #ifndef LEDGER_COMMANDS_GUARD_H
 #define LEDGER_COMMANDS_GUARD_H
@@ -11,10 +12,11 @@
 #include "state.h"
 
 /* Guards the current command, unless it is already guarded or no command is running. A command that
- * a rule may refuse must reach this call before its first write. Loading a stock level that has
- * lots, or an order or transfer that has lots, calls it. */
+ * a rule may refuse must reach this call before its first write. The call is made automatically
+ * when a stock level, order or transfer that has lots is loaded. */
 void ledger_begin_guard(struct ledger *ledger);
-/* Keeps the changes of a guarded command, or rolls them back and replaces its result. */
+/* Ends a guarded command. If it broke a rule, rolls back its changes and replaces its result.
+ * Otherwise keeps the changes. */
 void ledger_end_guard(struct ledger *ledger, const struct ledger_command *command,
                       struct ledger_result *result);
 
@@ -35,7 +37,8 @@ static inline bool ledger_is_refused(const struct ledger *ledger)
     return ledger->guard.refusal.reason != LEDGER_VERDICT_UNSPECIFIED;
 }
 
-/* Refuses the command if the lists of lots in an order or a transfer have too many bytes. */
+/* Refuses the command if `bytes`, the encoded size of all lots in one order or transfer, exceeds
+ * LIMIT_DOCUMENT_LOT_BYTES. */
 void ledger_check_document_lots(struct ledger *ledger, size_t bytes);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * idempotency.c - detecting retries by their request id, and making verdicts final.
+ * idempotency.c - detecting retries by their request id, and giving them the original verdict.
  *
  * Some commands can be deduplicated only by their request id. If the id is unknown, the command is
  * executed, and its verdict is stored with a hash of its fields. Refusals are stored too.
@@ -8,8 +8,8 @@
  * the order, so usually no request record is needed. A refusal, however, leaves no trace in the
  * order. An earlier attempt that was delayed on the network could then succeed after the client has
  * received the refusal. To prevent this, clients set `resent` on retries, and the refusal of a
- * resent request is stored. The refusal of a first attempt need not be stored, because the client
- * reports it only if it sent no other attempt.
+ * resent request is stored. The refusal of a first attempt need not be stored, because a client
+ * passes that refusal on to its caller only if it sent no other attempt.
  *
  * A request with a known id and the same fields gets the stored verdict. With different fields it
  * gets IDEMPOTENCY_MISMATCH. Fields are decoded and normalized before they are hashed, so a retry
@@ -27,12 +27,13 @@
  *
  *     requested_at - margin <= ledger time <= requested_at + retention - margin
  *
- * The first attempt therefore ran no earlier than requested_at - margin, and its record lasts at
- * least until the end of this window. A retry has the same requested_at, so within the window it
- * always finds the record. ledger_time.h extends the argument to incorrect clocks.
+ * The margin, LEDGER_REQUEST_MARGIN_MS, is the allowed error of a client's clock. By this rule, the
+ * first attempt ran no earlier than requested_at - margin, and its record lasts at least until the
+ * end of this window. A retry has the same requested_at, so within the window it always finds the
+ * record. ledger_time.h extends the argument to incorrect clocks.
  *
  * If a resent request is refused because requested_at is too far in the future, that refusal is
- * stored too. It is kept only for the usual retention, even though requested_at may be later still.
+ * stored too. It is kept only for the usual retention, even if that ends before requested_at.
  */
 #include "commands/idempotency.h"
 
@@ -117,9 +118,10 @@ static const ledger_field_set HASHED_ALWAYS =
     LEDGER_FIELD_SET(final) | LEDGER_FIELD_SET(reacquire) | LEDGER_FIELD_SET(mode) |
     LEDGER_FIELD_SET(lines);
 
-/* Writes a checksum of the lines that name no warehouse. If a command has sources, such a line
- * differs from one that names warehouse 1, although both normalize to the same line. The checksum
- * is a sum of quantities weighted by SKU, so it does not depend on the order of the lines. */
+/* Writes a checksum of the lines that name no warehouse. Normalization gives such a line warehouse
+ * 1. But if the command has `sources` or a pool, the ledger chooses the line's warehouse, so it
+ * must hash differently from a line that names warehouse 1. The checksum is a sum of quantities
+ * weighted by SKU, so it does not depend on the order of the lines. */
 static void write_unplaced(struct buffer *fields, const struct ledger_command *command)
 {
     uint64_t units = 0;
@@ -255,7 +257,8 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
         if (ledger->state.request_floor.before_ms != 0) {
-            /* The time and the retention that applied to the refusal are unknown. */
+            /* request_retention has been changed at some point, so the retention that applied to
+             * this refusal is unknown, and the time of the refusal cannot be derived as below. */
             result->message = "the request was too old for duplicate detection, or ahead of ledger "
                               "time; check that requested_at is in UTC";
             return;
@@ -363,8 +366,9 @@ bool ledger_should_store_request(const struct ledger *ledger, const struct ledge
     }
     bool is_feed_row = command->kind == LEDGER_SET_STOCK && ledger_is_feed_row(command);
     if (is_feed_row && result->verdict == LEDGER_OK && result->correction == 0) {
-        /* Most rows of a stock feed correct nothing. They need no request record, because the
-         * import's record detects their retries. */
+        /* This SetStock is a row of an inventory feed from another system. Like most such rows, it
+         * left the quantity unchanged. It needs no request record, because the import's record
+         * detects its retries. */
         return false;
     }
     if (PLANTED(LATE_ATTEMPT_COUNTS) && command->order_id.len != 0) {

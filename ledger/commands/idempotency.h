@@ -1,5 +1,4 @@
-/* idempotency.h - recognizing retries by their request id, and storing results to replay to them.
- */
+/* idempotency.h - recognizing retries by their request id, and returning their stored results. */
 #ifndef LEDGER_COMMANDS_IDEMPOTENCY_H
 #define LEDGER_COMMANDS_IDEMPOTENCY_H
 
@@ -22,15 +21,18 @@ void ledger_explain_untimely(struct ledger *ledger, const struct ledger_command 
  * must be the command's lines. The hashes are 0 without a request id, in a batch, and at ledger
  * version 1. */
 struct order_request ledger_order_request(const struct order_context *context);
-/* If the request has the same id as the one that created the order, sets the result to a replay or
- * to IDEMPOTENCY_MISMATCH, and returns true. Returns false for a new request. A different command
- * that another authenticated user sends under the same id counts as new. */
+/* Returns true, and sets the result, if the request has the same id as the one that created the
+ * order. With the same fields it is a retry: the verdict is OK, and result->replayed is set. With
+ * other fields, the verdict is IDEMPOTENCY_MISMATCH.
+ *
+ * Returns false for a new request. A different command that another authenticated user sends under
+ * the same id counts as new. */
 bool ledger_replay_creating_request(const struct order_context *context,
                                     struct order_request request);
 
-/* If a result is stored under the request's id, replays it or refuses the command with
- * IDEMPOTENCY_MISMATCH, and returns true. This function and ledger_store_request overwrite the set
- * that ledger_command_lines returned. */
+/* Returns true if a result is stored under the request's id. If the command has the same fields as
+ * the stored request, it gets that result. Otherwise it is refused with IDEMPOTENCY_MISMATCH. This
+ * function and ledger_store_request overwrite the set that ledger_command_lines returned. */
 bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result);
 /* Returns true if the result of a new request must be stored for retries. */

@@ -1,5 +1,6 @@
 /*
- * items.c - PutItem, and the record and index rows that it maintains.
+ * items.c - PutItem: stores a SKU's name and barcode, and indexes them for search. A "term" of the
+ * index is the beginning of a word in lower case, or a hash of the whole barcode.
  *
  *   ITEM       sku -> format u8, updated i64, name, barcode
  *   ITEM_INDEX term, sku -> a constant placeholder (only the key matters)
@@ -267,7 +268,7 @@ static enum ledger_verdict check(struct put_item *put)
     return LEDGER_OK;
 }
 
-/* Calls `change` for the index row of each term that `others` does not have. */
+/* Calls `change` for the index row of each term that is in `terms` but not in `others`. */
 static void change_rows(const struct put_item *put, const struct item_terms *terms,
                         const struct item_terms *others,
                         void (*change)(struct ledger *, const struct ledger_key *))

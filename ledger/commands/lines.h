@@ -23,11 +23,11 @@ struct summed_line {
     enum ledger_verdict reason;
     bool keeps_place;   /* inherits the replaced order's position in the backorder queue */
     bool is_over_cap;   /* exceeds a quota's cap, which applies even to a backdated sale */
-    bool meets_quotas;  /* quotas have determined its `available` */
-    bool is_incomplete; /* another part of the same divided line is refused (fill.c) */
+    bool meets_quotas;  /* was checked against quotas, whether or not it passed */
+    bool is_incomplete; /* the SKU's part in some warehouse was refused (fill.c) */
     int64_t available;
     int64_t backordered;         /* the part of `quantity` that is to be backordered */
-    int64_t confirmed;           /* units that stay confirmed until a backdated sale */
+    int64_t confirmed;           /* units a backdated sale takes from a confirmed order */
     struct stock_slot *stock;    /* NULL until ledger_load_stocks */
     struct order_line *selected; /* the order's line for the same stock level, once matched */
 };
