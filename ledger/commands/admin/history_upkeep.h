@@ -13,6 +13,7 @@ void ledger_start_backfill(struct ledger *ledger);
 /* Adds the next batch of old rows to the change feed, if a batch is due. */
 void ledger_continue_backfill(struct ledger *ledger);
 
+/* A trimmed_record stores the progress of both the purge and the backfill. */
 void trimmed_record_encode(struct buffer *out, const struct trimmed_record *trimmed);
 bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, struct error *error);
 /* Loads ledger->trimmed. The settings must already be loaded. */

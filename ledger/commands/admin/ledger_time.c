@@ -5,7 +5,7 @@
  * - Ledger time: the replicated clock, set from the timestamps of log entries.
  * - Wall offset: the clocks of the voting nodes minus ledger time. It is normally 0.
  * - Lead: how far ledger time is ahead of those clocks.
- * - Outage credit: a step of ledger time that does not count against holds.
+ * - Outage credit: a step of ledger time that does not count toward the expiry of holds.
  * - Jump: an outage credit of more than LIMIT_CLOCK_STEP_MS. It counts as elapsed time only if an
  *   operator confirmed it.
  * - Rewind: a correction that sets ledger time back.
@@ -45,7 +45,8 @@ static void save_times(struct ledger *ledger)
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_TIME), buffer_bytes(value));
 }
 
-/* Returns the retention time with the purge delays added back. This value never decreases. */
+/* Returns what the retention time would be if delay_purges had never set it back. This value never
+ * decreases. */
 static int64_t undelayed_retention_ms(const struct ledger *ledger)
 {
     return ledger_retention_now_ms(ledger) + ledger->times.delayed_ms;
@@ -124,7 +125,7 @@ static bool is_younger_than(const struct ledger *ledger, int64_t age_ms)
            undelayed_retention_ms(ledger) - ledger->times.born_ms <= age_ms;
 }
 
-/* The times that ledger time skipped when it went wrong: [from_ms, end_ms). */
+/* The interval [from_ms, end_ms) that ledger time skipped when a wrong clock moved it forward. */
 struct time_gap {
     int64_t from_ms; /* 0 if there is no gap */
     int64_t end_ms;
@@ -174,8 +175,8 @@ static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_
     return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;
 }
 
-/* Like oldest_kept_request_ms, but counts back from the time on the voters' clocks, if their lag
- * behind ledger time is accepted. Jumps are not taken into account. */
+/* Like oldest_kept_request_ms, but counts back from ledger time minus the accepted lead. If a lead
+ * is accepted, that is the time on the voters' clocks. Jumps are not taken into account. */
 static int64_t oldest_by_clocks_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return ledger_now_ms(ledger) - accepted_lead_ms(ledger) - life_ms + LEDGER_REQUEST_MARGIN_MS;
@@ -230,8 +231,9 @@ int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
            ledger->state.settings.order_retention;
 }
 
-/* Keeps all existing records for lead_ms longer. Called when ledger time turns out to be lead_ms
- * ahead, because any earlier request may have been equally far ahead. */
+/* Postpones the purge of all existing records by lead_ms. Called when ledger time turns out to be
+ * lead_ms ahead. Earlier requests may have timestamps that are equally far ahead. Their retries
+ * would be accepted for that much longer, and must still find their records. */
 static void delay_purges(struct ledger *ledger, int64_t lead_ms)
 {
     struct time_record *times = &ledger->times;
@@ -291,8 +293,8 @@ static void set_wall_offset(struct ledger *ledger, int64_t offset_ms, bool is_kn
 /* Converts a time from the voters' clocks, which are ahead of ledger time. The time is changed
  * only if it is too far in the future by ledger time, but acceptable by those clocks:
  * - The time of an observation (a report of the stock on hand) is moved back by the offset.
- * - The time of a movement becomes the present, so that no earlier observation is assumed to
- *   include the movement. */
+ * - The time of a movement (such as a sale) becomes the present, so that no earlier observation is
+ *   assumed to include the movement. */
 static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bool is_movement)
 {
     int64_t ahead_ms = *time_ms - ledger_now_ms(ledger) - LIMIT_TIME_AHEAD_MS;
@@ -302,8 +304,9 @@ static void convert_from_ahead(const struct ledger *ledger, int64_t *time_ms, bo
     }
 }
 
-/* Converts a time from the voters' clocks, which are behind ledger time. The time is unchanged if
- * it is unset (0), precedes the gap, or would end up too far in the future. */
+/* Converts a time from the voters' clocks, which are behind ledger time, by adding the lead. The
+ * time is unchanged if it is unset (0), dates from before ledger time went wrong, or would end up
+ * too far in the future. */
 static void convert_from_behind(const struct ledger *ledger, int64_t *time_ms)
 {
     int64_t lead_ms = -ledger->wall_offset_ms;
@@ -352,9 +355,10 @@ void ledger_convert_command_times(const struct ledger *ledger, struct ledger_com
 
 /* ---- jumps ---- */
 
-/* Merges the two oldest jumps by moving the older one forward. Events between the two jumps then
- * appear more recent than they are. This only delays the purging of history. It could, however,
- * make a request whose record was purged look new, so requests from that period are refused. */
+/* Frees a slot in the list by merging the two oldest jumps, as if the older one had happened
+ * immediately before the newer one. Events between the two jumps then appear more recent than they
+ * are. This only delays the purging of history. It could, however, make a request whose record was
+ * purged look new, so requests from that period are refused. */
 static void merge_oldest_jumps(struct ledger *ledger)
 {
     struct time_jump *jumps = ledger->times.jumps;
@@ -416,8 +420,9 @@ static void rewind_time(struct ledger *ledger, int64_t by_ms)
         return;
     }
     const struct time_gap gap = gap_causing_lead(ledger, by_ms);
-    /* Times from pivot_ms on were wrong (see struct time_rewind). If the cause is known, they
-     * begin with the gap. The pivot is never later than the new ledger time. */
+    /* pivot_ms is the first recorded time that the rewind treats as wrong (struct time_rewind). It
+     * is the start of the gap, if a gap explains the lead, but never later than the new ledger
+     * time. */
     int64_t pivot_ms = gap.from_ms != 0 ? smaller(gap.from_ms, to_ms) : to_ms;
     const struct time_rewind rewind = {.pivot_ms = pivot_ms,
                                        .gap_end_ms = larger(smaller(gap.end_ms, to_ms), pivot_ms),
@@ -447,9 +452,9 @@ static void rewind_time(struct ledger *ledger, int64_t by_ms)
 
 /* ---- an entry ---- */
 
-/* Ledger time never decreases here except by a rewind: an earlier timestamp is raised to the
- * current time. A leader may not know the time of the previous entry, so its outage credit is
- * limited to the time that has passed since that entry. */
+/* Only a rewind makes ledger time decrease. An entry whose timestamp is in the past leaves it
+ * unchanged. The outage credit in the header is capped at the time since the previous entry,
+ * because the leader may have computed the credit without knowing that entry's time. */
 void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header *header)
 {
     struct clock_record *clock = &ledger->clock;

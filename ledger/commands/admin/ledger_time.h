@@ -2,16 +2,16 @@
  * ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
  * Ledger time is the replicated clock, set from the timestamps of log entries.
  * docs/internals/replication.md explains the design.
- * - An outage credit is a step of ledger time that does not count against holds. A credit of more
- *   than LIMIT_CLOCK_STEP_MS is a "jump". Unless an operator confirmed it, a jump is not elapsed
- *   time, so it counts toward no retention period and expires no token.
+ * - An outage credit is a step of ledger time that does not count toward the expiry of holds. A
+ *   credit of more than LIMIT_CLOCK_STEP_MS is a "jump". Unless an operator confirmed it, a jump is
+ *   not elapsed time, so it counts toward no retention period and expires no token.
  * - A request is accepted as new only if the record of any earlier attempt would still exist.
  * - The clocks of the voting nodes may differ from ledger time. Either may be right, so the ledger
  *   serves clients whose clocks agree with either.
  * - An entry's header can set ledger time back. This is a "rewind".
- * - If a client's clock was ahead together with ledger time, its requests have timestamps in the
- *   future. Those requests become valid again when the correct time catches up, so their records
- *   are kept until then.
+ * - If a client's clock and ledger time were both ahead, the ledger has executed requests with
+ *   timestamps in the future. After a rewind, retries of those requests are accepted again once
+ *   ledger time reaches their timestamps, so their records are kept until then.
  *
  * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to differences
  * of ledger time.
@@ -36,13 +36,14 @@ int64_t ledger_elapsed_ms(const struct ledger *ledger, int64_t since_ms);
  * how long its record is kept. */
 bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_at_ms,
                                  int64_t life_ms);
-/* Returns the retention time after which the command's request id may be purged. */
+/* Returns when the command's request record may be purged. The result is not a duration, but a
+ * point in "retention time", the clock that schedules purges (records/time_record.h). */
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command);
 /* Returns whether the request's timestamp is so far in the future that retries would still be
  * accepted after the order has been purged. */
 bool ledger_request_outlasts_order(const struct ledger *ledger,
                                    const struct ledger_command *command);
-/* Returns the retention time after which an order that is closed now may be purged. */
+/* Returns when an order that is closed now may be purged, also in retention time. */
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms);
 
 /* Converts as_of, orders_until, counted_at and occurred_at to ledger time. Does nothing unless the

@@ -1,11 +1,11 @@
 /*
  * old_changes.c - backfills the change feed with the history rows that ledger version 1 wrote.
  *
- * Raising the ledger version records that such rows exist. Later entries then scan the history one
- * stock level at a time, with one batch of rows every OLD_CHANGES_PAUSE_MS. Each old row gets a
- * change-feed record that lists only that row. If the row belongs to an order, the row's time is
- * also added to the order's change times, unless it is the order's creation or closing time
- * (order.c).
+ * Version 1 had no change feed. The command that raises the version only stores the position at
+ * which the old rows end. Later log entries then scan the history one stock level at a time, with
+ * one batch of rows every OLD_CHANGES_PAUSE_MS. Each old row gets a change-feed record that lists
+ * only that row. If the row belongs to an order, the row's time is also added to the order's list
+ * of the times at which it changed, unless it is the order's creation or closing time (order.c).
  *
  * Until the backfill is complete, the change feed starts where the version was raised
  * (ledger_oldest_change), and no history is purged.

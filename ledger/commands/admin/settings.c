@@ -8,13 +8,13 @@
  * Changing request_retention needs care. A request is accepted as new only while the record of any
  * earlier attempt would still exist (idempotency.c). Records written before an increase still
  * expire after the old retention, so applying the new one to an old request could execute it twice.
- * The ledger therefore stores a "request floor": requests made before the change, plus a margin for
- * clock skew, always use the old retention. A decrease needs no floor, but gets one to keep the
- * rule uniform.
+ * The ledger therefore stores a "request floor": the time of the change plus a margin for clock
+ * skew, together with the old retention. A request made before that time uses the old retention,
+ * unless the new one is shorter. A decrease needs no floor, but gets one to keep the rule uniform.
  *
- * Only one floor is stored. If the retention changes again while that floor still matters, the new
- * floor keeps the shorter of the two old retentions. So a request that was refused as too old is
- * never accepted later.
+ * Only one floor is stored. If the retention changes again while requests from before that floor
+ * could still be accepted, the new floor keeps the shorter of the two old retentions. So a request
+ * that was refused as too old is never accepted later.
  *
  * The record is written in the oldest format that can represent the settings:
  *
@@ -272,8 +272,9 @@ static bool merge_settings(const struct ledger_command *command, struct ledger_s
     return changes;
 }
 
-/* Returns a message if the settings contradict each other, and NULL otherwise. An order and its
- * tombstone must be kept for as long as a retry of its Reserve could be accepted as new. */
+/* Returns a message if the settings contradict each other, and NULL otherwise. order_retention must
+ * cover request_retention, because a late Reserve is recognized by the stored order or its
+ * tombstone. If that record were purged first, the Reserve would be executed as new. */
 static const char *find_contradiction(const struct ledger *ledger,
                                       const struct ledger_settings *wanted)
 {

@@ -8,8 +8,9 @@
  * The newest change-feed record is always kept, as are rows that are not yet in a record. The feed
  * therefore never becomes empty. A consumer's position can always be compared with the oldest
  * remaining change (ledger_first_change) to detect that it has missed changes. Nothing is purged
- * until the rows of ledger version 1 have been added to the change feed (old_changes.c). With
- * history_awaits_export, a row is kept until history_exported has passed it.
+ * until the rows of ledger version 1 have been added to the change feed (old_changes.c). If the
+ * setting history_awaits_export is on, a row is also kept until the setting history_exported has
+ * reached the row's log index.
  *
  * Orders and stock levels may outlive their rows. Commands that read past quantities (SubmitCount,
  * and the users of past.h) refuse a time whose rows may have been purged. Purging fails only on a
@@ -164,7 +165,8 @@ struct oldest {
     bool damaged;
 };
 
-/* Copies the first record of the scan. A second call only shows that a newer record exists. */
+/* Scan callback. Copies the first record. If it is called for a second record, it clears is_only
+ * and stops the scan. */
 static bool visit_oldest(void *context, struct bytes key, struct bytes value)
 {
     struct oldest *oldest = context;
@@ -229,8 +231,9 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
         ledger_key_history(&key, change.level, change.at.index, change.at.sub);
         ledger_remove(ledger, &key, hash);
     }
-    /* If the record has a summary, the hashes of its rows are subtracted from the digest here,
-     * together with the record's own hash. */
+    /* ledger_remove subtracts the given hash from the state digest. If the record has a summary,
+     * the loop above passed 0 for each row, to avoid reading it. The rows' total hash is then
+     * subtracted here, together with the record's own hash. */
     ledger_key_changes(&key, oldest->last.index, oldest->last.sub);
     struct hash128 hash = ledger_record_hash(&key, buffer_bytes(oldest->record));
     ledger_remove(ledger, &key, hash128_add(hash, reader.summary.rows_hash));

@@ -10,8 +10,9 @@
  * Refusals:
  * - USER_NOT_FOUND: the user does not exist, or does not have the token.
  * - ALREADY_EXISTS: the token is already in use.
- * - LIMIT_EXCEEDED: there are too many users or tokens, or the token's TTL is too long. Or SetUser
- *   would widen a role as a client does that is unaware of channels (drops_channels).
+ * - LIMIT_EXCEEDED: there are too many users or tokens, or the token's TTL is too long. Also
+ *   returned if SetUser would lift a user's restriction to sales channels in one step, which an old
+ *   client can do by accident (drops_channels).
  */
 #include "commands/admin/users.h"
 
@@ -53,8 +54,8 @@ struct user_slot *ledger_load_user(struct ledger *ledger, struct bytes name)
     return user;
 }
 
-/* Changes the number of users by `added`, which is 1, 0 or -1. Also records the current log
- * index, so that nodes refresh their caches. */
+/* Changes the number of users by `added`, which is 1, 0 or -1. Also stores the current log index as
+ * that of the last change, which makes nodes refresh their cached users and tokens. */
 static void record_users_change(struct ledger *ledger, int added)
 {
     struct ledger_key key;
@@ -132,9 +133,9 @@ static bool has_grant(const struct ledger_grant *grants, uint32_t count,
     return false;
 }
 
-/* Returns whether the change removes all of a user's channels and also adds a role that sells in
- * every channel. A client that is older than channels does that if it reads the user and writes it
- * back. */
+/* Returns whether the change removes every grant that is limited to a sales channel, and also adds
+ * a grant to sell in all channels. A client that predates channels makes this change by accident if
+ * it reads a user and writes it back, because it drops the channel of each grant. */
 static bool drops_channels(const struct ledger_grants *before, const struct ledger_grants *after)
 {
     struct ledger_grant present[LIMIT_GRANTS];

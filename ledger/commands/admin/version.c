@@ -4,8 +4,8 @@
  * The ledger version determines the meaning of commands. It is stored in the state, so snapshots
  * include it. It starts at LEDGER_VERSION_FIRST, and only a command in the log can raise it, so
  * every replica evaluates later commands by the same rules, whichever release it runs. An entry's
- * header carries the version that the leader's state had. The state's version may have been raised
- * since, but is never lower than the header's.
+ * header carries the leader's ledger version at the time when it wrote the entry. When the entry is
+ * applied, the ledger version may be higher than that, but never lower.
  *
  * A program that does not support a version cannot apply the entries that follow. It must stop
  * rather than refuse them with a verdict, because other nodes do support the version and continue.

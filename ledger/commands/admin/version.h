@@ -10,8 +10,9 @@
  * with `what`. */
 bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsigned version,
                              struct error *error);
-/* Checks the ledger version in an entry's header. Returns false and sets `error` if the entry
- * cannot be applied. */
+/* Call this before applying a log entry. Sets the version of a new ledger to LEDGER_VERSION_FIRST.
+ * Returns false and sets `error` if the version in the entry's header is higher than the ledger's,
+ * or is not supported by this program. */
 bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_header *header,
                           struct error *error);
 
