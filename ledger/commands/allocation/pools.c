@@ -1,5 +1,5 @@
 /*
- * pools.c - PutPool and RemovePool, and the sources of an order. See pools.h.
+ * pools.c - PutPool and RemovePool, and finding the warehouses that may fill an order. See pools.h.
  */
 #include "commands/allocation/pools.h"
 
@@ -23,7 +23,7 @@ void ledger_execute_put_pool(struct ledger *ledger, const struct ledger_command 
     result->verdict = LEDGER_OK;
 }
 
-/* Removing a pool that does not exist is OK. `existed` tells the two cases apart. */
+/* Succeeds even if the pool does not exist. result->existed reports whether it did. */
 void ledger_execute_remove_pool(struct ledger *ledger, const struct ledger_command *command,
                                 struct ledger_result *result)
 {

@@ -1,8 +1,8 @@
 /*
  * pools.h - finds the warehouses that an order's lines can be placed in.
  *
- * A pool is only a named list of warehouses. Every hold is on a real stock level, so pools that
- * overlap cannot oversell.
+ * A pool is only a named list of warehouses. It has no stock of its own: units are always held in a
+ * specific warehouse. Two pools that share a warehouse therefore cannot sell the same unit twice.
  */
 #ifndef LEDGER_COMMANDS_ALLOCATION_POOLS_H
 #define LEDGER_COMMANDS_ALLOCATION_POOLS_H

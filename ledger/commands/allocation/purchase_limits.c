@@ -233,8 +233,8 @@ void ledger_purge_purchase_counter(struct ledger *ledger, int64_t when_ms, struc
     if (slot.until_ms <= ledger_now_ms(ledger)) {
         ledger_remove(ledger, &key, slot.hash);
     } else {
-        /* The purge was scheduled while ledger time was ahead, and the limit has not ended yet.
-         * Schedule the purge again. */
+        /* The limit has not ended yet: ledger time was wrongly ahead when the purge was scheduled,
+         * so the purge came too early. Schedule it again. */
         schedule_purge(ledger, &slot);
         save_counter(ledger, &slot);
     }

@@ -30,7 +30,8 @@ void ledger_count_purchase(struct ledger *ledger, struct bytes limits, struct by
 /*
  * Checking a command writes nothing. It uses an in-memory "planned" value of each counter:
  * 1. ledger_begin_purchase_check sets the planned values to the stored values.
- * 2. ledger_plan_purchase adds or removes the units that the command moves anyway.
+ * 2. ledger_plan_purchase accounts for units that were ordered earlier. For example, it subtracts
+ *    the open units of an order that the command replaces.
  * 3. ledger_purchase_allowance returns how many units of a SKU may be added. If they are granted,
  *    the caller passes them to ledger_plan_purchase too.
  *
@@ -41,7 +42,7 @@ void ledger_begin_purchase_check(struct ledger *ledger, struct bytes limits);
 void ledger_plan_purchase(struct ledger *ledger, struct bytes limits, struct bytes sku,
                           int64_t change);
 int64_t ledger_purchase_allowance(struct ledger *ledger, struct bytes limits, struct bytes sku);
-/* Returns false if the planned values raise a counter beyond a maximum. */
+/* Returns false if a counter's planned value exceeds both its maximum and its stored value. */
 bool ledger_purchase_plan_fits(struct ledger *ledger, struct bytes limits);
 
 /* Purges a counter, and subtracts its size from *bytes_left. If that makes *bytes_left negative,

@@ -1,13 +1,14 @@
 /*
  * quota_commands.c - PutQuota and RemoveQuota. Neither moves units or revokes a hold.
  *
- * PutQuota replaces the channel's quota. If the old and the new quota are both active, they are one
- * campaign, which keeps its id and its used units. Otherwise a new campaign begins. If an order
- * gives back units that it took from the old campaign, they are not credited to the new one.
+ * A quota sets units of a stock level aside for one sales channel. PutQuota replaces the channel's
+ * quota. If the old and the new quota are both active now, the new one inherits the id and the
+ * count of used units. Otherwise it gets a new id and starts unused, and is not credited if orders
+ * give back units that they took from the old quota.
  *
- * A stock level cannot have both quotas and backorders, because covering a backorder would hand out
- * units that a quota protects. PutQuota refuses a stock level that has backorders. policy.c and
- * undo_import.c keep a stock level that has quotas from getting backorders.
+ * A stock level cannot have both quotas and backorders, because filling a backorder would take
+ * units that a quota has set aside. PutQuota refuses a stock level that has backorders. policy.c
+ * and undo_import.c keep a stock level that has quotas from getting backorders.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -104,7 +105,7 @@ void ledger_execute_put_quota(struct ledger *ledger, const struct ledger_command
     }
 }
 
-/* Removing a quota that does not exist is OK. `existed` tells the two cases apart. */
+/* Succeeds even if the quota does not exist. result->existed reports whether it did. */
 void ledger_execute_remove_quota(struct ledger *ledger, const struct ledger_command *command,
                                  struct ledger_result *result)
 {

@@ -103,9 +103,9 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
     const struct quota_shares divided = quota_table_divide(table, units, now_ms);
     int64_t available =
         quota != NULL ? divided.available[quota - table->quotas] : divided.public_units;
-    /* The check below subtracts all of quota_remaining from the units that the line can take.
-     * However, only `units - available` units are set aside for other channels. The check adds
-     * own.unprotected back, so set that to the difference. */
+    /* ledger_check_line_hold withholds `quota_remaining - own.unprotected` units from the line. Set
+     * own.unprotected so that this equals `units - available`, the units that this channel may not
+     * take. */
     own.unprotected = stock->quota_remaining - (units - available);
     ledger_check_line_hold(line, own);
     line->meets_quotas = true;
@@ -113,8 +113,8 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
     if (quota == NULL || !quota->cap || !quota_is_active(quota, now_ms)) {
         return;
     }
-    /* The check above does not fully enforce a cap, because a line can get two kinds of units from
-     * outside the quota's share:
+    /* A capped channel may take no more than its quota. The check above does not fully enforce
+     * that, because a line can get two kinds of units from outside the quota's share:
      * - units of a replaced order that had no channel
      * - units of a backdated sale that a count or SetStock already reflects
      * The cap must apply to those units too. */
@@ -184,9 +184,9 @@ static void find_row(struct ledger *ledger, int64_t from_ms, struct due_row *row
     }
 }
 
-/* Finds the row of the next start or end of any quota. ledger->first_quota_ms is a lower bound
- * for its time, and is set to the exact time. Rows beyond LIMIT_TIME_MS belong to past changes
- * (see quota_mirrored_ms). */
+/* Finds the row of the next start or end of any quota. The search begins at ledger->first_quota_ms,
+ * a lower bound, which is then set to the exact time, or to INT64_MAX if there is none. Rows beyond
+ * LIMIT_TIME_MS belong to past starts and ends (see quota_mirrored_ms). */
 static void find_next_change(struct ledger *ledger, struct due_row *row)
 {
     find_row(ledger, ledger->first_quota_ms, row);

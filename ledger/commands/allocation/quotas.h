@@ -23,7 +23,8 @@
 struct quota_slot {
     bool found;
     struct hash128 hash; /* valid if `found` */
-    /* The times of its two QUOTA_DUE rows, or 0 if it lacks one. */
+    /* The times in the keys of the table's QUOTA_DUE rows: due_ms for the next change, and
+     * past_row_ms for the most recent one (see quota_mirrored_ms). 0 means that there is no row. */
     int64_t due_ms;
     int64_t past_row_ms;
     struct quota_table table;
@@ -40,18 +41,20 @@ static inline int64_t quota_mirrored_ms(int64_t time_ms)
 struct quota_slot *ledger_load_quotas(struct ledger *ledger, struct stock_key level);
 /* Returns the channel's quota, whether or not it is active, or NULL if there is none. */
 struct quota *quota_table_find(struct quota_table *table, struct bytes channel);
-/* Evaluates the quotas as of now, and saves them. The stock level's next history row applies the
- * resulting change of `available`, so the caller must write one (stock_slot.quota_change). */
+/* Evaluates the quotas as of now, and saves them. The resulting change of quota_remaining is only
+ * noted in level->quota_change. It takes effect on `available` with the stock level's next history
+ * row, so the caller must write one. */
 void ledger_save_quotas(struct ledger *ledger, struct quota_slot *quotas, struct stock_slot *level);
 
-/* Like ledger_check_line_hold, for a stock level that has quotas. `channel` is the order's
- * channel, and may be empty. `channel_held` is the part of own.held that is already held for
- * that channel. */
+/* Like ledger_check_line_hold, for a stock level that has quotas. `channel` is the order's channel,
+ * and may be empty. own.held is the number of units in the existing hold that the line replaces,
+ * and `channel_held` is how many of those are held for the same channel. */
 void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line,
                                  struct bytes channel, struct own_units own, int64_t channel_held);
-/* Adds `change` to the used units of the channel's quota. Call it when the units that an order
- * line holds or has bought change. As with ledger_save_quotas, the caller must then write a
- * history row. With `stays_used`, the line gives up units without crediting the quota. */
+/* Adds `change` to the used units of the channel's quota. Call it when the units that an order line
+ * holds or has bought change. As with ledger_save_quotas, the caller must then write a history row.
+ * Set `stays_used` for returned units that are not restocked: they no longer count for the line,
+ * but the quota does not get them back. */
 void ledger_count_in_quota(struct ledger *ledger, struct bytes channel, struct order_line *line,
                            int64_t change, bool stays_used);
 

@@ -28,7 +28,8 @@ static bool check_quota(const struct ledger_command *command, struct error *erro
            error_set(error, "ends_at must be later than starts_at");
 }
 
-/* Returns the field that a partial order cannot be combined with, or NULL if none is set. */
+/* `fill` allows an order to be accepted in part. Returns the name of an option in the command that
+ * cannot be combined with `fill`, or NULL if there is none. */
 static const char *conflict_with_fill(const struct ledger_command *command)
 {
     if (command->allow_backorder) {
