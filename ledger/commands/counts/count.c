@@ -1,11 +1,11 @@
 /*
  * count.c - OpenCount, CancelCount, and the code shared by all commands on a count.
  *
- * A count is opened for a warehouse or some of its SKUs. People submit counted quantities in any
- * number of parts (count_submit.c), and no stock level changes until the quantities are posted
- * (count_post.c). Each line has a record of its own, so the cost of a command depends only on the
- * lines that it names. A count is purged a fixed time after it was opened, even if it is still
- * open.
+ * A count (physical inventory) is opened for a warehouse or some of its SKUs. People submit counted
+ * quantities in any number of parts (count_submit.c), and no stock level changes until the
+ * quantities are posted (count_post.c). Each line has a record of its own, so the cost of a command
+ * depends only on the lines that it names. A count is purged a fixed time after it was opened, even
+ * if it is still open.
  */
 #include "commands/counts/count.h"
 

@@ -36,8 +36,9 @@ void ledger_save_count_line(struct ledger *ledger, struct count_slot *count, str
  * true if the count was purged. */
 bool ledger_purge_count(struct ledger *ledger, struct count_slot *count, struct bytes count_id);
 
-/* Updates line->expected with the corrections and late movements that were booked since the line
- * was submitted. Returns NULL, or a message that explains why the line can no longer be posted. */
+/* Updates line->expected, the quantity that the count should have found. Adds the changes that were
+ * booked after the line was submitted, but are dated before it was counted. Returns NULL, or a
+ * message that explains why the line can no longer be posted. */
 const char *ledger_review_count_line(struct ledger *ledger, const struct count_record *count,
                                      const struct stock_slot *level, struct count_line *line);
 

@@ -132,7 +132,8 @@ static struct observation observation_of(const struct count_command *post,
     return observation;
 }
 
-/* Returns whether the sender of PostCount is known to be someone other than the contributor. */
+/* Returns whether the sender of PostCount is known to differ from `contributor`, a person who
+ * counted the line. Returns false if either has no name. */
 static bool may_approve(const struct count_command *post, struct bytes contributor)
 {
     return post->command->actor.len != 0 && contributor.len != 0 &&
@@ -298,8 +299,9 @@ static void apply(struct count_command *post)
     }
 }
 
-/* Records each stale line whose stock level was observed by an import. If that import is undone,
- * the undo can then report the stock levels for which a count was refused. */
+/* For each line that was refused as stale, notes the refusal in its stock level if an import was
+ * the last to report that level's quantity. If the import is undone later, the undo can then list
+ * the stock levels for which a count was refused. */
 static void note_stale_lines(struct count_command *post)
 {
     for (uint32_t i = 0; i < post->lines->count; i++) {

@@ -31,8 +31,9 @@ struct submission {
 
 /* ---- lines ---- */
 
-/* Merges the times of two shelves into `line`. Returns NULL, or a message that explains why their
- * quantities cannot be added. */
+/* `earlier` and `line` count two shelves of the same SKU. Widens the period from line->counted_ms
+ * to line->until_ms to include the times of both. Returns NULL, or a message that explains why
+ * their quantities cannot be added. */
 static const char *add_shelf(struct count_command *submit, const struct stock_slot *level,
                              struct count_line earlier, struct count_line *line)
 {
@@ -48,7 +49,8 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
                "the line still holds only the first quantity, which posting would apply; count all "
                "shelves again and submit the total without add to replace the line";
     }
-    /* If the earlier shelf is stale, so is the sum. Version 0 makes PostCount refuse the line. */
+    /* If the earlier line is stale (it can no longer be posted), so is the sum. Setting the line's
+     * version to 0 makes PostCount refuse it. */
     if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
         line->version = 0;
     }
@@ -74,8 +76,8 @@ static const char *observe_line(struct count_command *submit, const struct stock
     return refusal;
 }
 
-/* Keeps the names of everyone who added to the line, because none of them may approve it. Returns
- * NULL, or a message that explains the refusal. */
+/* Records the names of everyone who counted a part of the line, because a large difference must be
+ * posted by someone else. Returns NULL, or a message that explains the refusal. */
 static const char *add_contributor(struct ledger *ledger, const struct count_line *earlier,
                                    struct count_line *line)
 {
@@ -145,8 +147,8 @@ static enum ledger_verdict check_time(struct submission *submit)
     bool keeps_time =
         submit->base.count->record.observes && ledger_has(ledger, FEATURE_EXACT_COUNT_LINES);
     submit->counted_ms = ledger_time_or_now(ledger, given_ms);
-    /* Under the rules of older ledger versions, a time before the opening is raised to the
-     * opening. */
+    /* Under the rules of older ledger versions, a counted_at from before the count was opened is
+     * replaced with the opening time. */
     if (given_ms != 0 && given_ms <= now_ms && !keeps_time) {
         submit->counted_ms = larger(given_ms, opened_ms);
     }

@@ -1,9 +1,10 @@
 /*
  * legacy_count.c - SubmitCount for a count that was opened before ledger version 4.
  *
- * Unlike in newer counts, a line is not adjusted for changes that are reported afterwards. A line's
- * expected quantity is the on_hand that was booked when it was counted, and ignores movements that
- * are booked late. A line that adds up several shelves keeps the time of the first submission.
+ * Unlike in newer counts, a line is not adjusted for changes that are reported afterwards. Its
+ * expected quantity is the on_hand that the ledger showed at the time of counting, even if an
+ * earlier sale or delivery is reported later. A line that adds up several shelves keeps the time of
+ * the first submission.
  */
 #include <assert.h>
 
@@ -24,7 +25,8 @@ static bool read_first_change(void *context, struct bytes sku, uint32_t warehous
     return false;
 }
 
-/* The search below is charged to the entry's work budget as this many order lines. */
+/* The work that one log entry may do is limited, and is measured in order lines. The search below
+ * counts as this many lines. */
 enum { SEARCH_LINES = 50 };
 
 /* Returns the first log index whose history rows are later than counted_ms. Uses a binary search in
