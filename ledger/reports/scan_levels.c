@@ -18,6 +18,7 @@
 #include <stdlib.h>
 
 #include "commands/admin/warehouse.h"
+#include "commands/lots/level_lots.h"
 #include "commands/stock/signed_stock.h"
 #include "numbers.h"
 #include "queries/history.h"
@@ -47,6 +48,7 @@ struct batch_level {
     uint32_t warehouse;
     uint64_t unselected_before; /* levels of other warehouses since the previous selected level */
     int64_t incoming_due;
+    struct buffer due_lots; /* the lots of incoming_due; used only during read_arrivals */
     struct stock_record stock;
 };
 
@@ -321,7 +323,7 @@ static void read_history(struct level_scan *walk)
 /* ---- the expected arrivals of a batch ---- */
 
 /* Adds an arrival that is expected by scan->due_ms to its level's incoming_due. Such units are all
- * sellable, because a transfer of unsellable units has no expected time. */
+ * unmarked, because a transfer of marked units has no expected time. */
 static bool visit_arrival(void *context, struct bytes key, struct bytes value)
 {
     struct level_scan *walk = context;
@@ -336,10 +338,7 @@ static bool visit_arrival(void *context, struct bytes key, struct bytes value)
     if (!report_scan_check(scan, arrivals_record_decode(value, &units, scan->error))) {
         return false;
     }
-    if (lot.len != 0) { /* the record without a lot includes these units */
-        return report_scan_step(scan);
-    }
-    struct bytes level_key = bytes_of(key.data, key.len - sizeof expected_ms);
+    struct bytes level_key = bytes_of(key.data, key.len - lot.len - sizeof expected_ms);
     while (walk->at + 1 < walk->count &&
            bytes_compare(ledger_key_bytes(&walk->levels[walk->at].key), level_key) < 0) {
         walk->at++;
@@ -347,9 +346,28 @@ static bool visit_arrival(void *context, struct bytes key, struct bytes value)
     struct batch_level *level = &walk->levels[walk->at];
     if (expected_ms != 0 && expected_ms <= scan->due_ms &&
         bytes_equal(ledger_key_bytes(&level->key), level_key)) {
-        report_add(&level->incoming_due, units);
+        if (lot.len == 0) {
+            report_add(&level->incoming_due, units);
+        } else { /* the record without a lot includes these units */
+            lot_units_write(&level->due_lots, &(struct lot_units){.lot = lot, .quantity = units});
+        }
     }
     return report_scan_step(scan);
+}
+
+/* Takes the lots that will be blocked or short-dated at scan->due_ms out of incoming_due. */
+static void subtract_unsellable_lots(struct report_scan *scan, struct batch_level *level)
+{
+    struct lot_units item;
+    for (struct reader in = reader_of(buffer_bytes(&level->due_lots));
+         !scan->failed && lot_units_next(&in, &item);) {
+        struct lot_record lot;
+        (void)ledger_read_lot(scan->ledger, level->sku, item.lot, &lot);
+        report_scan_check(scan, ledger_take_error(scan->ledger, scan->error));
+        if (lot_state_at(&lot, &level->stock, scan->due_ms) != LOT_AVAILABLE) {
+            level->incoming_due -= item.quantity;
+        }
+    }
 }
 
 static void read_arrivals(struct level_scan *walk)
@@ -364,6 +382,10 @@ static void read_arrivals(struct level_scan *walk)
     report_scan_check(scan,
                       store->ops->scan(store->store, LEDGER_KIND_ARRIVALS, ledger_key_bytes(&from),
                                        ledger_key_bytes(&to), visit_arrival, walk, scan->error));
+    for (uint32_t i = 0; i < walk->count; i++) {
+        subtract_unsellable_lots(scan, &walk->levels[i]);
+        buffer_free(&walk->levels[i].due_lots);
+    }
 }
 
 /* ---- batches ---- */
@@ -412,6 +434,7 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
     }
     level->unselected_before = walk->unselected;
     level->incoming_due = 0;
+    level->due_lots = (struct buffer){0};
     walk->unselected = 0;
     /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;

@@ -127,6 +127,17 @@ class Reports(ClusterCase):
         self.assertIn("ignores 500 incoming units", table)
         self.assertIn("Too little history for 1 stock level", table)
 
+    def test_reorder_ignores_recalled_lots_in_transit(self):
+        self.batch(
+            "stock set recall-a 7 --lot GOOD=2 --lot BAD=4",
+            "transfer ship recall recall-a=7 --to 2 --expected 2d",
+            "stock policy recall-a --warehouse 2 --backorder-limit 20",
+            "order reserve recall recall-a=20@2 --allow-backorder --confirm",
+            "lot block recall-a BAD --reason RECALL",
+        )
+        [row] = self.rows("reorder", "--sku-prefix", "recall-", "--warehouse", "2")
+        self.assertEqual((row["order_quantity"], row["incoming_due"]), (17, 3))
+
     def test_by_occurred(self):
         mine = "--sku-prefix", "by-", "--since", "7d", "--totals"
         self.batch("stock set by-a 9", "order sell by-old by-a=2 --occurred-at 8d", "order sell by-new by-a=1")
