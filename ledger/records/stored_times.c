@@ -309,6 +309,7 @@ void stored_adjustment_encode(const struct time_record *times, struct buffer *ou
 static void convert_imported(const struct time_record *times, conversion convert,
                              struct imported_level *record)
 {
+    record->as_of_ms = convert(times, record->as_of_ms);
     convert_observed(times, convert, &record->before);
     convert_observed(times, convert, &record->replaced.before);
 }

@@ -116,7 +116,15 @@ bool imports_has_row(const struct model *model, const struct ledger_command *com
 {
     const struct imported *level = imports_find_level(model, imports_tag(command), command->sku,
                                                       ledger_warehouse(command->warehouse));
-    return level != NULL && level->did.as_of_ms == model->sent->as_of_ms &&
+    int64_t rewound_ms = model->sent->as_of_ms;
+    if (model->rewinds.count != 0) { /* the row may precede the last rewind */
+        const struct leap last = model->rewinds.items[model->rewinds.count - 1];
+        if (rewound_ms >= last.kept_before_ms) {
+            rewound_ms = greater(rewound_ms - (last.to_ms - last.from_ms), last.from_ms);
+        }
+    }
+    return level != NULL &&
+           (level->did.as_of_ms == model->sent->as_of_ms || level->did.as_of_ms == rewound_ms) &&
            level->did.quantity == command->quantity;
 }
 

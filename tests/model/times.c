@@ -281,6 +281,7 @@ static void fix_stocks(struct model *model, const struct leap *rewind)
         fix_stock(rewind, &model->requests.items[i].reply.stock);
     }
     for (uint32_t i = 0; i < model->imported.count; i++) {
+        fix(rewind, &model->imported.items[i].did.as_of_ms);
         fix_observed(rewind, &model->imported.items[i].did.before);
         fix_observed(rewind, &model->imported.items[i].did.replaced.before);
     }

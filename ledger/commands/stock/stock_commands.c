@@ -98,7 +98,14 @@ static bool is_below_reserved(const struct stock_command *set)
 
 static bool is_known_feed_row(const struct stock_command *set)
 {
-    return set->imported.record.as_of_ms == ledger_as_sent(set->ledger, set->command)->as_of_ms &&
+    const struct time_record *times = &set->ledger->times;
+    int64_t recorded_ms = set->imported.record.as_of_ms;
+    int64_t sent_ms = ledger_as_sent(set->ledger, set->command)->as_of_ms;
+    /* A rewind between a row and its retry has moved the recorded time. */
+    bool is_rewound =
+        times->rewind_count != 0 &&
+        recorded_ms == time_after_rewind(&times->rewinds[times->rewind_count - 1], sent_ms);
+    return (recorded_ms == sent_ms || is_rewound) &&
            set->imported.record.quantity == set->command->quantity;
 }
 
