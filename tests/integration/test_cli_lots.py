@@ -93,7 +93,7 @@ class Lots(CommandCase):
         self.do("lot list --all", "A L1 2045-03-31\nA L2 2045-04-30")
 
     def test_a_trace_says_what_it_omits(self):
-        self.assertNotIn("warning", self.do("lot trace A L1", "without a lot are not traced"))
+        self.assertNotIn("warning", self.do("lot trace A L1", "without a lot are not traced", "not listed here"))
         self.do("stock set X 0 --as-of 3h")
         self.do("order sell o X=5 --force --occurred-at 1h")
         self.do("stock adjust X +10 --lot A --reason X --occurred-at 2h")

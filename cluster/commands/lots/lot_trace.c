@@ -9,7 +9,6 @@
 static hf_v1_trace_lot_request trace = {.size = sizeof trace, .page_size = LIMIT_PAGE_ROWS};
 /* Reasons why the trace may be incomplete. */
 static int64_t purged_until_ms;
-static bool has_assumed_rows;
 
 static hf_verdict fetch_rows(struct cli *cli, const char *token, void *page)
 {
@@ -34,7 +33,6 @@ static void tabulate_row(struct table *table, const hf_v1_history_row *row,
         snprintf(route, sizeof route, "%s warehouse %u",
                  row->op == HF_OP_TRANSFER_OUT ? "to" : "from", (unsigned)row->other_warehouse);
     }
-    has_assumed_rows = has_assumed_rows || units->assumed;
     table_text(table, readable_local_time(row->time_ms, time));
     table_text(table,
                row->occurred_at_ms != 0 ? readable_local_time(row->occurred_at_ms, time) : "");
@@ -105,15 +103,13 @@ static void run_trace(struct cli *cli)
     char time[READABLE_BYTES];
     listing_print(cli, &(struct listing){fetch_rows, headings, print_row, report_not_found});
     stdout_flush();
-    if (has_assumed_rows) {
-        cli_note(cli, "some movements named no lot, so the ledger assumed one. Orders that are not "
-                      "listed here may have got this lot too");
-    }
     if (purged_until_ms != 0) {
         cli_note(cli, "changes up to %s may be missing, because they were purged",
                  readable_time(purged_until_ms, time));
     }
     if (cli->exit_code == EXIT_CODE_DONE) {
+        cli_note(cli, "if an order named no lot, the ledger assumed one. Such an order may have "
+                      "got this lot even if it is not listed here");
         cli_note(cli,
                  "units that moved without a lot are not traced; to see all movements, run: "
                  "holdfast stock history %s",

@@ -233,7 +233,8 @@ const struct subcommand stock_promise_subcommand = {
                "and in total. Exits with status 1 if a SKU is not found.",
     .details = "PROMISABLE is the units available now, plus transfers and deliveries due by "
                "that time, minus backorders (PROMISED). Overdue and undated arrivals are shown "
-               "but not counted. Nothing is reserved.",
+               "but not counted. Lots that are recalled, or will be expired or short-dated by "
+               "then, are left out, both on hand and in transit. Nothing is reserved.",
     .examples = "holdfast stock promise apple --by tomorrow\n",
     .options = OPTIONS(FUTURE_OPTION("by", &by_ms,
                                      "Time by which the units are needed, " MOMENT_FUTURE_HELP

@@ -77,6 +77,10 @@ static const struct fixture_case cases[] = {
      "sum A by=6d => 7/0 available=3 promise=3 ...\n"
      "sum A by=7d => 7/0 available=3 promise=2 ...\n"
      "sum A by=20d => 7/0 available=3 promise=0 ...\n"},
+    {"a hold whose pinned lot expires by the promised date needs another lot",
+     "set A 15 lot=OLD:5:10d lot=NEW:10:30d => OK ...\n"
+     "reserve o A=3 lot=OLD => OK ...\n"
+     "sum A by=20d => 15/3 available=12 promise=7 ...\n"},
     {"units in transit are promised by the state of their lots at the destination",
      "set A 15 lot=OLD:1:10d lot=NEW:2:20d lot=BAD:4 => OK ...\n"
      "ship t A=15 to=2 expected=2d => OK ...\n"
