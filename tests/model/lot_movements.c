@@ -90,14 +90,19 @@ static int64_t change_of_added_units(struct model *model, const struct booking *
     }
     if (is_net) {
         int64_t marks = -later.damaged - later.inspection;
+        int64_t marks_before = marks;
+        const struct balance unmoved = balance_of(&now);
         for (int i = 0; i < MARKS; i++) {
+            marks_before += unmoved.marks[i] - greater(unmoved.observed.marks[i].assumed, 0);
             marks += balance->marks[i] - greater(balance->observed.marks[i].assumed, 0);
         }
+        int64_t overlap = now.observed.overlap_units -
+                          lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks_before);
         FOR_EACH_LOT (change, booking->by.lots) {
             lots_on(&shelf, change.lot)->balance = moved_balance(&shelf, booking, outcome, change);
         }
-        balance->observed.overlap_units =
-            lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks);
+        overlap += lots_overlap(&shelf, stock_basis_ms(&now), later.lots, marks);
+        balance->observed.overlap_units = between(0, overlap, LIMIT_QUANTITY);
         units -= balance->observed.overlap_units - now.observed.overlap_units;
     }
     lots_free(&shelf);

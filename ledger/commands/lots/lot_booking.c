@@ -133,25 +133,31 @@ static int64_t change_omitted_units(struct stock_observed *observed, int64_t cha
     return larger(observed->unnamed_units, observed->omitted_units) - before;
 }
 
-/* Returns overlap_units as it would be if the movement had been reported before the net figure. */
-static int64_t overlap_after(struct ledger *ledger, const struct posting *posting,
-                             const struct movement_plan *plan, const struct signed_stock *moved,
-                             struct later_movements *later)
+/* Returns how overlap_units would differ if the movement had been reported before the net figure.
+ * The stored value cannot be recomputed, because the dates of the lots may have changed since, and
+ * the history may be unavailable. */
+static int64_t change_of_overlap(struct ledger *ledger, const struct posting *posting,
+                                 const struct movement_plan *plan, const struct signed_stock *moved,
+                                 struct later_movements *later)
 {
     const struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
-    struct unsellable_units sum = {.unknown_marks = -later->marked};
+    const struct signed_stock unmoved = signed_stock_of(&posting->stock->record);
+    struct unsellable_units without = {.unknown_marks = -later->marked};
+    struct unsellable_units with = without;
     struct lot_list changes;
     lot_list_decode(&changes, posting->lots);
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
-        sum.unknown_marks += signed_stock_reported_mark(moved, i);
+        without.unknown_marks += signed_stock_reported_mark(&unmoved, i);
+        with.unknown_marks += signed_stock_reported_mark(moved, i);
     }
     for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         const struct lot_units *change = lot_list_find(&changes, lot->balance.lot);
         const struct lot_balance after =
             change != NULL ? balance_after(ledger, posting, lot, change, plan) : lot->balance;
-        unsellable_add_lot(&sum, later, &after, is_left_out(lots, lot, plan));
+        unsellable_add_lot(&without, later, &lot->balance, is_left_out(lots, lot, plan));
+        unsellable_add_lot(&with, later, &after, is_left_out(lots, lot, plan));
     }
-    return unsellable_overlap(sum);
+    return unsellable_overlap(with) - unsellable_overlap(without);
 }
 
 /* Returns how the movement changes the units that the ledger has added to the observed figure. */
@@ -170,7 +176,9 @@ static int64_t revise_added_units(struct ledger *ledger, const struct posting *p
         return change_omitted_units(observed, change);
     }
     change += observed->overlap_units;
-    observed->overlap_units = overlap_after(ledger, posting, plan, moved, &later);
+    observed->overlap_units =
+        clamp(observed->overlap_units + change_of_overlap(ledger, posting, plan, moved, &later), 0,
+              LIMIT_QUANTITY);
     return change - observed->overlap_units;
 }
 
@@ -292,6 +300,10 @@ static void flag_guessed_marks(struct ledger *ledger, const struct posting *post
 static void note_surprises(struct ledger *ledger, const struct posting *posting,
                            const struct level_lot *lot, const struct lot_balance *after)
 {
+    if (after->quantity < lot->balance.quantity &&
+        after->unsettled_marks > larger(lot->balance.unsettled_marks, 0)) {
+        ledger_note_lots(ledger, LOT_NOTE_MARKS_REMAIN);
+    }
     if (after->deficit > lot->balance.deficit) {
         ledger_note_lots(ledger, LOT_NOTE_DEFICIT);
     }

@@ -175,9 +175,9 @@ static void check_pins(struct picking *picking, const struct level_lot *lot,
         ledger_refuse(picking->ledger,
                       (struct ledger_failed_line){level.sku, level.warehouse, item->quantity,
                                                   allowed, LEDGER_INSUFFICIENT_STOCK},
-                      LOT_FORMAT " has only %" PRId64
-                                 " units that no other order has pinned; name another lot",
-                      LOT_ARGUMENTS(level.sku, item->lot), allowed);
+                      LOT_FORMAT " has only %" PRId64 " units %s; name another lot",
+                      LOT_ARGUMENTS(level.sku, item->lot), allowed,
+                      others > 0 ? "that no other order has pinned" : "left for this order's pin");
     }
 }
 

@@ -230,6 +230,9 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
     static const char *const messages[] = {
         [LOT_NOTE_BLOCKED_RECEIPT] = "some units cannot be sold, because their lot is recalled, "
                                      "expired or past its minimum shelf life",
+        [LOT_NOTE_MARKS_REMAIN] =
+            "units that were marked as damaged or in inspection left their lot, but the stock "
+            "level still counts the marks; if those units are gone, mark as many as sellable",
         [LOT_NOTE_DEFICIT] =
             "more units left a lot than it had; check its name, or count the stock level by lot",
         [LOT_NOTE_BLOCKED_SALE] = "the sale took a lot that is recalled, expired or past its "

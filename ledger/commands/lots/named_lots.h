@@ -51,6 +51,7 @@ void ledger_report_lots(struct ledger *ledger, struct stock_key level, struct by
 /* The messages of successful commands, from the least to the most important. */
 enum lot_note {
     LOT_NOTE_BLOCKED_RECEIPT,
+    LOT_NOTE_MARKS_REMAIN,
     LOT_NOTE_DEFICIT,
     LOT_NOTE_BLOCKED_SALE,
     LOT_NOTE_KEPT,

@@ -204,6 +204,37 @@ static const struct fixture_case cases[] = {
               "set A 11 import=i => OK ...\n"
               "mark A 2 as=damaged occurred=-1h => OK ...\n"
               "undo i => OK restored=0 skipped=1 | A ...\n"},
+    {"a corrected date does not let a late sale add the overlap",
+     TWO_LOTS "wait 11d\n"
+              "set A 5 net-unsellable damaged=2 => OK 10/0 ...\n"
+              "lot A OLD expires=30d => OK existed\n"
+              "sell o A=1 lot=NEW occurred=-1h => OK ...\n"
+              "stock A => 10/0 ...\n"},
+    {"late sales that were withheld from an omitted lot add no units when they are returned",
+     OMITTED "settings largest_adjustment=1 larger_adjustments_wait=1 => OK\n"
+             "sell o A=5 lot=OLD occurred=-1h force till => OK ...\n"
+             "sell p A=4 lot=OLD occurred=-1h force till => OK ...\n"
+             "return o occurred=-30m till => OK ...\n"
+             "return p occurred=-30m till => OK ...\n"
+             "stock A => 12/0 ...\n"},
+    {"an import cannot set the policies for lots, which an undo would not restore",
+     TWO_LOTS "policy A shelf-life=1d import=i => MALFORMED_COMMAND\n"
+              "policy A window=0s import=i => MALFORMED_COMMAND\n"
+              "policy A lots-required=0 import=i => MALFORMED_COMMAND\n"},
+    {"after a rewind, a feed row is still recognized, and a newer observation supersedes it",
+     TWO_LOTS "wait 2h\n"
+              "credit 2h\n"
+              "tick\n"
+              "wait 1h\n"
+              "set A 10 as-of=0s import=i => OK ...\n"
+              "rewind 2h\n"
+              "tick\n"
+              "wait 1m\n"
+              "set A 12 => OK ...\n"
+              "wait 119m\n"
+              "set A 10 as-of=0s import=i => OK ...\n"
+              "stock A => 12/0 ...\n"
+              "undo i => OK restored=0 skipped=0\n"},
     {"a net figure may be dated within the last two recalls, but not within an older one",
      TWO_LOTS "block A OLD => OK existed\n"
               "wait 2h\n"
@@ -300,9 +331,46 @@ static void an_omitted_lot_is_the_same_in_any_order_of_reports(void **state)
     }
 }
 
+static void a_late_sale_keeps_the_overlap_if_the_history_is_too_long(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    fixture_open(&fixture);
+    fixture_run(&fixture, TWO_LOTS "block A OLD => OK existed\n"
+                                   "set A 5 net-unsellable damaged=2 => OK 10/0 ...\n"
+                                   "wait 1m\n"
+                                   "mark A 2 from=damaged discard lot=OLD => OK 8/0 ...\n");
+    for (int rows = 0; rows < LIMIT_DATED_ROWS; rows += 2) {
+        fixture_run(&fixture, "adjust A +1 lot=NEW => OK ...\n"
+                              "adjust A -1 lot=NEW => OK ...\n");
+    }
+    fixture_run(&fixture, "sell o A=1 lot=NEW occurred=-1h => OK ...\n"
+                          "stock A => 8/0 ...\n");
+    fixture_close(&fixture);
+}
+
+static void replies_explain_the_marks_and_pins_that_a_forced_sale_leaves(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    fixture_open(&fixture);
+    fixture_run(&fixture, TWO_LOTS "mark A 2 as=damaged lot=OLD => OK ...\n"
+                                   "reserve pinned A=1 lot=OLD => OK ...\n");
+    struct ledger_result result;
+    fixture_take(&fixture, "sell o A=5 lot=OLD force", &result);
+    assert_non_null(strstr(fixture.message, "still counts the marks"));
+    fixture_take(&fixture, "deduct pinned", &result);
+    assert_non_null(strstr(fixture.message, "0 units left for this order's pin"));
+    fixture_run(&fixture, "mark A 2 from=damaged as=sellable => OK ...\n"
+                          "sum A => 5/1 available=4 ...\n");
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
     const struct CMUnitTest others[] = {
+        cmocka_unit_test(a_late_sale_keeps_the_overlap_if_the_history_is_too_long),
+        cmocka_unit_test(replies_explain_the_marks_and_pins_that_a_forced_sale_leaves),
         cmocka_unit_test(an_omitted_lot_is_the_same_in_any_order_of_reports),
     };
     return fixture_run_cases("ledger/lot_counts", cases, sizeof cases / sizeof *cases, others,
