@@ -90,7 +90,7 @@ static inline void report_scan_limit(struct report_scan *scan, uint32_t count, c
  * was cancelled. */
 static inline bool report_scan_step(struct report_scan *scan)
 {
-    enum { RECORDS_BETWEEN_YIELDS = 4096 };
+    enum { RECORDS_BETWEEN_YIELDS = 512 };
     scan->records++;
     if (scan->records % RECORDS_BETWEEN_YIELDS != 0 || scan->yield_hook == NULL) {
         return true;

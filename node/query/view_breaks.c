@@ -1,7 +1,7 @@
 /*
  * view_breaks.c - pauses a slow read after each slice of work, in proportion to the CPU time that
  * the rest of the node uses. On an idle node, the read runs at full speed. On a busy node, it
- * sleeps for as long as the slice took, and so uses at most half of one CPU.
+ * sleeps three times as long as the slice took, and so uses at most a quarter of one CPU.
  */
 #include "view_breaks.h"
 
@@ -10,7 +10,8 @@
 enum {
     MIN_PAUSE_NS = 200000, /* a shorter pause is not worth a context switch */
     MAX_PAUSE_NS = 100000000,
-    /* The pauses reach their full length when the other threads use a quarter of one CPU. */
+    MAX_PAUSE_SLICES = 3, /* the longest pause, as a multiple of the slice's duration */
+    /* The pauses reach their full length when the other threads use three eighths of one CPU. */
     PAUSE_FACTOR = 2,
 };
 
@@ -29,7 +30,8 @@ static int64_t other_threads_cpu_ns(void)
 
 int64_t view_breaks_pause_ns(int64_t worked_ns, int64_t others_ns)
 {
-    int64_t longest_ns = worked_ns < MAX_PAUSE_NS ? worked_ns : MAX_PAUSE_NS;
+    int64_t longest_ns =
+        MAX_PAUSE_SLICES * worked_ns < MAX_PAUSE_NS ? MAX_PAUSE_SLICES * worked_ns : MAX_PAUSE_NS;
     int64_t pause_ns =
         PAUSE_FACTOR * others_ns < longest_ns ? PAUSE_FACTOR * others_ns : longest_ns;
     return pause_ns >= MIN_PAUSE_NS ? pause_ns : 0;

@@ -17,7 +17,7 @@ static void pauses_follow_the_load(void **state)
     assert_int_equal(view_breaks_pause_ns(4 * MS, -1000), 0); /* the two clocks are read in turn */
     assert_int_equal(view_breaks_pause_ns(4 * MS, MS / 20), 0);
     assert_int_equal(view_breaks_pause_ns(4 * MS, MS), 2 * MS);
-    assert_int_equal(view_breaks_pause_ns(4 * MS, 16 * MS), 4 * MS);
+    assert_int_equal(view_breaks_pause_ns(4 * MS, 16 * MS), 12 * MS);
     assert_int_equal(view_breaks_pause_ns(900 * MS, 900 * MS), 100 * MS);
 }
 
