@@ -31,7 +31,8 @@
     X(lots_booked_ms, 0, LIMIT_TIME_MS)                                                            \
     X(debt_lead_ms, 0, LIMIT_TIME_MS)                                                              \
     X(unnamed_units, 0, LIMIT_QUANTITY)                                                            \
-    X(omitted_units, 0, LIMIT_QUANTITY) X(overlap_units, 0, LIMIT_QUANTITY)
+    X(omitted_units, 0, LIMIT_QUANTITY)                                                            \
+    X(overlap_units, 0, LIMIT_QUANTITY) X(min_shelf_life_ms, 0, LIMIT_SHELF_LIFE_MS)
 #define OBSERVED_MARK_NUMBERS(name, X)                                                             \
     X(marks[STOCK_MARK_##name].hidden, -LIMIT_QUANTITY, LIMIT_QUANTITY)                            \
     X(marks[STOCK_MARK_##name].assumed, -LIMIT_QUANTITY, LIMIT_QUANTITY)                           \

@@ -88,9 +88,9 @@ static bool stock_memory_equal(const struct stock_record *a, const struct stock_
                 SAME(observed.lots_ms) && SAME(observed.lots_booked_ms) &&
                 SAME(observed.lots_counted_ms) && SAME(observed.lossy_lot_observations) &&
                 SAME(observed.unnamed_units) && SAME(observed.omitted_units) &&
-                SAME(observed.overlap_units) && SAME(allowance.observed) && SAME(allowance.used) &&
-                SAME(allowance.unexplained) && SAME(allowance.unexplained_ms) &&
-                SAME(allowance.unexplained_since_ms);
+                SAME(observed.overlap_units) && SAME(observed.min_shelf_life_ms) &&
+                SAME(allowance.observed) && SAME(allowance.used) && SAME(allowance.unexplained) &&
+                SAME(allowance.unexplained_ms) && SAME(allowance.unexplained_since_ms);
     for (int i = 0; same && i < MARKS; i++) {
         same = SAME(observed.marks[i].hidden) && SAME(observed.marks[i].assumed) &&
                SAME(observed.marks[i].stated_ms);

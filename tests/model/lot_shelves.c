@@ -30,7 +30,9 @@ bool lots_was_blocked_at(const struct shelf *shelf, const struct lot *lot, int64
 {
     bool had_begun = lot->record.recalled_ms != 0 && lot->record.recalled_ms <= time_ms;
     bool had_ended = lot->record.unblocked_ms != 0 && lot->record.unblocked_ms <= time_ms;
-    return is_too_old(shelf, lot, time_ms) || (had_begun && !had_ended) ||
+    int64_t policy_change_ms =
+        shelf->stock.min_shelf_life_ms - stock_past_shelf_life_ms(&shelf->stock, time_ms);
+    return is_too_old(shelf, lot, time_ms - policy_change_ms) || (had_begun && !had_ended) ||
            (lot->record.earlier_recalled_ms <= time_ms &&
             time_ms < lot->record.earlier_unblocked_ms);
 }

@@ -172,7 +172,7 @@ static struct plan make_plan(struct model *model, const struct ledger_command *c
 
 static struct stock_observed observed_after(const struct sighting *sighting,
                                             const struct plan *plan, bool is_unchanged_feed_row,
-                                            int64_t previous_basis_ms)
+                                            const struct stock_record *before)
 {
     struct stock_observed observed = plan->balance.observed;
     bool overrules_lots = sighting->lot_changes.len != 0 && sighting->time_ms < observed.lots_ms;
@@ -181,13 +181,16 @@ static struct stock_observed observed_after(const struct sighting *sighting,
         observed.debt_lead_ms += plan->signed_change > greater(sighting->found, 0);
         if (observed.debt_lead_ms != 0) {
             observed.debt_lead_ms =
-                greater(observed.debt_lead_ms + previous_basis_ms - sighting->time_ms, 0);
+                greater(observed.debt_lead_ms + stock_basis_ms(before) - sighting->time_ms, 0);
         }
         observed.basis_ms = sighting->time_ms;
         observed.net_of = sighting->net_of;
         observed.unnamed_units = sighting->unnamed_units;
         observed.omitted_units = sighting->omitted_units;
         observed.overlap_units = sighting->overlap_units;
+        observed.min_shelf_life_ms = (sighting->net_of & NET_OF_UNSELLABLE) != 0
+                                         ? stock_past_shelf_life_ms(before, sighting->time_ms)
+                                         : 0;
         observed.orders_until_ms = sighting->orders_until_ms;
     }
     observed.time_ms = is_unchanged_feed_row ? observed.time_ms : sighting->time_ms;
@@ -219,7 +222,7 @@ static void book(struct model *model, const struct ledger_command *command, stru
     bool has_row = stock == NULL || balance_has_row(plan->change);
     bool is_unchanged_feed_row = sighting->is_feed && stock != NULL && !plan->changes;
     int64_t previous_ms = stock != NULL ? stock_observed_ms(&now) : 0;
-    now.observed = observed_after(sighting, plan, is_unchanged_feed_row, stock_basis_ms(&now));
+    now.observed = observed_after(sighting, plan, is_unchanged_feed_row, &now);
     now.allowance.observed = within_limit(greater(sighting->found, 0));
     if (stock != NULL && plan->signed_change != 0) {
         now.allowance.unexplained = within_limit(

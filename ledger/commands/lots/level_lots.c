@@ -312,8 +312,9 @@ void level_lots_set_totals(const struct level_lots *lots, int64_t time_ms,
 bool lot_was_blocked_at(const struct level_lots *lots, const struct level_lot *lot, int64_t time_ms)
 {
     const struct lot_record *record = &lot->record;
+    int64_t shelf_life_ms = stock_past_shelf_life_ms(&lots->level->record, time_ms);
     return was_recalled(record, time_ms, time_ms) ||
-           lot_shipping_ends_ms(record, &lots->level->record) <= time_ms;
+           (record->expires_ms != 0 && record->expires_ms - shelf_life_ms <= time_ms);
 }
 
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms)

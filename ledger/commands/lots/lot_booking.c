@@ -162,15 +162,16 @@ static int64_t change_of_overlap(struct ledger *ledger, const struct posting *po
 
 /* Returns how the movement changes the units that the ledger has added to the observed figure. */
 static int64_t revise_added_units(struct ledger *ledger, const struct posting *posting,
-                                  const struct movement_plan *plan, struct signed_stock *moved)
+                                  struct movement_plan *plan, struct signed_stock *moved)
 {
     struct stock_observed *observed = &moved->observed;
     struct later_movements later;
     /* Unavailable history must not cause a refusal. In that case `later` is empty, so the current
      * balances are used. */
-    (void)ledger_load_later_movements(ledger, ledger_load_lots(ledger, posting->stock),
-                                      stock_basis_ms(&posting->stock->record), (struct row_link){0},
-                                      &later);
+    plan->lacks_history =
+        ledger_load_later_movements(ledger, ledger_load_lots(ledger, posting->stock),
+                                    stock_basis_ms(&posting->stock->record), (struct row_link){0},
+                                    &later) != NULL;
     int64_t change = change_of_left_out_units(ledger, posting, plan, &later);
     if ((observed->net_of & NET_OF_UNSELLABLE) == 0) {
         return change_omitted_units(observed, change);
@@ -359,6 +360,9 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         note_surprises(ledger, posting, lot, &after);
         lot->balance = after;
         lot->is_balance_changed = true;
+    }
+    if (plan->lacks_history) {
+        ledger_note_lots(ledger, LOT_NOTE_NO_HISTORY);
     }
     flag_guessed_marks(ledger, posting, &plan->movement);
     if (are_marks_observed(&posting->stock->record, plan)) {

@@ -246,6 +246,9 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
         [LOT_NOTE_OMITTED] =
             "the units without a lot were read as including the omitted blocked lots; to be exact, "
             "list those lots, with 0 units if they are gone, or count the stock level by lot",
+        [LOT_NOTE_NO_HISTORY] =
+            "the movement precedes a feed that left out blocked lots, and the history since is "
+            "purged or too long, so on_hand may be inexact; count the stock level by lot",
     };
     bool replaces = ledger->result->message == NULL;
     for (size_t i = 0; i < (size_t)note; i++) {

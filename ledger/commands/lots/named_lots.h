@@ -58,6 +58,7 @@ enum lot_note {
     LOT_NOTE_UNCHANGED,
     LOT_NOTE_REPLACED,
     LOT_NOTE_OMITTED,
+    LOT_NOTE_NO_HISTORY,
 };
 /* Sets the result's message, unless it has one that is more important or not about lots. */
 void ledger_note_lots(struct ledger *ledger, enum lot_note note);

@@ -75,6 +75,8 @@ struct movement_plan {
      * observation that listed no lots has corrected only the total, and the movement shows which
      * lots the difference belongs to. */
     int64_t reassignable;
+    /* The history since the observation is purged or too long, so the result may be inexact. */
+    bool lacks_history;
 };
 
 /* Computes the result of the posting, which occurred at its occurred_ms or else at the command's

@@ -12,6 +12,7 @@
 #include "commands/stock/adjustments.h"
 #include "commands/stock/departure.h"
 #include "commands/stock/limits.h"
+#include "ledger/lot.h"
 #include "records/stock_parts.h"
 
 bool ledger_has_future_time(const struct ledger *ledger, const struct ledger_command *command,
@@ -86,6 +87,9 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
         observed.unnamed_units = observation->unnamed_units;
         observed.omitted_units = observation->omitted_units;
         observed.overlap_units = observation->overlap_units;
+        observed.min_shelf_life_ms = (observation->net_of & NET_OF_UNSELLABLE) != 0
+                                         ? stock_past_shelf_life_ms(stock, time_ms)
+                                         : 0;
         observed.orders_until_ms = observation->orders_until_ms;
         observed.shortfall = correction - observation->difference;
         bool has_time = observed.shortfall != 0 && !ledger_has(ledger, FEATURE_SIGNED_STOCK);

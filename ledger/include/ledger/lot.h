@@ -55,6 +55,16 @@ static inline int64_t lot_shipping_ends_ms(const struct lot_record *lot,
     return lot->expires_ms != 0 ? lot->expires_ms - stock->min_shelf_life_ms : INT64_MAX;
 }
 
+/* Returns the minimum shelf life for a past time. Up to the time of a figure that is net of
+ * unsellable units, a later change of the policy does not apply. Otherwise, a late movement would
+ * disagree with the figure about which lots it left out. */
+static inline int64_t stock_past_shelf_life_ms(const struct stock_record *stock, int64_t time_ms)
+{
+    return (stock->observed.net_of & NET_OF_UNSELLABLE) != 0 && time_ms <= stock_basis_ms(stock)
+               ? stock->observed.min_shelf_life_ms
+               : stock->min_shelf_life_ms;
+}
+
 enum lot_state {
     LOT_AVAILABLE,
     LOT_SHORT_DATED, /* it can be shipped, but is not available for new holds */

@@ -135,6 +135,8 @@ struct stock_observed {
      * marked units and those of blocked lots. A marked unit whose lot is unknown may be in both
      * groups. This is the number of such units, which were added only once. */
     int64_t overlap_units;
+    /* For such a figure: the minimum shelf life that decided which lots were blocked. */
+    int64_t min_shelf_life_ms;
 };
 
 /* The data for limiting a stock level's unmatched units, which are units that moved without a

@@ -204,6 +204,17 @@ static const struct fixture_case cases[] = {
               "set A 11 import=i => OK ...\n"
               "mark A 2 as=damaged occurred=-1h => OK ...\n"
               "undo i => OK restored=0 skipped=1 | A ...\n"},
+    {"a lower minimum shelf life does not change which lots a net figure left out",
+     TWO_LOTS "policy A shelf-life=15d => OK ...\n"
+              "set A 5 net-unsellable => OK 10/0 ...\n"
+              "policy A shelf-life=0s => OK ...\n"
+              "sell o A=2 lot=OLD occurred=-1h force => OK ...\n"
+              "stock A => 8/0 ...\n"},
+    {"a higher minimum shelf life does not change which lots a net figure included",
+     TWO_LOTS "set A 8 net-unsellable => OK 8/0 ...\n"
+              "policy A shelf-life=15d => OK ...\n"
+              "sell o A=2 lot=OLD occurred=-1h force => OK ...\n"
+              "stock A => 8/0 ...\n"},
     {"a corrected date does not let a late sale add the overlap",
      TWO_LOTS "wait 11d\n"
               "set A 5 net-unsellable damaged=2 => OK 10/0 ...\n"
@@ -344,8 +355,11 @@ static void a_late_sale_keeps_the_overlap_if_the_history_is_too_long(void **stat
         fixture_run(&fixture, "adjust A +1 lot=NEW => OK ...\n"
                               "adjust A -1 lot=NEW => OK ...\n");
     }
-    fixture_run(&fixture, "sell o A=1 lot=NEW occurred=-1h => OK ...\n"
-                          "stock A => 8/0 ...\n");
+    struct ledger_result result;
+    fixture_take(&fixture, "sell o A=1 lot=NEW occurred=-1h", &result);
+    assert_int_equal(result.verdict, LEDGER_OK);
+    assert_non_null(strstr(fixture.message, "may be inexact"));
+    fixture_run(&fixture, "stock A => 8/0 ...\n");
     fixture_close(&fixture);
 }
 
