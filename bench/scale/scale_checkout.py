@@ -3,6 +3,7 @@
 import argparse
 import concurrent.futures
 import json
+import sys
 
 from peer import SKUS, Checkout
 from postgresql import PostgreSQL
@@ -42,6 +43,11 @@ def run_half(nodes: Nodes, skus: int) -> Figures:
     }
 
 
+def show_progress(run: str, figures: Figures) -> None:
+    """Prints a run's figures as soon as they are known, because a round can take more than an hour."""
+    print(f"{run}: " + ", ".join(f"{name} {value:.1f}" for name, value in figures.items()), file=sys.stderr)
+
+
 def sustain(options: argparse.Namespace, skus: int, storage: str) -> Figures:
     """Returns the figures of the last half, on a new cluster."""
     with workplace(options) as place:
@@ -52,6 +58,7 @@ def sustain(options: argparse.Namespace, skus: int, storage: str) -> Figures:
         keeps_pace = False
         while not keeps_pace and len(halves) < 2 + options.extensions:
             halves.append(run_half(nodes, skus))
+            show_progress(f"{skus:,} SKUs, {storage} storage, half {len(halves)}", halves[-1])
             keeps_pace = 0 < halves[-1]["peak debt MiB"] <= STEADY_GROWTH * halves[-2]["peak debt MiB"]
         history = nodes.run("stock", "history", f"bench-{skus:07}", "-o", "json").splitlines()
         expect("unpurged rows of the import", sum(json.loads(row).get("op") == "SET" for row in history), 0)
@@ -77,6 +84,7 @@ def measure(options: argparse.Namespace) -> Figures:
         peer = PostgreSQL().check_out(place, load)[PostgreSQL.name]
     runs = {"large catalogue": large, "small catalogue": small}
     runs["PostgreSQL"] = {"checkouts/s": peer.per_second, "p99 ms": peer.p99_ms, "CPU us": peer.cpu_us}
+    show_progress("PostgreSQL", runs["PostgreSQL"])
     figures = {
         "ratio: checkout rate / PostgreSQL": large["checkouts/s"] / peer.per_second,
         "ratio: checkout rate / small catalogue": large["checkouts/s"] / small["checkouts/s"],
