@@ -27,8 +27,9 @@
  *
  * The reader uses the total length to skip a command with an unknown kind, field or enum value.
  * Skipping cannot make replicas diverge. A node applies an entry only if it supports the entry's
- * ledger version (ledger_begin_version), so an unknown command must belong to a later version than
- * its entry. A newer release that knows the command also refuses it as malformed, for that reason.
+ * ledger version (ledger_check_entry_version), so an unknown command must belong to a later version
+ * than its entry. A newer release that knows the command also refuses it as malformed, for that
+ * reason.
  *
  * Reading fails with an error if the bytes are truncated, too long, invalid or in a newer format.
  * The commands themselves are validated in command.c.

@@ -399,7 +399,7 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
             index, ledger->clock.last_index);
     }
     if (!ledger_entry_open(&reader, entry, error) ||
-        !ledger_begin_version(ledger, &reader.header, error)) {
+        !ledger_check_entry_version(ledger, &reader.header, error)) {
         return error_wrap(error, "log entry %" PRIu64, index);
     }
     ledger_look_for_shared_ids(ledger);

@@ -22,8 +22,8 @@
 #include "slots.h"
 #include "versions.h"
 
-/* The progress of history purging, stored as the META record "history". */
-struct trimmed_record {
+/* The progress of purging and backfilling the history, stored as the META record "history". */
+struct history_progress {
     struct ledger_position last; /* all rows up to this position are purged */
     int64_t last_ms;
     /* History rows from ledger version 1 are added to the change feed gradually. old_end is the
@@ -164,8 +164,8 @@ struct ledger {
     struct buffer changes;
 
     /* The progress of history purging (trim_history.c). */
-    struct trimmed_record trimmed;
-    struct ledger_key old_from; /* trimmed.old_from points into this */
+    struct history_progress history_progress;
+    struct ledger_key old_from; /* history_progress.old_from points into this */
     /* Maintenance of the history (purging rows, or adding version 1 rows to the change feed) is not
      * needed before history_due_ms. awaits_changes is true if purging is blocked only because the
      * newest change-feed record must be kept. Both may be inexact until the first maintenance after

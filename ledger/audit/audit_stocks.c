@@ -51,19 +51,19 @@ bool audit_changes(struct audit_run *run, struct bytes key, struct bytes value, 
 
 /* ---- meta ---- */
 
-static void read_trimmed_record(struct audit_run *run, struct bytes value)
+static void read_history_progress(struct audit_run *run, struct bytes value)
 {
     struct error why;
-    struct trimmed_record trimmed;
-    if (!trimmed_record_decode(value, &trimmed, &why)) {
+    struct history_progress progress;
+    if (!history_progress_decode(value, &progress, &why)) {
         audit_violation(run, "%s", why.text);
         return;
     }
-    if (trimmed.last.index != 0) {
-        run->purged_until_ms = trimmed.last_ms;
+    if (progress.last.index != 0) {
+        run->purged_until_ms = progress.last_ms;
     }
-    run->old_end = trimmed.old_end;
-    ledger_key_of(&run->old_from, LEDGER_KIND_HISTORY, trimmed.old_from);
+    run->old_end = progress.old_end;
+    ledger_key_of(&run->old_from, LEDGER_KIND_HISTORY, progress.old_from);
 }
 
 /* Checks the time record against the clock record, which sorts earlier and has already been
@@ -118,7 +118,7 @@ bool audit_meta(struct audit_run *run, struct bytes key, struct bytes value, str
             audit_violation(run, "%s", why.text);
         }
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_HISTORY))) {
-        read_trimmed_record(run, value);
+        read_history_progress(run, value);
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_TIME))) {
         check_time_record(run, value);
     } else if (bytes_equal(key, BYTES_LITERAL(LEDGER_META_USERS))) {

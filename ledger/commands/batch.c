@@ -94,7 +94,7 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
 {
     results_clear(&ledger->batch);
     result->verdict = LEDGER_OK;
-    ledger_begin_undo(ledger);
+    ledger_set_savepoint(ledger);
     ledger->is_in_batch = true;
     execute_all(ledger, command, result);
     ledger->is_in_batch = false;
@@ -106,10 +106,10 @@ void ledger_execute_batch(struct ledger *ledger, const struct ledger_command *co
         result->failed_line_count = refused->failed_line_count;
         result->refused = (uint32_t)ledger->batch.count;
         if (!PLANTED(BATCH_NOT_UNDONE)) {
-            ledger_undo(ledger);
+            ledger_roll_back(ledger);
         }
     }
-    ledger_discard_undo(ledger);
+    ledger_release_savepoint(ledger);
 }
 
 /* Returns the result for the command at index `at`. batch_result->refused is the 1-based position

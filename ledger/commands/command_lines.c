@@ -52,13 +52,15 @@ static const char *shortage_message(const struct summed_line *line)
 {
     const struct stock_record *stock = line->stock != NULL ? &line->stock->record : NULL;
     if (stock != NULL && (stock->blocked != 0 || stock->short_dated != 0) &&
-        (!line->meets_quotas || (!line->is_over_cap && line->quantity > stock_free(stock)))) {
+        (!line->is_subject_to_quotas ||
+         (!line->is_over_cap && line->quantity > stock_free(stock)))) {
         return "not enough stock is available: some lots are recalled, expired or close to expiry; "
                "to see them, run: holdfast lot list";
     }
-    return line->meets_quotas ? "not enough stock is available: quotas or a cap limit what this "
-                                "request can take; to see them, run: holdfast quota list"
-                              : NULL;
+    return line->is_subject_to_quotas
+               ? "not enough stock is available: quotas or a cap limit what this "
+                 "request can take; to see them, run: holdfast quota list"
+               : NULL;
 }
 
 enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set *lines,

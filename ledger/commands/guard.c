@@ -27,7 +27,7 @@ void ledger_begin_guard(struct ledger *ledger)
     guard->is_active = true;
     ledger->excess.change = 0;
     if (!ledger->is_in_batch) { /* a batch has already opened the undo log */
-        ledger_begin_undo(ledger);
+        ledger_set_savepoint(ledger);
     }
 }
 
@@ -78,7 +78,7 @@ static void roll_back(struct ledger *ledger, const struct ledger_command *comman
                       struct ledger_result *result)
 {
     if (!ledger->is_in_batch) {
-        ledger_undo(ledger);
+        ledger_roll_back(ledger);
     }
     *result = (struct ledger_result){.log_index = result->log_index,
                                      .log_position = result->log_position};
@@ -104,7 +104,7 @@ void ledger_end_guard(struct ledger *ledger, const struct ledger_command *comman
     if (ledger_is_refused(ledger) || ledger->excess.change != 0) {
         roll_back(ledger, command, result);
     } else if (!ledger->is_in_batch) {
-        ledger_discard_undo(ledger);
+        ledger_release_savepoint(ledger);
     }
     ledger->guard.is_active = false;
     ledger->guard.refusal.reason = LEDGER_VERDICT_UNSPECIFIED;

@@ -21,10 +21,10 @@ struct summed_line {
     int64_t quantity;
     /* The refusal reason, set by the checks. UNSPECIFIED if the line is not refused. */
     enum ledger_verdict reason;
-    bool keeps_place;   /* inherits the replaced order's position in the backorder queue */
-    bool is_over_cap;   /* exceeds a quota's cap, which applies even to a backdated sale */
-    bool meets_quotas;  /* was checked against quotas, whether or not it passed */
-    bool is_incomplete; /* the SKU's part in some warehouse was refused (fill.c) */
+    bool keeps_place;          /* inherits the replaced order's position in the backorder queue */
+    bool is_over_cap;          /* exceeds a quota's cap, which applies even to a backdated sale */
+    bool is_subject_to_quotas; /* was checked against quotas, whether or not it passed */
+    bool is_incomplete;        /* the SKU's part in some warehouse was refused (fill.c) */
     int64_t available;
     int64_t backordered;         /* the part of `quantity` that is to be backordered */
     int64_t confirmed;           /* units a backdated sale takes from a confirmed order */

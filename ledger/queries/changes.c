@@ -214,7 +214,7 @@ static bool copy_record(void *context, struct bytes key, struct bytes value)
  * the changes from ledger version 1, of which only some have been added to the feed. */
 static struct ledger_position first_position(const struct ledger *ledger)
 {
-    const struct trimmed_record *history = &ledger->trimmed;
+    const struct history_progress *history = &ledger->history_progress;
     if (history->old_end.index != 0) {
         return history->old_end;
     }

@@ -13,7 +13,7 @@
 struct time_bounds ledger_time_bounds(const struct ledger *ledger, int64_t time_ms)
 {
     /* Skip the purged part of the history if the time is later than that part. */
-    const struct trimmed_record *purged = &ledger->trimmed;
+    const struct history_progress *purged = &ledger->history_progress;
     return (struct time_bounds){.time_ms = time_ms,
                                 .before = time_ms > purged->last_ms ? purged->last.index : 0,
                                 .from = ledger->clock.last_index + 1};

@@ -29,7 +29,7 @@
     X(lots_counted_ms, 0, LIMIT_TIME_MS)                                                           \
     X(lossy_lot_observations, 0, LIMIT_EXPECTED)                                                   \
     X(lots_booked_ms, 0, LIMIT_TIME_MS)                                                            \
-    X(debt_lead_ms, 0, LIMIT_TIME_MS)                                                              \
+    X(shortfall_offset_ms, 0, LIMIT_TIME_MS)                                                       \
     X(unnamed_units, 0, LIMIT_QUANTITY)                                                            \
     X(omitted_units, 0, LIMIT_QUANTITY)                                                            \
     X(overlap_units, 0, LIMIT_QUANTITY) X(min_shelf_life_ms, 0, LIMIT_SHELF_LIFE_MS)

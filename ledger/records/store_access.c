@@ -109,7 +109,7 @@ static void log_old_value(struct ledger *ledger, const struct ledger_key *key)
     write_u32(&ledger->undo.records, (uint32_t)(ledger->undo.records.len - from));
 }
 
-void ledger_begin_undo(struct ledger *ledger)
+void ledger_set_savepoint(struct ledger *ledger)
 {
     struct undo_log *undo = &ledger->undo;
     assert(!undo->is_open); /* the undo log does not nest */
@@ -120,7 +120,7 @@ void ledger_begin_undo(struct ledger *ledger)
     buffer_append_bytes(&undo->changes, buffer_bytes(&ledger->changes));
 }
 
-void ledger_discard_undo(struct ledger *ledger)
+void ledger_release_savepoint(struct ledger *ledger)
 {
     ledger->undo.is_open = false;
 }
@@ -154,7 +154,7 @@ static void restore_old_value(struct ledger *ledger, struct bytes entry)
     }
 }
 
-void ledger_undo(struct ledger *ledger)
+void ledger_roll_back(struct ledger *ledger)
 {
     struct undo_log *undo = &ledger->undo;
     assert(undo->is_open);

@@ -59,10 +59,10 @@ static inline struct hash128 ledger_record_hash(const struct ledger_key *key, st
 bool ledger_meta_in_digest(struct bytes name);
 void ledger_store_digest(struct ledger *ledger);
 
-/* ledger_begin_undo starts logging changes. ledger_discard_undo keeps the changes, and ledger_undo
- * reverts them. */
-void ledger_begin_undo(struct ledger *ledger);
-void ledger_discard_undo(struct ledger *ledger);
-void ledger_undo(struct ledger *ledger);
+/* ledger_set_savepoint starts an undo log. ledger_release_savepoint keeps the changes made since
+ * then, and ledger_roll_back reverts them. */
+void ledger_set_savepoint(struct ledger *ledger);
+void ledger_release_savepoint(struct ledger *ledger);
+void ledger_roll_back(struct ledger *ledger);
 
 #endif

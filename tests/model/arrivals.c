@@ -10,7 +10,7 @@
 /* Observations have replaced the debts up to this time. */
 static int64_t debts_end_ms(const struct stock_record *source)
 {
-    return stock_basis_ms(source) + source->observed.debt_lead_ms;
+    return stock_basis_ms(source) + source->observed.shortfall_offset_ms;
 }
 
 static void set_debt(struct departure *departure, int64_t owed)

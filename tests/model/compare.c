@@ -84,7 +84,7 @@ static bool stock_memory_equal(const struct stock_record *a, const struct stock_
     bool same = SAME(quota_count) && SAME(observed.net_of) && SAME(observed.import) &&
                 SAME(observed.orders_until_ms) && SAME(observed.stale_ms) &&
                 SAME(observed.skipped_ms) && SAME(observed.assumed_ms) &&
-                SAME(observed.restorable_marks) && SAME(observed.debt_lead_ms) &&
+                SAME(observed.restorable_marks) && SAME(observed.shortfall_offset_ms) &&
                 SAME(observed.lots_ms) && SAME(observed.lots_booked_ms) &&
                 SAME(observed.lots_counted_ms) && SAME(observed.lossy_lot_observations) &&
                 SAME(observed.unnamed_units) && SAME(observed.omitted_units) &&

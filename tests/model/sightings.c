@@ -178,10 +178,10 @@ static struct stock_observed observed_after(const struct sighting *sighting,
     bool overrules_lots = sighting->lot_changes.len != 0 && sighting->time_ms < observed.lots_ms;
     if (plan->change.on_hand != 0 || plan->signed_change != 0 || overrules_lots ||
         sighting->time_ms >= observed.basis_ms) {
-        observed.debt_lead_ms += plan->signed_change > greater(sighting->found, 0);
-        if (observed.debt_lead_ms != 0) {
-            observed.debt_lead_ms =
-                greater(observed.debt_lead_ms + stock_basis_ms(before) - sighting->time_ms, 0);
+        observed.shortfall_offset_ms += plan->signed_change > greater(sighting->found, 0);
+        if (observed.shortfall_offset_ms != 0) {
+            observed.shortfall_offset_ms = greater(
+                observed.shortfall_offset_ms + stock_basis_ms(before) - sighting->time_ms, 0);
         }
         observed.basis_ms = sighting->time_ms;
         observed.net_of = sighting->net_of;

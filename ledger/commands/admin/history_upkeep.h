@@ -13,10 +13,10 @@ void ledger_start_backfill(struct ledger *ledger);
 /* Adds the next batch of old rows to the change feed, if a batch is due. */
 void ledger_continue_backfill(struct ledger *ledger);
 
-/* A trimmed_record stores the progress of both the purge and the backfill. */
-void trimmed_record_encode(struct buffer *out, const struct trimmed_record *trimmed);
-bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, struct error *error);
-/* Loads ledger->trimmed. The settings must already be loaded. */
+void history_progress_encode(struct buffer *out, const struct history_progress *progress);
+bool history_progress_decode(struct bytes value, struct history_progress *progress,
+                             struct error *error);
+/* Loads ledger->history_progress. The settings must already be loaded. */
 bool ledger_load_trimmed(struct ledger *ledger, struct error *error);
 void ledger_save_trimmed(struct ledger *ledger);
 /* Purges up to max_rows expired history rows. The rows of one change-feed record are purged

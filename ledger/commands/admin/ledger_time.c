@@ -397,16 +397,16 @@ static void record_jump(struct ledger *ledger, int64_t size_ms, bool is_confirme
  * converted when they are read. */
 static void rewind_cached_times(struct ledger *ledger, const struct time_rewind *rewind)
 {
-    struct trimmed_record *trimmed = &ledger->trimmed;
+    struct history_progress *progress = &ledger->history_progress;
     for (uint32_t i = 0; i < ledger->times.jump_count; i++) {
         struct time_jump *jump = &ledger->times.jumps[i];
         jump->from_ms = time_after_rewind(rewind, jump->from_ms);
         jump->to_ms = time_after_rewind(rewind, jump->to_ms);
     }
     ledger->times.delayed_at_ms = time_after_rewind(rewind, ledger->times.delayed_at_ms);
-    trimmed->last_ms = time_after_rewind(rewind, trimmed->last_ms);
-    trimmed->old_end_ms = time_after_rewind(rewind, trimmed->old_end_ms);
-    trimmed->old_step_ms = time_after_rewind(rewind, trimmed->old_step_ms);
+    progress->last_ms = time_after_rewind(rewind, progress->last_ms);
+    progress->old_end_ms = time_after_rewind(rewind, progress->old_end_ms);
+    progress->old_step_ms = time_after_rewind(rewind, progress->old_step_ms);
     ledger->history_due_ms = 0;
     ledger->clock.time_ms -= rewind->by_ms;
     ledger->clock.credits_ms -= rewind->by_ms;

@@ -19,7 +19,7 @@
 
 void ledger_start_backfill(struct ledger *ledger)
 {
-    struct trimmed_record *history = &ledger->trimmed;
+    struct history_progress *history = &ledger->history_progress;
     if (!ledger_has_any(ledger, LEDGER_KIND_HISTORY)) {
         return;
     }
@@ -32,7 +32,7 @@ void ledger_start_backfill(struct ledger *ledger)
 
 bool ledger_has_unplaced_changes(const struct ledger *ledger)
 {
-    return ledger->trimmed.old_end.index != 0;
+    return ledger->history_progress.old_end.index != 0;
 }
 
 /* The state of the scan for one batch of old rows. */
@@ -111,7 +111,7 @@ static void backfill_batch(struct ledger *ledger, struct old_rows *rows)
 
 void ledger_continue_backfill(struct ledger *ledger)
 {
-    struct trimmed_record *history = &ledger->trimmed;
+    struct history_progress *history = &ledger->history_progress;
     struct old_rows rows = {.ledger = ledger,
                             .found = &ledger->due,
                             .end = history->old_end,

@@ -30,44 +30,45 @@
 
 /* ---- the record ---- */
 
-void trimmed_record_encode(struct buffer *out, const struct trimmed_record *trimmed)
+void history_progress_encode(struct buffer *out, const struct history_progress *progress)
 {
     write_u8(out, RECORD_FORMAT);
-    write_u64(out, trimmed->last.index);
-    write_u32(out, trimmed->last.sub);
-    write_i64(out, trimmed->last_ms);
-    write_u64(out, trimmed->old_end.index);
-    write_u32(out, trimmed->old_end.sub);
-    write_i64(out, trimmed->old_end_ms);
-    write_i64(out, trimmed->old_step_ms);
-    write_bytes16(out, trimmed->old_from);
+    write_u64(out, progress->last.index);
+    write_u32(out, progress->last.sub);
+    write_i64(out, progress->last_ms);
+    write_u64(out, progress->old_end.index);
+    write_u32(out, progress->old_end.sub);
+    write_i64(out, progress->old_end_ms);
+    write_i64(out, progress->old_step_ms);
+    write_bytes16(out, progress->old_from);
 }
 
-bool trimmed_record_decode(struct bytes value, struct trimmed_record *trimmed, struct error *error)
+bool history_progress_decode(struct bytes value, struct history_progress *progress,
+                             struct error *error)
 {
     struct reader in = reader_of(value);
     if (!read_format(&in, "history", error)) {
         return false;
     }
-    trimmed->last.index = read_u64(&in);
-    trimmed->last.sub = read_u32(&in);
-    trimmed->last_ms = read_time(&in);
-    trimmed->old_end.index = read_u64(&in);
-    trimmed->old_end.sub = read_u32(&in);
-    trimmed->old_end_ms = read_time(&in);
-    trimmed->old_step_ms = read_time(&in);
-    trimmed->old_from = read_bytes16(&in);
-    in.failed = in.failed || trimmed->old_from.len >= sizeof((struct ledger_key *)0)->data;
+    progress->last.index = read_u64(&in);
+    progress->last.sub = read_u32(&in);
+    progress->last_ms = read_time(&in);
+    progress->old_end.index = read_u64(&in);
+    progress->old_end.sub = read_u32(&in);
+    progress->old_end_ms = read_time(&in);
+    progress->old_step_ms = read_time(&in);
+    progress->old_from = read_bytes16(&in);
+    in.failed = in.failed || progress->old_from.len >= sizeof((struct ledger_key *)0)->data;
     return read_end(&in, "history", error);
 }
 
 static void convert_times(const struct ledger *ledger,
                           int64_t (*convert)(const struct time_record *times, int64_t ms),
-                          struct trimmed_record *trimmed)
+                          struct history_progress *progress)
 {
-    trimmed->last_ms = convert(&ledger->times, trimmed->last_ms);
-    trimmed->old_end_ms = convert(&ledger->times, trimmed->old_end_ms);
-    trimmed->old_step_ms = convert(&ledger->times, trimmed->old_step_ms);
+    progress->last_ms = convert(&ledger->times, progress->last_ms);
+    progress->old_end_ms = convert(&ledger->times, progress->old_end_ms);
+    progress->old_step_ms = convert(&ledger->times, progress->old_step_ms);
 }
 
 bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
@@ -86,12 +87,12 @@ bool ledger_load_trimmed(struct ledger *ledger, struct error *error)
     if (!found) {
         return true;
     }
-    if (!trimmed_record_decode(value, &ledger->trimmed, error)) {
+    if (!history_progress_decode(value, &ledger->history_progress, error)) {
         return false;
     }
-    convert_times(ledger, time_from_stored, &ledger->trimmed);
-    ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, ledger->trimmed.old_from);
-    if (ledger->trimmed.old_end.index != 0) {
+    convert_times(ledger, time_from_stored, &ledger->history_progress);
+    ledger_key_of(&ledger->old_from, LEDGER_KIND_HISTORY, ledger->history_progress.old_from);
+    if (ledger->history_progress.old_end.index != 0) {
         ledger->history_due_ms = 0;
     }
     return true;
@@ -101,10 +102,10 @@ void ledger_save_trimmed(struct ledger *ledger)
 {
     struct ledger_key key;
     struct buffer *encoded = ledger_encode_buffer(ledger);
-    ledger->trimmed.old_from = ledger_key_bytes(&ledger->old_from);
-    struct trimmed_record stored = ledger->trimmed;
+    ledger->history_progress.old_from = ledger_key_bytes(&ledger->old_from);
+    struct history_progress stored = ledger->history_progress;
     convert_times(ledger, time_to_stored, &stored);
-    trimmed_record_encode(encoded, &stored);
+    history_progress_encode(encoded, &stored);
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_HISTORY), buffer_bytes(encoded));
 }
 
@@ -113,18 +114,18 @@ void ledger_save_trimmed(struct ledger *ledger)
 bool ledger_trimmed_history(const struct ledger *ledger, struct ledger_position *last,
                             int64_t *last_ms)
 {
-    *last = ledger->trimmed.last;
-    *last_ms = ledger->trimmed.last_ms;
+    *last = ledger->history_progress.last;
+    *last_ms = ledger->history_progress.last_ms;
     return last->index != 0;
 }
 
 int64_t ledger_incomplete_until_ms(const struct ledger *ledger, bool by_stock, int64_t since_ms)
 {
-    const struct trimmed_record *trimmed = &ledger->trimmed;
+    const struct history_progress *progress = &ledger->history_progress;
     /* A search by stock level misses only purged rows. Other searches use the change feed, which
      * also lacks the rows of ledger version 1 until they have been backfilled. */
     int64_t until_ms =
-        by_stock || trimmed->old_end_ms == 0 ? trimmed->last_ms : trimmed->old_end_ms;
+        by_stock || progress->old_end_ms == 0 ? progress->last_ms : progress->old_end_ms;
     return since_ms <= until_ms ? until_ms : 0;
 }
 
@@ -181,7 +182,7 @@ static bool visit_oldest(void *context, struct bytes key, struct bytes value)
 
 static void find_oldest(struct ledger *ledger, struct oldest *oldest)
 {
-    struct ledger_position last = ledger->trimmed.last;
+    struct ledger_position last = ledger->history_progress.last;
     struct ledger_key from;
     ledger_key_changes(&from, last.index, last.sub + 1);
     *oldest = (struct oldest){.record = &ledger->due, .is_only = true};
@@ -264,8 +265,8 @@ static bool purge_due_records(struct ledger *ledger, uint32_t left)
         ledger_touch(ledger, count);
         remove_oldest(ledger, &oldest);
         left -= count < left ? count : left;
-        ledger->trimmed.last = oldest.last;
-        ledger->trimmed.last_ms = time_ms;
+        ledger->history_progress.last = oldest.last;
+        ledger->history_progress.last_ms = time_ms;
         has_trimmed = true;
     }
 }

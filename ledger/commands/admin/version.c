@@ -30,8 +30,8 @@ bool ledger_version_is_known(const struct ledger *ledger, const char *what, unsi
                what, version, ledger->version_known, version);
 }
 
-bool ledger_begin_version(struct ledger *ledger, const struct ledger_entry_header *header,
-                          struct error *error)
+bool ledger_check_entry_version(struct ledger *ledger, const struct ledger_entry_header *header,
+                                struct error *error)
 {
     if (ledger->clock.ledger_version == 0) {
         ledger->clock.ledger_version = LEDGER_VERSION_FIRST;

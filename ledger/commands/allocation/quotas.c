@@ -108,7 +108,7 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
      * take. */
     own.unprotected = stock->quota_remaining - (units - available);
     ledger_check_line_hold(line, own);
-    line->meets_quotas = true;
+    line->is_subject_to_quotas = true;
 
     if (quota == NULL || !quota->cap || !quota_is_active(quota, now_ms)) {
         return;

@@ -161,7 +161,7 @@ static enum ledger_verdict check_time(struct submission *submit)
         *message = "counted_at is more than an hour ahead of ledger time; check that it is in UTC";
     } else if (given_ms > now_ms + LIMIT_TIME_AHEAD_MS && submit->base.count->record.observes) {
         *message = "counted_at is in the future; check the time zone and the sender's clock";
-    } else if (submit->counted_ms < ledger->trimmed.last_ms) {
+    } else if (submit->counted_ms < ledger->history_progress.last_ms) {
         *message = "the stock levels at counted_at are unknown because that history has been "
                    "purged; count again";
     } else {

@@ -352,7 +352,7 @@ void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_by
     if (ledger->history_due_ms > ledger_now_ms(ledger) || ledger_failed(ledger)) {
         return;
     }
-    if (ledger->trimmed.old_end.index != 0) {
+    if (ledger->history_progress.old_end.index != 0) {
         ledger_continue_backfill(ledger);
     } else {
         ledger_trim_history(ledger, LIMIT_TRIMMED_ROWS_PER_ENTRY + entry_lines);

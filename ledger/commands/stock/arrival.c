@@ -114,7 +114,7 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     const struct stock_record *stock = &arrival->posting.stock->record;
     const struct stock_record *source = &ledger_load_stock(ledger, arrival->source)->record;
     struct match match = {.departure = *arrival->departure};
-    bool is_observed = stock_debt_basis_ms(source) >= match.departure.first_ms;
+    bool is_observed = stock_shortfall_basis_ms(source) >= match.departure.first_ms;
     if (!is_observed && arrival->posting.op == HISTORY_RETURN && match.departure.unmatched != 0) {
         /* The source has no observation since the sale. If an observation offset the sale, it must
          * have been undone since then. All unmatched units have therefore lowered the recorded

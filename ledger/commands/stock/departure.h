@@ -16,16 +16,16 @@
 /* Returns the time up to which observations have replaced debts. This time advances whenever an
  * observation replaces a negative quantity, even if that observation is not dated later than the
  * previous one. It therefore separates the replaced debts from newer ones. */
-static inline int64_t stock_debt_basis_ms(const struct stock_record *stock)
+static inline int64_t stock_shortfall_basis_ms(const struct stock_record *stock)
 {
-    return stock_basis_ms(stock) + stock->observed.debt_lead_ms;
+    return stock_basis_ms(stock) + stock->observed.shortfall_offset_ms;
 }
 
 /* Returns the owed units that no observation of the source can have replaced. */
 static inline int64_t departure_minimum_debt(const struct departure *departure,
                                              const struct stock_record *source)
 {
-    int64_t basis_ms = stock_debt_basis_ms(source);
+    int64_t basis_ms = stock_shortfall_basis_ms(source);
     if (basis_ms < departure->owed_ms) {
         return departure->owed;
     }
@@ -37,7 +37,7 @@ static inline int64_t departure_maximum_debt(const struct departure *departure,
                                              const struct stock_record *source)
 {
     bool is_replaced =
-        stock_debt_basis_ms(source) >= larger(departure->owed_ms, departure->last_ms);
+        stock_shortfall_basis_ms(source) >= larger(departure->owed_ms, departure->last_ms);
     return is_replaced ? 0 : departure->owed;
 }
 
@@ -56,7 +56,7 @@ static inline void departure_cap_debt(struct departure *departure, int64_t units
 static inline void departure_begin(struct departure *departure, const struct stock_record *source,
                                    bool is_first, int64_t time_ms)
 {
-    if (departure->owed != 0 && stock_debt_basis_ms(source) >= departure->owed_ms) {
+    if (departure->owed != 0 && stock_shortfall_basis_ms(source) >= departure->owed_ms) {
         departure_cap_debt(departure, departure_minimum_debt(departure, source));
         departure->owed_ms = departure->owed != 0 ? departure->last_ms : 0;
     }
@@ -79,7 +79,7 @@ static inline void departure_add_debt(struct departure *departure,
     if (units == 0) {
         return;
     }
-    int64_t owed_ms = larger(time_ms, stock_debt_basis_ms(source) + 1);
+    int64_t owed_ms = larger(time_ms, stock_shortfall_basis_ms(source) + 1);
     departure->owed_ms = departure->owed != 0 ? smaller(departure->owed_ms, owed_ms) : owed_ms;
     departure->owed_last += owed_ms >= departure->last_ms ? units : 0;
     departure->owed += units;

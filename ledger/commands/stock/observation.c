@@ -50,19 +50,20 @@ bool observation_overflows(const struct observation *observation, const struct s
            observation->difference < -LIMIT_QUANTITY;
 }
 
-/* Returns the new stock_observed.debt_lead_ms when on_hand becomes based on this observation. If
- * the observation replaces a negative quantity, stock_debt_basis_ms (departure.h) must advance,
- * even if the observation is no later than the previous one. debt_lead_ms is the time added to
- * achieve that. */
-static int64_t next_debt_lead_ms(const struct ledger *ledger, const struct stock_record *stock,
-                                 const struct observation *observation)
+/* Returns the new stock_observed.shortfall_offset_ms when on_hand becomes based on this
+ * observation. If the observation replaces a negative quantity, stock_shortfall_basis_ms
+ * (departure.h) must advance, even if the observation is no later than the previous one.
+ * shortfall_offset_ms is the time added to achieve that. */
+static int64_t next_shortfall_offset_ms(const struct ledger *ledger,
+                                        const struct stock_record *stock,
+                                        const struct observation *observation)
 {
     bool replaces_shortfall = ledger_has(ledger, FEATURE_SIGNED_STOCK) &&
                               observation->signed_change > larger(observation->found, 0);
-    if (!replaces_shortfall && stock->observed.debt_lead_ms == 0) {
+    if (!replaces_shortfall && stock->observed.shortfall_offset_ms == 0) {
         return 0;
     }
-    return clamp(stock_debt_basis_ms(stock) + replaces_shortfall - observation->time_ms, 0,
+    return clamp(stock_shortfall_basis_ms(stock) + replaces_shortfall - observation->time_ms, 0,
                  LIMIT_TIME_MS);
 }
 
@@ -82,7 +83,7 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     if (correction != 0 || observation->signed_change != 0 || overrules_lots ||
         time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
-        observed.debt_lead_ms = next_debt_lead_ms(ledger, stock, observation);
+        observed.shortfall_offset_ms = next_shortfall_offset_ms(ledger, stock, observation);
         observed.net_of = observation->net_of;
         observed.unnamed_units = observation->unnamed_units;
         observed.omitted_units = observation->omitted_units;

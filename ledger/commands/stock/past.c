@@ -148,7 +148,7 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
                                     int64_t time_ms, struct row_search *search)
 {
     const struct stock_record *stock = &level->record;
-    int64_t purged_ms = ledger->trimmed.last_ms;
+    int64_t purged_ms = ledger->history_progress.last_ms;
     *search = (struct row_search){.ledger = ledger, .time_ms = time_ms, .rows_left = RECENT_ROWS};
     if (stock->updated_ms <= time_ms) {
         return NULL;

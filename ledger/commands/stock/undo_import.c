@@ -341,9 +341,9 @@ static void dry_run(struct undo *undo)
         import_set_next(&undo->import, ledger_key_bytes(&cursor));
     }
     ledger->excess.change = 0;
-    ledger_begin_undo(ledger);
+    ledger_set_savepoint(ledger);
     struct bytes next_key = apply(undo);
-    ledger_undo(ledger);
+    ledger_roll_back(ledger);
     if (next_key.len != 0 && ledger_key_read_imported(next_key, &tag, &next)) {
         undo->result->stock_sku = next.sku;
         undo->result->stock_warehouse = next.warehouse;

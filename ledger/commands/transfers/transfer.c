@@ -28,7 +28,7 @@ static void check_source(struct ledger *ledger, const struct ledger_command *com
         return;
     }
     ledger_check_line_replacing(line, (struct own_units){0});
-    line->meets_quotas = line->stock->record.quota_count != 0;
+    line->is_subject_to_quotas = line->stock->record.quota_count != 0;
     ledger_allow_named_units(ledger, line);
     ledger_allow_observed_departure(ledger, command, line);
 }

@@ -125,7 +125,7 @@ struct stock_observed {
     /* Nonzero if an observation replaced a shortfall without being later than the previous
      * observation. It is added to the observation's time when deciding whether the shortfall caused
      * by a shipment has been replaced (commands/stock/departure.h). */
-    int64_t debt_lead_ms;
+    int64_t shortfall_offset_ms;
     /* If the observation at basis_ms is a SetStock by lot: the units that it reported without a
      * lot, and the units that its omitted blocked lots had at that time. on_hand includes only the
      * larger of the two. omitted_units is kept only if unnamed_units is not 0. */
