@@ -61,7 +61,7 @@ struct verified_node {
     hf_verification *answer; /* NULL if the node was not asked */
     bool is_checked;         /* the node answered, and its digest could be compared */
     bool is_wrong;
-    bool was_resumed; /* a call timed out, and the node was asked again */
+    bool was_resumed; /* a call ended without a result, and the node was asked again */
     _Atomic bool is_verifying;
 };
 
@@ -200,9 +200,8 @@ static void read_progress(void *user)
 
 /* ---- running the verification ---- */
 
-/* Makes one verification call and stores the reply in `node`. Returns true if the call reached its
- * deadline without a result. */
-static bool verify_until_deadline(struct verified_node *node, uint32_t timeout_ms)
+/* Makes one verification call and stores the reply in `node`. Returns the call's duration. */
+static int64_t call_verify(struct verified_node *node, uint32_t timeout_ms)
 {
     const hf_call_options options = {.timeout_ms = timeout_ms};
     const struct cli *cli = node->run->cli;
@@ -210,33 +209,37 @@ static bool verify_until_deadline(struct verified_node *node, uint32_t timeout_m
     hf_free(node->answer);
     node->verdict =
         hf_verify_at(cli->client, node->endpoint, node->run->at_index, &options, &node->answer);
-    uint64_t took_ms = (clock_now_ns() - begun_ns) / 1000000;
-    return node->verdict == HF_UNREACHABLE && took_ms + DEADLINE_SLACK_MS >= timeout_ms;
+    return (int64_t)((clock_now_ns() - begun_ns) / 1000000);
 }
 
-/* Waits until the node has dropped the previous call, and checks that it still responds. */
-static bool can_ask_again(const struct verified_node *node)
+/* Decides whether to repeat a call that ended without a result. The node must respond to a status
+ * request. If the call failed before its deadline, for example because the connection was reset,
+ * the node must also report that it is still verifying. */
+static bool can_ask_again(const struct verified_node *node, bool has_timed_out)
 {
     const struct cli *cli = node->run->cli;
-    const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
     const hf_call_options options = {.timeout_ms = status_timeout_ms(cli)};
     hf_status *status;
-    nanosleep(&slack, NULL);
-    bool responds = hf_get_status(cli->client, node->endpoint, &options, &status) == HF_OK;
+    bool can_ask = hf_get_status(cli->client, node->endpoint, &options, &status) == HF_OK &&
+                   (has_timed_out || status->files_to_verify > 0);
     hf_free(status);
-    return responds;
+    return can_ask;
 }
 
 static void verify_node(void *item)
 {
+    const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
     struct verified_node *node = item;
     int64_t left_ms = node->run->cli->timeout_ms;
     node->was_resumed = false;
     node->is_verifying = node->endpoint[0] != '\0';
     while (node->is_verifying) {
         int64_t call_ms = left_ms < LIMIT_DEADLINE_MS ? left_ms : LIMIT_DEADLINE_MS;
-        left_ms -= call_ms + DEADLINE_SLACK_MS;
-        if (verify_until_deadline(node, (uint32_t)call_ms) && left_ms > 0 && can_ask_again(node)) {
+        int64_t used_ms = call_verify(node, (uint32_t)call_ms) + DEADLINE_SLACK_MS;
+        left_ms -= used_ms;
+        if (node->verdict == HF_UNREACHABLE && left_ms > 0 &&
+            can_ask_again(node, used_ms >= call_ms)) {
+            nanosleep(&slack, NULL); /* gives the node time to drop the previous call */
             node->was_resumed = true;
         } else {
             node->is_verifying = false;
@@ -249,7 +252,7 @@ static void verify_node(void *item)
  * trying. Such a node replies INVALID_ARGUMENT. The index is the only argument, so the reply
  * normally has no other cause.
  *
- * A node that was asked again after a timeout (was_resumed) is ignored. If it runs an older
+ * A node that was asked again (was_resumed) is ignored. If it runs an older
  * release, it cannot resume the verification and always replies INVALID_ARGUMENT. A later index
  * would not help. */
 static bool any_is_past_target(const struct verify_run *run)

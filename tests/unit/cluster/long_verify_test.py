@@ -38,6 +38,11 @@ class LongVerify(unittest.TestCase):
             result = verify([SOUND, ALSO_SOUND], "--timeout", "15m", STAND_IN_LONG_VERIFY=timeouts)
             self.assertEqual(result["verdict"], verdict)
 
+    def test_a_reset_connection_is_retried_only_if_the_node_is_still_verifying(self):
+        for files, verdict in (("5", "EQUAL"), ("0", "INCOMPLETE")):
+            result = verify([SOUND, ALSO_SOUND], STAND_IN_RESET=files)
+            self.assertEqual((result["verdict"], result["log_index"]), (verdict, FIRST_INDEX))
+
     def test_a_node_that_has_stopped_responding_is_given_up(self):
         result = verify([SOUND, ALSO_SOUND, 2], STAND_IN_LONG_VERIFY="1")
         self.assertEqual((result["verdict"], result["unchecked"]), ("INCOMPLETE", [3]))
