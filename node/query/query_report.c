@@ -284,7 +284,12 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
         request.log_index = run->applied_index;
         request.row_bytes = source->row_bytes;
         request.work_bytes = source->work_bytes;
-        source->computed = report_compute(run->ledger, &request, run->breaks, run->error);
+        /* Requests for different numbers of rows share one summary. */
+        struct report_request scan = request;
+        if (((const Holdfast__V1__GetReportRequest *)decoded)->max_age != NULL) {
+            scan.max_rows = LIMIT_SUMMARY_ROWS;
+        }
+        source->computed = report_compute(run->ledger, &scan, run->breaks, run->error);
         result = source->computed;
     }
     if (result == NULL) {

@@ -174,12 +174,19 @@ class Summaries(Case):
     def test_each_selection_has_its_own_summary(self) -> None:
         day = "2023-11-01T00:00:00Z"
         changes: list[Message] = [{}, {"warehouse": 2}, {"skuPrefix": "S1"}, {"since": day}, {"until": day}]
-        for change in [*changes, {"maxRows": 50}]:
+        for change in changes:
             self.assertEqual(self.page(1, **SUMMARY, **change), self.page(1, "OVERVIEW", **change))
         for _ in range(130):  # more results than the cache of pages has entries
             self.page(1)
         for change in changes:
             self.page(0, **SUMMARY, **change)
+
+    def test_requests_for_different_numbers_of_rows_share_a_summary(self) -> None:
+        self.page(1, **SUMMARY, maxRows=100)
+        self.at(2000)
+        self.page(1, **SUMMARY, maxRows=6)  # refreshes it
+        for rows in (6, 50, 100):
+            self.assertEqual(self.page(0, **SUMMARY, maxRows=rows), self.page(1, "OVERVIEW", maxRows=rows))
 
     def test_invalid_requests(self) -> None:
         changes: list[Message] = [{"maxAge": age} for age in ("0s", "-1s", "86401s")]
