@@ -968,7 +968,8 @@ class Pages(Case):
 
     def test_the_overview_shows_what_needs_attention(self) -> None:
         warehouse = self.stock_shop()
-        self.user.visit(f"#/overview?warehouse={warehouse}", "Net units sold 50 6 returned")
+        with self.page.tab.expect_request(lambda call: "maxAge" in (call.post_data or "")):
+            self.user.visit(f"#/overview?warehouse={warehouse}", "Net units sold 50 6 returned")
         for text in (
             "Low stock 1 of 2 stock levels Sold out 1",
             "Open deliveries 1 1 overdue Orders to ship 1",

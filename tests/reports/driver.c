@@ -4,6 +4,7 @@
  *   at MS          sets the time
  *   report JSON    GetReport, as a node runs it: the reply as JSON, or {"error": ...}
  *   memory R C W   empties the caches, and sets the bytes for rows, the cache and working memory
+ *   duration MS    sets how long each scan takes
  *   replace        tells the caches that a snapshot has replaced the state
  *   scans          the number of scans so far, which tests compare before and after a report
  *   anything else  a step of the scripts in tests/unit/ledger/fixture.h: its verdict
@@ -22,6 +23,7 @@
 
 static struct report_reuse *reuse;
 static uint64_t state_generation;
+static uint64_t scan_ms;
 static unsigned scans;
 static const struct store_ops *store_ops;
 
@@ -76,7 +78,7 @@ static bool answer(struct fixture *fixture, struct arena *arena, struct arena *r
         ok = query_run(query, arena, replies, &state, request, &unused, error) == QUERY_DONE;
         buffer_free(&unused);
     }
-    report_use_end(&use, now.now_ms);
+    report_use_end(&use, now.now_ms + scan_ms);
     ledger_close(ledger);
     return ok;
 }
@@ -137,6 +139,9 @@ int main(int argc, char **argv)
             puts("OK");
         } else if (strncmp(line, "memory ", 7) == 0) {
             set_memory(line + 7);
+            puts("OK");
+        } else if (strncmp(line, "duration ", 9) == 0) {
+            scan_ms = strtoull(line + 9, NULL, 10);
             puts("OK");
         } else if (strcmp(line, "replace") == 0) {
             state_generation++;

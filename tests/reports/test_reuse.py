@@ -188,6 +188,13 @@ class Summaries(Case):
         for rows in (6, 50, 100):
             self.assertEqual(self.page(0, **SUMMARY, maxRows=rows), self.page(1, "OVERVIEW", maxRows=rows))
 
+    def test_a_slow_scan_is_refreshed_less_often(self) -> None:
+        self.ledger.send("duration 100")
+        self.page(1, **SUMMARY)
+        for ms, scans in ((3099, 0), (3100, 1)):
+            self.at(ms)
+            self.page(scans, **SUMMARY)
+
     def test_invalid_requests(self) -> None:
         changes: list[Message] = [{"maxAge": age} for age in ("0s", "-1s", "86401s")]
         changes += [{"maxRows": 101}, {"consistency": "LINEARIZABLE"}, {"pageToken": self.page(1)["nextPageToken"]}]
