@@ -23,6 +23,7 @@ vacuum analyze history;
 checkpoint;
 """
 QUERY = f"""
+set work_mem = '256MB'; -- with the default, the groups spill to disk
 select sku, sum(on_hand_before - on_hand_after) as sold from history
 where op in ('DEDUCT', 'RETURN') and time > now() - interval '30 days' group by sku order by sold desc, sku limit {TOP}
 """
@@ -69,6 +70,7 @@ def measure(options: argparse.Namespace) -> Figures:
         time.sleep(options.ttl)  # the abandoned holds expire
         nodes.run("export", "history", "history.csv")
         nodes.settle()
+        best_sellers(nodes, TOP)  # warms the caches, as for PostgreSQL; a first page always scans
         top, top_seconds = best_sellers(nodes, TOP)
         whole, whole_seconds = best_sellers(nodes, 0)
         expect("the start of the whole list", whole[:TOP], top)
