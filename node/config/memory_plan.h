@@ -15,7 +15,7 @@
 
 /* The maximum size of a write buffer, which bounds recovery time. After a crash, a node replays the
  * contents of up to STATE_WRITE_BUFFERS write buffers. */
-#define MAX_WRITE_BUFFER_BYTES (64u << 20)
+#define MAX_WRITE_BUFFER_BYTES (128u << 20)
 
 /* All sizes are in bytes. */
 struct memory_plan {

@@ -49,7 +49,7 @@ static void most_of_a_large_budget_goes_to_the_caches(void **state)
     const struct memory_plan plan = memory_plan_of(UINT64_C(8) << 30);
     assert_true(plan.stock_cache + plan.block_cache > UINT64_C(5) << 30);
     assert_int_equal(plan.calls, LIMIT_CALL_BYTES);
-    assert_int_equal(plan.write_buffer, MAX_WRITE_BUFFER_BYTES);
+    assert_int_equal(plan.write_buffer, 128u << 20);
 }
 
 int main(void)
