@@ -271,8 +271,9 @@ static const ledger_field_set LOT_FIELDS =
     LEDGER_FIELD_SET(expires_after) | LEDGER_FIELD_SET(min_shelf_life) |
     LEDGER_FIELD_SET(shipping_window) | LEDGER_FIELD_SET(lots_required);
 
-/* These fields let the ledger choose quantities or warehouses, so the stored order can differ
- * from the request. A retry can then be recognized only by its request id, which is required. */
+/* These fields let the ledger choose quantities or warehouses, so the stored order can differ from
+ * the request. Comparing the two cannot identify a retry, so a command with one of these fields
+ * requires a request id. */
 static const ledger_field_set CHOICES_OF_LEDGER = LEDGER_FIELD_SET(fill) | LEDGER_FIELD_SET(pool);
 
 /* Validates each field, and some combinations of fields. Sets *since to the first ledger version
@@ -428,8 +429,9 @@ static bool check_condition(const struct ledger_command *command, struct error *
            error_set(error, "condition must differ from from_condition");
 }
 
-/* Validates the lines of a count command. They must not name a warehouse, because the count has
- * one. Only SubmitCount has quantities, which may be 0 for an empty shelf. */
+/* Validates the lines of a command for a stock count (a stocktake). A line must not name a
+ * warehouse, because the whole stock count belongs to one warehouse. Only SubmitCount has
+ * quantities, which may be 0 for an empty shelf. */
 static bool check_count_lines(const struct ledger_command *command, struct error *error)
 {
     for (uint32_t i = 0; ledger_is_on_count(command->kind) && i < command->line_count; i++) {
@@ -469,10 +471,11 @@ static bool check_token_hash(const struct ledger_command *command, struct error 
                      TOKEN_HASH_DIGITS, may_be_short ? ", or the first 8 of them" : "");
 }
 
-/* Returns true if no stock level's total exceeds LIMIT_QUANTITY. Lines are grouped by stock level
- * only if the sum of all lines is too large. If the ledger chooses the warehouses (from `sources`
- * or a pool), all lines could be assigned to the same warehouse, so the sum of all lines must
- * fit. */
+/* Returns true if no stock level's total exceeds LIMIT_QUANTITY. If the sum of all lines is within
+ * the limit, so is every total. Otherwise the lines are summed per stock level.
+ *
+ * If the ledger chooses the warehouses (from `sources` or a pool), the stock levels are not known
+ * yet. The sum of all lines must then be within the limit. */
 static bool sums_fit(const struct ledger_command *command)
 {
     int64_t total = 0;

@@ -1,6 +1,9 @@
 /*
- * command_table.c - the tables of command_table.h as arrays, and functions that find the fields of
- * a command and the ledger version that it requires. Nothing here can fail.
+ * command_table.c - expands the X-macro tables of command_table.h into arrays. Also determines
+ * which fields of a command are set, and which ledger version the command requires. Nothing here
+ * can fail.
+ *
+ * In names, "since" means the lowest ledger version that supports a command, field or value.
  */
 #include "ledger/command.h"
 
@@ -33,7 +36,7 @@ const struct ledger_command_row *ledger_command_row(unsigned kind)
 /* Presence tests, by field type, for fields without a has_ member. */
 #define HAS_ID(value)              ((value).len != 0)
 #define HAS_TEXT(value)            ((value).len != 0)
-#define HAS_WAREHOUSE(value)       ((value) > 1) /* 0 and 1 are both the default */
+#define HAS_WAREHOUSE(value)       ((value) > 1) /* 0 and 1 are both the default warehouse */
 #define HAS_QUANTITY(value)        ((value) != 0)
 #define HAS_CHANGE(value)          ((value) != 0)
 #define HAS_NUMBER(value)          ((value) != 0)

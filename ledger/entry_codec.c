@@ -25,11 +25,13 @@
  *
  *   total length u32, then for each field in ascending order: number u8, value
  *
- * The reader uses the total length to skip a command with an unknown kind, field or enum value.
- * Skipping cannot make replicas diverge. A node applies an entry only if it supports the entry's
- * ledger version (ledger_check_entry_version), so an unknown command must belong to a later version
- * than its entry. A newer release that knows the command also refuses it as malformed, for that
- * reason.
+ * The reader uses the total length to skip a command with an unknown kind, field or enum value. The
+ * skipped command is refused as malformed. This cannot make replicas diverge:
+ * - A node applies an entry only if it supports the entry's ledger version
+ *   (ledger_check_entry_version).
+ * - A command that the node does not know must therefore need a later version than the entry's.
+ * - A newer release knows the command, but also refuses it as malformed, because the entry's
+ *   version is too low.
  *
  * Reading fails with an error if the bytes are truncated, too long, invalid or in a newer format.
  * The commands themselves are validated in command.c.
@@ -251,6 +253,7 @@ void ledger_command_write_fields(struct buffer *out, const struct ledger_command
     }
 }
 
+/* Returns the command's numbered fields: all fields that are set, except the fixed ones. */
 ledger_field_set ledger_command_later_fields(const struct ledger_command *command)
 {
     const struct ledger_command_row *row = ledger_command_row(command->kind);
@@ -388,6 +391,8 @@ static void read_lines(struct reader *in, struct ledger_command *command,
     command->line_count = count;
 }
 
+/* Reads the enum field `number`. If this release does not know the value, marks the command as
+ * belonging to a later ledger version. */
 static void read_choice(struct reader *in, struct ledger_command *command, unsigned number)
 {
     unsigned value = read_u8(in);
@@ -450,6 +455,7 @@ static void read_value(struct reader *in, struct ledger_command *command, unsign
 {
     const struct ledger_field *field = &ledger_fields[number];
     void *value = (char *)command + field->offset;
+    /* has_offset is the offset of the field's has_<name> flag, or 0 if there is no such flag. */
     if (field->has_offset != 0) {
         *(bool *)((char *)command + field->has_offset) = true;
     }

@@ -5,10 +5,10 @@
  * 1. Read the header and advance the clock (commands/admin/ledger_time.h).
  * 2. Expire holds and purge records that are due.
  * 3. Execute each command, in order and independently.
- * 4. Cover backorders with the units that became free.
- * 5. Store the clock and the digest.
+ * 4. Fill ("cover") backorders with the units that became free.
+ * 5. Store the clock and the digest (a hash of the state).
  *
- * The store's owner then commits the changes together with the index.
+ * The store's owner then commits the changes together with the entry's log index.
  *
  * Applying fails if the store fails, the entry is damaged or newer than this program, or the index
  * was already applied. The ledger must then not be used, and the changes must not be committed.
@@ -59,8 +59,9 @@ static bool load_clock(struct ledger *ledger, struct error *error)
     }
     ledger->clock.changes = (struct bytes){NULL, 0}; /* kept in ledger->changes instead */
 
-    /* The stored values never decrease, because they include rewound_ms, the total by which ledger
-     * time has been set back. Subtract it to get the current values. */
+    /* Convert the stored values to current ones. rewound_ms is the total by which ledger time has
+     * been set back. It is added to both values when they are stored, so that the stored values
+     * never decrease. */
     ledger->clock.time_ms -= ledger->times.rewound_ms;
     ledger->clock.credits_ms -= ledger->times.rewound_ms;
     return true;
@@ -112,6 +113,7 @@ static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
     return ledger;
 }
 
+/* Like ledger_open, but supports only the ledger versions up to version_known. */
 struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_known,
                                    struct error *error)
 {
@@ -120,6 +122,8 @@ struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_k
     return load_ledger(ledger, error);
 }
 
+/* Replaces a ledger whose ledger_try gave up at the work limit. The new ledger has the state from
+ * before that attempt. */
 struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error)
 {
     assert(given_up->gave_up);
@@ -216,6 +220,8 @@ static void dispatch(struct ledger *ledger, const struct ledger_command *command
         return;
     }
     ledger->result = result;
+    /* Some rules can be checked only after the command has made its changes. The guard rolls the
+     * changes back if the command broke such a rule. */
     if (ledger_may_exceed_limits(ledger, command) || command->expires_after.len != 0) {
         ledger_begin_guard(ledger);
     }
@@ -256,8 +262,9 @@ static enum ledger_verdict validate_command(const struct ledger *ledger,
     if (form.verdict == LEDGER_MALFORMED_COMMAND || form.since > ledger_version(ledger)) {
         return LEDGER_MALFORMED_COMMAND;
     }
-    /* Only ledger version 1 checks longest_ttl here. Later versions check it after duplicate
-     * detection, because the setting may change between a request and its retry. */
+    /* Only ledger version 1 compares the TTL with the longest_ttl setting here. Later versions do
+     * so after duplicate detection, because the setting may change between a request and its
+     * retry. */
     if (command->has_ttl && command->ttl_ms > ledger->state.settings.longest_ttl &&
         !ledger_has(ledger, FEATURE_SETTINGS)) {
         return LEDGER_LIMIT_EXCEEDED;
@@ -307,7 +314,8 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
     struct ledger_command command;
     uint32_t touched_by_sweep = ledger->touched;
     bool is_bounded = ledger_has(ledger, FEATURE_BOUNDED_ENTRIES);
-    /* `position` counts a batch as one command. log_position counts each command in a batch. */
+    /* `position` and log_position both number the entry's commands. A batch advances `position` by
+     * one, and log_position by one for each command in the batch. */
     uint32_t log_position = 0;
     struct ledger_entry_reader ahead = *reader;
     for (uint32_t position = 0; ledger_entry_next(reader, &command, &ledger->command_lines, error);
@@ -363,8 +371,8 @@ static void store_clock_and_digest(struct ledger *ledger)
 
 /* Expires and purges due records. The amount of work is proportional to an estimate of how many
  * records the entry can create. From version 2 on, the estimate is capped, and is based on the
- * entry's size. The command count would be too low, because a batch counts as one command but may
- * contain thousands. */
+ * entry's size. The command count in the header would be too low, because a batch counts as one
+ * command but may contain thousands. */
 static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reader,
                   size_t entry_bytes)
 {
@@ -379,6 +387,8 @@ static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
     ledger_sweep(ledger, command_count, entry_bytes);
 }
 
+/* Charges work to the current entry. The unit is the work of processing one order line. Fails the
+ * entry if the total exceeds the limit that was passed to ledger_try. */
 void ledger_touch(struct ledger *ledger, uint32_t lines)
 {
     ledger->touched += lines;

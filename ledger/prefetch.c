@@ -3,7 +3,7 @@
  *
  * A command spends more time on cache misses than on computation, because its ids and stock levels
  * are scattered over tables of many megabytes. With a hint a few commands ahead, the store can
- * fetch them in the meantime.
+ * fetch those records in the meantime.
  *
  * No result depends on the hints, so they may be guesses. ledger_prefetch assumes warehouse 1 for a
  * line without a warehouse, and skips atomic batches. The commands are not yet validated. If the

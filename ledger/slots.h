@@ -3,7 +3,10 @@
  * (records/record_cache.h), which also owns the memory that they point to.
  *
  * In every slot, `found` says whether the store has the record. If so, `hash` is the record's
- * contribution to the digest, and is subtracted when the record is replaced or removed.
+ * contribution to the state digest, and is subtracted from the digest when the record is replaced
+ * or removed.
+ *
+ * A posting is one change to a stock level, together with its history row.
  */
 #ifndef LEDGER_SLOTS_H
 #define LEDGER_SLOTS_H
@@ -16,20 +19,25 @@ struct stock_slot {
     struct stock_key key;
     const struct ledger_key *record_key; /* in the cache */
     bool found;
-    /* The status as of the last posting, which is compared with the new status to detect alerts
-     * such as low stock. If a command changes the stock level in several postings (`more_follows`),
-     * these three flags are updated only after the last one. */
+    /* The next three flags are the stock level's status after the last posting. The next posting
+     * compares them with the new status to detect alerts, such as low stock. If a command changes
+     * the stock level in several postings (posting.more_follows), the flags are updated only after
+     * the last one. */
     bool is_low;
     bool is_overcommitted;
     bool in_stock;
     /* True if a TO_COVER row lists the stock level as having backorders to fill (cover.c). */
     bool to_cover;
-    bool is_queue_head_exact; /* record.waits_index is exact, not only a lower bound */
+    /* True if record.waits_index is the exact log index of the first line in the backorder queue.
+     * Otherwise it is only a lower bound. */
+    bool is_queue_head_exact;
     /* A pending change of record.quota_remaining, which is applied when the next history row is
      * written. The `available` values in that row reflect both the row's own change and the
      * quota change. */
     int64_t quota_change;
-    int64_t unusual_change; /* a change that the command's last posting reports as UNUSUAL */
+    /* An unusually large change of on_hand that has not been reported yet, or 0. The command's last
+     * posting reports it in a HISTORY_UNUSUAL row. */
+    int64_t unusual_change;
     struct hash128 hash;
     struct stock_record record;
 };
@@ -39,7 +47,8 @@ struct order_slot {
     const struct ledger_key *record_key; /* in the cache */
     bool found;
     /* The number of history rows that the current entry had written when the order was loaded
-     * (ledger->state.sub). It shows whether any were written since. */
+     * (ledger->state.sub). If ledger->state.sub is larger now, rows have been written since
+     * then. */
     uint32_t sub;
     struct hash128 hash;
     struct order_record record;
@@ -76,7 +85,7 @@ struct user_slot {
 struct adjustment_slot {
     bool found;
     uint64_t number;
-    size_t stored_bytes;
+    size_t stored_bytes; /* size of the encoded record in the store */
     struct hash128 hash;
     struct adjustment_record record;
 };

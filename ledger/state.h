@@ -25,7 +25,7 @@
 /* The progress of purging and backfilling the history, stored as the META record "history". */
 struct history_progress {
     struct ledger_position last; /* all rows up to this position are purged */
-    int64_t last_ms;
+    int64_t last_ms;             /* the time of the last purged row */
     /* History rows from ledger version 1 are added to the change feed gradually. old_end is the
      * position at which those rows end, or 0 once all of them have been added. */
     struct ledger_position old_end;
@@ -39,6 +39,7 @@ struct history_progress {
 struct ledger_state {
     struct hash128 digest;
     struct ledger_settings settings;
+    /* Limits how long the ids of older requests are retained. */
     struct ledger_request_floor request_floor;
     struct users_record users;
     /* If false, no warehouse is disabled, and orders skip the lookup. The flag is never out of
@@ -62,9 +63,10 @@ struct undo_log {
 };
 
 enum excess_kind {
-    EXCESS_SIZE, /* the command creates or destroys more units than largest_adjustment */
-    /* The command moves more units without a matching change of on_hand than the stock level allows
-     * (struct stock_allowance). */
+    /* The command creates or destroys more units than the setting largest_adjustment allows. */
+    EXCESS_SIZE,
+    /* The command exceeds the stock level's allowance for unmatched units (struct stock_allowance).
+     * Those are units that move without a matching change of on_hand. */
     EXCESS_UNMATCHED,
     /* A return with the option hold_again would reserve more units than it made sellable. */
     EXCESS_HOLD,
@@ -78,7 +80,7 @@ struct limit_excess {
     struct ledger_key level; /* a STOCK key, which outlives the rollback of the command */
 };
 
-/* The state for refusing a command that has already written records, which are then rolled back
+/* Allows a command to be refused after it has written records. The records are then rolled back
  * (commands/guard.h). */
 struct command_guard {
     bool is_active;
@@ -114,7 +116,7 @@ struct ledger {
     bool clock_stored;
     struct hash128 clock_hash; /* valid if clock_stored */
     uint64_t nodes_registered; /* registrations since the ledger was opened */
-    uint32_t counts_opened;    /* counts opened by the current entry */
+    uint32_t counts_opened;    /* stocktakes opened by the current entry */
 
     /* Lower bounds on the times of the first expiry and purge rows, or INT64_MAX if there are none.
      * The bounds let most entries skip the scan for due rows. That scan makes the bounds exact, and
@@ -128,20 +130,20 @@ struct ledger {
     int64_t last_quota_ms;
     /* A lower bound on the time of the first LOT_DUE row (commands/lots/lot_sweep.h). */
     int64_t first_lot_ms;
-    /* When the oldest open confirmed order was confirmed, or INT64_MAX if there is none. The time
-     * is in its stored form (see time_to_stored). It is exact between entries, but only a lower
-     * bound while first_confirmed_changed is set. */
+    /* The earliest confirmation time of any open order, or INT64_MAX if there is none. The time is
+     * in its stored form (see time_to_stored). It is exact between entries, but only a lower bound
+     * while first_confirmed_changed is set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
-    /* The values of first_expiry_hold_ms, first_purge_ms and first_confirmed_ms when ledger_try
-     * began. ledger_reopen restores them. */
+    /* The values of first_expiry_hold_ms, first_purge_ms and first_confirmed_ms at the start of
+     * ledger_try, which applies an entry with a limit on its work. ledger_reopen restores them. */
     struct {
         int64_t expiry_hold_ms;
         int64_t purge_ms;
         int64_t confirmed_ms;
     } first_before_try;
-    struct key_cache disabled_keys;
-    struct key_cache pending_keys; /* may include adjustments that are no longer pending */
+    struct key_cache disabled_keys; /* the keys of disabled warehouses */
+    struct key_cache pending_keys;  /* the keys of pending adjustments; may include decided ones */
     /* The import record that was read last. It is cached because every command of an import needs
      * it. */
     struct {
@@ -201,13 +203,13 @@ struct ledger {
     struct {
         struct ledger_stock_place *items;
         uint32_t capacity;
-    } places;
+    } places; /* the stock of one SKU in each warehouse */
     struct {
         struct ledger_arrival *items;
         uint32_t capacity;
-    } arrivals; /* the arrivals of all `places`, in order */
+    } arrivals; /* the expected deliveries of all `places`, in order */
 
-    struct time_record times;
+    struct time_record times; /* the jumps and rewinds of ledger time */
 };
 
 static inline bool ledger_has(const struct ledger *ledger, enum ledger_feature feature)
@@ -220,8 +222,8 @@ static inline int64_t ledger_now_ms(const struct ledger *ledger)
     return ledger->clock.time_ms;
 }
 
-/* Returns hold time, which is ledger time minus outages. Expiries are stored in hold time. It is
- * never negative and never decreases. */
+/* Returns hold time, which is ledger time minus outages. Expiries are stored in hold time. Hold
+ * time is never negative and never decreases. */
 static inline int64_t ledger_hold_now_ms(const struct ledger *ledger)
 {
     return ledger->clock.time_ms - ledger->clock.credits_ms;

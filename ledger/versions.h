@@ -34,8 +34,8 @@ enum ledger_feature {
     FEATURE_ORDER_TIMES = 2,
     /* Replies showed a closed order as released or expired even if a part of it had been sold. */
     FEATURE_ORDER_OUTCOME = 2,
-    /* The expiry of a closed order was stored in hold time, so later outages still moved the
-     * expiry. */
+    /* The expiry of a closed order was stored in hold time, a clock that stops during outages.
+     * Later outages therefore still moved the expiry. */
     FEATURE_FIXED_EXPIRY = 2,
     /* A retried Reserve was compared with the units originally ordered, including units that had
      * been released in the meantime. A conflict listed no lines. */
@@ -70,7 +70,8 @@ enum ledger_feature {
     FEATURE_NORMALIZED_ACTORS = LEDGER_VERSION_OBSERVATIONS,
 
     /* The rules of commands/stock/legacy_movement.c applied:
-     * - Stock below zero (a shortfall) was made up only by an arrival that was dated before it.
+     * - Stock below zero (a shortfall) was repaid by arriving units only if their arrival was dated
+     *   before the shortfall.
      * - If the damaged or inspection quantity was reduced to fit on_hand, it was never restored.
      * - A release could not be backdated.
      * - Units could be returned at a time before they had left. */
@@ -85,8 +86,8 @@ enum ledger_feature {
     /* Units that were reserved beyond the sellable stock (overcommitted) did not count against the
      * backorder limit. */
     FEATURE_OVERCOMMIT_IS_BACKORDER = LEDGER_VERSION_SIGNED_STOCK,
-    /* A count line recorded only the last actor who counted it. A counted_at shortly before the
-     * count was opened was changed to the opening time. */
+    /* A count line recorded only the last actor who counted it. If counted_at was slightly earlier
+     * than the count's opening time, the opening time was used instead. */
     FEATURE_EXACT_COUNT_LINES = LEDGER_VERSION_SIGNED_STOCK,
     /* A DeductNow that replaced an order could be assigned to a warehouse in which that order's
      * reserved units were no longer in stock. The DeductNow was then refused. */

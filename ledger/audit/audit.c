@@ -28,7 +28,8 @@
 #include "ledger/item.h"
 #include "records/store_access.h"
 
-/* Records are handled a page at a time, since a visitor must not call the store. */
+/* Records are copied a page at a time and checked afterwards. The checks read from the store, which
+ * a scan's callback must not do. */
 enum { PAGE_RECORDS = 4096, PAGE_BYTES = 1 << 20 };
 enum { DEFAULT_LEVEL_SET_BYTES = 32 << 20 };
 
@@ -444,9 +445,10 @@ static bool check_records(struct audit_run *run, struct error *error)
            check_kind(run, LEDGER_KIND_PURGE, count_purge, error);
 }
 
-/* Runs one pass of the audit. audit_balances.c hashes records into buckets, each of which must sum
- * to 0. A bucket with any other sum is a "suspect". On entry, `suspects` flags the buckets that
- * this pass must examine record by record. On return, it flags those for the next pass. */
+/* Runs one pass of the audit. audit_balances.c spreads the records over hash buckets, such that
+ * each bucket sums to 0 if its records are consistent. A bucket with any other sum is a "suspect".
+ * On entry, `suspects` flags the buckets that this pass must examine record by record. On return,
+ * it flags the buckets for the next pass. */
 static bool run_once(struct ledger_store store, const struct ledger_audit_options *options,
                      bool suspects[AUDIT_BUCKETS], bool *has_suspects, struct ledger_audit *audit,
                      struct error *error)

@@ -1,7 +1,9 @@
 /*
- * audit_adjustments.c - audits pending adjustments, which are stock changes that await approval.
- * Their count must match the stored total, no adjustment number may exceed the last one assigned,
- * and each must have a matching request record.
+ * audit_adjustments.c - audits pending adjustments, which are stock changes that await approval. It
+ * checks that:
+ * - there are as many as the stored total says;
+ * - no adjustment's sequence number exceeds the last one assigned;
+ * - each adjustment has a matching request record.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -82,8 +84,8 @@ bool audit_adjustment(struct audit_run *run, struct bytes key, struct bytes valu
         return true;
     }
     run->adjustments_found++;
-    /* Adjustments are indexed by stock level from ledger version 4 on. An older one is recognized
-     * by the absence of its history position, `from`. */
+    /* Adjustments are indexed by stock level from ledger version 4 on. The same version introduced
+     * `from`, a position in the history, so only indexed adjustments have it. */
     bool is_indexed = adjustment.from.index != 0;
     if (is_indexed) {
         run->adjustments_indexed++;

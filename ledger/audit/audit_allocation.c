@@ -1,8 +1,11 @@
 /*
  * audit_allocation.c - audits quotas, the counters of purchase limits, and pools.
  *
- * Quotas and purchase counters store how many units orders have taken. Those totals include orders
- * that have been purged, so they cannot be compared with the remaining orders.
+ * A quota sets aside units of a stock level for a sales channel. A purchase limit caps the units
+ * that one buyer may order. A pool is a named list of warehouses.
+ *
+ * Quotas and purchase counters each store the total units ordered so far. The audit cannot
+ * recompute those totals from the orders, because some of the orders may have been purged.
  */
 #include <inttypes.h>
 
@@ -47,8 +50,10 @@ bool audit_quotas(struct audit_run *run, struct bytes key, struct bytes value, s
         return true;
     }
     run->quota_tables++;
-    /* A table has up to two schedule rows: one for the next start or end of a quota, and one for
-     * the most recent (quotas.h). A time of 0 means that there is no such row. */
+    /* A quota table changes whenever one of its quotas starts or ends. The schedule has one row for
+     * the table's next change, and one for its most recent change. The key of the second row holds
+     * a mirrored time, which sorts after all future changes (quotas.h). A time of 0 means that
+     * there is no such row. */
     const int64_t rows_ms[] = {quota_table_next_change_ms(&table),
                                quota_mirrored_ms(quota_table_last_change_ms(&table))};
     for (size_t i = 0; i < sizeof rows_ms / sizeof *rows_ms; i++) {
@@ -64,6 +69,8 @@ bool audit_quotas(struct audit_run *run, struct bytes key, struct bytes value, s
     return check_stock_level(run, level, &table, error);
 }
 
+/* Counts a schedule row. audit_quota_sums compares the total with the number that the quota tables
+ * require. */
 bool audit_quota_due(struct audit_run *run, struct bytes key, struct bytes value,
                      struct error *error)
 {

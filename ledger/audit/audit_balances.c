@@ -2,12 +2,16 @@
  * audit_balances.c - compares records that are stored far apart, in bounded memory and without a
  * lookup for each record.
  *
- * The units in orders and transfers must add up to the quantities of their stock levels, and
- * records must have the index rows that schedule their expiry or purge. Each stock level or row is
- * hashed to one of AUDIT_BUCKETS buckets, each with a running sum called its balance. The hash also
- * yields a weight. Orders and transfers add their weighted units to the balance, and the stock
- * level subtracts its own. Likewise, a record adds the weight of the row that it should have, and
- * the row subtracts that weight when it is read.
+ * Two rules are checked:
+ * - The units in orders and transfers add up to the quantities of their stock levels.
+ * - A record that will expire or be purged has a "due row", the index row that schedules this.
+ *
+ * The key of each stock level or due row is hashed. The hash selects one of AUDIT_BUCKETS buckets,
+ * and also yields a pseudo-random weight. Each bucket has a running sum, called its balance.
+ * - An order or transfer adds units * weight for each stock level that it refers to. The stock
+ *   level subtracts its own units * weight.
+ * - A record adds the weight of the due row that it should have. When the audit reads that row, it
+ *   subtracts the weight.
  *
  * In a consistent state, every balance ends at 0. If one does not, the audit runs again, and checks
  * the records of the unbalanced buckets individually to identify the wrong ones.
@@ -22,8 +26,9 @@ static size_t bucket_of(struct hash128 hash)
     return hash.high % AUDIT_BUCKETS;
 }
 
-/* Marks the unbalanced buckets, until they hold an estimated AUDIT_SUSPECT_LEVELS stock levels.
- * That limits the memory of the second run. */
+/* Selects the unbalanced buckets that the second run examines, and returns true if there are any.
+ * To limit that run's memory, the selection stops once the buckets hold about AUDIT_SUSPECT_LEVELS
+ * stock levels. */
 bool audit_select_suspects(const struct audit_run *run, bool suspects[AUDIT_BUCKETS])
 {
     uint64_t levels_per_bucket = run->audit->stocks / AUDIT_BUCKETS + 1;
@@ -64,8 +69,9 @@ void audit_due_row_found(struct audit_run *run, struct bytes value)
 
 /* ---- stock levels ---- */
 
-/* Returns the sum of the four quantities, each multiplied by its own odd weight. The sum is
- * linear, so the sums of a level's orders and transfers add up to the sum of the level itself. */
+/* Returns the sum of the four quantities, each multiplied by its own odd weight. The function is
+ * linear in `units`. If a level's orders and transfers add up to its quantities, their results
+ * therefore add up to the level's result. */
 static uint64_t weighted_sum(struct hash128 hash, struct level_units units)
 {
     const uint64_t parts[] = {units.held, units.confirmed, units.backordered, units.incoming};

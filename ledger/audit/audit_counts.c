@@ -25,16 +25,16 @@ static bool check_line(void *context, struct bytes key, struct bytes value)
     if (!ledger_key_read_count_line(key, &sku) || !count_line_decode(value, &line, &why)) {
         return true; /* audit_count reports this */
     }
-    /* A count holds no units, so this only tests that the stock level exists. */
+    /* Check that the stock level exists. The last argument is zero because a count reserves no
+     * units. */
     if (!audit_refer_to_level(check->run, (struct stock_key){sku, count->warehouse},
                               (struct level_units){0})) {
         audit_violation(check->run, "count %.*s: the stock level of %.*s is missing", (int)id.len,
                         (const char *)id.data, (int)sku.len, (const char *)sku.data);
     }
     bool is_unposted = line.is_counted && !line.is_posted;
-    /* A count stores the SKUs at which its scans begin, and a scan would miss any earlier line.
-     * So no line may sort before `lines_from`, and no unposted line may sort before
-     * `waiting_from`. */
+    /* Check that the ledger's scans will find this line. A scan of all lines starts at the SKU
+     * `lines_from`, and a scan of the unposted lines starts at the SKU `waiting_from`. */
     if (bytes_compare(sku, count->lines_from) < 0 ||
         (is_unposted && bytes_compare(sku, count->waiting_from) < 0)) {
         audit_violation(check->run,
@@ -96,7 +96,7 @@ bool audit_count(struct audit_run *run, struct bytes key, struct bytes value, st
         audit_violation(run, "count %.*s: %s", (int)key.len, (const char *)key.data, why.text);
         return true;
     }
-    /* A count has a closing time exactly if it is not open. */
+    /* A count has a closing time if and only if it is not open. */
     if ((count.state == COUNT_OPEN) != (count.closed_ms == 0)) {
         audit_violation(run, "count %.*s: state %d, closed at %" PRId64, (int)key.len,
                         (const char *)key.data, (int)count.state, count.closed_ms);

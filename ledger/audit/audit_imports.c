@@ -1,7 +1,7 @@
 /*
  * audit_imports.c - audits imports. An import has one record of its own, followed by a "level
  * record" for each stock level that it set. All of their keys contain the import's tag, a number
- * that identifies it.
+ * that identifies the import.
  *
  * Each import must have its purge row, the index entry that schedules its deletion. Each level
  * record must belong to an existing import and an existing stock level.

@@ -49,6 +49,7 @@ void audit_level_set_add(struct level_set *set, struct hash128 hash)
 
 bool audit_level_exists(struct audit_run *run, struct bytes key, struct hash128 hash)
 {
+    /* After a store error, assume that every level exists, to avoid reporting false violations. */
     if (*find_slot(&run->level_set, hash) != 0 || run->has_lookup_failed) {
         return true;
     }

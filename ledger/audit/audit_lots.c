@@ -1,17 +1,20 @@
 /*
- * audit_lots.c - audits lots, the lot tables of stock levels, their schedule, and the pins of
- * orders.
+ * audit_lots.c - audits the records of lots:
+ * - A lot table lists the units of each lot in one stock level.
+ * - A schedule row says when an expiry date next affects a stock level.
+ * - A pin holds units of a particular lot for an order.
  *
- * `blocked` and `short_dated` are only checked for their range, because the sweep may not have
- * reached a stock level yet.
+ * A stock level's totals `blocked` and `short_dated` may be out of date, because a sweep updates
+ * them gradually (lot_sweep.h). The audit therefore checks only their range.
  */
 #include "audit/audit_run.h"
 #include "commands/lots/lot_sweep.h"
 #include "ledger/lot.h"
 #include "numbers.h"
 
-/* Orders add this value to the checksum, and lot tables subtract it, so the sum is 0 if they agree.
- * The key of an empty lot serves only as a unique encoding of the stock level and the lot. */
+/* Returns the checksum of a lot's pinned units. The audit adds it up over all orders and subtracts
+ * it over all lot tables, so the sum is 0 if they agree. ledger_key_empty_lot is used only because
+ * it encodes the stock level and the lot uniquely. */
 static uint64_t pin_checksum(struct stock_key level, struct bytes lot, int64_t pinned)
 {
     struct ledger_key key;
@@ -60,6 +63,7 @@ static enum store_result get(const struct audit_run *run, const struct ledger_ke
                                error);
 }
 
+/* Checks the stock level's record against `in_lots`, the total units in its lot table. */
 static bool check_totals(struct audit_run *run, struct stock_key level, int64_t in_lots,
                          struct error *error)
 {

@@ -12,9 +12,9 @@
 
 /* ---- orders ---- */
 
-/* Checks that a backordered line is in its stock level's backorder queue. (waits_index,
- * waits_sub) is the line's position in the queue. In a stock level, the same members mark the
- * start of the queue, which no line may precede. */
+/* Checks that a backordered line is in its stock level's backorder queue. The line's waits_index
+ * and waits_sub give its position in the queue. The stock record has members with the same names,
+ * which give the start of the queue. No line may precede that start. */
 static bool check_queue_entry(struct audit_run *run, struct bytes id, const struct order_line *line,
                               struct error *error)
 {
@@ -87,9 +87,9 @@ static int64_t check_order_lines(struct audit_run *run, struct bytes id,
     return open_lines;
 }
 
-/* Returns the line's deducted, released or expired units, whichever matches the given order
- * state. check_order_consistency requires this to be positive for some line. Other states have
- * no such requirement, so for them this returns 1. */
+/* Returns the line's deducted, released or expired units, whichever matches the given order state.
+ * An order in one of these three states must have such units in at least one line. For any other
+ * state, returns 1 so that the caller's check passes. */
 static int64_t units_in_state(enum order_state state, const struct order_line *line)
 {
     switch (state) {
@@ -121,8 +121,9 @@ static void check_order_consistency(struct audit_run *run, struct bytes id,
                         "order %.*s: closed in state %d, but no line has a quantity in that state",
                         (int)id.len, (const char *)id.data, (int)order->state);
     }
-    /* Ledger version 2 added these fields, so no order in a version 1 ledger may have them. Nor may
-     * a tombstone, which is a record without lines that only keeps its order id from being used. */
+    /* Ledger version 2 added these fields, so no order in a version 1 ledger may have them. A
+     * tombstone must not have them either. A tombstone is an order record without lines, whose only
+     * purpose is to block its order id. */
     if (has_version_2_fields &&
         (order->tombstone ||
          (run->has_clock && !version_has(run->clock.ledger_version, FEATURE_ORDER_REQUESTS)))) {
@@ -201,8 +202,8 @@ bool audit_order(struct audit_run *run, struct bytes id, struct bytes value, str
 }
 
 /* Counts backorder queue entries, and the TO_COVER rows that flag stock levels with both backorders
- * and free units. Counting is enough to detect stray rows, because each expected row is looked up
- * when its order or stock level is checked. */
+ * and free units. Each expected row is looked up when its order or stock level is checked. Only
+ * stray rows remain to be detected, and they show as a total that is too high. */
 bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value,
                      struct error *error)
 {
@@ -215,10 +216,12 @@ bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value
 
 /* ---- transfers and requests ---- */
 
-/* Returns a quantity's term in two checksums that must be equal: one over the transfer lines, and
- * one over the arrival records. An arrival record totals the units expected at one stock level at
- * one time. The term is linear in the quantity, so the checksums match even if that total comes
- * from several transfers. */
+/* Returns the amount that a quantity adds to a checksum of incoming units.
+ *
+ * An arrival record totals the units that transfers will bring to one stock level at one time. To
+ * verify these totals, the audit compares a checksum of the transfer lines with a checksum of the
+ * arrival records. The amount is proportional to the quantity, so lines of 2 and 3 units add the
+ * same as one record of 5 units. */
 static uint64_t arrival_weight(struct bytes arrivals_key, int64_t quantity)
 {
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
@@ -320,9 +323,10 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
     return true;
 }
 
-/* If a user sends a new command under a request id that another user has used, the request is
- * stored as two records, a result and an alias (shared_ids.h). Given either one, checks that the
- * other exists and has the same owner and hash of fields. */
+/* Checks that both records of a shared request id exist, and agree on the owner and the hash of the
+ * fields. `record` is either of the two. An id is shared if a user sends a new command under a
+ * request id that another user has used. Such a request is stored as a result record and an alias
+ * record (shared_ids.h). */
 static bool check_pair(struct audit_run *run, struct bytes key, const struct request_record *record,
                        struct error *error)
 {

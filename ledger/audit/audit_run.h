@@ -31,9 +31,10 @@ struct level_units {
     uint64_t incoming;    /* in transit in transfers */
 };
 
-/* The audit hashes stock levels into buckets. Each bucket has a checksum, its "balance", which must
- * end at 0 (audit_balances.c). This is a stock level in a "suspect" bucket, whose balance did not
- * end at 0 in the first run. */
+/* A stock level that a second audit run compares individually. The audit hashes stock levels into
+ * buckets. Each bucket has a checksum, its "balance", which must end at 0 (audit_balances.c). A
+ * bucket whose balance did not end at 0 in the first run is "suspect", and so are its stock
+ * levels. */
 struct suspect_level {
     size_t key_offset; /* offset in audit_run.keys */
     size_t key_len;
@@ -61,10 +62,10 @@ struct level_totals {
     struct row_link last_dated;
     /* True once a row that creates the stock level or moves units has been read. */
     bool has_rows;
-    /* `index` is the log entry that wrote the last row checked. `overcommitted` is the maximum by
-     * which reserved units may exceed sellable units in that entry's rows (check_overcommitted). */
+    /* The maximum by which reserved units may exceed sellable units in the rows of log entry
+     * `index` (check_overcommitted). */
     int64_t overcommitted;
-    uint64_t index;
+    uint64_t index;    /* the log entry that wrote the last row checked */
     bool is_truncated; /* the level's oldest rows may have been purged */
     struct alert_state low;
     struct alert_state overcommitted_alert;
@@ -76,15 +77,18 @@ struct level_totals {
     STOCK_MARKS(QUANTITY_MEMBER, )
 };
 
-/* A purge summary stores the hash of records, so that they can be purged without being read.
- * `rows` (for history rows) and `orders` are the differences between those stored hashes and the
+/* The state for checking purge summaries. Purging a record subtracts its hash from the state
+ * digest. A purge summary stores such hashes in advance, so that records can be purged without
+ * being read.
+ *
+ * `rows` (for history rows) and `orders` are the differences between the stored hashes and the
  * actual ones. Both end at 0 if the summaries are correct. */
 struct audit_summaries {
     struct hash128 rows;
     struct hash128 orders;
     struct ledger_position rows_from; /* start of the range of rows that have a summary */
     struct ledger_position rows_end;
-    int64_t last_ms;
+    int64_t last_ms; /* last_ms of the previous summary of rows; it must never decrease */
 };
 
 struct audit_run {
@@ -131,7 +135,7 @@ struct audit_run {
     uint64_t backorder_records;
     struct users_record users; /* the ledger's stored totals */
     uint64_t users_found;
-    uint64_t user_tokens;
+    uint64_t user_tokens; /* tokens listed in user records; must equal token_rows */
     uint64_t token_rows;
     uint64_t disabled_warehouses;
     uint64_t disabled_rows;
@@ -141,14 +145,16 @@ struct audit_run {
     uint64_t quota_due_rows;
     uint64_t expiry_rows;
     uint64_t purge_rows;
-    uint64_t records_to_expire;
-    uint64_t records_to_purge;
+    uint64_t records_to_expire; /* must equal expiry_rows */
+    uint64_t records_to_purge;  /* must equal purge_rows */
     struct {
         uint64_t levels_with_units; /* stock levels that have units in lots */
         uint64_t tables_with_units;
-        uint64_t tables_due;
+        uint64_t tables_due; /* lot tables with a due time; must equal due_rows */
         uint64_t due_rows;
-        uint64_t pin_checksum; /* compares orders and lot tables on units held in named lots */
+        /* Checks pinned units, which are held for orders that asked for a specific lot. Orders add
+         * to this checksum, and lot tables subtract from it. It must end at 0. */
+        uint64_t pin_checksum;
     } lots;
 };
 
@@ -170,7 +176,8 @@ bool audit_range(struct audit_run *run, const struct ledger_key *from, const str
 void audit_level_set_init(struct level_set *set, uint64_t levels, size_t max_bytes);
 /* In these two functions, `hash` is the hash of the stock level's key. */
 void audit_level_set_add(struct level_set *set, struct hash128 hash);
-/* May read the store. If that fails, returns true, and the audit fails after the current record. */
+/* Returns whether the stock level exists. May read the store. If the read fails, this returns true,
+ * and the audit fails after the current record. */
 bool audit_level_exists(struct audit_run *run, struct bytes key, struct hash128 hash);
 
 /* ---- audit_summaries.c ---- */
@@ -191,9 +198,9 @@ void audit_summary_sums(struct audit_run *run);
 
 /* ---- audit_balances.c ---- */
 
-/* Requires that `row`, an expiry or purge row, exists. These rows are too many to look up one by
- * one, so the row's hash is added to a checksum (a "balance"), from which audit_due_row_found later
- * subtracts it. Only rows in suspect buckets are looked up with audit_row. */
+/* Checks that `row`, an expiry or purge row, exists. There are too many such rows to look up one by
+ * one. Instead, this adds the row's hash to a bucket's balance, and audit_due_row_found subtracts
+ * the hash when the row is read. Only rows in suspect buckets are looked up with audit_row. */
 bool audit_due_row(struct audit_run *run, const struct ledger_key *row, const char *what,
                    struct bytes id, struct error *error);
 /* Subtracts the current record, an expiry or purge row, from its balance. */

@@ -78,10 +78,12 @@ static void check_time_record(struct audit_run *run, struct bytes value)
         return;
     }
     int64_t now_ms = run->clock.time_ms - times->rewound_ms;
-    /* The ledger version must support this record. uncounted_ms totals the forward jumps of ledger
-     * time that no operator confirmed. It is a part of credits_ms, all the time that does not count
-     * toward the expiry of holds, and so cannot be larger. Neither the last jump nor the last
-     * rewind (a step back) may end after the current time. */
+    /* The record must meet these conditions:
+     * - The ledger version supports it.
+     * - uncounted_ms is at most credits_ms, because it is a part of credits_ms. uncounted_ms totals
+     *   the forward jumps of ledger time that no operator confirmed. credits_ms is all the time
+     *   that does not count toward the expiry of holds.
+     * - Neither the last jump nor the last rewind (a step back) ends after the current time. */
     if (run->clock.ledger_version < LEDGER_VERSION_CLOCKS ||
         times->uncounted_ms > run->clock.credits_ms ||
         (times->jump_count != 0 && times->jumps[times->jump_count - 1].to_ms > now_ms) ||
@@ -189,8 +191,8 @@ bool audit_stock(struct audit_run *run, struct bytes key, struct bytes value, st
 
 /* ---- history ---- */
 
-/* Checks that the row does not make the stock level more overcommitted. A level is overcommitted
- * by its reserved units minus its sellable units.
+/* Checks that the row does not make the stock level more overcommitted. The overcommitted amount is
+ * the level's reserved units minus its sellable units.
  *
  * The limit, total->overcommitted, is that amount at the start of the log entry. The previous row
  * cannot serve as the limit, because one command may release units and hold them again. Only these
@@ -215,9 +217,10 @@ static void check_overcommitted(struct audit_run *run, struct level_totals *tota
             total->overcommitted = missing;
         }
     }
-    /* If a count already reflects a backdated removal of units, a correction row adds those units
-     * back. That row normally comes first, but follows the removal if on_hand would otherwise
-     * exceed LIMIT_QUANTITY. The stock level may be overcommitted between the two rows. */
+    /* If a stocktake already reflects a backdated removal of units, a correction row adds those
+     * units back. The correction normally precedes the removal. If that would take on_hand above
+     * LIMIT_QUANTITY, the correction comes second, and the stock level may be overcommitted between
+     * the two rows. */
     bool awaits_offset = row->occurred_ms != 0 && row->lots.len != 0 &&
                          before.on_hand - after.on_hand > LIMIT_QUANTITY - before.on_hand;
     if (missing > 0 && missing > total->overcommitted && !awaits_offset) {
@@ -260,7 +263,8 @@ static bool marks_match(const struct level_totals *total, struct stock_quantitie
 #undef X
 }
 
-/* From ledger version 4 on, every change of `available` and of the marked units has a row. */
+/* Checks that the row starts with the available and marked units at which the previous row ended.
+ * From ledger version 4 on, every change of those units has a row. */
 static void check_availability(struct audit_run *run, struct level_totals *total,
                                struct stock_key level, const struct history_record *row,
                                uint64_t index)
@@ -341,7 +345,7 @@ static void check_history_row(struct audit_run *run, struct level_totals *total,
 
 /* Checks that a dated row links to the previous dated row. A row is "dated" if it has occurred_ms,
  * the time at which its change took place (past.h). That time cannot be after the time at which the
- * row was booked. After a correction without occurred_ms, the next dated row must have an empty
+ * row was written. After a correction without occurred_ms, the next dated row must have an empty
  * link. */
 static void check_dated(struct audit_run *run, struct level_totals *total, struct stock_key level,
                         struct ledger_position at, const struct history_record *row)

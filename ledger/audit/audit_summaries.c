@@ -3,8 +3,9 @@
  *
  * Purging a record must subtract its hash from the ledger's digest. From ledger version 4 on, that
  * hash comes from a stored summary, so the record is not read. A change-feed record has the summary
- * of its history rows, and an order's summary is in its purge row, the index row that schedules its
- * deletion. A wrong summary would corrupt the digest, but not until its records are purged.
+ * of its history rows. An order's summary is in its purge row, which is the index row that
+ * schedules the order's deletion. A wrong summary would corrupt the digest, but not until its
+ * records are purged.
  *
  * The audit compares two totals: that of the hashes stored in the summaries, and that of the hashes
  * computed from the history rows and orders themselves. It keeps only their difference, which must
@@ -95,9 +96,9 @@ bool audit_is_order_summary(const struct audit_run *run, struct bytes row_key, s
            kind == LEDGER_KIND_ORDER;
 }
 
-/* Subtracts the summary in an order's purge row from the sum to which audit_closed_order added
- * the order. A purge row from before ledger version 4 has no summary, so one is computed from
- * the order itself. */
+/* Subtracts the summary in an order's purge row from summaries.orders. If the summary is correct,
+ * this cancels what audit_closed_order added for the order. A purge row from before ledger version
+ * 4 has no summary, so one is computed from the order itself. */
 bool audit_order_summary(struct audit_run *run, struct bytes key, struct bytes value,
                          struct error *error)
 {

@@ -49,8 +49,8 @@ bool audit_user(struct audit_run *run, struct bytes key, struct bytes value, str
     return true;
 }
 
-/* Only counts the row. check_token verifies each row that a user refers to, so audit_user_sums can
- * detect any other rows by comparing the counts. */
+/* Counts a token row, so that audit_user_sums can detect rows that belong to no user. The row's
+ * contents need no check here, because check_token verifies each row that a user refers to. */
 bool audit_token(struct audit_run *run, struct bytes key, struct bytes value, struct error *error)
 {
     (void)key;

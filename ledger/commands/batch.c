@@ -46,8 +46,9 @@ struct ledger_command ledger_command_of_result(struct ledger *ledger,
     return subject;
 }
 
-/* Refuses the next command and returns true if the batch has reached its work limit. A batch needs
- * its own limit because it cannot be split across entries. */
+/* Refuses the next command and returns true if the batch has reached its work limit. A log entry
+ * that reaches its work limit leaves its remaining commands to a later entry. A batch cannot be
+ * split in that way, so it needs a limit of its own. */
 static bool refuse_if_over_limit(const struct ledger *ledger, uint32_t touched_before,
                                  struct ledger_result *result)
 {

@@ -7,14 +7,15 @@
 #include "state.h"
 
 /* Calls the visitor with a result for each command of the batch, and returns the number of
- * commands. `batch_result` is the result of the batch as a whole. */
+ * commands. `command` is the batch itself, and `batch_result` is its overall result. `position` is
+ * passed unchanged to each call of `visit`. */
 uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *command,
                             const struct ledger_result *batch_result, uint32_t position,
                             ledger_result_visit visit, void *context);
 
-/* Returns the command that the result refers to. For a batch in which a command was refused, this
- * is the refused command, with the batch's request id and time. Its lines are decoded into
- * ledger->command_lines. */
+/* Returns the command that `result` refers to, which is normally `command` itself. If `command` is
+ * a batch and one of its commands was refused, returns the refused command, with the batch's
+ * request id and time. The refused command's lines are decoded into ledger->command_lines. */
 struct ledger_command ledger_command_of_result(struct ledger *ledger,
                                                const struct ledger_command *command,
                                                const struct ledger_result *result);

@@ -51,6 +51,8 @@ void ledger_add_failed_line(struct ledger *ledger, struct ledger_result *result,
 static const char *shortage_message(const struct summed_line *line)
 {
     const struct stock_record *stock = line->stock != NULL ? &line->stock->record : NULL;
+    /* Blame the lots if some are blocked or close to expiry. If quotas also apply, blame the lots
+     * only if the line is within its cap and would lack stock even without the quotas. */
     if (stock != NULL && (stock->blocked != 0 || stock->short_dated != 0) &&
         (!line->is_subject_to_quotas ||
          (!line->is_over_cap && line->quantity > stock_free(stock)))) {

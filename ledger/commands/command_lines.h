@@ -8,7 +8,10 @@
 
 #include "state.h"
 
-/* Returns the command's lines, summed and sorted. */
+/*
+ * Returns the command's lines, sorted by stock level. Lines for the same stock level are merged
+ * into one, with the sum of their quantities.
+ */
 struct line_set *ledger_command_lines(struct ledger *ledger, const struct ledger_command *command);
 /* Sets the `stock` of each line. */
 void ledger_load_stocks(struct ledger *ledger, struct line_set *lines);
@@ -19,8 +22,8 @@ enum ledger_verdict ledger_lines_verdict(struct ledger *ledger, struct line_set 
                                          struct ledger_result *result);
 
 /* If the command has `force`, accepts the lines that were refused with INSUFFICIENT_STOCK,
- * SKU_NOT_FOUND or WAREHOUSE_DISABLED. `is_hold` is true if the lines hold units, and false if
- * they remove units from stock (a departure). Their stock levels must be loaded. */
+ * SKU_NOT_FOUND or WAREHOUSE_DISABLED. `is_hold` is true if the command reserves units, and false
+ * if it removes them from stock. The lines' stock levels must be loaded. */
 void ledger_force_lines(const struct ledger_command *command, struct line_set *lines, bool is_hold);
 
 /* Appends a line to the failed lines of a result. */

@@ -1,5 +1,11 @@
 /*
- * guard.c - see guard.h.
+ * guard.c - refuses a command after it has begun to write. See guard.h.
+ *
+ * The writes of a "guarded" command are recorded in the undo log. They are rolled back at the end
+ * of the command in two cases:
+ * - ledger_refuse was called.
+ * - The command exceeded a limit on the units that it may create or destroy. ledger->excess.change
+ *   is then nonzero.
  */
 #include "commands/guard.h"
 
@@ -19,7 +25,8 @@
 void ledger_begin_guard(struct ledger *ledger)
 {
     struct command_guard *guard = &ledger->guard;
-    /* A dry run has opened the undo log itself, and always rolls back. */
+    /* A dry run needs no guard, because it always rolls back. Apart from a guard, only a batch or a
+     * dry run opens the undo log. */
     bool is_dry_run = ledger->undo.is_open && !ledger->is_in_batch;
     if (guard->is_active || ledger->result == NULL || is_dry_run) {
         return;
@@ -74,6 +81,10 @@ static void report_refusal(struct ledger *ledger, const struct ledger_command *c
     }
 }
 
+/*
+ * Replaces the command's result with a refusal or a request for approval. Also undoes the command's
+ * writes, unless it is part of a batch, which is rolled back as a whole.
+ */
 static void roll_back(struct ledger *ledger, const struct ledger_command *command,
                       struct ledger_result *result)
 {

@@ -11,17 +11,17 @@
 
 #include "state.h"
 
-/* Guards the current command, unless it is already guarded or no command is running. A command that
- * a rule may refuse must reach this call before its first write. The call is made automatically
- * when a stock level, order or transfer that has lots is loaded. */
+/* Guards the current command, unless it is already guarded or no command is running. If a rule
+ * could refuse the command, this function must be called before the command's first write. The call
+ * is made automatically when a stock level, order or transfer that has lots is loaded. */
 void ledger_begin_guard(struct ledger *ledger);
 /* Ends a guarded command. If it broke a rule, rolls back its changes and replaces its result.
  * Otherwise keeps the changes. */
 void ledger_end_guard(struct ledger *ledger, const struct ledger_command *command,
                       struct ledger_result *result);
 
-/* Refuses a guarded command with the verdict line.reason. The line is listed in the result if it
- * has a SKU. Only the first refusal of a command is reported. */
+/* Refuses a guarded command. `line.reason` becomes the command's verdict. The line is listed in the
+ * result if it has a SKU. Only the first refusal of a command is reported. */
 __attribute__((format(printf, 3, 4))) void
 ledger_refuse(struct ledger *ledger, struct ledger_failed_line line, const char *format, ...);
 

@@ -21,19 +21,22 @@
  * anything. Either the refused attempt was resent and its refusal is stored, or it was the only
  * attempt.
  *
- * Execution is exactly-once for the following reason. A record is kept for the request retention,
- * counted from the ledger time of execution (settings.c covers changes of that setting). A request
- * is executed as new, or allowed to change an order, only while
+ * A request is never executed twice, because a retry is accepted only while the request's record
+ * still exists. A record is kept for a retention period (the request_retention setting), which
+ * starts at the ledger time of execution. settings.c handles changes of that setting. A request is
+ * executed as new, or allowed to change an order, only while
  *
  *     requested_at - margin <= ledger time <= requested_at + retention - margin
  *
- * The margin, LEDGER_REQUEST_MARGIN_MS, is the allowed error of a client's clock. By this rule, the
- * first attempt ran no earlier than requested_at - margin, and its record lasts at least until the
- * end of this window. A retry has the same requested_at, so within the window it always finds the
- * record. ledger_time.h extends the argument to incorrect clocks.
+ * The margin, LEDGER_REQUEST_MARGIN_MS, is the allowed error of a client's clock. The first attempt
+ * ran no earlier than requested_at - margin. Its record is therefore kept at least until
+ * requested_at - margin + retention, which is the end of the window. A retry has the same
+ * requested_at, so within the window it always finds the record. ledger_time.h extends the argument
+ * to incorrect clocks.
  *
  * If a resent request is refused because requested_at is too far in the future, that refusal is
- * stored too. It is kept only for the usual retention, even if that ends before requested_at.
+ * stored too. It is kept only for the usual retention, even if the retention ends before
+ * requested_at.
  */
 #include "commands/idempotency.h"
 
@@ -118,10 +121,11 @@ static const ledger_field_set HASHED_ALWAYS =
     LEDGER_FIELD_SET(final) | LEDGER_FIELD_SET(reacquire) | LEDGER_FIELD_SET(mode) |
     LEDGER_FIELD_SET(lines);
 
-/* Writes a checksum of the lines that name no warehouse. Normalization gives such a line warehouse
- * 1. But if the command has `sources` or a pool, the ledger chooses the line's warehouse, so it
- * must hash differently from a line that names warehouse 1. The checksum is a sum of quantities
- * weighted by SKU, so it does not depend on the order of the lines. */
+/* Writes a checksum of the lines that name no warehouse. The checksum distinguishes them from lines
+ * that name warehouse 1, which look the same after normalization. The difference matters if the
+ * command has `sources` or a pool of warehouses, because the ledger then chooses each missing
+ * warehouse. The checksum is a sum of quantities weighted by SKU, so it does not depend on the
+ * order of the lines. */
 static void write_unplaced(struct buffer *fields, const struct ledger_command *command)
 {
     uint64_t units = 0;
@@ -137,8 +141,8 @@ static void write_unplaced(struct buffer *fields, const struct ledger_command *c
 
 /* Returns the hash of the normalized fields that identify a request. Fields added after ledger
  * version 1 are included only if they are set, so the hashes of version 1 requests stay valid.
- * Version 1 did not hash the ttl. `lines` must be the command's summed lines. Overwrites
- * ledger->value. */
+ * Version 1 did not hash the ttl. `lines` must be the command's lines, merged into one line per
+ * stock level. Overwrites ledger->value. */
 static struct hash128 hash_command_fields(struct ledger *ledger,
                                           const struct ledger_command *command,
                                           const struct line_set *lines)
@@ -199,6 +203,8 @@ static struct hash128 hash_request_fields(struct ledger *ledger,
     return hash_command_fields(ledger, command, ledger_command_lines(ledger, command));
 }
 
+/* Returns the hashes of the request's id and fields. An order stores them to recognize a retry of
+ * the request that created it. Returns zeros if the order should not store them. */
 struct order_request ledger_order_request(const struct order_context *context)
 {
     struct ledger *ledger = context->ledger;
@@ -247,7 +253,8 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
     ledger_explain_adjustment(ledger, record, result);
     if (record->has_stock) {
         struct stock_slot slot = {.found = true, .record = record->stock};
-        /* The next read invalidates the record's bytes, into which these SKUs point. */
+        /* Copy the SKUs. They point into the record's bytes, which the next store read
+         * invalidates. */
         for (uint32_t i = 0; i < record->failed_line_count; i++) {
             ledger->failed.items[i].sku =
                 record_cache_copy(&ledger->cache, record->failed_lines[i].sku);
@@ -257,8 +264,9 @@ static void replay_result(struct ledger *ledger, const struct request_record *re
     }
     if (record->verdict == LEDGER_REQUEST_EXPIRED) {
         if (ledger->state.request_floor.before_ms != 0) {
-            /* request_retention has been changed at some point, so the retention that applied to
-             * this refusal is unknown, and the time of the refusal cannot be derived as below. */
+            /* The code below derives the time of the refusal from the retention period. Here the
+             * request_retention setting has been changed, so the period that applied is unknown.
+             * Use a general message instead. */
             result->message = "the request was too old for duplicate detection, or ahead of ledger "
                               "time; check that requested_at is in UTC";
             return;
@@ -279,9 +287,9 @@ static uint64_t owner_of(const struct ledger_command *command)
 /* Looks up the command's request id, and loads the first of these records that exists:
  * - The record with the same id and the same fields. The command is a retry of that request.
  * - A record with the same id and other fields that conflicts with the command.
- * Returns false if there is neither. A request of another authenticated user does not conflict. In
- * that case ledger->is_id_taken is set, so that the result is stored under a key for this user
- * (shared_ids.h). */
+ * Returns false if there is neither. A record with the same id from another authenticated user is
+ * not a conflict. If one exists, ledger->is_id_taken is set, so that the result is stored under a
+ * key for this user (shared_ids.h). */
 static bool load_request(struct ledger *ledger, const struct ledger_command *command,
                          struct request_record *record)
 {
@@ -315,8 +323,8 @@ bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *c
 {
     struct request_record record;
     struct import_record import = {0};
-    /* Load the import and the count first. The result points into the request record, which is
-     * valid only until the next read. */
+    /* Load the command's import and stocktake (count) before the request record. The result will
+     * point into the request record, which any later store read would invalidate. */
     if (command->import_id.len != 0) {
         import = ledger_import_of(ledger, command);
     }
@@ -433,6 +441,8 @@ void ledger_store_order_request(struct ledger *ledger, const struct ledger_comma
                                 const struct ledger_result *result)
 {
     const struct ledger_command *sent = ledger_as_sent(ledger, command);
+    /* If ledger_should_store_request is true, ledger.c stores the result after the command has run,
+     * so it must not be stored here too. */
     if (!ledger_should_store_request(ledger, sent, result)) {
         ledger_store_request(ledger, sent, result);
     }

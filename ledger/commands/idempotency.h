@@ -25,14 +25,16 @@ struct order_request ledger_order_request(const struct order_context *context);
  * order. With the same fields it is a retry: the verdict is OK, and result->replayed is set. With
  * other fields, the verdict is IDEMPOTENCY_MISMATCH.
  *
- * Returns false for a new request. A different command that another authenticated user sends under
- * the same id counts as new. */
+ * Returns false for a new request. A request with the same id also counts as new if it has a
+ * different command and comes from another authenticated user. */
 bool ledger_replay_creating_request(const struct order_context *context,
                                     struct order_request request);
 
 /* Returns true if a result is stored under the request's id. If the command has the same fields as
- * the stored request, it gets that result. Otherwise it is refused with IDEMPOTENCY_MISMATCH. This
- * function and ledger_store_request overwrite the set that ledger_command_lines returned. */
+ * the stored request, it gets that result. Otherwise it is refused with IDEMPOTENCY_MISMATCH.
+ *
+ * This function and ledger_store_request invalidate any line_set that the caller got from
+ * ledger_command_lines, because they reuse its memory. */
 bool ledger_replay_request(struct ledger *ledger, const struct ledger_command *command,
                            struct ledger_result *result);
 /* Returns true if the result of a new request must be stored for retries. */

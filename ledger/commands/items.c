@@ -14,8 +14,9 @@
 #include "records/record_parts.h"
 #include "records/store_access.h"
 
-/* The work of a log entry is measured in order lines. Eight bytes of text cause at most four index
- * rows, which cost about as much as one such line. */
+/* Converts an item's text length into work. The ledger limits the work per log entry, and its unit
+ * is the cost of one order line. Eight bytes of text hold at most four words. Each word needs an
+ * index row, and four rows cost about as much as one order line. */
 #define TEXT_BYTES_PER_LINE 8
 
 _Static_assert(1 + sizeof(struct item_term) + LIMIT_ID_BYTES <=
@@ -106,8 +107,8 @@ static uint32_t lowercase(uint32_t code)
         within(code, 0x410, 0x42f)) {
         return code + 0x20;
     }
-    /* Latin Extended-A has pairs of a capital and its small letter. The capital is even in the
-     * first two ranges, and odd in the other two. */
+    /* Latin Extended-A has pairs of a capital and its small letter. The capital's code point is
+     * even in the first two ranges, and odd in the other two. */
     if (within(code, 0x100, 0x137) || within(code, 0x14a, 0x177)) {
         return code | 1;
     }
@@ -121,7 +122,7 @@ static uint32_t lowercase(uint32_t code)
 static void append_lowercase(struct item_word *word, uint32_t code, struct bytes encoded)
 {
     uint8_t *at = word->data + word->len;
-    /* Only characters of one or two bytes have a lower case here. Those are re-encoded below. */
+    /* lowercase() changes only characters of one or two bytes, so only those are re-encoded. */
     memcpy(at, encoded.data, encoded.len);
     if (encoded.len == 1) {
         at[0] = (uint8_t)lowercase(code);

@@ -1,7 +1,8 @@
 /*
- * lines.h - the normalized form of a command's lines: one item for each stock level, with the
- * quantities summed, sorted by SKU and then by warehouse. Lines are compared, hashed, checked and
- * stored in this form.
+ * lines.h - the normalized form of a command's lines. A line requests a quantity of a stock level
+ * (one SKU in one warehouse). The normalized form has one item for each stock level, with the
+ * quantities summed. The items are sorted by SKU and then by warehouse. Lines are compared, hashed,
+ * checked and stored in this form.
  *
  * The items borrow their SKUs from the original lines. The set owns the array and reuses it.
  * Zero-initialize a set, and free it with line_set_free.
@@ -24,7 +25,9 @@ struct summed_line {
     bool keeps_place;          /* inherits the replaced order's position in the backorder queue */
     bool is_over_cap;          /* exceeds a quota's cap, which applies even to a backdated sale */
     bool is_subject_to_quotas; /* was checked against quotas, whether or not it passed */
-    bool is_incomplete;        /* the SKU's part in some warehouse was refused (fill.c) */
+    /* The SKU was split across warehouses, and at least one of its parts was refused (fill.c). */
+    bool is_incomplete;
+    /* The number of units that the checks found available for this line. */
     int64_t available;
     int64_t backordered;         /* the part of `quantity` that is to be backordered */
     int64_t confirmed;           /* units a backdated sale takes from a confirmed order */
@@ -62,7 +65,8 @@ static inline bool line_set_begins_sku(const struct line_set *set, uint32_t i)
 }
 
 /* Refuses a line with OVERFLOW if its quantity exceeds `headroom`, the number of units that the
- * stock level can still take. Returns the remaining capacity. A refused line uses none of it. */
+ * stock level can still take. Returns the headroom that remains after the line. A refused line uses
+ * no headroom. */
 int64_t line_check_capacity(struct summed_line *line, int64_t headroom);
 
 /* Compares stock keys by SKU and then by warehouse. Returns <0, 0 or >0, like strcmp. */

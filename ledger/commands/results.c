@@ -9,8 +9,8 @@
 
 #include "base/limits.h"
 
-/* results_clear frees the arrays if one has more items than this, so that a very large entry does
- * not keep its memory allocated. */
+/* results_clear frees the arrays if one has more items than this, so that the memory for one very
+ * large log entry does not stay allocated. */
 #define MAX_RETAINED_ITEMS 4096
 
 void results_free(struct results *results)
@@ -45,9 +45,9 @@ static void *grow(void *items, size_t *capacity, size_t count, size_t item_bytes
     return memory_realloc(items, *capacity * item_bytes);
 }
 
-/* Returns how many failed lines of a result to copy. At ledger version 1 an entry can have any
- * number of them. If the total would exceed LIMIT_ENTRY_FAILED_LINES, only the command's first
- * failed line is kept. */
+/* Returns how many failed lines of a result to copy. At ledger version 1 a log entry can have any
+ * number of failed lines. If the entry's total would exceed LIMIT_ENTRY_FAILED_LINES, only the
+ * command's first failed line is kept. */
 static uint32_t lines_to_keep(const struct results *results, const struct ledger_result *result)
 {
     bool is_full = results->line_count + result->failed_line_count > LIMIT_ENTRY_FAILED_LINES;

@@ -1,6 +1,7 @@
 /*
  * shared_ids.c - the records of secondary requests. A request is secondary if another user has
- * already used its id for a different command. It has two records, with hashes in hexadecimal:
+ * already used its id for a different command. A secondary request has two records. The hashes in
+ * their keys are in hexadecimal.
  * - The result, under the key: 0xff, hash of the id, 'u', hash of the user (the owner).
  * - An alias that names the owner, under the key: 0xff, hash of the id, 'f', hash of the command's
  *   fields.
@@ -89,8 +90,8 @@ bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
     struct request_record request;
     struct failed_lines failed_lines = {0};
     struct bytes value;
-    /* Ignored. If the record cannot be decoded, the key of the first request with this id is
-     * returned, and the caller reports that this request does not match the adjustment. */
+    /* A decoding error is not reported here. `key` then falls back to the first request with this
+     * id, and the caller reports that the first request does not match the adjustment. */
     struct error unreadable;
     shared_id_result_key(key, adjustment->request_id, shared_id_owner(adjustment->actor));
     enum store_result result =
@@ -152,7 +153,7 @@ bool ledger_load_shared_request(struct ledger *ledger, struct bytes request_id,
     return found;
 }
 
-/* Encodes the alias of a result. It contains only the fields of the result that never change. */
+/* Encodes the alias of a result. It contains only the members of the result that never change. */
 static struct bytes encode_alias(struct ledger *ledger, const struct request_record *result)
 {
     const struct request_record alias = {.fields = result->fields,

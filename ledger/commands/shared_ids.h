@@ -1,5 +1,6 @@
 /*
- * shared_ids.h - request ids that several authenticated users use for different commands.
+ * shared_ids.h - handles collisions, in which several authenticated users choose the same request
+ * id (idempotency key) for different commands.
  *
  * The first request with an id is stored under the id itself. A different command that another user
  * sends with the same id is a "secondary request". It has two records of the kind REQUEST:
@@ -7,10 +8,13 @@
  *     0xff hash(id) 'u' owner     the result, looked up by user
  *     0xff hash(id) 'f' fields    an alias that names the owner, looked up by the command's fields
  *
- * Hashes are written in hexadecimal, because the result's key becomes part of the key of its purge
- * row (the index entry that schedules its deletion), where NUL is not allowed. Request ids are
- * UTF-8, so none begins with 0xff. The alias has no purge row, and is removed together with the
- * result. Both records may outlive the first request.
+ * `owner` is a hash of the user's name, and `fields` is a hash of the command's fields. These keys
+ * cannot collide with a request id, because ids are UTF-8 and so never begin with 0xff.
+ *
+ * The result has a purge row, an index entry that schedules its deletion. That row's key contains
+ * the result's key, and must not contain NUL. The hashes are therefore written in hexadecimal. The
+ * alias has no purge row, and is removed together with the result. Both records may outlive the
+ * first request.
  */
 #ifndef LEDGER_SHARED_IDS_H
 #define LEDGER_SHARED_IDS_H
@@ -30,9 +34,9 @@ bool shared_id_is_alias(struct bytes key);
 void shared_id_other_key(struct ledger_key *other, struct bytes key,
                          const struct request_record *record);
 
-/* Builds the key of the request that created a pending adjustment. This is the user's secondary
- * request if it refers to the adjustment, and otherwise the first request with the id. Returns
- * false on a storage error. */
+/* Builds the key of the request that created a pending adjustment. If the user has a secondary
+ * request that refers to the adjustment, that request's key is used. Otherwise the key is that of
+ * the first request with the id. Returns false on a storage error. */
 bool shared_id_find_adjustment(struct ledger_store store, uint64_t number,
                                const struct adjustment_record *adjustment, struct ledger_key *key,
                                struct error *error);

@@ -51,6 +51,7 @@ static bool begin_walk(struct record_walk *walk, struct bytes first, struct byte
     return true;
 }
 
+/* Scan callback. Copies the first record into the walk, and returns false to stop the scan. */
 static bool take_record(void *context, struct bytes key, struct bytes value)
 {
     struct record_walk *walk = context;
@@ -109,6 +110,7 @@ bool ledger_list_quotas(struct ledger *ledger, struct bytes sku, struct bytes cu
     struct ledger_key end;
     struct error why;
     if (sku.len != 0) {
+        /* An invalid SKU has no quotas, so the list is empty. */
         if (!ledger_id_check("sku", sku, &why)) {
             return true;
         }

@@ -2,10 +2,10 @@
  * change_search.c - searches the changes of all stock levels in log order, by time range or by
  * order id.
  *
- * An order's changes are found through the times in its record: creation, closing, and the other
- * change times that order.c records. Only log entries from those milliseconds are examined, however
- * busy the order's SKUs are. An order records at most LIMIT_ORDER_TIMES change times. If it has
- * that many, all changes after the last recorded time are examined too.
+ * An order's record stores the times of its creation, its closing and its other changes (order.c).
+ * A search by order id examines only the log entries from those milliseconds, so other traffic on
+ * the order's SKUs does not slow it down. The record has space for LIMIT_ORDER_TIMES change times.
+ * If that list is full, the search also examines everything after the last recorded time.
  *
  * A cursor is a letter that identifies the type of list, followed by the time and the position
  * (struct ledger_position) of a row. A search fails on a storage error or an invalid cursor.
@@ -192,8 +192,8 @@ static bool search_span(struct history_search *search, struct span span,
     if (!find_start(&in, cursor, &at)) {
         return false;
     }
-    /* Each call lists one record of the change feed. A call that examines no row has reached the
-     * end. */
+    /* The change feed stores its rows in batches, and each iteration lists one batch. An iteration
+     * that examines no row has reached the end of the feed. */
     uint32_t before;
     do {
         before = search->examined;

@@ -7,8 +7,8 @@
  * A record is a sequence of references: SKU length u8, SKU, warehouse u32. The references of each
  * log entry are preceded by a marker: length 0, then the index u64 and sub u32 of the next row.
  * (`index` is the entry's log index, and `sub` numbers the rows within the entry.) The key of a
- * record is the position of its last row, so a scan from any position finds the record that
- * contains it.
+ * record is the position of its last row, so a scan that starts at any row's position first finds
+ * the record that references that row.
  *
  * Until there are enough references for a record, they are buffered in the clock record, which
  * every entry writes anyway. Writing a record for each entry would make Reserve 10 % more expensive
@@ -105,8 +105,8 @@ static void store_changes(struct ledger *ledger)
     ledger->state.changes_count = 0;
     ledger->state.changes_loaded = 0;
     ledger->state.changes_hash = (struct hash128){0};
-    /* Purging never removes the newest CHANGES record. If it stopped for that reason, it can
-     * continue now that there is a newer record. */
+    /* Purging never removes the newest CHANGES record. awaits_changes is set if purging stopped for
+     * that reason. Purging can continue now that there is a newer record. */
     if (ledger->awaits_changes) {
         ledger->history_due_ms = 0;
     }
@@ -131,8 +131,9 @@ void ledger_register_change(struct ledger *ledger, struct stock_key level, struc
 
 void ledger_end_changes(struct ledger *ledger)
 {
-    /* store_changes requires that the last buffered change belongs to this entry. That holds,
-     * because the count can reach the threshold only in an entry that adds changes. */
+    /* store_changes requires that the last buffered change belongs to this entry. That is always so
+     * here. The previous entry left fewer than MIN_CHANGES_PER_RECORD changes in the buffer, so
+     * this entry must have added some. */
     if (ledger->state.changes_count >= MIN_CHANGES_PER_RECORD) {
         store_changes(ledger);
     }
@@ -407,9 +408,11 @@ struct other_end {
 };
 
 /* Scan callback that looks for the other row of a transfer, among the consecutive rows with the
- * same log entry and SKU. If the known row is the destination's (is_inbound), the source is the
- * last other warehouse before it. If the known row is the source's, the destination is the first
- * other warehouse after it. */
+ * same log entry and SKU. The known row is at end->at.
+ * - If it is the destination's row (is_inbound), the source's row is the nearest earlier row with a
+ *   different warehouse.
+ * - If it is the source's row, the destination's row is the nearest later row with a different
+ *   warehouse. */
 static bool visit_end(void *context, struct ledger_position at, struct bytes sku,
                       uint32_t warehouse)
 {

@@ -1,12 +1,13 @@
 /*
  * count_list.c - queries on counts (stocktakes): get one, list them all, or list the lines of one.
- * Each line is returned with its expected and counted quantities and the current stock level.
+ * A line is the entry for one SKU. Each line is returned with its expected and counted quantities
+ * and the current stock level.
  *
  * A count of a whole warehouse stores no lines for uncounted SKUs. Those SKUs are found by scanning
  * the warehouse's stock levels for the ones without a line.
  *
- * One call examines about LIMIT_PAGE_RECORDS records at most, whether or not they match, and
- * returns a cursor to continue from.
+ * One call stops after examining about LIMIT_PAGE_RECORDS records, including those that do not
+ * match. It then returns a cursor to continue from.
  */
 #include "commands/counts/count.h"
 #include "commands/lots/lot_observations.h"
@@ -15,6 +16,7 @@
 #include "ledger/lot_queries.h"
 #include "records/store_access.h"
 
+/* The first byte of a cursor, which identifies the kind of list. */
 enum { COUNT_CURSOR = 'q', LINE_CURSOR = 'l' };
 
 /* ---- counts ---- */
@@ -130,9 +132,9 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
     struct count_list list = {.ledger = ledger, .visit = visit, .context = context, .error = error};
     struct buffer from = {0};
     bool ok = read_cursor(cursor, COUNT_CURSOR, &from, error);
-    /* Without a cursor, the scan starts at the byte 1, which skips all count lines because their
-     * keys start with NUL. With a cursor, appending a NUL gives the smallest key after the cursor's
-     * key. */
+    /* Build the first key of the scan. Counts and their lines share one key space, in which the
+     * keys of lines start with NUL. Without a cursor, start at the key "\x01" to skip the lines.
+     * With a cursor, append a NUL, which gives the smallest key after the cursor's key. */
     uint8_t last_byte = from.len == 0 ? 1 : 0;
     write_u8(&from, last_byte);
     ok = ok &&
@@ -159,15 +161,15 @@ struct line_list {
     struct count_record count;
     enum ledger_count_lines which;
     bool scans_stock_levels; /* scan stock levels instead of count lines */
-    struct buffer skus;
-    struct buffer last; /* the last SKU examined */
+    struct buffer skus;      /* the current batch; each SKU has a u16 length prefix */
+    struct buffer last;      /* the last SKU examined */
     struct buffer cursor;
     uint32_t found;    /* SKUs in the current batch */
     uint32_t examined; /* records examined in total */
     /* The cost of processing lots, as an equivalent number of records. The page ends when either
      * this or `examined` reaches LIMIT_PAGE_RECORDS. */
     uint32_t lot_cost;
-    bool more;
+    bool more;  /* there may be SKUs after `last` */
     bool ended; /* the visitor stopped the listing */
     bool failed;
     ledger_counted_visit visit;
@@ -196,8 +198,9 @@ static bool collect_sku(void *context, struct bytes key, struct bytes value)
     }
     buffer_clear(&list->last);
     buffer_append_bytes(&list->last, level.sku);
-    /* The next scan resumes after this SKU, so do not stop before reaching the SKU's level in the
-     * counted warehouse. */
+    /* Stop if the batch or the page is full. Stock keys are sorted by SKU and then by warehouse,
+     * and the next scan resumes with the next SKU. Stopping at a warehouse below the counted one
+     * would therefore skip this SKU. */
     list->more = list->found == BATCH_SKUS ||
                  (list->examined >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
     return !list->more;
@@ -263,9 +266,10 @@ static bool find_posting(void *context, const struct history_record *row)
     return false;
 }
 
-/* Sets the lot_differences of a line that was counted by lot. For a posted line, they are copied
- * from the history row that the posting wrote. They stay empty if that row was purged, or if the
- * search of the history gives up before reaching it. */
+/* Sets the lot_differences of a line that was counted by lot. A line is "posted" once its result
+ * has been applied to the stock level. The differences of a posted line are copied from the history
+ * row that was written then. They stay empty if that row was purged, or if the search of the
+ * history gives up before reaching the row. */
 static void compare_lots(struct line_list *list, struct stock_slot *level,
                          struct ledger_counted *line)
 {
@@ -284,7 +288,7 @@ static bool visit_line(struct line_list *list, struct bytes sku)
 {
     struct ledger *ledger = list->ledger;
     uint32_t touched = ledger->touched;
-    record_cache_clear(&ledger->cache); /* this invalidates the texts of list->count */
+    record_cache_clear(&ledger->cache); /* this invalidates the strings in list->count */
     struct stock_slot *level =
         ledger_load_stock(ledger, (struct stock_key){sku, list->count.warehouse});
     struct ledger_counted line = {
@@ -298,6 +302,7 @@ static bool visit_line(struct line_list *list, struct bytes sku)
         compare_lots(list, level, &line);
     }
     if (level->record.has_lots != 0) {
+        /* ledger->touched is a running total of the ledger's work. */
         list->lot_cost += ledger->touched - touched;
     }
     if (!ledger_take_error(ledger, list->error)) {

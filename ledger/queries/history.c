@@ -81,8 +81,8 @@ static bool read_cursor(const struct ledger_history_filter *filter, struct bytes
            bytes_equal(level.sku, filter->sku) && level.warehouse == filter->warehouse;
 }
 
-/* Sets *at to the position that separates the stock level's rows before time_ms from those at or
- * after it. */
+/* Sets *at to the position that corresponds to time_ms in the stock level's history. The rows
+ * before that position are exactly those that are older than time_ms. */
 static bool boundary(struct history_search *search, int64_t time_ms, struct ledger_position *at)
 {
     struct time_bounds boundary = ledger_time_bounds(search->ledger, time_ms);

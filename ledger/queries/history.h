@@ -10,8 +10,9 @@
 #include "state.h"
 
 /*
- * The bounds of a binary search for a time in the log. Entries up to `before` are earlier than
- * time_ms. Entries from `from` on are at or after time_ms. The entries in between are undecided.
+ * The bounds of a binary search for a time in the log. `before` and `from` are log indexes. Entries
+ * up to `before` are earlier than time_ms. Entries from `from` on are at or after time_ms. The
+ * entries in between are undecided.
  *
  * Bounds that were found from one stock level's rows are valid for all stock levels. To look up the
  * same time in many stock levels, reuse the struct, so that each search starts with narrower
@@ -24,9 +25,9 @@ struct time_bounds {
 };
 
 struct time_bounds ledger_time_bounds(const struct ledger *ledger, int64_t time_ms);
-/* These functions narrow the bounds. The first continues until the undecided range contains no row
- * of the given stock level. The second continues until the range contains no row at all. Both
- * return false on error. */
+/* These functions narrow the bounds. ledger_narrow_by_stock continues until no undecided entry has
+ * a history row for `level`. ledger_narrow_by_changes continues until no undecided entry has any
+ * history row. Both return false on error. */
 bool ledger_narrow_by_stock(struct ledger *ledger, struct stock_key level,
                             struct time_bounds *bounds, struct error *error);
 bool ledger_narrow_by_changes(struct ledger *ledger, struct time_bounds *bounds,

@@ -22,7 +22,9 @@ struct sum_query {
     void *context;
     struct buffer *next_cursor;
     struct ledger_kind_sum kinds[HISTORY_KINDS]; /* sums for the current stock level */
+    /* True if a row of the current stock level has been added to `kinds`. */
     bool has_rows;
+    /* The work done so far: the number of history rows and stock levels read. */
     uint64_t rows;
     bool failed;
 };

@@ -3,8 +3,8 @@
  * the import or adding to it. An import is a group of stock updates that can be undone together.
  *
  * Each affected SKU and warehouse is passed to the caller's test->accept. They come from the
- * import's stock levels, its pending adjustments, and its cutoffs. A cutoff records that the import
- * listed all the stock of a warehouse, or all of it with a given SKU prefix
+ * import's stock levels, its pending adjustments, and its cutoffs. A cutoff declares that the
+ * import is a complete list of a warehouse's stock, or of the SKUs there that have a given prefix
  * (commands/stock/cutoffs.h).
  */
 #include "commands/stock/imports.h"
@@ -20,7 +20,8 @@ struct extent {
     struct cutoff cutoffs[LIMIT_CUTOFFS];
 };
 
-/* Returns false, and fails the test, if no more records may be read. */
+/* Counts one record against the read limit. Returns false, and fails the test, if no more records
+ * may be read. */
 static bool charge_record(struct extent *extent)
 {
     struct ledger_import_test *test = extent->test;
@@ -117,6 +118,8 @@ static bool visit_cutoffs(void *context, struct bytes key, struct bytes value)
     return charge_record(extent);
 }
 
+/* Passes everything that the import affects to test->accept. `tag` is the hash of the import's id,
+ * and begins the keys of the import's records. */
 static void test_extent(struct extent *extent, int64_t tag)
 {
     const struct bytes none = {NULL, 0};

@@ -6,7 +6,8 @@
  * the rows for the rarest word of the query. If the filter has no query either, the search scans
  * the item records directly.
  *
- * A cursor is 'i', the position of the chosen word in the query, and the last key examined.
+ * A cursor (page token) has three parts: the byte 'i', one byte that says which word of the query
+ * is being scanned, and the last key examined.
  */
 #include "ledger/item.h"
 
@@ -33,10 +34,12 @@ struct search {
     struct ledger *ledger;
     const struct item_filter *filter;
     enum ledger_kind kind;
-    uint8_t word;         /* the position in the query of the word being scanned */
+    uint8_t word;         /* index of the query word whose rows are being scanned */
     struct buffer prefix; /* the prefix of all keys in the range */
     struct buffer from;   /* the first key that is not examined yet */
-    struct buffer keys;   /* a batch of keys, copied because a scan must not call the store */
+    /* A batch of keys. They are collected first and their items are loaded afterwards, because a
+     * scan's callback must not call the store. */
+    struct buffer keys;
     uint32_t key_count;
     uint32_t max_keys;
 };
@@ -53,7 +56,7 @@ static void collect_keys(struct search *search, uint32_t max_keys)
 {
     struct buffer end = {0};
     buffer_append_bytes(&end, buffer_bytes(&search->prefix));
-    write_u8(&end, 0xff); /* this byte never occurs in UTF-8 */
+    write_u8(&end, 0xff); /* an upper bound, because 0xff never occurs in UTF-8 */
     buffer_clear(&search->keys);
     search->key_count = 0;
     search->max_keys = max_keys;

@@ -110,6 +110,7 @@ static uint32_t find_malformed(struct ledger *ledger, const struct ledger_line *
     return count;
 }
 
+/* Stores the lines in the result, each with the warehouse that was chosen for it. */
 static void set_placed_lines(struct ledger *ledger, const struct line_set *lines,
                              struct ledger_result *result)
 {
@@ -238,10 +239,12 @@ static int compare_warehouse_keys(const void *a, const void *b)
     return memcmp(a, b, WAREHOUSE_KEY_BYTES);
 }
 
-/* Called for each level in a listing of one warehouse. Returns true if the scan has passed
- * LEVELS_BEFORE_SEEK other warehouses in a row, so that seeking is cheaper than reading on. In that
- * case, sets list->seek to the SKU's level in the wanted warehouse, or to the end of the SKU's keys
- * if the scan has already passed that level. */
+/* Decides whether a listing of one warehouse should skip ahead. Keys are sorted by SKU and then by
+ * warehouse, so the scan also reads the stock levels of unwanted warehouses. After
+ * LEVELS_BEFORE_SEEK of those in a row, seeking is cheaper than reading on.
+ *
+ * In that case, returns true and sets list->seek to the current SKU's key in the wanted warehouse.
+ * If the scan has already passed that key, list->seek is the end of the SKU's keys. */
 static bool plan_seek(struct stock_list *list, struct stock_key level)
 {
     if (list->warehouse == 0) {
@@ -464,11 +467,14 @@ static int compare_numbers(const void *a, const void *b)
     return (left > right) - (left < right);
 }
 
-/* Finishes a listing that has skipped too many superseded adjustments, which are those that a newer
- * report of the stock made obsolete. Frequent imports can leave any number of them. The rest of the
- * listing therefore reads the PENDING index, which omits them, instead of scanning the records. The
- * index lacks adjustments from before ledger version 4, but those are older than any superseded
- * one, so the scan has already passed them. */
+/* Finishes a listing of adjustments from the PENDING index, after the scan of the records has
+ * skipped too many superseded adjustments.
+ *
+ * An adjustment is superseded if a newer report of the stock has made it obsolete. Frequent imports
+ * can leave any number of these records, but the index omits them.
+ *
+ * The index also lacks the adjustments from before ledger version 4. None of them is missed: they
+ * are older than every superseded adjustment, so the scan has already listed them. */
 static bool list_indexed_adjustments(struct adjustment_list *list)
 {
     const struct bytes none = {NULL, 0};

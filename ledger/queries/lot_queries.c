@@ -1,5 +1,5 @@
 /*
- * lot_queries.c - see ledger/lot_queries.h.
+ * lot_queries.c - lists lots, the lots of stock levels, and the movements of a lot.
  *
  * Each list scans one kind of record, whose keys begin with the SKU. A cursor is the letter of that
  * kind, followed by the key of the last record examined.
@@ -18,17 +18,17 @@ struct lot_search {
     struct ledger *ledger;
     const struct lot_filter *filter;
     enum ledger_kind kind;
-    struct buffer prefix;  /* of all matching keys */
-    struct buffer *cursor; /* of the last record examined */
-    uint32_t examined;
-    bool has_more; /* the search stopped at the limit of its work */
+    struct buffer prefix;  /* the prefix that all matching keys share */
+    struct buffer *cursor; /* identifies the last record examined */
+    uint32_t examined;     /* the work so far: records read, plus the costs of scans and lookups */
+    bool has_more;         /* the search stopped because `examined` reached its limit */
     union {
         ledger_lot_visit lot;
         ledger_lot_stock_visit stock;
         ledger_found_visit row;
     } visit;
     void *context;
-    struct stock_slot level; /* if `found`, the stock level at which the scan stopped */
+    struct stock_slot level; /* if level.found, the stock level at which the scan stopped */
 };
 
 /* ---- scanning ---- */
@@ -38,6 +38,8 @@ static struct bytes cursor_key(const struct lot_search *search)
     return bytes_of(search->cursor->data + 1, search->cursor->len - 1);
 }
 
+/* Derives the key prefix from the filter. In a key, the SKU ends with a zero byte. The lot's id
+ * follows in a LOT key, and the warehouse follows in the other kinds. */
 static void set_prefix(struct lot_search *search)
 {
     const struct lot_filter *filter = search->filter;
@@ -72,7 +74,7 @@ static bool begin_search(struct lot_search *search, struct bytes cursor, struct 
     return true;
 }
 
-/* Scans the records after the cursor. `visit` must begin with a call to examine. */
+/* Scans the records after the cursor. `visit` must begin by calling examine(). */
 static void scan(struct lot_search *search, store_visit visit)
 {
     struct bytes from = buffer_bytes(&search->prefix);
@@ -173,7 +175,8 @@ bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter, st
 
 /* ---- the lots of stock levels ---- */
 
-/* Stops the scan at a stock level with lots, because its lots cannot be loaded during a scan. */
+/* Finds the next matching stock level that has lots, and stops the scan there. Lots cannot be
+ * loaded during a scan, so visit_level loads them afterwards. */
 static bool find_level(void *context, struct bytes key, struct bytes value)
 {
     struct lot_search *search = context;
@@ -231,7 +234,8 @@ bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filte
 
 /* ---- movements ---- */
 
-/* Returns the encoded item of a lot, which is empty if the list does not have it. */
+/* Returns the bytes that describe `lot` in an encoded list of lots. The result is empty if the lot
+ * is not in the list. */
 static struct bytes find_item(struct bytes list, struct bytes lot)
 {
     const uint8_t *start = list.data;

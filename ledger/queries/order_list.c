@@ -3,15 +3,16 @@
  * Other listings are sorted by order id. Both can be filtered by SKU.
  *
  * There is no dedicated index, so that Reserve does not pay for faster listings. Open orders are
- * found through their expiry rows, and other listings scan all orders. One call therefore stops
- * after examining LIMIT_LISTED_LINES lines, whether or not they match, and returns a cursor to
- * continue from.
+ * found through their expiry rows, and other listings scan all orders. A listing may thus examine
+ * many orders that do not match. To bound the work, one call stops after examining
+ * LIMIT_LISTED_LINES order lines, and returns a cursor to continue from.
  */
 #include "base/codec.h"
 #include "commands/orders/order.h"
 #include "ledger/lot_queries.h"
 #include "records/store_access.h"
 
+/* A cursor consists of one of these bytes, followed by the last key that was examined. */
 enum { ORDER_CURSOR = 'o', EXPIRY_CURSOR = 'e' };
 
 struct order_list {
@@ -99,8 +100,8 @@ enum { EXPIRY_ROWS = 128 };
 struct expiry_rows {
     struct buffer *keys;
     uint32_t count;
-    int64_t before_hold_ms;
-    bool more;
+    int64_t before_hold_ms; /* collect only the orders that expire before this hold time */
+    bool more;              /* the batch is full, and more rows follow */
 };
 
 static bool visit_expiry(void *context, struct bytes key, struct bytes value)
@@ -154,13 +155,15 @@ static bool list_open(struct order_list *list, struct bytes from)
     const struct ledger_store *store = &list->ledger->store;
     struct buffer next = {0};
     struct expiry_rows rows = {.keys = &list->ledger->due, .more = true};
-    /* Expiry rows are keyed by hold time, a clock that stops during outages. It is ledger time
-     * minus credits_ms. */
+    /* Expiry rows are keyed by hold time, a clock that stops during outages. The filter uses ledger
+     * time, which is converted by subtracting credits_ms, the total time for which that clock has
+     * stopped. */
     rows.before_hold_ms = list->filter->expires_before_ms == 0
                               ? INT64_MAX
                               : list->filter->expires_before_ms - list->ledger->clock.credits_ms;
-    /* The expiry rows of confirmed orders sort last, from ORDER_CONFIRMED_ROWS_MS on. A listing of
-     * only confirmed orders skips ahead to them. */
+    /* A listing of only confirmed orders skips ahead to the oldest of them. Their expiry rows sort
+     * last, because the time in their keys is ORDER_CONFIRMED_ROWS_MS plus the time of
+     * confirmation. */
     struct ledger_key confirmed;
     int64_t first_ms = list->ledger->first_confirmed_ms;
     ledger_key_due_from(&confirmed, LEDGER_KIND_EXPIRY,

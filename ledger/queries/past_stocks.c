@@ -2,13 +2,15 @@
  * past_stocks.c - computes stock levels as of a past time.
  *
  * If a stock level has not changed since that time, its current record is the answer. Otherwise the
- * "before" quantities of the first history row after that time are the answer. No older row is
- * needed, so this works even for a stock level whose earlier history has been purged.
+ * answer is in the first history row after that time, because each row stores the quantities from
+ * before its change. No older row is needed, so this works even for a stock level whose earlier
+ * history has been purged.
  *
  * A query fails on a storage error or an invalid cursor.
  */
 #include "history.h"
 
+/* The first byte of this list's cursors. */
 enum { PAST_CURSOR = 'p' };
 
 struct first_row {
@@ -30,7 +32,8 @@ static bool read_first_row(void *context, struct bytes key, struct bytes value)
     return false;
 }
 
-/* Computes one past stock level. bounds->time_ms must be the requested time plus 1 ms. */
+/* Computes one past stock level from the changes before bounds->time_ms. That bound is exclusive,
+ * so it must be the requested time plus 1 ms. */
 static bool compute_past_stock(struct ledger *ledger, struct stock_key level,
                                const struct stock_record *current, struct time_bounds *bounds,
                                struct ledger_past_stock *stock, struct error *error)
@@ -45,6 +48,8 @@ static bool compute_past_stock(struct ledger *ledger, struct stock_key level,
     if (current->updated_ms < bounds->time_ms) {
         return true;
     }
+    /* Search the history, so that this level's rows up to log index bounds->before are exactly
+     * those before bounds->time_ms. */
     if (!ledger_narrow_by_stock(ledger, level, bounds, error)) {
         return false;
     }

@@ -1,6 +1,8 @@
 /*
  * stock_sums.c - sums a SKU's stock over all warehouses or those of a pool, with a breakdown by
- * warehouse, and computes the quantity that is available to promise by a future time.
+ * warehouse, and computes the quantity that is available to promise by a future time. An "arrival"
+ * is a quantity of incoming units with an expected time. A "place" is one warehouse's entry in the
+ * breakdown.
  *
  * A SKU's stock levels are contiguous in the store, and so are its expected arrivals. The query
  * therefore takes two scans, and the caller limits the number of records that they may read.
@@ -24,13 +26,14 @@ static void add(int64_t *sum, int64_t amount)
 struct query {
     struct ledger *ledger;
     const struct pool_record *pool; /* NULL for all warehouses */
+    /* The time for which to compute the promisable quantity, or NULL to skip that computation. */
     const struct ledger_promise_time *by;
     uint32_t *records_left;
     uint32_t count;              /* entries in ledger->places, one per warehouse */
     uint32_t at;                 /* the entry whose arrivals are being read */
     uint32_t arrival_count;      /* entries in ledger->arrivals, for all warehouses */
     struct buffer arriving_lots; /* the lots of the arriving units, sorted by warehouse */
-    struct reader unread_lots;   /* those of the warehouses that have not been summed yet */
+    struct reader unread_lots;   /* the part of arriving_lots that has not been summed yet */
     struct error *error;
     bool failed;
 };
@@ -41,6 +44,7 @@ static bool fail(struct query *query)
     return false;
 }
 
+/* Counts one record against the caller's limit. Fails the query if the limit is used up. */
 static bool charge_record(struct query *query)
 {
     if (*query->records_left == 0) {
@@ -162,8 +166,8 @@ static void project_lots(struct query *query, struct stock_key level, struct sto
     }
 }
 
-/* Adds the arriving units that will be blocked or short-dated at the requested time to those
- * totals. It must be called for each warehouse in order. */
+/* Finds the arriving units that will be blocked or short-dated at the requested time, and adds them
+ * to stock->blocked or stock->short_dated. Must be called for each warehouse in order. */
 static void project_arriving_lots(struct query *query, struct stock_key level,
                                   struct stock_record *stock)
 {
@@ -198,10 +202,9 @@ static int64_t promisable(struct query *query, struct bytes sku,
         then.on_hand += place->arriving;
         return stock_available(&then);
     }
-    /* Simulate the arrival on a copy, with the same rules as a real one (signed_stock.h). A
-     * shortfall is the amount by which the stock is below zero. The shortfall that remains after
-     * the arrival is passed to signed_stock_cap, which computes the quantities that readers would
-     * see. */
+    /* Simulate the arrival on a copy of the stock level, with the rules for a real arrival
+     * (signed_stock.h). signed_stock_cap takes the remaining shortfall, and computes the quantities
+     * that readers would see. */
     const struct movement arrival = {.change.on_hand = place->arriving, .time_ms = by_ms};
     struct signed_stock level = signed_stock_of(&then);
     struct stock_quantities after = stock_quantities_of(&then);

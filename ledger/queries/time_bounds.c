@@ -1,6 +1,9 @@
 /*
  * time_bounds.c - maps a time to a log index by binary search.
  *
+ * The search narrows a struct time_bounds. Log entries up to the index `before` are earlier than
+ * the time. Entries at or above the index `from` are not earlier.
+ *
  * Each probe reads the first history row at or after the middle index. If there is no such row
  * below the upper bound, the bound drops to the middle. Otherwise the row's time decides which half
  * to keep. About 30 probes suffice for a billion entries, and another search for the same time
@@ -12,7 +15,7 @@
 
 struct time_bounds ledger_time_bounds(const struct ledger *ledger, int64_t time_ms)
 {
-    /* Skip the purged part of the history if the time is later than that part. */
+    /* If time_ms is later than the last purged history row, start the search at that row. */
     const struct history_progress *purged = &ledger->history_progress;
     return (struct time_bounds){.time_ms = time_ms,
                                 .before = time_ms > purged->last_ms ? purged->last.index : 0,
@@ -81,9 +84,9 @@ static bool run_probe(struct probe *probe, uint64_t from, uint64_t to)
 /* Narrows the bounds until no matching row lies between them. A row matches if it belongs to the
  * probe's stock level, or if the probe names none.
  *
- * A probe that finds no row in a range learns nothing about the times of the entries there, so it
- * must not lower bounds->from. It lowers only the local limit `end`, so that this search does not
- * probe the range again. */
+ * If a probe finds no matching row in a range, the times of that range's entries remain unknown.
+ * bounds->from must then stay unchanged, because searches in other stock levels reuse the bounds.
+ * Only the local limit `end` is lowered, so that this search does not probe the range again. */
 static bool narrow(struct probe *probe, struct time_bounds *bounds)
 {
     uint64_t end = bounds->from; /* no matching row has an index in [end, bounds->from) */

@@ -19,6 +19,7 @@ bool ledger_get_user(struct ledger *ledger, struct bytes name, struct user_recor
 {
     struct error why;
     *found = false;
+    /* An invalid name is not an error: the user is simply not found. */
     return !ledger_id_check("user", name, &why) || load_user(ledger, name, user, found, error);
 }
 

@@ -1,6 +1,8 @@
 /*
- * adjustment_record.c - encodes and decodes pending adjustments, and the META record that counts
- * them (record.c has the general rules).
+ * adjustment_record.c - encodes and decodes pending adjustments, which are stock changes that await
+ * approval, and the META record `adjustments` that counts them. record.c has the general rules, and
+ * struct adjustment_record explains the fields. The layouts follow, beginning with format 1 of an
+ * adjustment.
  *
  *   adjustment   is_set u8, force u8, sku, warehouse u32, change, on_hand i64, version u64, asked,
  *                purge i64, request_id, actor, reason, remark, trace_id
@@ -17,6 +19,7 @@
 #define OBSERVATION_FORMAT 2
 #define COMMAND_FORMAT     3
 
+/* Returns the oldest format that has all the fields that the adjustment uses. */
 static uint8_t format_of(const struct adjustment_record *adjustment)
 {
     if (adjustment->command.len != 0) {

@@ -4,7 +4,7 @@
  *
  *   quotas   evaluated i64, count u8, then for each quota: id (index i64, sub u32), channel,
  *            quantity, used, priority, starts, ends i64, cap, borrow u8
- *   limit    key, sku, maximum, until i64; it is part of a command or an order, and has no format
+ *   limit    key, sku, maximum, until i64; embedded in a command or order, so no format byte
  *   counter  units, purge i64
  *   pool     a u32 for each warehouse
  *
@@ -111,8 +111,10 @@ bool purchase_limit_check(const struct purchase_limit *limit, struct error *erro
     return ledger_text_check("sku", limit->sku, error);
 }
 
-/* Returns how many limits of the list apply to the SKU. If `sku` is empty, counts only the limits
- * that apply to all lines. */
+/*
+ * Returns how many limits of the list apply to the SKU. If `sku` is empty, counts only the limits
+ * without a SKU, which apply to every line of an order.
+ */
 static uint32_t count_limits_of(struct bytes list, struct bytes sku)
 {
     struct reader in = reader_of(list);

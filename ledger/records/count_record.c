@@ -1,5 +1,6 @@
 /*
- * count_record.c - encodes and decodes counts and their lines (record.c has the general rules).
+ * count_record.c - encodes and decodes stock counts and their lines. record.c has the general rules
+ * and explains the notation. The fields are described in struct count_record and struct count_line.
  *
  *   count     warehouse u32, state u8, flags u8 (1: strict, 2: whole, 4: observes), opened i64,
  *             opened_index u64, opened_sub u32, closed, purge i64, lines, counted, posted u32,

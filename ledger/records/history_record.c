@@ -207,7 +207,8 @@ static void read_sparse(struct reader *in, struct history_record *row)
 
 void history_record_encode(struct buffer *out, const struct history_record *row)
 {
-    /* has_available marks a row from ledger version 4 or later. */
+    /* Rows store the available quantity from ledger version 4 on. has_available therefore
+     * identifies the rows that use format 4. */
     if (row->has_available) {
         write_sparse(out, row);
     } else {

@@ -12,6 +12,15 @@
  *             replaced.before follow.
  *
  *   cutoffs   for each: as_of, booked i64, sku_prefix, import_id
+ *
+ * The three record types above are:
+ * - import: the state of one import, including the progress of its undo or purge.
+ * - level: what an import did to one stock level, and the state before it.
+ * - cutoffs: the imports that listed a warehouse's stock completely (commands/stock/cutoffs.h).
+ *
+ * The text after a type's name describes its format 1. A field without a type of its own has the
+ * type of the next field ("restored" is a u64), except for keys, ids and prefixes. Those are byte
+ * strings with a u16 length.
  */
 #include "key.h"
 #include "ledger/record.h"

@@ -170,9 +170,9 @@ struct ledger_key *ledger_key_lot_arrivals(struct ledger_key *key, struct stock_
     return key;
 }
 
-/* Builds a bound for a SKU's keys by appending one byte: 0 for the lower bound, or 1 for the upper
- * bound. In the SKU's own keys the SKU is followed by a NUL, while a longer SKU has a greater byte
- * in that position. */
+/* Builds a bound for the range of one SKU's keys. In each of those keys, the SKU is followed by a 0
+ * byte. A `terminator` of 0 therefore gives the lower bound, and 1 gives the exclusive upper bound.
+ * The keys of a longer SKU are outside this range, because a SKU contains no 0 byte. */
 static struct ledger_key *sku_bound(struct ledger_key *key, enum ledger_kind kind, struct bytes sku,
                                     uint8_t terminator)
 {
@@ -225,7 +225,9 @@ struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, stru
     return key;
 }
 
-/* A SKU is UTF-8 without NUL, so its first byte lies strictly between 0 and 0xff. */
+/* Builds the lower bound of the keys of an import's stock levels, or the upper bound if `after` is
+ * set. In those keys, a SKU follows the tag. A SKU is UTF-8 without NUL, so its first byte lies
+ * strictly between 0 and 0xff. */
 struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after)
 {
     add_number(ledger_key_import(key, tag), after ? UINT8_MAX : 0, 1);

@@ -108,6 +108,7 @@ struct ledger_key *ledger_key_pending(struct ledger_key *key, struct stock_key l
 bool ledger_key_read_pending(struct bytes key, uint64_t *number);
 struct ledger_key *ledger_key_import(struct ledger_key *key, int64_t tag);
 bool ledger_key_read_import(struct bytes key, int64_t *tag);
+/* Builds the IMPORT key for one stock level of an import. */
 struct ledger_key *ledger_key_imported(struct ledger_key *key, int64_t tag, struct stock_key level);
 /* Builds the lower bound of an import's stock levels, or the upper bound if `after` is true. */
 struct ledger_key *ledger_key_imported_bound(struct ledger_key *key, int64_t tag, bool after);
@@ -165,7 +166,8 @@ static const uint8_t ledger_row_mark[1] = {1};
 bool ledger_key_read_stock(struct bytes key, struct stock_key *level);
 bool ledger_key_read_history(struct bytes key, struct stock_key *level, uint64_t *index,
                              uint32_t *sub);
-/* *lot is empty if the record has the total of all lots. */
+/* Sets *lot to the lot in the key. It is empty for the record that totals the arrivals of all
+ * lots. */
 bool ledger_key_read_arrivals(struct bytes key, struct stock_key *level, int64_t *expected_ms,
                               struct bytes *lot);
 bool ledger_key_read_changes(struct bytes key, uint64_t *index, uint32_t *sub);

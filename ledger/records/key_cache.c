@@ -1,5 +1,5 @@
 /*
- * key_cache.c - see key_cache.h.
+ * key_cache.c - a sorted in-memory copy of all keys of one record kind, loaded on demand.
  */
 #include "records/key_cache.h"
 

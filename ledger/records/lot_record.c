@@ -1,6 +1,8 @@
 /*
- * lot_record.c - encodes and decodes the records of lots (record.c has the general rules). The
- * tables of numbers are encoded as in sparse.h, and their order is part of the format.
+ * lot_record.c - encodes and decodes the records of lots (record.c has the general rules). Each
+ * *_numbers array lists the numeric fields of a struct, with their minimum and maximum. The fields
+ * are encoded as in sparse.h, and their order is part of the format. A "table" holds the lot
+ * balances of one stock level. The layouts are:
  *
  *   lot        lot_numbers
  *   table      due i64, then for each balance: lot, balance_numbers

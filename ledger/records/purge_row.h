@@ -8,7 +8,7 @@
  *
  *   format u8 (2), hash of the order 2 x u64, size of the order record u32
  *
- * All other purge rows have the value ledger_row_mark.
+ * All other purge rows have a constant placeholder value, ledger_row_mark.
  */
 #ifndef LEDGER_RECORDS_PURGE_ROW_H
 #define LEDGER_RECORDS_PURGE_ROW_H

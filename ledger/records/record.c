@@ -10,7 +10,9 @@
  * - Integers are little-endian. Texts and ids are a u16 length followed by the bytes.
  *
  * In the layouts, "a, b i64" means that both a and b are i64. A line's "departure" records when its
- * sold units left the stock level (struct departure).
+ * sold units left the stock level (struct departure). "Hold time" is the clock by which holds
+ * expire: ledger time minus outages. A tombstone is an order that was released before it was
+ * reserved. released_last counts the units freed by the Release that closed the order.
  *
  *   order    state u8, tombstone u8, created, expires (hold time), closed, purge i64,
  *            actor, reason, line count u32, then for each line: sku, warehouse u32, reserved,
@@ -373,8 +375,9 @@ bool order_record_decode(struct bytes value, struct order_record *order,
     bool expires_in_ledger_time = format >= ORDER_FORMAT && order->state != ORDER_ACTIVE &&
                                   (parts & ORDER_CLOSED_AT_VERSION_1) == 0;
     bool never_expires = format == CONFIRMED_FORMAT && order->state == ORDER_ACTIVE;
-    /* The record has one expiry field, which fills one of two members. An open confirmed order's
-     * value is beyond the range that read_time accepts, and is validated in read_confirmation. */
+    /* The stored `expires` goes into expires_ms if it is in ledger time, and otherwise into
+     * expires_hold_ms. An open confirmed order stores a special value that read_time would reject.
+     * read_confirmation validates that value instead. */
     *(expires_in_ledger_time ? &order->expires_ms : &order->expires_hold_ms) =
         never_expires ? read_i64(&in) : read_time(&in);
     order->closed_ms = read_time(&in);

@@ -1,9 +1,10 @@
 /*
- * record_cache.c - see record_cache.h.
+ * record_cache.c - an in-memory cache of ledger records, indexed by key. See record_cache.h.
  *
- * The index is a trie on the bits of each key's hash, which needs no resizing and is cleared by
- * dropping its root. Nothing iterates over it, so its shape cannot affect a result. Memory comes
- * from a list of blocks. The first block is kept, so an ordinary command allocates nothing.
+ * The index is a trie on the bits of each key's hash. A trie needs no resizing, and is cleared by
+ * dropping its root. Nothing iterates over the trie, so its shape cannot affect a command's result.
+ * Memory comes from a list of blocks. Clearing the cache keeps the first block, so an ordinary
+ * command allocates nothing.
  */
 #include "records/record_cache.h"
 

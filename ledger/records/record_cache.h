@@ -4,9 +4,9 @@
  * A slot (slots.h) is the decoded copy of a record. Each record has one slot, however often it is
  * loaded, so every step of a command sees the changes of the steps before it. Slots and other
  * memory of the cache keep their addresses until the cache is cleared. The cache never writes to
- * the store, so a step that changes a slot must save the slot itself.
+ * the store, so a step that changes a slot is responsible for saving it.
  *
- * The ledger clears the cache before each unit of work: an entry, a command, a sweep step, an
+ * The ledger clears the cache before each unit of work: a log entry, a command, a sweep step, an
  * allocation of stock to backorders, or a query that loads slots. The limits on a command therefore
  * bound the size of the cache.
  */
@@ -25,7 +25,7 @@ struct record_cache {
 struct cache_entry {
     void *slot;
     bool is_new;                  /* the slot is zeroed, and the caller must load it */
-    const struct ledger_key *key; /* the cache's copy */
+    const struct ledger_key *key; /* the cache's own copy of the key */
 };
 
 /* Finds or adds the slot of a key. All slots of a kind of record have the same type. */

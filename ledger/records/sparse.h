@@ -1,6 +1,6 @@
 /*
- * sparse.h - a compact encoding of a record's int64_t members that omits zeros. A table lists the
- * members.
+ * sparse.h - a compact encoding of a record's int64_t members. Members that are 0 are omitted. A
+ * table of struct sparse_number lists the members.
  *
  *   mask u32 (bit i: member i of the table is present), then each present value as a LEB128 varint
  *
@@ -14,6 +14,7 @@
 
 #include "base/codec.h"
 
+/* One member: its byte offset in the record's struct, and the range that the reader accepts. */
 struct sparse_number {
     size_t offset;
     int64_t minimum;

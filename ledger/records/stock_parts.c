@@ -1,5 +1,11 @@
 /*
- * stock_parts.c - see stock_parts.h.
+ * stock_parts.c - encodes and decodes the parts that several record types share. See stock_parts.h.
+ *
+ * struct stock_observed describes the latest reports of a stock level's quantity, such as physical
+ * counts. Its "extension" consists of the members that ledger version 5 added. struct departure
+ * describes when the units of an order line or transfer line left their stock level.
+ *
+ * Each table below lists members of a struct as {offset, minimum, maximum} (sparse.h).
  */
 #include "stock_parts.h"
 

@@ -1,6 +1,6 @@
 /*
  * stock_parts.h - the encodings of struct stock_observed and struct departure, each of which is a
- * part of several record types. They are sparse numbers (sparse.h).
+ * part of several record types. Both are stored as lists of integers that omit zeros (sparse.h).
  */
 #ifndef LEDGER_STOCK_PARTS_H
 #define LEDGER_STOCK_PARTS_H
@@ -17,7 +17,8 @@
     X(net_of, 0, NET_OF_ALL)                                                                       \
     X(import, 0, INT64_MAX) X(shortfall, 0, LIMIT_QUANTITY) X(shortfall_ms, 0, LIMIT_TIME_MS)
 
-/* The members that ledger version 5 added, called the extension. */
+/* The "extension": the members that ledger version 5 added. As above, each entry is X(member,
+ * minimum, maximum). */
 #define OBSERVED_EXTENSION_NUMBERS(X)                                                              \
     X(orders_until_ms, 0, LIMIT_TIME_MS)                                                           \
     X(stale_ms, 0, LIMIT_TIME_MS)                                                                  \

@@ -64,7 +64,8 @@ static const struct sparse_number numbers[] = {
 #undef X
 };
 
-/* Format 4. It is named after FEATURE_SIGNED_STOCK (versions.h), the rules for stock below zero. */
+/* Format 4. "Signed" refers to FEATURE_SIGNED_STOCK (versions.h), which lets stock go below
+ * zero. */
 enum { STOCK_FORMAT_SIGNED = 4 };
 
 /* The flags of format 4. */

@@ -3,9 +3,9 @@
  * date.
  *
  * Invariant: ledger->state.digest is the sum, modulo 2^128, of hash(kind + key, value) over all
- * records (ledger_meta_in_digest has the exceptions). A put subtracts the old record's hash and
- * adds the new one. The caller has already read the old record and knows its hash, so maintaining
- * the digest costs two short hashes and no extra read.
+ * records. Of the META records, only those listed in ledger_meta_in_digest count. A put subtracts
+ * the old record's hash and adds the new one. The caller has already read the old record and knows
+ * its hash, so maintaining the digest costs two short hashes and no extra read.
  */
 #include "records/store_access.h"
 

@@ -1,6 +1,6 @@
 /*
- * store_access.h - reads and writes records. Writes also update the digest, and the undo log while
- * it is open. The digest is the sum of the hashes of all records.
+ * store_access.h - reads and writes records. Each write also updates the digest, which is the sum
+ * of the hashes of all records. While a savepoint is set, each write is recorded in the undo log.
  *
  * Errors are sticky: the first one is kept in ledger->error, and later calls do nothing (state.h).
  * Only ledger_load returns its error directly.
@@ -23,8 +23,8 @@ bool ledger_load(struct ledger *ledger, const struct ledger_key *key, struct byt
 /* Visits the records with from <= key < to. An empty `to` means no upper bound. */
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context);
-/* Finds the first key of the same kind with from <= key < to. An empty `to` means no upper bound.
- */
+/* Finds the first key with from <= key < to, among the records of the same kind as `from`. An empty
+ * `to` means no upper bound. */
 bool ledger_find_first_key(struct ledger *ledger, const struct ledger_key *from, struct bytes to,
                            struct ledger_key *found);
 bool ledger_has_any(struct ledger *ledger, enum ledger_kind kind);
@@ -40,7 +40,8 @@ void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct h
  * information in its key. */
 void ledger_put_row(struct ledger *ledger, const struct ledger_key *key);
 void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key);
-/* Schedules a record to be purged at when_ms, in retention time (due.c). */
+/* Schedules a record to be purged at when_ms (due.c). That time is on the clock of
+ * ledger_retention_now_ms. */
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms);
 /* Like ledger_schedule_purge, but stores `value` in the purge row (purge_row.h). */

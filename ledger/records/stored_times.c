@@ -1,14 +1,16 @@
 /*
  * stored_times.c - wraps the record codecs, converting times between ledger time and stored time.
  *
- * Ledger time can be set back (a rewind), but records are not rewritten when that happens. They
- * hold stored time, which never decreases (time_record.h). The two are equal until the first
- * rewind, so each wrapper skips the conversion while rewind_count is 0.
+ * Ledger time is the ledger's own clock. It can be set back (a rewind), but records are not
+ * rewritten when that happens. They hold stored time, which never decreases (time_record.h). The
+ * two are equal until the first rewind, so the wrappers can skip the conversion while rewind_count
+ * is 0.
  */
 #include "records/stored_times.h"
 
 #include <stdlib.h>
 
+/* Either time_from_stored or time_to_stored. */
 typedef int64_t (*conversion)(const struct time_record *times, int64_t ms);
 
 static void convert_observed(const struct time_record *times, conversion convert,
@@ -142,9 +144,11 @@ void stored_order_encode(const struct time_record *times, struct buffer *out,
     struct order_line *lines = memory_alloc(record->line_count * sizeof *lines);
     convert_order(times, time_to_stored, &stored, lines);
     if (stored.state == ORDER_ACTIVE && stored.confirmed_ms != 0) {
-        /* The key of a confirmed order's expiry row contains expires_hold_ms, which is the
-         * confirmation time plus ORDER_CONFIRMED_ROWS_MS. Derive the stored confirmation time
-         * from expires_hold_ms, so that the record and the key agree. */
+        /*
+         * Keep the record consistent with the key of the order's row in the expiry queue. That key
+         * contains expires_hold_ms, which is not converted. For a confirmed order, expires_hold_ms
+         * must equal the stored confirmed_ms plus ORDER_CONFIRMED_ROWS_MS.
+         */
         stored.confirmed_ms = stored.expires_hold_ms - ORDER_CONFIRMED_ROWS_MS;
     }
     order_record_encode(out, &stored);
@@ -369,7 +373,10 @@ void stored_user_encode(const struct time_record *times, struct buffer *out,
     user_record_encode(out, &stored);
 }
 
-/* expires_ms is not converted, because it comes from a printed date and not from ledger time. */
+/*
+ * expires_ms is not converted, because it comes from the expiry date printed on the goods, and not
+ * from ledger time.
+ */
 static void convert_lot(const struct time_record *times, conversion convert,
                         struct lot_record *record)
 {

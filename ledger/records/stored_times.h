@@ -1,6 +1,7 @@
 /*
- * stored_times.h - the codecs of records that contain ledger times. The codecs convert between
- * ledger time and stored time (time_record.h). All rules and queries use ledger time.
+ * stored_times.h - the codecs of records that contain ledger times. All rules and queries use
+ * ledger time, the replicated clock, which can be set back. Records on disk hold "stored time",
+ * which never decreases (time_record.h). The codecs convert between the two.
  *
  * These times are not converted:
  * - purge_ms, which is in retention time

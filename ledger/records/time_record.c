@@ -1,5 +1,9 @@
 /*
- * time_record.c - encodes and decodes the time record, and converts times (see time_record.h).
+ * time_record.c - encodes and decodes the time record, and converts times (see time_record.h). The
+ * record lists the forward jumps and the rewinds of the ledger's clock. Other records hold "stored
+ * time", which never decreases. Applying all rewinds to a stored time gives ledger time.
+ *
+ * The encoding is:
  *
  *   time  uncounted, delayed, delayed_at, delayed_from, born, oldest_request, accepted_lead i64
  *         jump count u8, then for each jump: from i64, to i64, confirmed u8
@@ -85,9 +89,9 @@ bool time_record_decode(struct bytes value, struct time_record *record, struct e
 
 int64_t time_after_rewind(const struct time_rewind *rewind, int64_t time_ms)
 {
-    /* A rewind sets ledger time back by by_ms after it ran ahead (see struct time_rewind). Times
-     * before gap_end_ms were correct, and stay unchanged. Later times are set back too, but never
-     * to before pivot_ms. */
+    /* A rewind corrects a clock that had run ahead (see struct time_rewind). Times before
+     * gap_end_ms were correct, and stay unchanged. Later times are set back by by_ms, but never to
+     * before pivot_ms. */
     if (time_ms < rewind->gap_end_ms) {
         return time_ms;
     }

@@ -7,9 +7,10 @@
  * until the first rewind. The mapping preserves the order of the entries' times, so the history
  * stays sorted.
  *
- * Every purge_ms is in "retention time". This is stored time minus the jumps that no operator
- * confirmed, and minus any purge delays. A purge delay sets retention time back, which postpones
- * the purge of all existing records. Records created later are not affected.
+ * The time at which a record is purged (its purge_ms) is in "retention time". This is stored time
+ * minus the jumps that no operator confirmed, and minus any purge delays. A purge delay sets
+ * retention time back, which postpones the purge of all existing records. Records created later are
+ * not affected.
  */
 #ifndef LEDGER_RECORDS_TIME_RECORD_H
 #define LEDGER_RECORDS_TIME_RECORD_H
@@ -30,7 +31,8 @@ struct time_jump {
 /*
  * A rewind, which set ledger time back to to_ms. by_ms is the size of the step. Times recorded at
  * or after pivot_ms were wrong. They are corrected by subtracting by_ms, but the result is never
- * less than pivot_ms.
+ * less than pivot_ms. For example, with pivot_ms = 100 and by_ms = 50, the time 170 becomes 120,
+ * and 130 becomes 100.
  *
  * The exception is the gap [pivot_ms, gap_end_ms), which ledger time had jumped over. A time in the
  * gap stays unchanged, because it can only have come from a client whose clock was right.
@@ -44,12 +46,13 @@ struct time_rewind {
 
 /* All 0 if the record does not exist. */
 struct time_record {
-    int64_t uncounted_ms;    /* the sum of the unconfirmed jumps */
-    int64_t delayed_ms;      /* the sum of the purge delays */
-    int64_t delayed_at_ms;   /* the ledger time of the last purge delay */
-    int64_t delayed_from_ms; /* the highest retention time before any delay */
-    /* When a new, empty ledger reached version 5, in retention time but without subtracting purge
-     * delays. 0 if the ledger already had data at that point. */
+    int64_t uncounted_ms;  /* the sum of the unconfirmed jumps */
+    int64_t delayed_ms;    /* the sum of the purge delays */
+    int64_t delayed_at_ms; /* the ledger time of the last purge delay */
+    /* The highest value from which a purge delay has set retention time back. */
+    int64_t delayed_from_ms;
+    /* The time at which the ledger reached version 5, if it had no stock levels then, and otherwise
+     * 0. It gives the age of a new ledger. The value is stored time minus the unconfirmed jumps. */
     int64_t born_ms;
     int64_t oldest_request_ms; /* a request from before this time may have been purged */
     /* How far ledger time may be ahead of a client whose clock is right. */

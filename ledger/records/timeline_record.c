@@ -1,12 +1,14 @@
 /*
- * timeline_record.c - loads and stores the two META records of a timeline (see ledger/timeline.h).
+ * timeline_record.c - loads and stores the two metadata records that describe a timeline. A
+ * timeline is the history of one cluster. A restore or a forced recovery starts a new timeline, and
+ * the earlier ones become its ancestors (ledger/timeline.h). The records are:
  *
  *   timeline  id u64, predecessor id u64, branch index u64, start index u64
  *   ancestry  timeline id u64, purpose u8, ancestor count u8, then for each ancestor: id u64,
  *             known_index u64, left_ms i64
  *
- * An older release that knows only the timeline record replaces it without updating the ancestry
- * record. The two timeline ids then differ.
+ * Older releases do not know the ancestry record. When such a release starts a timeline, it writes
+ * only the timeline record. The outdated ancestry record can be recognized by its timeline id.
  */
 #include "ledger/timeline.h"
 #include "records/record_parts.h"
@@ -23,9 +25,8 @@ static void add_ancestor(struct ledger_timeline *timeline, struct ledger_ancesto
     }
 }
 
-/* Loads the purpose and the ancestors. If the ancestry record is missing or belongs to an earlier
- * timeline, it does not list the direct predecessor, so that one is added from the timeline
- * record. */
+/* Loads the purpose and the ancestors. The ancestry record may be missing, or belong to an earlier
+ * timeline. In both cases, the direct predecessor is taken from the timeline record. */
 static bool load_ancestry(struct ledger_store store, struct ledger_timeline *timeline,
                           struct error *error)
 {

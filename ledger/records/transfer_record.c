@@ -35,10 +35,11 @@ static uint8_t format_of(const struct transfer_record *transfer)
             return LOTS_FORMAT;
         }
     }
-    /* A departure records when a line's units left the source. All lines leave together, so it is
-     * enough to test the first. Format 3 also stores the condition of the units, such as damaged. A
-     * delivery from an external supplier has neither departures nor a condition, so it never needs
-     * format 3. */
+    /* Format 3 is needed if the lines have departures, which record when the units left the source.
+     * All lines leave together, so it is enough to test the first.
+     *
+     * Format 3 also stores the condition of the units, such as damaged. A delivery from an external
+     * supplier has neither departures nor a condition, so it never needs format 3. */
     if (transfer->line_count != 0 && transfer->lines[0].departure.last_ms != 0) {
         return DEPARTURE_FORMAT;
     }

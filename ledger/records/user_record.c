@@ -1,7 +1,7 @@
 /*
  * user_record.c - validates, encodes and decodes grants, call limits, users and tokens.
  *
- *   grant   role u8, warehouse u32, sku_prefix, and if the role has the bit HAS_CHANNEL: channel
+ *   grant   role u8, warehouse u32, sku_prefix, and if the role byte has HAS_CHANNEL set: channel
  *   limit   per_second, burst, at_once u32, method
  *   user    created, updated i64, actor, remark
  *           grant count u8, byte length of the grants u16, the grants
@@ -10,7 +10,7 @@
  *   users   count u32, log index of the last change u64
  *   token   the user's name, which fills the rest of the record
  *
- * Other texts are a u16 length followed by the bytes.
+ * Every string except the name in a token record is stored as a u16 length followed by the bytes.
  */
 #include "ledger/user.h"
 

@@ -53,6 +53,8 @@ void abc_add(struct abc *abc, struct report_scan *scan, int64_t net_sold)
     const struct sales_bucket bucket = {net_sold, 1};
     abc->selling_skus++;
     buffer_append(&abc->sales, &bucket, sizeof bucket);
+    /* To bound memory, merge the buckets whenever the array has doubled since the last merge. The
+     * scan fails if too many buckets remain. */
     if (abc->sales.len >= 2 * abc->merged_bytes + MIN_UNMERGED_BYTES) {
         report_scan_limit(scan, merge_buckets(abc), "different sales totals");
     }
@@ -67,7 +69,7 @@ void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
         total += (double)sales[i].net_sold * (double)sales[i].skus;
     }
     /* Find the lowest sales in class A (k = 0) and in class B (k = 1). Start at the best seller,
-     * and add up the sales in `before`. The class ends once that sum reaches the class's
+     * and keep a running sum of the sales. The class ends once that sum reaches the class's
      * percentage of the total. */
     for (int k = 0; k < REPORT_CLASSES - 1; k++) {
         double before = 0;

@@ -4,6 +4,9 @@
  * A history row does not say whether a sale had been backordered, or when returned units were sold.
  * Only the order's other rows show that. Each relevant row is therefore saved as a "step" (a
  * backorder, sale, release or return), and the steps are then grouped by order.
+ *
+ * If there are too many steps to keep in memory, the history is read in several passes. Each pass
+ * handles the orders whose id hashes are in [first_order, end_order).
  */
 #include "reports/demand.h"
 
@@ -39,8 +42,10 @@ struct order_step {
 
 _Static_assert(LIMIT_REPORT_DAYS < UINT16_MAX, "a day must fit in order_step.day");
 
-/* Returns how many days before the end of the period the time is, so day 0 is the newest. Returns
- * day_count for a time before the period. */
+/*
+ * Returns the index of the day that contains time_ms. Days are numbered backwards: day 0 is the
+ * last day of the period. Returns day_count for a time before the period.
+ */
 static uint32_t day_of(const struct demand *demand, int64_t time_ms)
 {
     assert(time_ms < demand->until_ms);
@@ -52,8 +57,10 @@ static uint32_t day_of(const struct demand *demand, int64_t time_ms)
 void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms)
 {
     uint32_t days = (uint32_t)((until_ms - since_ms + SETTING_DAY_MS - 1) / SETTING_DAY_MS);
-    /* The extra week is for a partial week. The extra day, days[day_count], collects the demand
-     * from before the period. */
+    /*
+     * Each array has one extra element. In `weeks`, it holds a partial week. In `days`, it collects
+     * the demand from before the period.
+     */
     *demand = (struct demand){
         .weeks = memory_zalloc((days / WEEK_DAYS + 1) * sizeof *demand->weeks),
         .since_ms = since_ms,
@@ -247,9 +254,12 @@ bool demand_next_pass(struct demand *demand)
 void demand_finish(struct demand *demand, int64_t since_ms)
 {
     uint32_t selling_days = 0;
-    /* Only "selling days" count towards a week (demand.h). They are the days with stock, plus each
-     * day that had demand without stock and the six days before it. The loop goes from the newest
-     * day to the oldest. While i < implied_end, day i is within such a run of seven days. */
+    /*
+     * Only "selling days" count towards a week (demand.h). A day with stock is a selling day. If a
+     * day had demand but no stock, that day and the six days before it are selling days too. The
+     * loop goes from the newest day to the oldest, and implied_end is the index just past the
+     * current run of seven such days.
+     */
     uint32_t implied_end = 0;
     bool has_demand = false;
     if (!demand->has_steps || since_ms >= demand->until_ms) {

@@ -10,7 +10,9 @@
  * stock has demand, orders were evidently being taken anyway. That day and the six days before it
  * then count as selling days too.
  *
- * If the orders do not fit in memory, the caller passes the same rows several times.
+ * The input is the stock level's history rows. A row that affects demand is called a step. If the
+ * steps do not fit in memory, the caller supplies all rows several times, and each of these passes
+ * handles a subset of the orders.
  */
 #ifndef LEDGER_REPORTS_DEMAND_H
 #define LEDGER_REPORTS_DEMAND_H
@@ -19,13 +21,13 @@
 
 /* The struct can be reused: call demand_init once, and demand_begin for each stock level. */
 struct demand {
-    /* Set by demand_finish. There are no weeks if there was no demand. */
+    /* The results, set by demand_finish. week_count is 0 if there was no demand. */
     /* The demand of each week, newest first. Only whole weeks count. With fewer than seven
      * selling days, there is one partial week. */
     int64_t *weeks;
     uint32_t week_count;
-    /* The time from when the stock level first had available units or demand in the period, to the
-     * end of the period. */
+    /* The length of the usable history. It begins at the first moment in the report's period with
+     * available units or demand, and ends with the period. */
     int64_t history_ms;
     /* private */
     int64_t since_ms;
@@ -47,12 +49,12 @@ struct demand {
 };
 
 void demand_init(struct demand *demand, int64_t since_ms, int64_t until_ms);
-/* Starts a new stock level. A step is a history row that affects demand. A pass keeps at most
- * max_steps of them in memory, unless a single order needs more. */
+/* Starts a new stock level. A pass keeps at most max_steps steps in memory, unless a single order
+ * has more. */
 void demand_begin(struct demand *demand, uint32_t max_steps);
 /* Adds a history row. Rows must be added in log order. */
 void demand_add_row(struct demand *demand, const struct history_record *row);
-/* Adds a part of the period in which units were available. Call it after the last row. */
+/* Records that units were available from since_ms to until_ms. Call it after the last row. */
 void demand_add_availability(struct demand *demand, int64_t since_ms, int64_t until_ms);
 /* Call this after the last row. Returns true if orders remain for another pass. */
 bool demand_next_pass(struct demand *demand);

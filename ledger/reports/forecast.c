@@ -69,8 +69,8 @@ static double forecast(const int64_t *weeks, uint32_t week_count, struct report_
         level += SMOOTHING * error;
     }
     figures->weekly_forecast = level;
-    /* Demand from independent buyers is Poisson distributed, so the variance is at least the mean,
-     * even if a short sample suggests less. */
+    /* A short sample can understate the variance, so use at least the mean (`level`). Demand from
+     * independent buyers is Poisson distributed, and its variance then equals its mean. */
     return sqrt(fmax(variance, level));
 }
 

@@ -2,11 +2,11 @@
  * late_movements.c - finds the movements that occurred before a count, but were booked only after
  * the count was posted.
  *
- * The stock level's history is read backwards, newest row first. A count line does not store when
- * it was posted, only the stock level's version afterwards. Each row that changes on_hand raised
- * that version by one, so the scan starts with the current version and subtracts one for each such
- * row. It has reached the posting when the result equals the count line's version. "Later" rows
- * were booked after the posting, and "earlier" rows up to it.
+ * The scan reads the stock level's history, newest row first, and must recognize the point at which
+ * the count was posted. A count line does not store that time. It stores only the version that the
+ * stock level had after the posting. Each row that changes on_hand raised the version by one. The
+ * scan therefore starts with the current version, and subtracts one for each such row. It has
+ * reached the posting when the result equals the count line's version.
  */
 #include "reports/late_movements.h"
 
@@ -17,14 +17,13 @@
 struct late_search {
     struct report_scan *scan;
     const struct late_query *query;
-    /* The version that the stock level had just after the row that the scan visits next was
-     * written. */
+    /* The stock level's version as of the next row to visit, including that row's change. */
     uint64_t version;
     struct late_movements found;
 };
 
-/* Adds the row if it is a movement that is dated after query->after_ms, and no later than the
- * count. */
+/* Handles a row that was booked after the posting. Adds it to the result if it is a movement that
+ * is dated after query->after_ms, and no later than the count. */
 static void add_later_row(struct late_search *search, const struct history_record *row)
 {
     struct late_movements *found = &search->found;
@@ -42,9 +41,10 @@ static void add_later_row(struct late_search *search, const struct history_recor
     }
 }
 
-/* Looks for the previous observation (a SetStock or another count), which may already include some
- * of the late movements. Returns false to stop the scan: when that observation is found, or when
- * the rows are older than all late movements. */
+/* Handles a row that was booked no later than the posting. Looks for the previous observation (a
+ * SetStock or another count), which may already include some of the late movements. Returns false
+ * to stop the scan: when that observation is found, or when the rows are older than all late
+ * movements. */
 static bool add_earlier_row(struct late_search *search, const struct history_record *row)
 {
     const struct late_query *query = search->query;

@@ -12,7 +12,7 @@ struct late_query {
     struct stock_key level;
     struct bytes count_id;
     int64_t counted_ms;
-    uint64_t version; /* the stock level's version after the line was posted */
+    uint64_t version; /* the stock level's version just after the count was posted to it */
     /* Movements up to this time are ignored, because an earlier observation (a count or SetStock)
      * already includes them. */
     int64_t after_ms;
@@ -21,8 +21,8 @@ struct late_query {
 struct late_movements {
     int64_t change;      /* the movements' total change of on_hand */
     int64_t earliest_ms; /* when the earliest movement occurred; 0 if there are none */
-    /* The time of the previous observation that has a history row. The search goes back only to
-     * earliest_ms, so this may be 0 if that observation is older than earliest_ms. */
+    /* The time of the last observation before the count, among those that have a history row; 0 if
+     * none was found. The search stops at earliest_ms, so it may miss an older observation. */
     int64_t observed_ms;
 };
 

@@ -8,7 +8,7 @@
 #include "commands/lines.h"
 
 struct level_entry {
-    uint64_t level;
+    uint64_t level; /* hash of the SKU and the warehouse */
     int64_t value;
 };
 

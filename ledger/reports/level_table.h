@@ -1,6 +1,6 @@
 /*
- * level_table.h - a map from each stock level to a set of numbers, such as the times at which it
- * was counted. Add all numbers, sort the table once, and then look them up.
+ * level_table.h - a map from each stock level to a set of numbers, such as the times of its
+ * stocktakes. Add all numbers, sort the table once, and then look them up.
  *
  * A stock level is represented by a 64-bit hash, so that an entry takes only 16 bytes.
  */

@@ -3,6 +3,12 @@
  * instead of the order in which they were booked. occurrence.h has the rules.
  *
  * An observation is a count or SetStock, which reports the units on hand at some time.
+ *
+ * A movement is a change such as a sale or a receipt.
+ *
+ * If the changes do not fit in memory, the history is read in several passes. Each pass keeps the
+ * changes from pass_since_ms up to pass_until_ms. The changes before that period are only summed,
+ * in occurrence->earlier.
  */
 #include "reports/occurrence.h"
 
@@ -138,10 +144,13 @@ static int64_t add_observation(struct occurrence *occurrence, const struct histo
     return time_ms;
 }
 
-/* Returns the time at which a CORRECTION row takes effect. A backdated row cancels out a
- * late-reported movement that an observation already included, and has that movement's time. It
- * takes effect at the first observation at or after the movement. Any other CORRECTION row takes
- * effect when it was booked. */
+/* Returns the time at which a CORRECTION row takes effect.
+ *
+ * If a movement is reported after an observation that already includes it, the ledger cancels the
+ * movement out with a CORRECTION row. That row is backdated to the time of the movement. The row
+ * takes effect at the first observation at or after that time.
+ *
+ * A CORRECTION row that is not backdated takes effect when it was booked. */
 static int64_t correction_ms(const struct occurrence *occurrence, const struct history_record *row)
 {
     int64_t movement_ms = history_occurred_ms(row);
@@ -181,6 +190,7 @@ void occurrence_add(struct occurrence *occurrence, const struct history_record *
     if (row->op == HISTORY_CORRECTION) {
         change.time_ms = correction_ms(occurrence, row);
     } else if (history_op_is_correction(row->op)) {
+        /* The other rows that correct on_hand are observations. */
         change.time_ms = add_observation(occurrence, row);
     } else {
         change.time_ms = history_occurred_ms(row);

@@ -3,10 +3,11 @@
  *
  * A movement (such as a sale) or an observation (a count or SetStock) takes effect at its own time.
  *
- * If a movement is reported after an observation that already reflects it, the ledger cancels it
- * out with a CORRECTION row. In the replay, that row takes effect at the first observation after
- * the movement, because the movement explains part of the difference that this observation found.
- * Other CORRECTION rows take effect when they were booked.
+ * A movement may be reported late. For example, a sale at 9:00 is reported after a count at 10:00
+ * has already found the units missing. The ledger then cancels the movement out with a CORRECTION
+ * row. In the replay, that row takes effect at the first observation after the movement, here at
+ * 10:00. The row thus reduces the difference that the observation found. Other CORRECTION rows take
+ * effect when they were booked.
  *
  * Movements may be dated before the SetStock that created the stock level. The opening quantity is
  * then chosen so that those movements lead to the quantity that was set.
@@ -32,7 +33,8 @@ struct level_change {
     int64_t time_ms;
     int64_t on_hand;
     int64_t unsellable;
-    int64_t withheld; /* reserved, backordered and short-dated units, and the safety stock */
+    /* reserved, backordered and short-dated (soon to expire) units, and the safety stock */
+    int64_t withheld;
     /* 1 if the stock level was retired, and -1 if its retirement was reversed. */
     int64_t retired;
 };
@@ -62,6 +64,7 @@ struct occurrence {
     bool has_opening; /* observations[0] created the stock level */
 };
 
+/* Returns the time at which the row's change occurred, which defaults to the time of booking. */
 static inline int64_t history_occurred_ms(const struct history_record *row)
 {
     return row->occurred_ms != 0 && !PLANTED(REPORT_BY_BOOKING) ? row->occurred_ms : row->time_ms;
@@ -71,8 +74,8 @@ static inline int64_t history_occurred_ms(const struct history_record *row)
 void occurrence_begin(struct occurrence *occurrence, const struct stock_record *stock);
 /* occurrence_add includes a row in the replay, and occurrence_skip leaves it out. After the first
  * row, every later row of the stock level must be passed to one of them, in log order. The replay
- * needs them all, because it subtracts them from the current quantities to find the initial
- * ones. */
+ * needs every row, because it finds the initial quantities by subtracting the rows' changes from
+ * the current quantities. */
 void occurrence_add(struct occurrence *occurrence, const struct history_record *row);
 void occurrence_skip(struct occurrence *occurrence, const struct history_record *row);
 

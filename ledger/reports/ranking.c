@@ -1,9 +1,9 @@
 /*
  * ranking.c - see ranking.h.
  *
- * A struct report_row takes over 500 bytes, and most of its figures are small or 0. Rows are
- * therefore packed into a buffer. When the buffer is full, the rows that sort last are dropped to
- * free a quarter of it.
+ * A struct report_row takes over 500 bytes, and most of its figures (numeric columns) are small or
+ * 0. Rows are therefore packed into a buffer. When the buffer is full, the rows that sort last are
+ * dropped to free a quarter of it.
  */
 #include "reports/ranking.h"
 
@@ -54,6 +54,8 @@ static inline int compare_keys(struct sort_key a, struct sort_key b)
     return order != 0 ? order : (a.warehouse > b.warehouse) - (a.warehouse < b.warehouse);
 }
 
+/* Returns whether `key` sorts after `bound`. A key with an empty id stands for the start of the
+ * report, and sorts before every row. */
 static bool is_after(struct sort_key key, const struct report_key *bound)
 {
     return key.id.len > 0 && (bound->id_len == 0 || compare_keys(key, key_of(bound)) > 0);
@@ -192,8 +194,9 @@ void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32
     }
     pack(&ranking->packed, key, figures);
     ranking->count++;
-    /* Dropping rows requires a sort, and keeps at least min_rows. Wait until there are a third more
-     * than that, because otherwise every new row could cause a sort. */
+    /* drop_last_rows sorts all rows and keeps at least min_rows of them, even if those exceed
+     * max_bytes. To avoid a sort for every new row, wait until the row count exceeds min_rows by a
+     * third. */
     if (ranking_bytes(ranking) > ranking->max_bytes &&
         ranking->count > ranking->min_rows + ranking->min_rows / 3) {
         drop_last_rows(ranking);

@@ -2,7 +2,8 @@
  * ranking.h - sorts the rows of a report in bounded memory. If they do not all fit, it keeps those
  * that sort first.
  *
- * A key with an empty id stands for the start of the report, before every row.
+ * Rows are sorted by their report_key: by descending rank, then by id and warehouse. A key with an
+ * empty id stands for the start of the report, before every row.
  */
 #ifndef LEDGER_REPORTS_RANKING_H
 #define LEDGER_REPORTS_RANKING_H
@@ -22,12 +23,14 @@ struct ranking {
     const struct packed_row **sorted; /* set by ranking_finish */
 };
 
+/* Adds a row, unless its key is outside the range that the ranking keeps. `figures` has the row's
+ * metrics. */
 void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32_t warehouse,
                    const struct report_figures *figures);
 /* Drops the rows for which `keep` returns false. Call it before ranking_finish. */
 typedef bool ranking_test(const void *context, const struct report_figures *figures);
 void ranking_filter(struct ranking *ranking, ranking_test *keep, const void *context);
-/* Sorts the rows, after the last offer. */
+/* Sorts the rows. Call it after the last ranking_offer. */
 void ranking_finish(struct ranking *ranking);
 
 /* Finds the position of the first row after `key`. Returns false if the key precedes

@@ -106,6 +106,7 @@ static void offer_row(struct builder *builder, struct bytes id, uint32_t warehou
     ranking_offer(&result->rows, request->ascending ? -rank : rank, id, warehouse, figures);
 }
 
+/* Offers the summed figures of the current SKU as a row, and resets them for the next SKU. */
 static void end_sku(struct builder *builder)
 {
     if (builder->sku.len > 0) {
@@ -116,6 +117,8 @@ static void end_sku(struct builder *builder)
     builder->sku_figures = (struct report_figures){0};
 }
 
+/* Adds the reorder advice to the stock level's figures. Skips a level that is retired or was
+ * created after the period. */
 static void advise(const struct builder *builder, struct scanned *level)
 {
     if (level->stock->retired || level->since_ms >= builder->scan.until_ms) {
@@ -142,7 +145,8 @@ static void visit(void *context, struct scanned *scanned)
         ranking_offer(&builder->low_stock, (double)report_net_sold(figures), scanned->id,
                       scanned->warehouse, figures);
     }
-    /* The other reports have one row for each SKU. Its stock levels arrive consecutively. */
+    /* The other reports have one row for each SKU. The scan visits a SKU's stock levels
+     * consecutively. */
     if (!bytes_equal(scanned->id, buffer_bytes(&builder->sku))) {
         end_sku(builder);
         buffer_append_bytes(&builder->sku, scanned->id);

@@ -1,4 +1,7 @@
-/* result.c - divides the result of a scan into pages. */
+/*
+ * result.c - divides the rows of a computed report into pages. A cursor (page token) records where
+ * the next page starts. A result can be cached, so that later pages need no new scan of the ledger.
+ */
 #include "reports/result.h"
 
 #include <math.h>
@@ -6,8 +9,13 @@
 
 #include "base/codec.h"
 
+/* The first byte of a report's cursor. */
 enum { REPORT_CURSOR = 'r' };
 
+/*
+ * Returns true if the report dates each change by the time when it occurred. Otherwise the report
+ * uses the time when the change was booked in the ledger.
+ */
 static bool is_by_occurred(const struct report_request *request)
 {
     return request->by_occurred || request->kind == REPORT_REORDER ||
@@ -19,8 +27,10 @@ static uint32_t page_rows(const struct report_request *request)
     return request->max_rows != 0 ? request->max_rows : DEFAULT_PAGE_ROWS;
 }
 
-/* Encodes in one byte what determines the order of the rows: the report's kind, the sort direction,
- * and whether changes count when they occurred or when they were booked. */
+/*
+ * Encodes in one byte what determines the order of the rows: the report's kind, the sort direction,
+ * and is_by_occurred.
+ */
 static uint8_t sort_code(const struct report_request *request)
 {
     return (uint8_t)(128 * is_by_occurred(request) + 2 * (int)request->kind + request->ascending);
@@ -110,6 +120,10 @@ static bool has_same_selection(const struct report_result *result,
     return is_same;
 }
 
+/*
+ * Returns true if the result covers the period that the request asks for. If the request has a
+ * cursor, the result must also have been computed at the log index in that cursor.
+ */
 static bool has_same_times(const struct report_result *result, const struct report_request *request)
 {
     const struct report *summary = &result->summary;

@@ -21,12 +21,14 @@ struct report_result {
 
 /* A cursor has enough information for any node to continue the report with a new scan. */
 struct report_cursor {
-    uint64_t log_index; /* of the result that the cursor came from; UINT64_MAX if unknown */
+    /* The log index of the result that the cursor came from, or UINT64_MAX if unknown. */
+    uint64_t log_index;
     int64_t since_ms;
     int64_t until_ms;
-    /* When the first page was computed. Used only if the report counts changes at the time when
-     * they occurred (by_occurred). A movement that is booked later is left out even if it occurred
-     * in the period, because it could change the ranking. */
+    /* When the first page was computed. Used only with by_occurred, which dates each movement by
+     * when it happened instead of when it was booked. A backdated movement could then enter the
+     * period between two pages, and change the ranking. Movements booked after this time are
+     * therefore left out. */
     int64_t booked_until_ms;
     struct report_key after; /* the last row of the previous page */
 };

@@ -1,6 +1,6 @@
 /*
- * scan.h - the scans that supply the data for reports: of stock levels with their history, and
- * of counts. Private to reports/.
+ * scan.h - the two scans that supply the data for reports. One reads stock levels with their
+ * history, and the other reads stocktakes (called "counts" in the code). Private to reports/.
  */
 #ifndef LEDGER_REPORTS_SCAN_H
 #define LEDGER_REPORTS_SCAN_H
@@ -9,21 +9,22 @@
 
 struct demand;
 
-/* The maximum number of records of each type that must be in memory at once. A scan normally saves
- * memory by making several passes, but three sets cannot be divided among passes: the distinct
- * sales totals of the SKUs, the counts and SetStocks of one stock level, and the history rows of
- * one order in one stock level. */
+/* The maximum size of a set of records that must be in memory all at once. A scan normally saves
+ * memory by making several passes, but three sets cannot be divided among passes:
+ * - the distinct sales totals of the SKUs
+ * - the stocktakes and SetStocks of one stock level
+ * - the history rows of one order in one stock level */
 #define REPORT_MAX_RECORDS 4000000
 
-/* The result for one stock level or count. */
+/* The result for one stock level or stocktake. */
 struct scanned {
     struct bytes id;
     uint32_t warehouse;
     struct report_figures figures;
     /* Set only for a stock level. */
     const struct stock_record *stock;
-    int64_t since_ms; /* when it began to exist, or the start of the period if that is later */
-    int64_t incoming_due;
+    int64_t since_ms; /* the later of the level's creation and the start of the report's period */
+    int64_t incoming_due; /* incoming units that are expected by report_scan.due_ms */
 };
 
 struct report_scan {
@@ -32,31 +33,31 @@ struct report_scan {
     struct bytes sku_prefix;
     int64_t since_ms;
     int64_t until_ms;
-    /* If by_occurred is set, a change counts at the time when it occurred, instead of the time when
-     * the ledger booked it. Rows booked at or after booked_until_ms are then ignored. */
+    /* If by_occurred is set, a change is dated by when it occurred, instead of when the ledger
+     * booked it. Rows booked at or after booked_until_ms are then ignored. */
     bool by_occurred;
     int64_t booked_until_ms;
     /* Optional outputs. The scan adds daily totals to `days`, where days[0] starts at
-     * days_since_ms. Before it visits a stock level, it computes that level's `demand`, which
-     * requires by_occurred. */
+     * days_since_ms. The scan fills in `demand` for each stock level before calling `visit`.
+     * `demand` requires by_occurred. */
     struct report_day *days;
     int64_t days_since_ms;
     struct demand *demand;
-    int64_t due_ms; /* unless 0, arrivals that are expected by this time count as incoming_due */
+    int64_t due_ms; /* the cutoff for scanned.incoming_due; 0 if that figure is not needed */
     /* Called for each result. It must not call the ledger. */
     void (*visit)(void *context, struct scanned *scanned);
     void *context;
     const struct ledger_yield_hook *yield_hook;
     struct error *error;
-    size_t work_bytes; /* see struct report_request */
+    size_t work_bytes; /* memory budget of the scan; see struct report_request */
     uint64_t records;  /* records read so far */
     bool failed;
 };
 
 /* Visits the stock levels, ordered by SKU and then by warehouse. Returns false on error. */
 bool report_scan_levels(struct report_scan *scan);
-/* Visits each count with at least one posted line that was counted in the period. Returns false on
- * error. */
+/* Visits each stocktake that has a line that was both counted in the report's period and posted
+ * (applied to the stock). Returns false on error. */
 bool report_scan_counts(struct report_scan *scan);
 
 /* Adds `value` to *sum. An overflow saturates at plus or minus INT64_MAX, so the sum can be
@@ -75,7 +76,8 @@ static inline bool report_scan_check(struct report_scan *scan, bool succeeded)
     return succeeded;
 }
 
-/* Fails the scan if `count` exceeds REPORT_MAX_RECORDS, with a message that names the records. */
+/* Fails the scan if `count` exceeds REPORT_MAX_RECORDS. `records` describes the set in the error
+ * message. */
 static inline void report_scan_limit(struct report_scan *scan, uint32_t count, const char *records)
 {
     if (count > REPORT_MAX_RECORDS) {
@@ -86,8 +88,8 @@ static inline void report_scan_limit(struct report_scan *scan, uint32_t count, c
     }
 }
 
-/* Counts a record, and periodically calls the `yield_hook` callback. Returns false if the report
- * was cancelled. */
+/* Increments scan->records, and periodically calls the `yield_hook` callback. Returns false if the
+ * report was cancelled. */
 static inline bool report_scan_step(struct report_scan *scan)
 {
     enum { RECORDS_BETWEEN_YIELDS = 512 };

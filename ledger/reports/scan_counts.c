@@ -1,6 +1,10 @@
 /*
- * scan_counts.c - compares the posted lines of each count with what the ledger would have expected,
- * had all movements been booked on time.
+ * scan_counts.c - measures the accuracy of the ledger against counts (stocktakes).
+ *
+ * A count has one line for each SKU. A line is "posted" once its result has been applied to the
+ * stock level. Each posted line is compared with the quantity that the ledger expected. That
+ * quantity is first corrected for late movements, which occurred before the count but were booked
+ * after it.
  */
 #include <stdlib.h>
 
@@ -52,6 +56,10 @@ static void end_walk(struct count_walk *walk)
     free(walk->lines);
 }
 
+/*
+ * A callback for ledger_list_counts. Stops at the first count that can have relevant lines, and
+ * makes it the walk's current count.
+ */
 static bool find_count(void *context, struct bytes count_id, const struct count_record *count,
                        struct bytes cursor)
 {
@@ -114,6 +122,7 @@ static bool copy_line(void *context, struct bytes key, struct bytes value)
     return report_scan_step(scan);
 }
 
+/* Reads the current count's next batch into walk->lines. Returns false at the end or on error. */
 static bool next_lines(struct count_walk *walk)
 {
     struct report_scan *scan = walk->scan;
@@ -156,8 +165,11 @@ static void load_count_times(struct report_scan *scan, struct level_table *times
     end_walk(&walk);
 }
 
-/* Returns when the stock level was last counted before the query's count, or 0. If the times of all
- * lines do not fit in memory, it looks the SKU up in each count of its warehouse. */
+/*
+ * Returns the last time before query->counted_ms at which the stock level was counted, or 0.
+ * `times` caches these times for all stock levels. If they do not fit in memory, the function
+ * searches each count of the level's warehouse instead.
+ */
 static int64_t previous_count_ms(struct report_scan *scan, struct level_table *times,
                                  const struct late_query *query)
 {
@@ -191,8 +203,11 @@ static int64_t expected_units(const struct count_walk *walk, const struct posted
                                .counted_ms = posted->line.counted_ms,
                                .version = posted->line.version};
     int64_t expected = posted->line.expected;
-    /* A count from before ledger version 4 took effect when it was posted, not when the units were
-     * counted. Movements that were reported late therefore do not change its expected quantity. */
+    /*
+     * `observes` is false for a count from before ledger version 4. Such a count took effect when
+     * it was posted, not when the units were counted. Movements that were reported late therefore
+     * do not change its expected quantity.
+     */
     if (!walk->count.observes) {
         return expected;
     }

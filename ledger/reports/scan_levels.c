@@ -10,10 +10,11 @@
  * period, or by the level's own record if there is no such row. No row from before the period is
  * needed.
  *
- * With by_occurred, a row counts at the time when its change occurred, so a row that was booked
- * later may still belong to the period. The scan then reads each level's history to its end, and
- * takes the intervals from a replay (occurrence.h). A history that does not fit in memory is read
- * in several passes.
+ * A change may be booked later than it occurred. If the option by_occurred is set, each row is
+ * dated by when its change occurred, so a row booked after the period may still belong to the
+ * period. The scan then reads each level's history to its end. It finds the intervals by replaying
+ * the changes in the order in which they occurred (occurrence.h). A history that does not fit in
+ * memory is read in several passes.
  */
 #include <stdlib.h>
 
@@ -32,21 +33,24 @@ enum {
     /* The memory that occurrence.c and demand.c need for one history row, including space for
      * sorting. */
     BYTES_PER_CHANGE = 96,
-    HISTORY_KEY_SUFFIX = 8 + 4, /* index and sub, after the key of the stock level */
+    HISTORY_KEY_SUFFIX = 8 + 4, /* bytes after the stock level's key: log index and row number */
 };
 
-/* With by_occurred, the scan starts this long before the period. If a movement is reported after a
- * count or SetStock that already included it, the ledger cancels the movement out with a
- * correction. The replay dates that correction at the first count or SetStock after the movement.
- * For a movement just before the period, that count or SetStock may also precede the period, so the
- * scan must read earlier rows to find it. */
+/* With by_occurred, the scan starts this long before the period. The purpose is to find earlier
+ * observations, which are stocktakes and SetStock commands.
+ *
+ * If a movement is reported after an observation that already included it, the ledger cancels the
+ * movement out with a correction. The replay dates that correction at the first observation after
+ * the movement. That observation may precede the period. */
 #define OBSERVATION_LOOKBACK_MS REPORT_WEEK_MS
 
 struct batch_level {
     struct ledger_key key;
     struct bytes sku; /* points into `key` */
     uint32_t warehouse;
-    uint64_t unselected_before; /* levels of other warehouses since the previous selected level */
+    /* How many levels the warehouse filter skipped directly before this one. */
+    uint64_t unselected_before;
+    /* The incoming units that are expected by scan->due_ms. */
     int64_t incoming_due;
     struct buffer due_lots; /* the lots of incoming_due; used only during read_arrivals */
     struct stock_record stock;
@@ -62,7 +66,7 @@ struct level_scan {
     uint32_t skipped;       /* consecutive rows that were not needed */
     bool wants_seek;        /* the scan of the history stopped to skip or reread rows */
     bool is_rereading;      /* this is not the first pass over the history of levels[at] */
-    uint64_t unselected;    /* consecutive levels of other warehouses */
+    uint64_t unselected;    /* consecutive levels that the warehouse filter skipped */
     struct scanned current; /* the result for levels[at] */
     int64_t covered_ms;     /* the end of that level's last closed interval */
     double unit_ms;         /* the integral of that level's on_hand over time */
@@ -246,8 +250,8 @@ static void add_by_occurrence(struct level_scan *walk, const struct history_reco
 /* ---- the history of a batch ---- */
 
 /* Returns how many unneeded rows to read before seeking to this level's rows instead. The scan
- * seeks sooner if it expects many unneeded rows. It takes the level's version, which counts its
- * changes of on_hand, as the number of rows of this level and of each skipped level before it. A
+ * seeks sooner if it expects many unneeded rows. The level's version counts its changes of on_hand,
+ * so it approximates the level's number of rows. Each skipped level is assumed to have as many. A
  * wrong estimate affects only the speed. */
 static uint32_t rows_before_seek(const struct batch_level *level)
 {
@@ -322,8 +326,8 @@ static void read_history(struct level_scan *walk)
 
 /* ---- the expected arrivals of a batch ---- */
 
-/* Adds an arrival that is expected by scan->due_ms to its level's incoming_due. Such units are all
- * unmarked, because a transfer of marked units has no expected time. */
+/* Adds incoming units to their level's incoming_due, if they are expected by scan->due_ms. Damaged
+ * and inspection units are never added, because their transfers have no expected time. */
 static bool visit_arrival(void *context, struct bytes key, struct bytes value)
 {
     struct level_scan *walk = context;
@@ -348,7 +352,7 @@ static bool visit_arrival(void *context, struct bytes key, struct bytes value)
         bytes_equal(ledger_key_bytes(&level->key), level_key)) {
         if (lot.len == 0) {
             report_add(&level->incoming_due, units);
-        } else { /* the record without a lot includes these units */
+        } else { /* already counted: a record with no lot holds the total */
             lot_units_write(&level->due_lots, &(struct lot_units){.lot = lot, .quantity = units});
         }
     }

@@ -1,6 +1,8 @@
 /*
- * history_upkeep.h - adding the history rows of ledger version 1 to the change feed
- * (old_changes.c), and purging old rows (trim_history.c).
+ * history_upkeep.h - background maintenance of the stock history. There are two tasks:
+ * - The backfill (old_changes.c) adds the history rows of ledger version 1 to the change feed,
+ *   which lists the rows of all stock levels in log order.
+ * - Trimming (trim_history.c) purges expired rows.
  */
 #ifndef LEDGER_COMMANDS_ADMIN_HISTORY_UPKEEP_H
 #define LEDGER_COMMANDS_ADMIN_HISTORY_UPKEEP_H
@@ -16,11 +18,14 @@ void ledger_continue_backfill(struct ledger *ledger);
 void history_progress_encode(struct buffer *out, const struct history_progress *progress);
 bool history_progress_decode(struct bytes value, struct history_progress *progress,
                              struct error *error);
-/* Loads ledger->history_progress. The settings must already be loaded. */
+/* Loads ledger->history_progress, which records how far both tasks have advanced. The settings must
+ * already be loaded. */
 bool ledger_load_trimmed(struct ledger *ledger, struct error *error);
+/* Stores ledger->history_progress. */
 void ledger_save_trimmed(struct ledger *ledger);
-/* Purges up to max_rows expired history rows. The rows of one change-feed record are purged
- * together, so more are purged if the oldest record alone lists more than max_rows. */
+/* Purges up to max_rows expired history rows. Each change-feed record lists several rows, which
+ * must be purged together. If the oldest record alone lists more than max_rows, all its rows are
+ * still purged. */
 void ledger_trim_history(struct ledger *ledger, uint32_t max_rows);
 
 #endif

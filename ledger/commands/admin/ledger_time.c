@@ -167,9 +167,10 @@ static int64_t accepted_lead_ms(const struct ledger *ledger)
     return accepted_ms != 0 && lead_ms <= accepted_ms + LIMIT_CLOCK_STEP_MS ? lead_ms : 0;
 }
 
-/* Returns the oldest requested_at whose request record is certain to exist still. Records are
- * kept for life_ms. The margin is added because a first attempt may have been executed as early
- * as requested_at minus the margin (idempotency.c). */
+/* Returns the oldest requested_at for which the request's record cannot have been purged yet. A
+ * record is kept for life_ms after the request is executed. The client's clock may be fast by up to
+ * the margin, so the execution may have been that much earlier than requested_at (idempotency.c).
+ * The result is therefore moved forward by the margin. */
 static int64_t oldest_kept_request_ms(const struct ledger *ledger, int64_t life_ms)
 {
     return time_before(ledger, life_ms) + LEDGER_REQUEST_MARGIN_MS;
@@ -197,10 +198,10 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
             requested_at_ms <= latest_ms - accepted_lead_ms(ledger));
 }
 
-/* Returns how much longer than usual the request stays valid because its timestamp is in the
- * future. This is the amount by which requested_at exceeds the present plus the margin, where the
- * present is ledger time minus any accepted lead. The result is capped at the known difference
- * between ledger time and the voters' clocks. */
+/* Returns how much longer than usual the request's record must be kept. A request with a timestamp
+ * in the future can be retried for longer. The extra time is requested_at - margin - now, where
+ * "now" is ledger time minus any accepted lead. The result is at least 0, and at most the known
+ * difference between ledger time and the voters' clocks. */
 static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
@@ -224,16 +225,18 @@ bool ledger_request_outlasts_order(const struct ledger *ledger,
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)
 {
     /* delay_purges postpones all scheduled purges by setting retention time back. An order that was
-     * open at that moment had no scheduled purge, but needs the same delay. Its retention therefore
-     * starts no earlier than the retention time from before the delay. */
+     * open at that moment had no scheduled purge, but needs the same delay. For such an order,
+     * start the retention period no earlier than delayed_from_ms, the value that retention time had
+     * before it was set back. */
     int64_t from_ms = created_ms <= ledger->times.delayed_at_ms ? ledger->times.delayed_from_ms : 0;
     return larger(ledger_retention_now_ms(ledger), from_ms) +
            ledger->state.settings.order_retention;
 }
 
 /* Postpones the purge of all existing records by lead_ms. Called when ledger time turns out to be
- * lead_ms ahead. Earlier requests may have timestamps that are equally far ahead. Their retries
- * would be accepted for that much longer, and must still find their records. */
+ * lead_ms ahead. Requests that were already executed may have timestamps that are equally far
+ * ahead. Retries of those requests are accepted for an extra lead_ms, so the records that detect
+ * the retries must last that much longer. */
 static void delay_purges(struct ledger *ledger, int64_t lead_ms)
 {
     struct time_record *times = &ledger->times;
@@ -357,8 +360,9 @@ void ledger_convert_command_times(const struct ledger *ledger, struct ledger_com
 
 /* Frees a slot in the list by merging the two oldest jumps, as if the older one had happened
  * immediately before the newer one. Events between the two jumps then appear more recent than they
- * are. This only delays the purging of history. It could, however, make a request whose record was
- * purged look new, so requests from that period are refused. */
+ * are. For history rows that is harmless: they are only purged later. But an expired request could
+ * appear valid again after its record was purged, and be executed twice. Requests from that period
+ * are therefore refused. */
 static void merge_oldest_jumps(struct ledger *ledger)
 {
     struct time_jump *jumps = ledger->times.jumps;
@@ -459,9 +463,9 @@ void ledger_advance_time(struct ledger *ledger, const struct ledger_entry_header
 {
     struct clock_record *clock = &ledger->clock;
     bool has_clock_rules = ledger_version(ledger) >= LEDGER_VERSION_CLOCKS;
-    /* The header has the sum of all rewinds. Any excess over the ledger's own sum is a new
-     * rewind. The header's timestamp already reflects that rewind, so it is added back here, and
-     * rewind_time subtracts it below. */
+    /* The header and the ledger each have a running total of all rewinds. If the header's total is
+     * larger, the difference is a new rewind. The header's timestamp has already been set back by
+     * that amount. Add the amount back here, because rewind_time subtracts it below. */
     int64_t rewind_ms = has_clock_rules ? header->clocks.rewound_ms - ledger->times.rewound_ms : 0;
     int64_t time_ms = larger(header->time_ms + rewind_ms, clock->time_ms);
     int64_t passed_ms = clock->time_ms != 0 ? time_ms - clock->time_ms : 0;

@@ -1,20 +1,28 @@
 /*
- * ledger_time.h - advancing ledger time, and the rules for wrong clocks from ledger version 5 on.
- * Ledger time is the replicated clock, set from the timestamps of log entries.
+ * ledger_time.h - advances ledger time, and keeps the ledger correct when clocks are wrong. Ledger
+ * time is the replicated clock, set from the timestamps of log entries.
  * docs/internals/replication.md explains the design.
- * - An outage credit is a step of ledger time that does not count toward the expiry of holds. A
- *   credit of more than LIMIT_CLOCK_STEP_MS is a "jump". Unless an operator confirmed it, a jump is
- *   not elapsed time, so it counts toward no retention period and expires no token.
- * - A request is accepted as new only if the record of any earlier attempt would still exist.
- * - The clocks of the voting nodes may differ from ledger time. Either may be right, so the ledger
- *   serves clients whose clocks agree with either.
- * - An entry's header can set ledger time back. This is a "rewind".
- * - If a client's clock and ledger time were both ahead, the ledger has executed requests with
- *   timestamps in the future. After a rewind, retries of those requests are accepted again once
- *   ledger time reaches their timestamps, so their records are kept until then.
  *
- * Below version 5 there are no jumps, rewinds or offsets, and these functions reduce to differences
- * of ledger time.
+ * Terms:
+ * - Outage credit: an advance of ledger time that brings no hold closer to its expiry, such as the
+ *   time for which the cluster was down.
+ * - Jump: an outage credit of more than LIMIT_CLOCK_STEP_MS.
+ * - Rewind: setting ledger time back. The header of a log entry can request this.
+ * - Request record: the record by which the ledger recognizes a retry of an executed request.
+ *
+ * Rules from ledger version 5 on:
+ * - A jump counts as elapsed time only if an operator confirmed it. An unconfirmed jump uses up no
+ *   retention period, and expires no token.
+ * - A request is refused if it is so old that its record could have been purged. The ledger could
+ *   not tell whether it is a retry.
+ * - The clocks of the voting nodes may differ from ledger time. The ledger cannot know which is
+ *   right, so a client's clock may agree with either one.
+ * - A rewind can leave executed requests with timestamps in the future, if their client's clock was
+ *   ahead too. Once ledger time reaches those timestamps again, retries would be accepted. The
+ *   request records are therefore kept long enough to recognize such retries.
+ *
+ * Below version 5, the ledger tracks no jumps, rewinds or clock differences. Elapsed time is then
+ * simply the difference between two ledger times.
  */
 #ifndef LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
 #define LEDGER_COMMANDS_ADMIN_LEDGER_TIME_H
@@ -46,8 +54,9 @@ bool ledger_request_outlasts_order(const struct ledger *ledger,
 /* Returns when an order that is closed now may be purged, also in retention time. */
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms);
 
-/* Converts as_of, orders_until, counted_at and occurred_at to ledger time. Does nothing unless the
- * voters' clocks differ from ledger time and the sender's clock agrees with the voters. */
+/* Converts the command's timestamps as_of, orders_until, counted_at and occurred_at to ledger time.
+ * Does nothing unless the voters' clocks differ from ledger time and the sender's clock agrees with
+ * the voters. */
 void ledger_convert_command_times(const struct ledger *ledger, struct ledger_command *command);
 
 #endif

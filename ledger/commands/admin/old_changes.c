@@ -1,11 +1,14 @@
 /*
  * old_changes.c - backfills the change feed with the history rows that ledger version 1 wrote.
  *
- * Version 1 had no change feed. The command that raises the version only stores the position at
- * which the old rows end. Later log entries then scan the history one stock level at a time, with
- * one batch of rows every OLD_CHANGES_PAUSE_MS. Each old row gets a change-feed record that lists
- * only that row. If the row belongs to an order, the row's time is also added to the order's list
- * of the times at which it changed, unless it is the order's creation or closing time (order.c).
+ * The change feed is an index of all history rows in log order. Version 1 did not have it. The
+ * command that raises the ledger version only stores the position at which the old rows end. The
+ * backfill runs while later log entries are applied. It scans the history one stock level at a
+ * time, and handles one batch of rows every OLD_CHANGES_PAUSE_MS.
+ *
+ * Each old row gets a change-feed record of its own. If the row belongs to an order, the row's time
+ * is also added to the order's list of change times. That list omits the order's creation and
+ * closing times (order.c).
  *
  * Until the backfill is complete, the change feed starts where the version was raised
  * (ledger_oldest_change), and no history is purged.
@@ -27,9 +30,10 @@ void ledger_start_backfill(struct ledger *ledger)
     history->old_end_ms = ledger_now_ms(ledger);
     history->old_step_ms = ledger_now_ms(ledger);
     ledger->history_due_ms = 0;
-    ledger_save_trimmed(ledger);
+    ledger_save_trimmed(ledger); /* saves history_progress */
 }
 
+/* Returns true until the backfill has added all old rows to the change feed. */
 bool ledger_has_unplaced_changes(const struct ledger *ledger)
 {
     return ledger->history_progress.old_end.index != 0;
@@ -46,8 +50,9 @@ struct old_rows {
     struct error *error;
 };
 
-/* Scan callback. Leaves has_more true if it stops the scan, and false if it accepts the row. A scan
- * that runs to the end of the history therefore ends with has_more false. */
+/* Scan callback that appends an old row to rows->found. Sets has_more to true when stopping the
+ * scan, and to false otherwise. has_more is therefore false after a scan that reached the end of
+ * the history. */
 static bool collect_old_row(void *context, struct bytes key, struct bytes value)
 {
     struct old_rows *rows = context;
@@ -133,6 +138,7 @@ void ledger_continue_backfill(struct ledger *ledger)
         history->old_step_ms = 0;
         ledger->history_due_ms = 0; /* some rows may be due for purging */
     }
+    /* Charge the examined rows to the log entry's work limit. */
     ledger_touch(ledger, LIMIT_OLD_CHANGES_PER_STEP - rows.left);
     ledger_save_trimmed(ledger);
 }

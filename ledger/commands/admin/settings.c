@@ -5,18 +5,22 @@
  * keeps its expiry time, and an order keeps its lines. Settings that contradict each other are
  * refused with LIMIT_EXCEEDED.
  *
- * Changing request_retention needs care. A request is accepted as new only while the record of any
- * earlier attempt would still exist (idempotency.c). Records written before an increase still
- * expire after the old retention, so applying the new one to an old request could execute it twice.
- * The ledger therefore stores a "request floor": the time of the change plus a margin for clock
- * skew, together with the old retention. A request made before that time uses the old retention,
- * unless the new one is shorter. A decrease needs no floor, but gets one to keep the rule uniform.
+ * The setting request_retention says how long the ledger keeps the record by which it recognizes a
+ * retry. Older requests are refused, because their records may be gone (idempotency.c). Raising the
+ * setting needs care, because existing records keep their purge time. Suppose it rises from 1 hour
+ * to 24 hours. A retry of a 2-hour-old request would be accepted, find no record, and be executed a
+ * second time.
  *
- * Only one floor is stored. If the retention changes again while requests from before that floor
- * could still be accepted, the new floor keeps the shorter of the two old retentions. So a request
- * that was refused as too old is never accepted later.
+ * To prevent this, the ledger stores a "request floor", which consists of a time and the old
+ * retention. The time is that of the change, plus a margin for clock skew. Requests made before
+ * that time use the shorter of the old and the new retention. Lowering the setting needs no floor,
+ * but stores one to keep the rule uniform.
  *
- * The record is written in the oldest format that can represent the settings:
+ * Only one floor is stored. The setting may change again while requests from before that floor
+ * could still be accepted. The new floor then keeps the shorter of the two old retentions. This
+ * ensures that a request that was refused as too old is never accepted later.
+ *
+ * The settings record is written in the oldest format that can represent the settings:
  *
  *   format          u8
  *   settings        one i64 for each setting that the format has, in the order of LEDGER_SETTINGS
@@ -273,8 +277,9 @@ static bool merge_settings(const struct ledger_command *command, struct ledger_s
 }
 
 /* Returns a message if the settings contradict each other, and NULL otherwise. order_retention must
- * cover request_retention, because a late Reserve is recognized by the stored order or its
- * tombstone. If that record were purged first, the Reserve would be executed as new. */
+ * be at least request_retention, because a delayed or retried Reserve is recognized by the stored
+ * order or its tombstone. If that record were purged first, the Reserve would be executed as
+ * new. */
 static const char *find_contradiction(const struct ledger *ledger,
                                       const struct ledger_settings *wanted)
 {
@@ -314,7 +319,7 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     ledger_overwrite(ledger, ledger_key_meta(&key, LEDGER_META_SETTINGS), buffer_bytes(encoded));
     ledger->state.settings = record.settings;
     ledger->state.request_floor = record.floor;
-    ledger->history_due_ms = 0; /* the retention may have changed */
+    ledger->history_due_ms = 0; /* recheck what to purge; the history retention may have changed */
 }
 
 void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_command *command,

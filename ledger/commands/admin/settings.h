@@ -10,7 +10,9 @@
 bool ledger_load_settings(struct ledger *ledger, struct error *error);
 /* Returns how long the record of a request made at requested_at_ms is kept. */
 int64_t ledger_request_life_ms(const struct ledger *ledger, int64_t requested_at_ms);
-/* Returns the request floor to store if request_retention changes now (see settings.c). */
+/* Returns the request floor to store if the setting request_retention changes now. A request floor
+ * consists of a time and the old retention period. It keeps a longer new period from applying to
+ * requests made before that time, whose records may already be purged (see settings.c). */
 struct ledger_request_floor ledger_next_floor(const struct ledger *ledger);
 /* Returns LIMIT_EXCEEDED, with a message that names the setting and its value. */
 enum ledger_verdict ledger_exceeds_setting(struct ledger *ledger, struct ledger_result *result,

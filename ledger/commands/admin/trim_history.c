@@ -1,22 +1,24 @@
 /*
- * trim_history.c - purges history rows that are older than the setting history_retention.
+ * trim_history.c - purges history rows that are older than the setting history_retention. "Trim" in
+ * function names means purge.
  *
  * Rows are purged oldest first, in the order of the change feed (changes.c). A change-feed record
  * is purged together with all the rows that it lists, once the newest of them has expired. The
  * remaining history therefore starts at the same position for every stock level.
  *
  * The newest change-feed record is always kept, as are rows that are not yet in a record. The feed
- * therefore never becomes empty. A consumer's position can always be compared with the oldest
- * remaining change (ledger_first_change) to detect that it has missed changes. Nothing is purged
- * until the rows of ledger version 1 have been added to the change feed (old_changes.c). If the
- * setting history_awaits_export is on, a row is also kept until the setting history_exported has
- * reached the row's log index.
+ * therefore never becomes empty. A consumer that has missed changes can then always be detected, by
+ * comparing its position with the oldest remaining change (ledger_first_change).
+ *
+ * Nothing is purged until the rows of ledger version 1 have been added to the change feed (the
+ * backfill, old_changes.c). If the setting history_awaits_export is on, a row is also kept until it
+ * has been exported. The setting history_exported holds the last exported log index.
  *
  * Orders and stock levels may outlive their rows. Commands that read past quantities (SubmitCount,
  * and the users of past.h) refuse a time whose rows may have been purged. Purging fails only on a
  * store error, or if a listed row is missing.
  *
- * Format of the progress record:
+ * Format of the progress record (`index` is a log index, and `sub` numbers the rows of one entry):
  *
  *   last purged row        index u64, sub u32, time i64 (0 if nothing was purged)
  *   end of version 1 rows  index u64, sub u32, time i64 (0 if none remain to be backfilled)
@@ -140,8 +142,9 @@ bool ledger_history_waits(const struct ledger *ledger)
 static bool is_due(struct ledger *ledger, int64_t time_ms, uint64_t index)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
-    /* `now - elapsed` is time_ms, moved forward by any clock jumps that do not count as elapsed
-     * time. The changes expire 1 ms after their retention ends. */
+    /* The retention starts at `now - elapsed`. That is normally time_ms. It is later if the clock
+     * has since made a jump that does not count as elapsed time. The changes expire 1 ms after
+     * their retention ends. */
     int64_t due_ms = ledger_now_ms(ledger) - ledger_elapsed_ms(ledger, time_ms) +
                      settings->history_retention + 1;
     if (due_ms > ledger_now_ms(ledger)) {
@@ -240,8 +243,8 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
     ledger_remove(ledger, &key, hash128_add(hash, reader.summary.rows_hash));
 }
 
-/* Purges at least one record if one is due, and more while they fit within `left` rows. Returns
- * whether any were purged. */
+/* Purges due records, oldest first, within a budget of `left` rows. The first record is purged even
+ * if it exceeds the budget. Returns whether any were purged. */
 static bool purge_due_records(struct ledger *ledger, uint32_t left)
 {
     struct oldest oldest;

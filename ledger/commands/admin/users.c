@@ -3,7 +3,7 @@
  * at the same log entry.
  *
  * SetUser creates a user, or replaces the grants, limits and remark of an existing user and keeps
- * the tokens. Each token has a row of its own, keyed by its hash, that names the user. An expired
+ * the tokens. Each token also has a row that maps the token's hash to the user's name. An expired
  * token is kept until the user's next token is added, and does not count toward the limit on
  * tokens.
  *
@@ -134,8 +134,8 @@ static bool has_grant(const struct ledger_grant *grants, uint32_t count,
 }
 
 /* Returns whether the change removes every grant that is limited to a sales channel, and also adds
- * a grant to sell in all channels. A client that predates channels makes this change by accident if
- * it reads a user and writes it back, because it drops the channel of each grant. */
+ * a grant to sell in all channels. An old client can make this change by accident. It does not know
+ * the channel field, so it loses that field when it reads a user and writes the user back. */
 static bool drops_channels(const struct ledger_grants *before, const struct ledger_grants *after)
 {
     struct ledger_grant present[LIMIT_GRANTS];

@@ -2,13 +2,15 @@
  * version.c - RaiseVersion, and checking that this program supports a ledger version.
  *
  * The ledger version determines the meaning of commands. It is stored in the state, so snapshots
- * include it. It starts at LEDGER_VERSION_FIRST, and only a command in the log can raise it, so
- * every replica evaluates later commands by the same rules, whichever release it runs. An entry's
- * header carries the leader's ledger version at the time when it wrote the entry. When the entry is
- * applied, the ledger version may be higher than that, but never lower.
+ * include it. It starts at LEDGER_VERSION_FIRST, and only a command in the log can raise it. All
+ * replicas therefore evaluate each command by the same rules, even if they run different releases.
  *
- * A program that does not support a version cannot apply the entries that follow. It must stop
- * rather than refuse them with a verdict, because other nodes do support the version and continue.
+ * An entry's header carries the ledger version at which the leader wrote the entry. When the entry
+ * is applied, the ledger version may be higher than that, but never lower.
+ *
+ * A program that does not support a version must stop when the ledger is raised to that version. If
+ * it refused the commands and continued, its state would diverge from that of the nodes that apply
+ * them.
  */
 #include "commands/admin/version.h"
 
@@ -50,6 +52,7 @@ static enum ledger_verdict check(const struct ledger *ledger, uint16_t version,
     if (version < ledger->clock.ledger_version && !PLANTED(VERSION_LOWERED)) {
         return LEDGER_VERSION_MISMATCH;
     }
+    /* Raising to the current version changes nothing, and is reported as a successful retry. */
     result->replayed = version == ledger->clock.ledger_version;
     return LEDGER_OK;
 }

@@ -1,5 +1,6 @@
 /*
- * version.h - checking the ledger version of the state and of an entry.
+ * version.h - checks the ledger version of the stored state and of a log entry. The ledger version
+ * selects the rules by which commands are applied.
  */
 #ifndef LEDGER_COMMANDS_ADMIN_VERSION_H
 #define LEDGER_COMMANDS_ADMIN_VERSION_H

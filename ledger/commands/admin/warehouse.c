@@ -1,10 +1,13 @@
 /*
- * warehouse.c - PutWarehouse: sets a warehouse's name, position and details, and whether it accepts
- * new holds.
+ * warehouse.c - PutWarehouse: sets a warehouse's name, geographic position and details, and whether
+ * it accepts new holds.
  *
  * Fields that the command does not specify are unchanged. A new warehouse is enabled by default.
- * The command is never refused. A disabled warehouse has a marker row in addition to its record, so
- * placing a hold looks up only the marker. If no warehouse is disabled, it looks up nothing.
+ * The command is never refused.
+ *
+ * A disabled warehouse has a marker row in addition to its record. A new hold can then check the
+ * warehouse without reading the record. If no warehouse is disabled, even the lookup of the marker
+ * is skipped.
  *
  * Record format:
  *

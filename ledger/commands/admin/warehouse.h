@@ -1,5 +1,5 @@
 /*
- * warehouse.h - which warehouses are disabled.
+ * warehouse.h - tracks which warehouses are disabled.
  */
 #ifndef LEDGER_COMMANDS_ADMIN_WAREHOUSE_H
 #define LEDGER_COMMANDS_ADMIN_WAREHOUSE_H

@@ -1,5 +1,6 @@
 /*
- * pools.c - PutPool and RemovePool, and finding the warehouses that may fill an order. See pools.h.
+ * pools.c - PutPool and RemovePool, and finding the warehouses that may fill an order. A pool is a
+ * named list of warehouses. See pools.h.
  */
 #include "commands/allocation/pools.h"
 
@@ -37,7 +38,7 @@ void ledger_execute_remove_pool(struct ledger *ledger, const struct ledger_comma
     result->verdict = LEDGER_OK;
 }
 
-/* Returns INT64_MAX for a warehouse without a position. */
+/* Returns INT64_MAX for a warehouse without a geographic position, so that it sorts last. */
 static int64_t distance_to(struct ledger *ledger, uint32_t warehouse, struct position from)
 {
     struct warehouse_record record;

@@ -10,9 +10,10 @@
 #include "ledger/allocation.h"
 #include "state.h"
 
-/* Fills `sources` with the warehouses of command->pool, or else of command->sources. If the
- * command has `near`, sorts them by distance from that position. Refuses a pool that is unknown
- * or too large for the number of lines. */
+/* Fills `sources` with the warehouses of command->pool, or with command->sources if the command
+ * names no pool. If the command has a geographic position (`near`), sorts the warehouses by their
+ * distance from it. Refuses a pool that is unknown, or that has too many warehouses for the
+ * command's number of lines. */
 enum ledger_verdict ledger_find_sources(struct ledger *ledger, const struct ledger_command *command,
                                         struct pool_record *sources, struct ledger_result *result);
 

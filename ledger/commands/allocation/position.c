@@ -1,5 +1,6 @@
 /*
- * position.c - see position.h.
+ * position.c - converts "latitude,longitude" to a point on the unit sphere, using fixed-point
+ * arithmetic. See position.h.
  */
 #include "commands/allocation/position.h"
 

@@ -1,5 +1,8 @@
 /*
  * purchase_limits.c - see purchase_limits.h.
+ *
+ * A purchase limit caps the units that several orders may take together. A counter tracks those
+ * units. Limits with the same key and end time (until_ms) share one counter.
  */
 #include "commands/allocation/purchase_limits.h"
 
@@ -39,6 +42,8 @@ static struct counter_slot *load_counter(struct ledger *ledger, const struct pur
     return slot;
 }
 
+/* Schedules the counter's purge for the end of its limit. The end is converted from ledger time to
+ * retention time, the clock that purges use. */
 static void schedule_purge(struct ledger *ledger, struct counter_slot *slot)
 {
     slot->record.purge_ms =

@@ -17,13 +17,13 @@
 #include "ledger/allocation.h"
 #include "state.h"
 
-/* Returns the limits of both lists. If both have a limit with the same key, end and SKU, the one in
- * `newer` wins. The result lives in the record cache, or is one of the two lists. */
+/* Returns the union of the two lists. If both have a limit with the same key, end time and SKU, the
+ * one in `newer` wins. The result lives in the record cache, or is one of the two lists. */
 struct bytes ledger_merge_purchase_limits(struct ledger *ledger, struct bytes older,
                                           struct bytes newer);
 
-/* Adds `change` to each counter that applies to the SKU according to `limits`. `except` is a
- * second list of limits. Counters that apply to the SKU according to `except` are skipped. */
+/* Adds `change` to the counter of each limit in `limits` that covers the SKU. Skips a counter if a
+ * limit in the list `except` uses the same counter and covers the SKU too. */
 void ledger_count_purchase(struct ledger *ledger, struct bytes limits, struct bytes except,
                            struct bytes sku, int64_t change);
 
@@ -45,8 +45,8 @@ int64_t ledger_purchase_allowance(struct ledger *ledger, struct bytes limits, st
 /* Returns false if a counter's planned value exceeds both its maximum and its stored value. */
 bool ledger_purchase_plan_fits(struct ledger *ledger, struct bytes limits);
 
-/* Purges a counter, and subtracts its size from *bytes_left. If that makes *bytes_left negative,
- * the counter is left for the next entry. */
+/* Subtracts a counter's size from the purge budget *bytes_left, and purges the counter. If the
+ * budget becomes negative, the purge is left to the next log entry instead. */
 void ledger_purge_purchase_counter(struct ledger *ledger, int64_t when_ms, struct bytes id,
                                    int64_t *bytes_left);
 

@@ -3,8 +3,9 @@
  *
  * A quota sets units of a stock level aside for one sales channel. PutQuota replaces the channel's
  * quota. If the old and the new quota are both active now, the new one inherits the id and the
- * count of used units. Otherwise it gets a new id and starts unused, and is not credited if orders
- * give back units that they took from the old quota.
+ * count of used units. Otherwise the new quota gets a new id, and starts with 0 used units. If an
+ * order later gives back units that it took from the old quota, those units are not credited to the
+ * new one.
  *
  * A stock level cannot have both quotas and backorders, because filling a backorder would take
  * units that a quota has set aside. PutQuota refuses a stock level that has backorders. policy.c

@@ -1,11 +1,11 @@
 /*
  * quota_table.c - how the quotas of a stock level divide its units. See ledger/allocation.h.
  *
- * A quota protects a number of units for one sales channel. Its share is not stored, but computed
- * from the current stock. Commands that change the stock, such as imports, their undo, counts and
- * damage reports, therefore need no rule for quotas. If units disappear, the loss is taken first
- * from the public units, which no quota protects. It is then taken from the quotas, lowest priority
- * first.
+ * A quota protects a number of units for one sales channel. The quota's "share" is the number of
+ * units that it actually gets. Shares are not stored, but computed from the current stock. A
+ * command that changes the stock, such as an import, an undo, a stocktake or a damage report,
+ * therefore need not update any quota. If units disappear, the loss is taken first from the public
+ * units, which no quota protects. It is then taken from the quotas, lowest priority first.
  */
 #include <assert.h>
 

@@ -1,5 +1,12 @@
 /*
  * quotas.c - see quotas.h.
+ *
+ * A quota sets units of a stock level aside for one sales channel, and may have a start and an end
+ * time. A stock level has up to two QUOTA_DUE index rows. One is for the next start or end. The
+ * other is for the most recent one, which must be reversed if ledger time is set back past it.
+ *
+ * The key of the second row holds a "mirrored" time (quota_mirrored_ms). Mirrored times are above
+ * LIMIT_TIME_MS, and sort with the most recent first.
  */
 #include "commands/allocation/quotas.h"
 
@@ -103,9 +110,9 @@ void ledger_check_line_in_quotas(struct ledger *ledger, struct summed_line *line
     const struct quota_shares divided = quota_table_divide(table, units, now_ms);
     int64_t available =
         quota != NULL ? divided.available[quota - table->quotas] : divided.public_units;
-    /* ledger_check_line_hold withholds `quota_remaining - own.unprotected` units from the line. Set
-     * own.unprotected so that this equals `units - available`, the units that this channel may not
-     * take. */
+    /* This channel may not take `units - available` units, so ledger_check_line_hold must withhold
+     * them. That function withholds `quota_remaining - own.unprotected` units. Choose
+     * own.unprotected to make the two amounts equal. */
     own.unprotected = stock->quota_remaining - (units - available);
     ledger_check_line_hold(line, own);
     line->is_subject_to_quotas = true;
@@ -184,9 +191,9 @@ static void find_row(struct ledger *ledger, int64_t from_ms, struct due_row *row
     }
 }
 
-/* Finds the row of the next start or end of any quota. The search begins at ledger->first_quota_ms,
- * a lower bound, which is then set to the exact time, or to INT64_MAX if there is none. Rows beyond
- * LIMIT_TIME_MS belong to past starts and ends (see quota_mirrored_ms). */
+/* Finds the row of the next start or end of any quota. On entry, ledger->first_quota_ms is a lower
+ * bound for the row's time. On return, it is the exact time, or INT64_MAX if there is no such row.
+ * Rows beyond LIMIT_TIME_MS do not qualify, because they belong to past starts and ends. */
 static void find_next_change(struct ledger *ledger, struct due_row *row)
 {
     find_row(ledger, ledger->first_quota_ms, row);
@@ -194,8 +201,8 @@ static void find_next_change(struct ledger *ledger, struct due_row *row)
     ledger->first_quota_ms = is_future ? row->time_ms : INT64_MAX;
 }
 
-/* Finds the row of the latest start or end that has been applied. ledger->last_quota_ms is an
- * upper bound for its time, and is set to the exact time. */
+/* Finds the row of the latest start or end that has been applied. On entry, ledger->last_quota_ms
+ * is an upper bound for the time of that start or end. On return, it is the exact time. */
 static void find_last_change(struct ledger *ledger, struct due_row *row)
 {
     find_row(ledger, quota_mirrored_ms(ledger->last_quota_ms), row);

@@ -3,9 +3,9 @@
  *
  * A count (physical inventory) is opened for a warehouse or some of its SKUs. People submit counted
  * quantities in any number of parts (count_submit.c), and no stock level changes until the
- * quantities are posted (count_post.c). Each line has a record of its own, so the cost of a command
- * depends only on the lines that it names. A count is purged a fixed time after it was opened, even
- * if it is still open.
+ * quantities are posted (count_post.c). A count has one line for each SKU. Each line has a record
+ * of its own, so the cost of a command depends only on the lines that it names. A count is purged a
+ * fixed time after it was opened, even if it is still open.
  */
 #include "commands/counts/count.h"
 
@@ -153,7 +153,8 @@ static enum ledger_verdict check_open_command(struct count_command *open)
         .observes = ledger_has(ledger, FEATURE_OBSERVATIONS),
         .opened_ms = ledger_now_ms(ledger),
         .opened_index = ledger->index,
-        /* The counter advances even if the command is refused below. */
+        /* Distinguishes the counts that one log entry opens. counts_opened advances even if the
+         * command is refused below. */
         .opened_sub = ledger->counts_opened++,
         .purge_ms = ledger_retention_now_ms(ledger) + LEDGER_COUNT_RETENTION_MS,
         .actor = command->actor,
@@ -205,8 +206,8 @@ struct purged_lines {
     bool more;
 };
 
-/* Collects up to LIMIT_TRIMMED_COUNT_LINES lines to purge. One further line is appended but not
- * counted, so that the caller learns where the next purge starts. */
+/* Collects up to LIMIT_TRIMMED_COUNT_LINES lines to purge. If there are more, also appends the next
+ * line, so that the caller learns where the next purge starts. lines->count excludes that line. */
 static bool collect_line(void *context, struct bytes key, struct bytes value)
 {
     struct purged_lines *lines = context;

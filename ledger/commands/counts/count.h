@@ -26,6 +26,7 @@ void count_load_lines(struct count_command *context);
 
 /* Returns the count's slot in the record cache. ledger_load_count_line does the same for a line. */
 struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_id);
+/* Copies the count's totals to the command's result. */
 void ledger_report_count(const struct count_slot *count, struct ledger_result *result);
 struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
                                                const struct count_record *count, struct bytes sku);

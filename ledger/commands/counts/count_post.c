@@ -3,9 +3,12 @@
  *
  * Each line is an observation (observation.h): it states how many units were there at the time when
  * they were counted. Later movements are applied on top of it, so sales and transfers can continue
- * during a count. For a count that was opened before ledger version 4, each line instead applies
- * the difference computed when the line was submitted. If the command names no lines, it posts up
- * to LIMIT_LINES unposted lines, and closes the count when none are left.
+ * during a count. A count that works this way has the flag `observes`. A count that was opened
+ * before ledger version 4 lacks the flag. Each of its lines instead applies the difference that was
+ * computed when the line was submitted.
+ *
+ * If the command names no lines, it posts up to LIMIT_LINES unposted lines, and closes the count
+ * when none are left.
  *
  * Posting may leave fewer units than orders hold. The command still succeeds, and reports each such
  * stock level in the result's failed lines as a warning.
@@ -47,6 +50,8 @@ static bool collect_unposted(void *context, struct bytes key, struct bytes value
     return lines->count < LIMIT_LINES;
 }
 
+/* Loads up to LIMIT_LINES counted but unposted lines into post->lines. The scan starts at the SKU
+ * count->waiting_from. */
 static void load_unposted(struct count_command *post)
 {
     struct ledger *ledger = post->ledger;
@@ -114,6 +119,8 @@ const char *ledger_review_count_line(struct ledger *ledger, const struct count_r
                : NULL;
 }
 
+/* Converts a counted line to an observation. For a count from before ledger version 4, the
+ * observation is dated now instead of at the time of counting. */
 static struct observation observation_of(const struct count_command *post,
                                          const struct count_line *line,
                                          const struct stock_record *stock)
@@ -299,9 +306,10 @@ static void apply(struct count_command *post)
     }
 }
 
-/* For each line that was refused as stale, notes the refusal in its stock level if an import was
- * the last to report that level's quantity. If the import is undone later, the undo can then list
- * the stock levels for which a count was refused. */
+/* Records stale lines for UndoImport. An import can make a line stale by setting the quantity after
+ * the line was counted. If that import is undone later, the undo lists the stock levels for which a
+ * count was refused. The refusal is therefore noted in each stock level whose quantity was last
+ * reported by an import. */
 static void note_stale_lines(struct count_command *post)
 {
     for (uint32_t i = 0; i < post->lines->count; i++) {

@@ -1,13 +1,16 @@
 /*
  * count_submit.c - SubmitCount: records counted quantities.
  *
- * Sales and transfers continue during a count, so each line stores the quantity that was expected
- * when it was counted: at `counted_at`, or now. That quantity comes from the history.
+ * A count (physical inventory) has one line per SKU. Sales and transfers continue during a count,
+ * so each line stores an expected quantity: the units on hand at the time of counting, according to
+ * the history. The time of counting is `counted_at`, or now if that is omitted.
  *
  * Submitting a SKU again replaces its line. With `add`, the quantity is instead added to the line
  * as another shelf of the same SKU, and the line takes the earlier of the two times. If units moved
  * between the two times, the submission is refused, because it is unknown which shelf they were on.
- * Counts opened before ledger version 4 follow legacy_count.c.
+ *
+ * These rules apply if count_record.observes is set, which means that the count was opened at
+ * ledger version 4 or later. Older counts follow legacy_count.c.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -31,9 +34,9 @@ struct submission {
 
 /* ---- lines ---- */
 
-/* `earlier` and `line` count two shelves of the same SKU. Widens the period from line->counted_ms
- * to line->until_ms to include the times of both. Returns NULL, or a message that explains why
- * their quantities cannot be added. */
+/* Checks that two shelves of the same SKU can be added up. `earlier` is the stored line, and `line`
+ * is the new one. Widens the period from line->counted_ms to line->until_ms to include both times
+ * of counting. Returns NULL, or a message that explains the refusal. */
 static const char *add_shelf(struct count_command *submit, const struct stock_slot *level,
                              struct count_line earlier, struct count_line *line)
 {
@@ -49,8 +52,8 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
                "the line still holds only the first quantity, which posting would apply; count all "
                "shelves again and submit the total without add to replace the line";
     }
-    /* If the earlier line is stale (it can no longer be posted), so is the sum. Setting the line's
-     * version to 0 makes PostCount refuse it. */
+    /* If the stored line is stale (it can no longer be posted), so is the sum. A version of 0 makes
+     * PostCount refuse the new line. */
     if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
         line->version = 0;
     }
@@ -81,10 +84,11 @@ static const char *observe_line(struct count_command *submit, const struct stock
 static const char *add_contributor(struct ledger *ledger, const struct count_line *earlier,
                                    struct count_line *line)
 {
-    /* The new line replaces earlier->actor with the current actor. The earlier actor must therefore
-     * join the contributors, unless it is the same person or is already among them. */
+    /* line->actor names the current submitter, and line->contributors lists the previous ones. Add
+     * the stored line's actor to that list, unless the line already has that name in either
+     * place. */
     bool is_listed = bytes_equal(earlier->actor, line->actor);
-    /* `count` starts at 1 to include earlier->actor. */
+    /* The length of the list once the stored line's actor is added. */
     uint32_t count = 1;
     for (struct reader names = reader_of(earlier->contributors); reader_left(&names) > 0; count++) {
         is_listed = bytes_equal(read_bytes16(&names), earlier->actor) || is_listed;

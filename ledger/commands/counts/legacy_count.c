@@ -1,10 +1,12 @@
 /*
- * legacy_count.c - SubmitCount for a count that was opened before ledger version 4.
+ * legacy_count.c - SubmitCount for a count (stocktake) that was opened before ledger version 4.
  *
- * Unlike in newer counts, a line is not adjusted for changes that are reported afterwards. Its
- * expected quantity is the on_hand that the ledger showed at the time of counting, even if an
- * earlier sale or delivery is reported later. A line that adds up several shelves keeps the time of
- * the first submission.
+ * Each line of a count compares the counted quantity of one SKU with an expected quantity. Here,
+ * the expected quantity is the on_hand that the ledger showed at the time of counting. Newer counts
+ * correct it if a sale or delivery from before that time is reported late. Legacy counts do not.
+ *
+ * Several submissions, such as one per shelf, can add to the same line. The line then keeps the
+ * time of the first submission.
  */
 #include <assert.h>
 
@@ -25,8 +27,8 @@ static bool read_first_change(void *context, struct bytes sku, uint32_t warehous
     return false;
 }
 
-/* The work that one log entry may do is limited, and is measured in order lines. The search below
- * counts as this many lines. */
+/* The cost of the search below, which is charged to the log entry's work limit. The unit is the
+ * work of processing one order line. */
 enum { SEARCH_LINES = 50 };
 
 /* Returns the first log index whose history rows are later than counted_ms. Uses a binary search in
@@ -36,7 +38,7 @@ uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_reco
 {
     uint64_t from = count->opened_index;
     uint64_t to = ledger->index + 1;
-    assert(!count->observes);
+    assert(!count->observes); /* set only in counts of ledger version 4 or later */
     if (counted_ms >= ledger_now_ms(ledger)) {
         return to;
     }
@@ -87,14 +89,18 @@ static int64_t on_hand_before(struct ledger *ledger, const struct stock_slot *le
     return first.on_hand;
 }
 
+/* Fills in the expected quantity and the stock version of a submitted line. later_index comes from
+ * legacy_count_later_index. `earlier` is the stored line that this submission adds to, or a zeroed
+ * line if there is none. */
 void legacy_count_complete_line(const struct count_command *submit, const struct stock_slot *level,
                                 uint64_t later_index, const struct count_line *earlier,
                                 struct count_line *line)
 {
     const struct stock_record *stock = &level->record;
     line->expected = on_hand_before(submit->ledger, level, later_index);
-    /* Version 0 marks the line as stale, so that it cannot be posted. A line is stale if the stock
-     * level was counted again later or, in a strict count, has changed at all. */
+    /* A line->version of 0 marks the line as stale, so that it cannot be posted (applied to
+     * on_hand). A line is stale if the stock level was counted again later. In a strict count, a
+     * line is also stale if on_hand no longer equals the expected quantity. */
     if (stock->counted_ms > line->counted_ms ||
         (submit->count->record.strict && line->expected != stock->on_hand)) {
         line->version = 0;

@@ -1,5 +1,15 @@
 /*
- * level_lots.c - see level_lots.h.
+ * level_lots.c - loads, changes and saves the lots of one stock level. See level_lots.h.
+ *
+ * The terms used here are:
+ * - Balance: the quantities of one lot in one stock level. A level's balances are stored together
+ *   in its lot table, except that each empty balance has a separate record.
+ * - Observation: a count or SetStock. An observation "by lot" reports the quantity of each lot. A
+ *   lot's stated_ms is the time of the last observation that set its quantity.
+ * - Booked: applied to the ledger, which can be later than the time that a command describes.
+ * - Marked units, or marks: units that are damaged or in inspection.
+ * - Blocked: recalled, expired or past the minimum shelf life.
+ * - Deficit: units that were reported to leave a lot although the lot did not have them.
  */
 #include "commands/lots/level_lots.h"
 
@@ -61,7 +71,8 @@ static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lo
     balance.deficit_ms = time_from_stored(&ledger->times, balance.deficit_ms);
     balance.unsettled_ms = time_from_stored(&ledger->times, balance.unsettled_ms);
     balance.arrived_ms = time_from_stored(&ledger->times, balance.arrived_ms);
-    /* The observation that stated the lot may have been undone. */
+    /* The stored stated_ms may come from an observation that has since been undone. Cap it at the
+     * time of the stock level's newest remaining observation by lot. */
     balance.stated_ms = smaller(time_from_stored(&ledger->times, balance.stated_ms),
                                 lots->level->record.observed.lots_ms);
     *lot = (struct level_lot){.balance = balance};
@@ -100,8 +111,9 @@ static bool was_recalled(const struct lot_record *lot, int64_t from_ms, int64_t 
            (lot->earlier_recalled_ms <= to_ms && lot->earlier_unblocked_ms > from_ms);
 }
 
-/* Returns the time of the last observation that set the lot to 0 by not listing it. A count always
- * does that. A SetStock does not if the lot was blocked between its as_of and its booking. */
+/* Returns the time of the last observation that set the lot to 0 by omitting it. A count sets every
+ * omitted lot to 0. A SetStock skips an omitted lot that was blocked between the command's as_of
+ * time and its booking. */
 static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct level_lot *lot)
 {
     const struct stock_observed *observed = &lots->level->record.observed;
@@ -110,9 +122,10 @@ static int64_t stated_by_omission_ms(const struct level_lots *lots, const struct
     return was_blocked ? observed->lots_counted_ms : observed->lots_ms;
 }
 
-/* Applies the last observation by lot to an empty lot, because observations do not update the
- * records of empty lots. A deficit is cleared unless it is newer than the observation, which can
- * happen after an undo. */
+/* Brings an empty lot up to date with the stock level's last observation by lot. This is done on
+ * loading, because an observation does not rewrite the empty lots that it omits. The observation
+ * clears the lot's deficit, unless the deficit was booked after the observation. That order of
+ * events is possible after an undo. */
 static void apply_omission(const struct level_lots *lots, struct level_lot *lot)
 {
     lot->balance = *lot->stored_empty;
@@ -218,7 +231,8 @@ static void save_lot(struct ledger *ledger, struct stock_key level, struct level
     lot->is_balance_changed = false;
 }
 
-/* Returns when a lot next becomes short-dated or blocked, or 0 if none will. */
+/* Returns the next time at which a lot becomes blocked or short-dated, or 0 if none will. A lot is
+ * short-dated during the last shipping_window_ms in which it may be shipped. */
 static int64_t next_due_ms(const struct level_lots *lots, int64_t now_ms)
 {
     const struct stock_record *stock = &lots->level->record;
@@ -300,7 +314,8 @@ void level_lots_set_totals(const struct level_lots *lots, int64_t time_ms,
         enum lot_state state = lot_state_at(&lot->record, stock, time_ms);
         stock->in_lots = smaller(stock->in_lots + lot->balance.quantity, LIMIT_QUANTITY);
         if (state == LOT_BLOCKED || (state == LOT_SHORT_DATED && !PLANTED(WINDOW_IGNORED))) {
-            /* Marked units are already unsellable, and must not be subtracted again. */
+            /* Leave marked units out of these totals. They already count as unsellable, and would
+             * otherwise be subtracted from the available stock twice. */
             int64_t marked = smaller(lot->balance.marked, marks_left);
             int64_t *total = state == LOT_BLOCKED ? &stock->blocked : &stock->short_dated;
             *total = smaller(*total + lot->balance.quantity - marked, LIMIT_QUANTITY);

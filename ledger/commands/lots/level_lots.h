@@ -5,8 +5,9 @@
  * command never acts on an outdated copy. The stock record stores only the totals.
  *
  * A unit is "marked" if it is damaged or in inspection. A lot is "blocked" if it is recalled,
- * expired or past its minimum shelf life. Its "deficit" is the number of units that were reported
- * to leave it although it did not have them. docs/internals/lots.md explains the rules.
+ * expired or past its minimum shelf life. A lot has a "deficit" if more units were reported to
+ * leave than it had: shipping 5 from a lot of 3 leaves a deficit of 2. An "observation" is a
+ * SetStock or a physical count. docs/internals/lots.md explains the rules.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LEVEL_LOTS_H
 #define LEDGER_COMMANDS_LOTS_LEVEL_LOTS_H
@@ -17,15 +18,16 @@
 struct level_lot {
     struct level_lot *next;
     struct lot_balance balance;
-    /* If the lot was loaded as empty and not saved since: the balance as it is in the store. */
+    /* A copy of the balance as it was loaded, kept only for a lot that was empty then. NULL for
+     * other lots, and after a changed balance has been saved. */
     struct lot_balance *stored_empty;
     struct lot_record record;
     bool has_record;
     bool is_record_changed;
     bool is_balance_changed;
     bool has_lost_deficit; /* an observation cleared the deficit, but that is not saved yet */
-    /* Set while a SetStock or count is planned: whether it sets this lot's quantity, and the
-     * resulting quantity. */
+    /* These are set while an observation is planned. is_stated is true if the observation sets this
+     * lot's quantity. `planned` is the quantity that the lot will have. */
     bool is_stated;
     int64_t planned;
     int64_t missing_marks; /* marked units that the observation did not find */
@@ -33,12 +35,12 @@ struct level_lot {
 
 struct level_lots {
     struct stock_slot *level;
-    /* The lots of the table, and the empty lots that the command has looked up. They are sorted by
-     * expiry and then by id, with undated lots last. */
+    /* The lots in the stock level's LOT_TABLE record, and the empty lots that the command has
+     * looked up. They are sorted by expiry and then by id, with undated lots last. */
     struct level_lot *first;
     bool found; /* the store has a LOT_TABLE record */
     struct hash128 hash;
-    int64_t due_ms; /* the time of the level's LOT_DUE row, or 0 */
+    int64_t due_ms; /* when the lots must next be refreshed (the LOT_DUE row), or 0 */
 };
 
 /* Returns whether the lot exists. If not, *record is zeroed. */
@@ -51,7 +53,9 @@ void ledger_write_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
 struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *level);
 /* Returns a lot of the stock level. An unknown lot is returned as empty. */
 struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id);
-/* Gives a new or provisional lot the date that a command names. This reorders the list. */
+/* Sets the lot's expiry date to the one in `named`, and moves the lot to its new place in the list.
+ * The lot must be new or provisional. A lot is provisional if a forced command created it before
+ * its receipt was reported. */
 void level_lots_set_date(struct level_lots *lots, struct level_lot *lot,
                          const struct lot_units *named);
 /* Saves the changed balances and lot records. Refuses the command if there are too many lots. */
@@ -84,7 +88,8 @@ static inline bool lot_was_blocked_since(const struct ledger *ledger, const stru
     return lot_is_blocked(ledger, lots, lot) || lot->record.unblocked_ms > time_ms;
 }
 
-/* Moves unsettled_marks back into `marked`. That may put `marked` out of range, so call
+/* Adds unsettled_marks back to `marked`. unsettled_marks is the amount that lot_balance_add cut off
+ * to keep `marked` between 0 and the quantity. `marked` may leave that range again, so call
  * lot_balance_add afterwards. */
 static inline void lot_balance_settle_marks(struct lot_balance *balance)
 {
@@ -92,8 +97,9 @@ static inline void lot_balance_settle_marks(struct lot_balance *balance)
     balance->unsettled_marks = 0;
 }
 
-/* Adds a signed change to the quantity. Missing units become a deficit as of now_ms. `marked` is
- * kept between 0 and the quantity, and the difference is moved to unsettled_marks. */
+/* Adds a signed change to the quantity. If the quantity would fall below 0, the missing units are
+ * added to the deficit, with the time now_ms. `marked` is then clamped between 0 and the quantity,
+ * and the amount that is cut off goes to unsettled_marks. */
 void lot_balance_add(struct lot_balance *balance, int64_t change, int64_t now_ms);
 /* Records that `units` units of an unknown lot are no longer marked. They may be in any lot, so
  * `marked` is lowered in every lot. The second function does this for one lot. */

@@ -1,9 +1,16 @@
 /*
  * lot_arrivals.c - chooses the lots of units that are received or returned.
  *
- * The lots that the command names come first. The other units belong to the lots that left with
- * the order or transfer. If only a part of them arrives, the ledger assumes blocked lots first,
- * then the lots that expire first, and unassigned units last.
+ * An order or transfer line records the lots of the units that it shipped. Those units "arrive"
+ * when the order is returned or the transfer is received. Other terms:
+ * - Named lot: a lot that the client specified.
+ * - Assumed lot: a lot that the ledger chose, because the client named none.
+ * - Blocked lot: a lot that is recalled, expired or past its minimum shelf life.
+ * - Unassigned units: units without a lot.
+ *
+ * Arriving units go first to the lots that the command names. The rest go to the lots that were
+ * shipped. If only some of the shipped units arrive, the ledger assumes blocked lots first, then
+ * the lots that expire first, and unassigned units last.
  */
 #include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
@@ -14,12 +21,13 @@ struct receiving {
     struct ledger *ledger;
     struct level_lots *lots; /* of the destination */
     struct lot_list arriving;
-    struct lot_list line; /* the lots that left with the order or transfer line */
+    struct lot_list line; /* the lots that the order or transfer line shipped */
     struct lot_list kept; /* units that keep their recorded lot, although another was named */
     bool is_ambiguous;    /* only some units arrive, and their lot is uncertain */
 };
 
-/* Counts up to `units` as arrived in the line's item, and returns their number. */
+/* Records in the line that up to `units` shipped units of `lot` have arrived. Returns the number
+ * recorded, which is limited to the units that had not arrived yet. */
 static int64_t count_as_arrived(struct receiving *receiving, struct bytes lot, int64_t units)
 {
     struct lot_units *shipped = lot_list_find(&receiving->line, lot);
@@ -32,8 +40,8 @@ static int64_t count_as_arrived(struct receiving *receiving, struct bytes lot, i
     return units;
 }
 
-/* Counts up to `units` as arrived in the line's blocked lots or in its other lots, and returns
- * their number. They are added to `list`. */
+/* Records up to `units` shipped units as arrived, adds them to `list`, and returns their number.
+ * Uses only blocked lots if `blocked` is true, and only unblocked lots otherwise. */
 static int64_t take_shipped(struct receiving *receiving, bool blocked, int64_t units,
                             struct lot_list *list)
 {
@@ -55,8 +63,9 @@ static int64_t take_shipped(struct receiving *receiving, bool blocked, int64_t u
     return total;
 }
 
-/* Like take_shipped, but takes only units whose lot was assumed when they left. If keeps_lot is
- * set, they arrive in that assumed lot, and otherwise in the lot that the command names. */
+/* Like take_shipped, but takes only units whose lot was assumed when they were shipped. If
+ * keeps_lot is set, they arrive in that assumed lot, and otherwise in the lot that the command
+ * names. */
 static int64_t take_assumed(struct receiving *receiving, bool blocked, int64_t units,
                             bool keeps_lot)
 {
@@ -80,7 +89,9 @@ static int64_t take_assumed(struct receiving *receiving, bool blocked, int64_t u
     return total;
 }
 
-/* Returns the units that earlier arrivals may have taken from the named lots by a wrong guess. */
+/* Returns how many of the line's units have already arrived in an assumed lot, or in a lot that
+ * this command names. Those earlier arrivals may have been booked to the wrong lot. match_named
+ * therefore tolerates a mismatch of this many units. */
 static int64_t taken_earlier(struct receiving *receiving)
 {
     int64_t units = 0;
@@ -93,8 +104,9 @@ static int64_t taken_earlier(struct receiving *receiving)
     return units;
 }
 
-/* Adds the units in `kept` to `arriving`, and removes as many from the named lots. unmatched[i] is
- * the most that named lot i can lose: its units that did not leave under that name. */
+/* Adds the units in `kept` to `arriving`, and removes as many from the named lots. Named lot i
+ * loses at most unmatched[i] units. That is the part of its quantity that matches no shipped units
+ * of the same lot. */
 static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatched,
                               uint32_t named_count)
 {
@@ -114,24 +126,33 @@ static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatc
     }
 }
 
-/* Matches the named lots with those that left. If a named lot did not leave, it is matched first
- * with units that left without a lot, and then with units whose lot the ledger assumed. It never
- * replaces a lot that the client named at departure. Returns the number of units that move from a
- * blocked lot to a named one, because those become sellable. */
+/* Matches the lots that the command names with the units that were shipped. Named units are matched
+ * in this order:
+ * - with shipped units of the same lot
+ * - with the `unassigned` units, which were shipped without a lot
+ * - with shipped units whose lot the ledger assumed
+ *
+ * A lot that the client named at shipping is never replaced. Returns the number of units that move
+ * from a blocked lot to a named one. The caller counts them against a limit, because they become
+ * sellable. */
 static int64_t match_named(struct receiving *receiving, const struct posting *posting,
                            struct units_away away, int64_t unassigned)
 {
     int64_t unmatched[LIMIT_LISTED_LOTS];
     uint32_t named_count = receiving->arriving.count;
     int64_t excused = taken_earlier(receiving);
+    /* The named units that have no match yet. The first `unassigned` of them are matched with the
+     * units that were shipped without a lot. */
     int64_t left = -unassigned;
     for (uint32_t i = 0; i < named_count; i++) {
         const struct lot_units *item = &receiving->arriving.items[i];
         unmatched[i] = item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
         left += unmatched[i];
     }
-    /* If the wrong lot was assumed at departure, returning the units to that lot cancels the error,
-     * unless an observation by lot has already corrected the source. */
+    /* If the ledger assumed the wrong lot at shipping, it reduced the wrong lot at the source.
+     * Returning the units to that same lot cancels the error. This no longer holds if a count or a
+     * SetStock has stated the source's lots since then, because that has already fixed the
+     * error. */
     bool cancels_guess = posting->returns_to_source &&
                          posting->stock->record.observed.lots_ms < larger(away.since_ms, 1);
     bool keeps_blocked = cancels_guess || posting->op == HISTORY_RETURN;
@@ -151,10 +172,12 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
     return keeps_blocked ? 0 : blocked;
 }
 
-/* Returns how many blocked units this arrival could exchange for sellable ones. Some units of a
- * line may have left without lowering the source's quantity (off_the_books), and the line does not
- * record their lots. A command that selects units by lot, time or `discard` could restock those in
- * place of blocked ones. */
+/* Returns how many blocked units this arrival could exchange for sellable ones.
+ *
+ * Some of a line's units may have been shipped without lowering the source's quantity
+ * (away.off_the_books). The line does not record which lots those units had. A command can choose
+ * which units are restocked, by naming lots, by backdating, or with `discard`. It could thus
+ * restock off-the-books units in place of blocked ones. */
 static int64_t exchangeable_units(const struct receiving *receiving, const struct posting *posting,
                                   struct units_away away, int64_t blocked)
 {
@@ -168,7 +191,8 @@ static int64_t exchangeable_units(const struct receiving *receiving, const struc
     return smaller(units, posting->change.on_hand);
 }
 
-/* Gives the `unnamed` units the lots that left, and returns the units that stay unassigned. */
+/* Carries the shipped lots over to the arriving units. `unnamed` is the number of arriving units
+ * for which the command names no lot. Returns how many of them still have no lot. */
 static int64_t carry_lots(struct receiving *receiving, const struct posting *posting,
                           struct units_away away, int64_t unnamed)
 {
@@ -203,7 +227,8 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
     const struct ledger_command *command = posting->command;
     int64_t unassigned = posting->change.on_hand;
     bool carries_lots = posting->line_lots != NULL && posting->line_lots->len != 0;
-    /* The lots that a Transfer names were used for its departure. */
+    /* A Transfer ships and receives in one command. Its named lots have already been used to choose
+     * the shipped units. */
     bool names_lots = command->kind != LEDGER_TRANSFER && ledger_names_lots(ledger, source);
     if (carries_lots || names_lots) {
         struct receiving receiving; /* too large to be zeroed for every line */
@@ -220,6 +245,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         }
         for (uint32_t i = 0; i < receiving.arriving.count; i++) {
             struct lot_units *item = &receiving.arriving.items[i];
+            /* Units are "marked" if they arrive as damaged or for inspection. */
             item->marked = quantities_have_marks(posting->change) ? item->quantity : 0;
         }
         ledger_check_lot_list(ledger, source, &receiving.arriving);

@@ -1,12 +1,21 @@
 /*
- * lot_booking.c - applies a movement to the balances of its lots. See lot_movements.h.
+ * lot_booking.c - applies a stock movement to the balances of its lots. See lot_movements.h.
  *
- * A lot's quantity is the one from its newest observation (a SetStock or count), plus the movements
- * that occurred later. An observation "includes" a movement that occurred before it but is reported
- * late.
+ * An "observation" is a SetStock or a physical count. A lot's quantity is the one from its newest
+ * observation, plus the movements that occurred later. An observation "includes" a movement that
+ * occurred earlier but is reported late. For example, a count at 10:00 includes a sale from 9:00
+ * that is reported at 11:00. That sale must not reduce the stock again.
  *
- * "Marks" are the units that are damaged or in inspection. A "net figure" is a SetStock whose
- * quantity excludes marked and blocked units, which the ledger then adds itself.
+ * Other terms:
+ * - Arrival, departure: a movement that adds units to the stock level, or removes units from it.
+ * - Marks, or marked units: units that are damaged or in inspection.
+ * - Blocked lot: a lot that is recalled, expired or past its minimum shelf life.
+ * - Net figure: a SetStock whose quantity excludes marked and blocked units. The ledger adds those.
+ * - Unassigned units: on_hand minus the units in lots. This can be negative.
+ * - Deficit, shortfall: the units by which a lot (deficit) or the whole stock level (shortfall)
+ *   would be below zero.
+ * - Allowance: how many units may still change without an explanation (stock/limits.h).
+ * - Basis (stock_basis_ms): the observation that on_hand is based on.
  */
 #include <stdlib.h>
 
@@ -33,8 +42,8 @@ enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct 
     return was_left_out ? LOT_NOT_INCLUDED : LOT_INCLUDED_IN_TOTAL;
 }
 
-/* Returns whether an observation has stated or reduced the marks since the movement. The lots of
- * the marks that remain are then unknown. */
+/* Returns whether an observation after the movement has set or reduced the number of marked units.
+ * If so, it is unknown which lots the remaining marked units belong to. */
 static bool are_marks_observed(const struct stock_record *stock, const struct movement_plan *plan)
 {
     struct stock_quantities change = plan->movement.change;
@@ -59,9 +68,10 @@ static struct lot_balance balance_after(struct ledger *ledger, const struct post
     struct lot_balance balance = lot->balance;
     int64_t units = lot_inclusion_of(lots, lot, plan) != LOT_INCLUDED ? change->quantity : 0;
     if (units > 0) {
-        /* An arrival makes up for a deficit if it occurred before the deficit was booked, or as far
-         * as it repays the stock level's shortfall. Units that come back also repay negative
-         * unassigned units. */
+        /* Arriving units may repay the lot's deficit before they add to its quantity. If the
+         * arrival occurred before the deficit was booked, all of its units can do so. Otherwise at
+         * most `owed` units can. `owed` is the stock level's shortfall. For units that return to
+         * their source, it also includes the amount by which the lots exceed on_hand. */
         int64_t owed =
             stock->observed.shortfall +
             (posting->returns_to_source ? larger(stock->in_lots - stock->on_hand, 0) : 0);
@@ -134,8 +144,11 @@ static int64_t change_omitted_units(struct stock_observed *observed, int64_t cha
 }
 
 /* Returns how overlap_units would differ if the movement had been reported before the net figure.
- * The stored value cannot be recomputed, because the dates of the lots may have changed since, and
- * the history may be unavailable. */
+ * overlap_units counts the units that may be both marked and blocked, which the ledger added to the
+ * figure only once.
+ *
+ * The caller adjusts the stored value by this difference. The value cannot be recomputed from
+ * scratch, because the lots' expiry dates may have changed and the history may be unavailable. */
 static int64_t change_of_overlap(struct ledger *ledger, const struct posting *posting,
                                  const struct movement_plan *plan, const struct signed_stock *moved,
                                  struct later_movements *later)
@@ -160,7 +173,8 @@ static int64_t change_of_overlap(struct ledger *ledger, const struct posting *po
     return unsellable_overlap(with) - unsellable_overlap(without);
 }
 
-/* Returns how the movement changes the units that the ledger has added to the observed figure. */
+/* Returns the movement's effect on the units that the observation left out and the ledger added.
+ * Also updates omitted_units or overlap_units in `moved`, the stock level after the movement. */
 static int64_t revise_added_units(struct ledger *ledger, const struct posting *posting,
                                   struct movement_plan *plan, struct signed_stock *moved)
 {
@@ -213,6 +227,9 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     if (!plan->effect.is_included) {
         return 0;
     }
+    /* plan->reassignable is the number of units that may enter or leave lots without using the
+     * allowance. It starts as the larger of two numbers: the units that explain a difference found
+     * by the observation, and the units that bring `unassigned` closer to 0. */
     int64_t explained =
         limits_explained_units(stock, posting->change.on_hand, plan->movement.time_ms);
     int64_t unassigned = stock->on_hand - stock->in_lots;
@@ -221,9 +238,11 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         has_left_out_lot = has_left_out_lot || is_left_out(lots, lot, plan);
-        /* For a blocked lot, `unassigned` gives no exemption from the allowance. Any client can
-         * make it negative by naming an empty lot, and could then take units out of a recall.
-         * Likewise, a false return could move all unassigned units into the blocked lot. */
+        /* For a blocked lot, do not let `unassigned` raise plan->reassignable. This prevents two
+         * abuses:
+         * - Any client can make `unassigned` negative by naming an empty lot. The client could then
+         *   take that many units out of a recalled lot.
+         * - A false return could move all unassigned units into the blocked lot. */
         if ((posting->change.on_hand < 0 || posting->op == HISTORY_RETURN) &&
             lot_is_blocked(ledger, lots, lot)) {
             plan->reassignable = explained;
@@ -246,12 +265,13 @@ int64_t ledger_plan_lots(struct ledger *ledger, const struct posting *posting,
 }
 
 /*
- * Limits the units that enter or leave a lot without changing on_hand. Such units can escape a
- * recall, or make good stock count as blocked. They use the allowance for unmatched units
- * (stock/limits.h), except for the first *exempt of them.
+ * Limits the units that enter or leave a lot without changing on_hand. Such a change can take units
+ * out of a recall, or make good stock count as blocked. The first *exempt units are free, and are
+ * subtracted from *exempt. The others use the allowance.
  *
- * Returns the units that must not be booked to the lot. That saves an order from being refused,
- * except if `must_book` is set.
+ * Returns the part of `change` that the caller must not book to the lot. For an order's movement,
+ * this is the part beyond the allowance. Leaving it out keeps the order from being refused. For
+ * other movements, or if `must_book` is set, returns 0 even if the allowance is exceeded.
  */
 static int64_t limit_reassignment(struct ledger *ledger, const struct posting *posting,
                                   int64_t change, bool must_book, int64_t *exempt)
@@ -272,9 +292,10 @@ static int64_t limit_reassignment(struct ledger *ledger, const struct posting *p
     return sign * excess;
 }
 
-/* Sets has_guessed_marks in the lots whose number of marked units is uncertain. That applies to a
- * lot that was assumed for marked units. If marks are removed without naming a lot, it applies to
- * every lot that has marks, including marks that are reported late. */
+/* Sets has_guessed_marks in each lot whose number of marked units is uncertain:
+ * - If the ledger had to guess the lot of marked units, that lot is uncertain.
+ * - If the movement removes marks without naming their lot, every lot with marks is uncertain. The
+ *   same holds if the movement adds marks late, and such a removal was booked in the meantime. */
 static void flag_guessed_marks(struct ledger *ledger, const struct posting *posting,
                                const struct movement *movement)
 {
@@ -298,6 +319,7 @@ static void flag_guessed_marks(struct ledger *ledger, const struct posting *post
     }
 }
 
+/* Adds a note to the command's result for each effect on the lot that the client may not expect. */
 static void note_surprises(struct ledger *ledger, const struct posting *posting,
                            const struct level_lot *lot, const struct lot_balance *after)
 {
@@ -318,16 +340,20 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
                               const struct movement_plan *plan)
 {
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
+    /* For each lot, the correction that cancels the part of the movement that is not applied. */
     struct lot_list offsets;
     struct lot_units change;
-    /* A return that only repays a shortfall does not change on_hand either. */
+    /* A return can add units to a lot without raising on_hand, because it first repays any
+     * shortfall. Only the units that do raise on_hand are exempt from the allowance. */
     bool is_plain_return = posting->op == HISTORY_RETURN && !plan->effect.is_included;
     int64_t exempt =
         is_plain_return ? plan->after.on_hand - posting->stock->record.on_hand : plan->reassignable;
     bool is_late_departure = plan->effect.is_included && posting->change.on_hand < 0;
-    /* An omitted lot can gain units that a feed has reported without a lot. */
+    /* The observation reported some units without a lot (unnamed_units). The movement may assign
+     * those units to a lot that the observation omitted. */
     bool may_be_unnamed = plan->effect.is_included && plan->observed.unnamed_units != 0;
-    /* The ledger may assume that a net figure left out the marked units that depart. */
+    /* True if a departure lowers the quantity by less than its full amount. The ledger has then
+     * assumed that a net figure had already left out the departing marked units. */
     bool is_assumed =
         !plan->effect.is_included && posting->change.on_hand < smaller(plan->effect.quantity, 0);
     if (is_assumed) {
@@ -350,7 +376,8 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
             offset += excess;
         }
         if (is_late_departure && lot_is_blocked(ledger, lots, lot)) {
-            /* A deficit takes units out of the lot later, when an arrival makes up for it. */
+            /* Limit the growth of the deficit too. A deficit absorbs later arrivals, so it also
+             * keeps units out of the blocked lot. */
             int64_t excess = limit_reassignment(
                 ledger, posting, lot->balance.deficit - after.deficit, false, &exempt);
             after.deficit += excess;
@@ -406,7 +433,7 @@ static void check_blocked_lots(struct ledger *ledger, const struct posting *post
                           : "omit expected_at, which would promise its units to customers");
 }
 
-/* Returns the blocked units that exceed the unmarked units on hand. */
+/* Returns by how many units `blocked` exceeds the unmarked units on hand, or 0. */
 static int64_t missing_blocked_units(const struct stock_record *stock)
 {
     return larger(stock->blocked - STOCK_SELLABLE(stock), 0);
@@ -424,7 +451,8 @@ void ledger_post_with_lots(struct ledger *ledger, const struct posting *posting)
     }
     ledger_choose_departing_lots(ledger, &chosen);
     /* The command may have skipped its stock check because an observation includes the movement.
-     * But if the observation left the lot out, the units do leave, and must not be held ones. */
+     * But if the observation left the lot out, the movement does reduce the stock. It is then
+     * refused below if it takes units that orders hold. */
     bool is_unchecked = posting->change.on_hand < 0 && !posting->command->force &&
                         ledger_movement_is_included(ledger, posting->command, stock);
     int64_t missing = missing_blocked_units(stock);

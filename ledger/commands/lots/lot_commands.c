@@ -1,5 +1,6 @@
 /*
- * lot_commands.c - PutLot, BlockLot and UnblockLot. They change a lot in all warehouses.
+ * lot_commands.c - PutLot, BlockLot and UnblockLot. They change a lot in all warehouses. BlockLot
+ * begins a recall of the lot, and UnblockLot ends the recall.
  */
 #include <assert.h>
 
@@ -8,6 +9,7 @@
 #include "commands/lots/lot_sweep.h"
 #include "numbers.h"
 
+/* Writes the lot, and starts to update the totals of its SKU's stock levels. */
 static void save(struct ledger *ledger, const struct ledger_command *command,
                  const struct lot_record *lot)
 {
@@ -27,7 +29,7 @@ void ledger_execute_put_lot(struct ledger *ledger, const struct ledger_command *
         assert(is_valid);
         (void)is_valid;
         lot.expires_ms = lot_expiry_ms(lot.expires, command->expires_at_ms);
-        lot.is_provisional = 0;
+        lot.is_provisional = 0; /* a later receipt may no longer set the date */
     }
     if (result->existed) {
         save(ledger, command, &lot);
@@ -40,13 +42,15 @@ static void set_recalled(struct ledger *ledger, const struct ledger_command *com
                          bool is_recalled, struct ledger_result *result)
 {
     struct lot_record lot;
-    int64_t now_ms = larger(ledger_now_ms(ledger), 1);
+    int64_t now_ms = larger(ledger_now_ms(ledger), 1); /* in the record, a time of 0 means unset */
     result->existed = ledger_read_lot(ledger, command->sku, command->lot, &lot);
     result->verdict = result->existed ? LEDGER_OK : LEDGER_LOT_NOT_FOUND;
     if (!ledger_should_apply(ledger, result) || lot_is_recalled(&lot) == is_recalled) {
         return;
     }
     if (is_recalled) {
+        /* The record keeps the last two recalls, for backdated commands. To make room for the new
+         * recall, drop the older of the two and remember only when it ended. */
         lot.forgotten_until_ms = lot.earlier_unblocked_ms;
         lot.earlier_recalled_ms = lot.recalled_ms;
         lot.earlier_unblocked_ms = lot.unblocked_ms;

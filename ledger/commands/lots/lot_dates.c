@@ -1,5 +1,8 @@
 /*
- * lot_dates.c - the printed expiry date of a lot, and the instant at which it ends.
+ * lot_dates.c - the expiry date that is printed on a lot, and the instant at which the lot expires.
+ *
+ * A date is the decimal number YYYYMMDD, or 0 for none. `given_ms` is the instant that the client
+ * specified (expires_at). If it is 0, the lot expires at the end of its date in UTC.
  */
 #include <stdio.h>
 
@@ -79,7 +82,8 @@ bool lot_expiry_check(int64_t date, int64_t given_ms, struct error *error)
     if (!is_valid_date(date)) {
         return error_set(error, "expires is not a valid date");
     }
-    /* Time zones range from UTC-12 to UTC+14. */
+    /* Accept an instant that falls on the date in some time zone. The date begins first in UTC+14,
+     * and ends last in UTC-12. */
     int64_t end_ms = lot_expiry_ms(date, 0);
     return given_ms == 0 ||
            (given_ms >= end_ms - DAY_MS - 14 * HOUR_MS && given_ms <= end_ms + 12 * HOUR_MS) ||

@@ -1,8 +1,19 @@
 /*
- * lot_departures.c - chooses the lots of units that leave or change their condition.
+ * lot_departures.c - chooses the lots of units that leave a stock level (a departure) or change
+ * their condition.
  *
- * The lots that the command names come first. For the other units, the ledger assumes the sources
- * of enum lot_source in their order. Within a source, the lot that expires first is taken first.
+ * The lots that the command names come first. For the other units, the ledger guesses ("assumes")
+ * the lots, by trying each lot_source in turn. Within a source, the lot that expires first is taken
+ * first.
+ *
+ * Terms:
+ * - Marked units are damaged or in inspection.
+ * - Pinned units are held for an order in one particular lot.
+ * - Unassigned units belong to no lot.
+ * - A blocked lot must not be shipped, for example because it was recalled.
+ * - An observation is a report of the quantity on hand: a SetStock or a stocktake.
+ * - A late movement is booked after an observation, but happened before it. The observation
+ *   "includes" the movement if the reported quantity already reflects it.
  */
 #include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
@@ -10,10 +21,12 @@
 #include "numbers.h"
 
 enum lot_source {
-    /* Only for units that are damaged or in inspection: lots that are known to have such units.
-     * Blocked lots come first, so that a wrong guess does not make blocked units sellable. */
+    /* These two sources apply only if marked units are taken. They are the lots known to have
+     * marked units. Blocked lots come first, so that a wrong guess does not make blocked units
+     * sellable. */
     MARKED_AND_BLOCKED,
     MARKED,
+    /* The units that this order line has pinned. */
     OWN_PINS,
     SELLABLE_THEN, /* unpinned lots that were present and not blocked when the units left */
     /* Unassigned units are taken at this point. The sources below are a last resort. */
@@ -47,6 +60,7 @@ static int64_t own_pins(struct picking *picking, const struct level_lot *lot)
     return item != NULL ? item->pinned : 0;
 }
 
+/* A history visitor that computes picking->previous_ms. */
 static bool find_previous_observation(void *context, const struct history_record *row)
 {
     struct picking *picking = context;
@@ -57,8 +71,9 @@ static bool find_previous_observation(void *context, const struct history_record
     return true;
 }
 
-/* Adds a correction's lots to picking->observed. Corrections that cancel other late movements are
- * added too, so that two movements cannot claim the same missing units. */
+/* A history visitor that adds the lot changes of a correction row to picking->observed. If another
+ * late movement has already explained some missing units, a further correction offset that
+ * movement. Such corrections are added too, so that two movements cannot claim the same units. */
 static bool add_correction(void *context, const struct history_record *row)
 {
     struct picking *picking = context;
@@ -66,9 +81,10 @@ static bool add_correction(void *context, const struct history_record *row)
            lot_list_add_row(picking->ledger, &picking->observed, row);
 }
 
-/* Fills picking->observed for a late departure whose units an observation by lot has already
- * removed. The lots in which it found units missing are the best guess for the departure. If the
- * history does not show those lots, the units stay unassigned. */
+/* Fills picking->observed, to guess the lots of a late departure. An observation that listed its
+ * lots has already found the departed units missing. The lots that were short in that observation
+ * are therefore the best guess. If the history does not show those lots, the units stay unassigned.
+ */
 static void load_observed_differences(struct picking *picking)
 {
     struct ledger *ledger = picking->ledger;
@@ -88,7 +104,7 @@ static void load_observed_differences(struct picking *picking)
     }
 }
 
-/* Returns the units that a source has in a lot, including those that were already picked. */
+/* Returns how many units of the lot qualify for `source`, including units already picked. */
 static int64_t units_in_source(struct picking *picking, const struct level_lot *lot,
                                enum lot_source source)
 {
@@ -128,7 +144,8 @@ static void assume_from(struct picking *picking, enum lot_source source)
                   picking->left);
         if (source == SELLABLE_THEN &&
             lot_inclusion_of(picking->lots, lot, &picking->plan) == LOT_INCLUDED_IN_TOTAL) {
-            /* A guess must not turn more units into unassigned ones than have gone missing. */
+            /* An observation has already corrected the total, but not this lot. Units taken from
+             * the lot therefore become unassigned. Take no more than went missing. */
             units = smaller(units, picking->plan.reassignable);
             picking->plan.reassignable -= units;
         }
@@ -167,6 +184,8 @@ static void check_pins(struct picking *picking, const struct level_lot *lot,
     const struct stock_key level = picking->lots->level->key;
     int64_t own = own_pins(picking, lot);
     int64_t others = lot->balance.pinned - own;
+    /* The line may take the units that no other order has pinned. It may always take its own pinned
+     * units, as far as they still exist. */
     int64_t allowed = larger(lot_unmarked(lot) - others, smaller(own, lot_unmarked(lot)));
     bool is_limited = others > 0 || (own > 0 && item->is_assumed != 0);
     if (is_limited && item->quantity > allowed && !picking->takes_marked &&

@@ -1,5 +1,8 @@
 /*
- * lot_list.c - see lot_list.h.
+ * lot_list.c - decodes, edits and encodes lists of lots (production batches).
+ *
+ * A list has one item for each lot. An item's `marked` units are damaged or under inspection. Its
+ * `pinned` units are reserved from this specific lot.
  */
 #include "commands/lots/lot_list.h"
 
@@ -43,6 +46,7 @@ struct lot_units *lot_list_item(struct lot_list *list, struct bytes lot)
     if (item != NULL) {
         return item;
     }
+    /* The array has one spare item, which is returned but not counted if the list is full. */
     item = &list->items[list->count];
     *item = (struct lot_units){.lot = lot};
     if (list->count < LIMIT_LISTED_LOTS) {
@@ -68,7 +72,8 @@ bool lot_list_add_row(struct ledger *ledger, struct lot_list *list,
     return !list->has_overflowed;
 }
 
-/* Reduces an arrival's item to `units`. Either all of its units are marked, or none. */
+/* Lowers the item's quantity to `units`. The item describes incoming units, which are either all
+ * marked or all unmarked. `marked` therefore becomes `units` or stays 0. */
 static void reduce_item(struct lot_units *item, int64_t units)
 {
     item->quantity = units;
@@ -105,7 +110,10 @@ struct bytes lot_list_negate(struct ledger *ledger, struct bytes encoded)
 
 size_t lot_list_maximum_bytes(struct bytes encoded)
 {
-    enum { FIXED_BYTES = 9, QUANTITIES = 3 }; /* quantity, pinned and arrived, 7 bits in a byte */
+    /* An item's encoding has a fixed part, the lot id, and a varint for each of `quantity`,
+     * `pinned` and `arrived`. A nonzero `reported` is a fourth varint. None of these can grow
+     * beyond quantity + pinned, and each needs one byte per 7 bits. */
+    enum { FIXED_BYTES = 9, QUANTITIES = 3 };
     struct lot_units item;
     size_t bytes = 0;
     for (struct reader in = reader_of(encoded); lot_units_next(&in, &item);) {

@@ -1,5 +1,14 @@
 /*
- * lot_observations.c - see lot_observations.h.
+ * lot_observations.c - plans and applies the effect of an observation on the lots of a stock level.
+ * See lot_observations.h.
+ *
+ * Terms:
+ * - Observation: a SetStock or a physical count. It reports the stock at a given time.
+ * - Stated lot: a lot whose quantity the observation sets.
+ * - Blocked lot: a lot that is recalled, expired or past its minimum shelf life. Many systems omit
+ *   such lots from their reports.
+ * - Unnamed units: units that the observation reports without a lot.
+ * - Marks, or marked units: units that are damaged or in inspection.
  */
 #include "commands/lots/lot_observations.h"
 
@@ -9,6 +18,7 @@
 #include "commands/lots/named_lots.h"
 #include "numbers.h"
 
+/* The state for comparing an observation with the recorded lots. */
 struct measuring {
     struct ledger *ledger;
     struct level_lots *lots;
@@ -16,6 +26,8 @@ struct measuring {
     struct later_movements later;
 };
 
+/* Loads the movements that occurred after the observation. Returns NULL, or a message that explains
+ * why they are unknown. */
 static const char *load_later_movements(struct measuring *measuring)
 {
     const struct observation *observation = measuring->observation;
@@ -27,9 +39,10 @@ static const char *load_later_movements(struct measuring *measuring)
                                        observation->from, &measuring->later);
 }
 
-/* For a SetStock with net_of_unsellable, returns the blocked units to add to its quantity, and sets
- * overlap_units. Units that may be damaged or in inspection are excluded, because those have
- * already been added. */
+/* Returns how many blocked units to add to a SetStock with net_of_unsellable. The sender has
+ * subtracted both marked and blocked units, and the marked units have already been added back.
+ * Units that may be both marked and blocked must not be added twice. They are left out of the
+ * result, and their number is stored in overlap_units. */
 static int64_t blocked_then(struct measuring *measuring)
 {
     struct observation *observation = measuring->observation;
@@ -51,8 +64,8 @@ static int64_t blocked_then(struct measuring *measuring)
     return sum.blocked - observation->overlap_units;
 }
 
-/* Sets is_stated and `planned` in each lot. Returns the units of omitted blocked lots that must be
- * added to the reported total. */
+/* Decides for each lot whether it is stated, and which quantity it will have (`planned`). Returns
+ * how many units to add to the reported total for the blocked lots that the report omits. */
 static int64_t plan_quantities(struct measuring *measuring, const struct ledger_command *command)
 {
     struct observation *observation = measuring->observation;
@@ -78,8 +91,8 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
             lot->is_stated ? smaller(lot->planned + later, LIMIT_QUANTITY) : lot->balance.quantity;
         omitted += lot->is_stated ? 0 : lot_units_before(&measuring->later, &lot->balance);
     }
-    /* The units without a lot may be those of the omitted lots. Counting both could put recalled
-     * goods on sale. */
+    /* The unnamed units may be the same goods as the omitted lots. Including them twice could put
+     * recalled goods on sale, so add only the omitted units that exceed the unnamed ones. */
     if (unnamed > 0 && (observation->net_of & NET_OF_OMITTED_LOTS) != 0) {
         observation->unnamed_units = unnamed;
         observation->omitted_units = smaller(omitted, LIMIT_QUANTITY);
@@ -87,8 +100,9 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
     return larger(omitted - observation->unnamed_units, 0);
 }
 
-/* Sets missing_marks in each lot for which the observation found fewer units than were damaged or
- * in inspection. It is 0 if the command itself reports `damaged` or `inspection`. */
+/* Sets each lot's missing_marks, the marked units that the observation did not find. For example,
+ * if a lot had 5 marked units and only 3 units were found, 2 are missing. missing_marks is 0 if the
+ * command itself reports `damaged` or `inspection`. */
 static void plan_missing_marks(struct measuring *measuring, const struct ledger_command *command)
 {
     struct later_movements *later = &measuring->later;
@@ -162,7 +176,8 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
 bool ledger_preview_counted_lots(struct ledger *ledger, struct stock_slot *level,
                                  const struct count_line *line, struct bytes *changes)
 {
-    /* A query cannot be refused, and SubmitCount accepts every lot that has no date. */
+    /* plan_quantities needs a command, and must not raise a refusal during a query. Pass a
+     * SubmitCount, because that command accepts any lot that is given without an expiry date. */
     const struct ledger_command command = {.kind = LEDGER_SUBMIT_COUNT};
     struct observation observation = {
         .time_ms = line->counted_ms, .from = line->from, .lots = line->lots};
@@ -179,8 +194,8 @@ bool ledger_preview_counted_lots(struct ledger *ledger, struct stock_slot *level
     return true;
 }
 
-/* Applies the plan to one lot. Returns whether that overwrites something that the history does not
- * record, so that an undo could not bring it back. */
+/* Applies the plan to one lot. Returns true if the change is lossy: it overwrites a value that the
+ * history does not record, and that an undo therefore cannot restore. */
 static bool state_lot(const struct ledger *ledger, struct level_lot *lot, int64_t stated_ms,
                       int64_t previous_observation_ms)
 {
@@ -205,7 +220,8 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
         ledger_save_lots(ledger, lots);
         return;
     }
-    /* A count that finds no difference does not overrule a newer feed row. */
+    /* A count may be booked after an observation with a later time. If the count finds no
+     * difference, the lots keep that later time. */
     bool overrules = observation_changes(observation);
     bool is_lossy = false;
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {

@@ -1,5 +1,12 @@
 /*
- * lot_past.c - see lot_past.h.
+ * lot_past.c - computes the units that a lot had at a past time, by subtracting the later stock
+ * movements from its current balance. See lot_past.h.
+ *
+ * Terms:
+ * - Marks, or marked units: units that are damaged or in inspection.
+ * - Unnamed marks: marks whose lot the client did not specify. The ledger may have assumed a lot.
+ * - Deficit: the units that were reported to leave a lot beyond its recorded quantity.
+ * - Blocked lot: a lot that is recalled, expired or past its minimum shelf life.
  */
 #include "commands/lots/lot_past.h"
 
@@ -12,6 +19,9 @@ struct summing {
     struct later_movements *later;
 };
 
+/* Adds a history row to the sum if it is a movement that occurred after time_ms. Only rows that
+ * were written after time_ms are visited, but a row with occurred_ms may describe an earlier
+ * movement. Returns false if the sum becomes too large. */
 static bool add_if_later(void *context, const struct history_record *row)
 {
     struct summing *summing = context;
@@ -40,6 +50,7 @@ const char *ledger_load_later_movements(struct ledger *ledger, struct level_lots
     if (refusal != NULL) {
         later_movements_clear(later);
     }
+    /* Load every lot that has moved, including those that are empty now. */
     for (uint32_t i = 0; i < later->lots.count; i++) {
         (void)level_lots_get(ledger, lots, later->lots.items[i].lot);
     }
@@ -62,6 +73,7 @@ bool removes_unnamed_marks(struct stock_quantities change, struct bytes lots)
     return unnamed < 0;
 }
 
+/* Returns false, which ends the visit, if the row is a movement that removes unnamed marks. */
 static bool names_removed_marks(void *context, const struct history_record *row)
 {
     (void)context;
@@ -73,6 +85,8 @@ bool ledger_removed_unnamed_marks_since(struct ledger *ledger, const struct stoc
                                         int64_t time_ms)
 {
     struct booked_stock booked;
+    /* Both calls return a message if the history is unavailable. ledger_visit_rows also returns one
+     * if its visitor returns false. The answer is true in all of these cases. */
     return ledger_booked_at(ledger, level, time_ms, (struct row_link){0}, &booked) != NULL ||
            (booked.next_row.index != 0 &&
             ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, names_removed_marks,
@@ -99,6 +113,8 @@ void unsellable_add_lot(struct unsellable_units *sum, struct later_movements *la
 {
     int64_t unmarked = lot_unmarked_before(later, balance);
     sum->blocked = smaller(sum->blocked + (was_blocked ? unmarked : 0), LIMIT_EXPECTED);
+    /* The lot's marked units (all of its units minus `unmarked`) have a known lot, so subtract
+     * them. */
     sum->unknown_marks =
         larger(sum->unknown_marks - lot_units_before(later, balance) + unmarked, 0);
 }

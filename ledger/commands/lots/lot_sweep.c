@@ -1,5 +1,10 @@
 /*
- * lot_sweep.c - see lot_sweep.h.
+ * lot_sweep.c - refreshes the totals `blocked` and `short_dated` of stock levels as their lots
+ * expire or are recalled. See lot_sweep.h.
+ *
+ * A LOT_DUE row schedules a refresh. Its key has a time and a stock level. Two special time values,
+ * LOT_DUE_REST_OF_SKU and LOT_DUE_REST_OF_LEDGER, are due at once. They schedule a range of stock
+ * levels, which begins at the one in the key.
  */
 #include "commands/lots/lot_sweep.h"
 
@@ -20,7 +25,7 @@ void ledger_refresh_lots(struct ledger *ledger, struct stock_slot *level,
         ledger_apply_posting(
             ledger, &(struct posting){.stock = level, .op = HISTORY_LOT, .command = command});
     } else {
-        ledger_save_lots(ledger, lots); /* the time of the next change may have moved */
+        ledger_save_lots(ledger, lots); /* the next refresh may be due at another time */
     }
 }
 
@@ -56,7 +61,8 @@ void ledger_schedule_lot_refresh(struct ledger *ledger, struct bytes sku)
     }
 }
 
-/* Finds the first row, and sets ledger->first_lot_ms to its time. `level` points into `row`. */
+/* Finds the earliest LOT_DUE row, and sets ledger->first_lot_ms to its time. `level` points into
+ * `row`. */
 static bool find_first_row(struct ledger *ledger, struct ledger_key *row, struct stock_key *level)
 {
     struct ledger_key from;
@@ -84,7 +90,8 @@ void ledger_load_lot_due(struct ledger *ledger)
 
 /* ---- the sweep ---- */
 
-/* The work of refreshing a stock level, in lines. Each of its lots costs one more. */
+/* The cost of refreshing a stock level, in the ledger's unit of work, which is one order line. Each
+ * lot of the level adds 1. ledger_touch adds a cost to ledger->touched. */
 enum { LEVEL_WORK = 4 };
 
 struct lot_sweep {
@@ -113,8 +120,8 @@ static void refresh_level(const struct lot_sweep *sweep, struct stock_key key)
     ledger_refresh_lots(ledger, level, sweep->command);
 }
 
-/* Refreshes the stock levels from `first` on. If the budget ends, schedules the others. `range` is
- * LOT_DUE_REST_OF_SKU or LOT_DUE_REST_OF_LEDGER. */
+/* Refreshes the stock levels from `first` on. If the work budget runs out, schedules the remaining
+ * levels for a later sweep. `range` is LOT_DUE_REST_OF_SKU or LOT_DUE_REST_OF_LEDGER. */
 static void refresh_range(const struct lot_sweep *sweep, int64_t range, struct stock_key first)
 {
     struct ledger *ledger = sweep->ledger;
@@ -156,7 +163,7 @@ void ledger_sweep_lots(struct ledger *ledger)
     while (has_budget(&sweep) && find_first_row(ledger, &row, &level) &&
            ledger->first_lot_ms <= ledger_now_ms(ledger)) {
         if (ledger->first_lot_ms >= LOT_DUE_FIRST_TIME_MS) {
-            refresh_level(&sweep, level); /* this moves the row */
+            refresh_level(&sweep, level); /* also reschedules the level's LOT_DUE row */
         } else {
             ledger_remove_row(ledger, &row);
             refresh_range(&sweep, ledger->first_lot_ms, level);

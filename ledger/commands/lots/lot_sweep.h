@@ -1,17 +1,21 @@
 /*
- * lot_sweep.h - keeps the totals `blocked` and `short_dated` of stock levels up to date.
+ * lot_sweep.h - keeps two totals of each stock level up to date: `blocked`, the units in lots that
+ * must not be shipped, and `short_dated`, the units in lots that expire too soon for new holds.
  *
- * A command refreshes each stock level that it loads. The sweep at the start of each log entry
- * refreshes the others, so that reads and events follow dates and recalls. It works through the
- * LOT_DUE rows, each of which has a time and a stock level.
+ * These totals change as lots age or are recalled. To refresh a stock level is to recompute them. A
+ * command refreshes each stock level that it loads. A sweep at the start of each log entry
+ * refreshes the other stock levels that are due, so that reads and events show current totals.
+ *
+ * The sweep's schedule is stored as LOT_DUE rows. Each has a due time and a stock level.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LOT_SWEEP_H
 #define LEDGER_COMMANDS_LOTS_LOT_SWEEP_H
 
 #include "state.h"
 
-/* The two smallest times mark rows that are due at once, and that cover a range of stock levels.
- * The range begins at the row's stock level. */
+/* Special values of a LOT_DUE row's time. A row with the time 0 or 1 is due at once. It covers a
+ * range, from the row's stock level to the last stock level of the SKU or of the ledger. Real times
+ * begin at LOT_DUE_FIRST_TIME_MS. */
 enum {
     LOT_DUE_REST_OF_SKU = 0,    /* a lot was recalled, unblocked or given another date */
     LOT_DUE_REST_OF_LEDGER = 1, /* ledger time was set back */
@@ -22,15 +26,23 @@ enum {
  * the row's actor and reason, and may be NULL. */
 void ledger_refresh_lots(struct ledger *ledger, struct stock_slot *level,
                          const struct ledger_command *command);
-/* Refreshes the first stock levels of the command's SKU, and leaves the others to the sweep. */
+/*
+ * Refreshes as many stock levels of the command's SKU as the work budget allows, and schedules the
+ * rest for the sweep.
+ */
 void ledger_refresh_sku(struct ledger *ledger, const struct ledger_command *command);
-/* Leaves all stock levels of the SKU to the sweep. An empty SKU means the whole ledger. */
+/* Schedules all stock levels of the SKU for the sweep. An empty SKU means the whole ledger. */
 void ledger_schedule_lot_refresh(struct ledger *ledger, struct bytes sku);
-/* Moves a stock level's LOT_DUE row. A time of 0 means no row. */
+/*
+ * Reschedules a stock level's refresh: removes its LOT_DUE row at from_ms, and adds one at to_ms.
+ * Pass 0 for either time to skip that step.
+ */
 void ledger_move_lot_due(struct ledger *ledger, struct stock_key level, int64_t from_ms,
                          int64_t to_ms);
 
+/* Sets ledger->first_lot_ms to the time of the earliest LOT_DUE row. */
 void ledger_load_lot_due(struct ledger *ledger);
+/* Refreshes the stock levels that are due, until the work budget runs out. */
 void ledger_sweep_lots(struct ledger *ledger);
 
 #endif

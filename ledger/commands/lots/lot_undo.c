@@ -1,6 +1,16 @@
 /*
  * lot_undo.c - reverses what an import's observations did to the lots of a stock level. The lots'
  * dates and recalls stay as they are.
+ *
+ * Terms:
+ * - An observation reports the units on hand at some time, as a SetStock does. An observation "by
+ *   lot" also reports the quantities of the lots.
+ * - A correction is the change that makes the ledger agree with an observation.
+ * - A withdrawal is the undo of an import in one stock level. It restores the observation that was
+ *   in effect before the import.
+ * - A late movement, such as a backdated sale, is recorded after it occurred. An observation
+ *   "includes" the movements that occurred before it.
+ * - Marked units are damaged or in inspection. A blocked lot is recalled or too old to sell.
  */
 #include "commands/lots/lot_observations.h"
 #include "commands/lots/named_lots.h"
@@ -9,17 +19,21 @@
 
 struct lot_undo {
     struct ledger *ledger;
-    const struct stock_observed *restored;
-    struct lot_list corrections; /* those that must be reversed */
-    struct lot_list included;    /* late movements that precede the restored observation */
-    bool changes_overlap;        /* such a movement may change restored->overlap_units */
+    const struct stock_observed *restored; /* the observation that the undo restores */
+    struct lot_list corrections;           /* the corrections to reverse, summed per lot */
+    struct lot_list included; /* late movements that precede the restored observation */
+    bool changes_overlap;     /* may_change_overlap was true for some late movement */
 };
 
+/* Returns the time of the observation on which on_hand is based. */
 static int64_t basis_ms(const struct stock_observed *observed)
 {
     return larger(observed->basis_ms, observed->time_ms);
 }
 
+/* Returns whether the late movement in `row` may make restored->overlap_units wrong. If an
+ * observation excludes unsellable units, the ledger adds back both the marked units and the units
+ * of blocked lots. overlap_units is the number of units assumed to be in both groups. */
 static bool may_change_overlap(const struct stock_observed *restored,
                                const struct history_record *row)
 {
@@ -33,6 +47,8 @@ static bool may_change_overlap(const struct stock_observed *restored,
            (restored->overlap_units != 0 || unknown_marks != 0);
 }
 
+/* Adds a history row to undo->included or undo->corrections, if it belongs in either. Returns false
+ * if a sum has become too large. */
 static bool add_dated_row(void *context, const struct history_record *row)
 {
     struct lot_undo *undo = context;
@@ -41,14 +57,16 @@ static bool add_dated_row(void *context, const struct history_record *row)
         return row->occurred_ms > basis_ms(undo->restored) ||
                lot_list_add_row(undo->ledger, &undo->included, row);
     }
-    /* A correction without an import cancels a late movement that an observation included. It stays
-     * in force if the restored observation by lot includes that movement too. */
+    /* A correction without an import id was written to cancel a late movement, because an
+     * observation already included that movement. Keep the correction if the restored observation
+     * by lot (at lots_ms) includes the movement too. Reverse all other corrections. */
     bool stays_offset = row->import_id.len == 0 && row->occurred_ms <= undo->restored->lots_ms;
     return stays_offset || lot_list_add_row(undo->ledger, &undo->corrections, row);
 }
 
-/* Returns whether the restored observation may have left out a lot that a late movement changed.
- * The withdrawal treats such a movement as included, which would be wrong. */
+/* Returns whether a late movement changed a lot that the restored observation may have left out
+ * because the lot was blocked. The undo is then inexact: it assumes that the observation includes
+ * all earlier movements, which is not true for an omitted lot. */
 static bool moved_omitted_lot(const struct lot_undo *undo, struct level_lots *lots)
 {
     if ((undo->restored->net_of & (NET_OF_UNSELLABLE | NET_OF_OMITTED_LOTS)) == 0) {
@@ -92,6 +110,7 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
         moved_omitted_lot(&undo, lots) || undo.changes_overlap ||
         restores_marks(&level->record, withdrawal) ||
         level->record.observed.lossy_lot_observations != undo.restored->lossy_lot_observations;
+    /* Load each corrected lot into `lots`, so that the next loop visits it. */
     for (uint32_t i = 0; i < undo.corrections.count; i++) {
         (void)level_lots_get(ledger, lots, undo.corrections.items[i].lot);
     }
@@ -100,7 +119,8 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
         int64_t change = correction != NULL ? -correction->quantity : 0;
         table_size += lot->balance.quantity + change > 0 || lot->balance.pinned != 0;
         withdrawal->largest_lot_change = larger_magnitude(withdrawal->largest_lot_change, change);
-        /* Units have left a lot that did not have them, either with or without the import. */
+        /* The undo is also inexact if the lot has a deficit, either with the import or without it.
+         * A deficit means that more units left the lot than it had. */
         is_inexact = is_inexact || lot->has_lost_deficit || lot->balance.quantity + change < 0 ||
                      (change > 0 && lot->balance.deficit != 0);
     }
@@ -118,6 +138,7 @@ void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,
     struct lot_units change;
     for (struct reader in = reader_of(withdrawal->lot_changes); lot_units_next(&in, &change);) {
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
+        /* Units that return to the lot reduce its deficit first. */
         int64_t repaid = clamp(change.quantity, 0, lot->balance.deficit);
         lot->balance.deficit -= repaid;
         if (lot->balance.unsettled_ms >= stock_basis_ms(&level->record)) {
@@ -129,6 +150,8 @@ void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,
         lot->balance.stated_ms = smaller(lot->balance.stated_ms, withdrawal->observed.lots_ms);
         lot->is_balance_changed = true;
     }
+    /* The second argument is the number of units that the undo unmarks. Their lots are unknown, so
+     * the marked quantity of every lot is lowered. */
     level_lots_forget_marks(lots, observed_hidden_marks(&level->record.observed) -
                                       observed_hidden_marks(&withdrawal->observed) -
                                       STOCK_UNSELLABLE(&withdrawal->change));

@@ -1,5 +1,6 @@
 /*
- * lot_validation.c - the stateless validation of a command's fields for lots.
+ * lot_validation.c - validates the lot-related fields of a command, without reading the ledger's
+ * state.
  */
 #include "ledger/lot.h"
 #include "numbers.h"
@@ -60,7 +61,8 @@ static bool check_list(const struct ledger_command *command, struct error *error
     return !in.failed || error_set(error, "lots is malformed");
 }
 
-/* Returns a field that cannot be used in a command that names lots, or NULL if none is set. */
+/* Looks for a field that is set, but cannot be combined with lots. Returns the end of the error
+ * message, which names the field and may add advice. Returns NULL if there is no such field. */
 static const char *conflict_with_lots(const struct ledger_command *command)
 {
     if (ledger_command_has_sources(command)) {

@@ -1,5 +1,9 @@
 /*
- * named_lots.c - see named_lots.h.
+ * named_lots.c - matches the lots that a command names to the command's lines. See named_lots.h.
+ *
+ * A lot is "blocked" if it is recalled or has too little shelf life left to be shipped. It is
+ * "short-dated" if it can still be shipped, but is too close to expiry for new holds. Units are
+ * "marked" if they are damaged or in inspection.
  */
 #include "commands/lots/named_lots.h"
 
@@ -9,7 +13,7 @@
 struct named_lot {
     struct named_lot *next;
     struct lot_units units;
-    bool is_used;
+    bool is_used; /* the lot has matched a line */
 };
 
 void ledger_begin_named_lots(struct ledger *ledger, const struct ledger_command *command)
@@ -51,9 +55,9 @@ bool ledger_names_lots(const struct ledger *ledger, struct stock_key line)
     return false;
 }
 
-/* Sums the lots that are named for a line, and returns the units that remain. The result is
- * negative if the lots do not fit the line. If zero_means_rest is set, one lot may omit its
- * quantity, and then gets the remaining units. */
+/* Fills `list` with the lots that the command names for a line of `units` units. Returns the number
+ * of units without a named lot, or -1 if the lots do not fit the line. If zero_means_rest is set,
+ * one lot may omit its quantity, and then gets the remaining units. */
 static int64_t sum_named(const struct ledger *ledger, struct stock_key line, int64_t units,
                          bool zero_means_rest, struct lot_list *list)
 {
@@ -102,6 +106,8 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
                       LOT_ARGUMENTS(level.sku, named->lot));
     } else if (is_new ||
                (record->is_provisional != 0 && (named->expires != 0 || introduces_lots(command)))) {
+        /* A lot is provisional if a forced command created it, without a date, before its receipt
+         * was reported. A later command may still supply the date. */
         level_lots_set_date(lots, lot, named);
         record->is_provisional = named->expires == 0 && !introduces_lots(command);
     } else if (named->expires != 0 && named->expires != record->expires) {
@@ -171,11 +177,12 @@ void ledger_check_lot_list(struct ledger *ledger, struct stock_key level,
 
 /* ---- units that can leave only if they are named ---- */
 
+/* The units that a line takes by name from blocked lots and from short-dated lots. */
 struct restricted_units {
     int64_t blocked;
     int64_t short_dated;
-    /* Other short-dated units that last at least as long as the named ones, and can therefore cover
-     * the holds that those covered. */
+    /* The short-dated units that the line leaves behind, and that expire no earlier than any that
+     * it takes. Existing holds can use these units instead of the taken ones. */
     int64_t substitutes;
 };
 
@@ -196,6 +203,8 @@ static struct restricted_units find_restricted(struct ledger *ledger, struct sto
             found.blocked += taken;
         } else if (state == LOT_SHORT_DATED) {
             found.short_dated += taken;
+            /* The lots are sorted by expiry, so restart the sum at each lot that the line takes
+             * from. */
             found.substitutes = (taken != 0 ? 0 : found.substitutes) + lot_unmarked(lot) - taken;
         }
     }
@@ -217,6 +226,8 @@ void ledger_allow_named_units(struct ledger *ledger, struct summed_line *line)
     }
     const struct stock_record *stock = &line->stock->record;
     const struct restricted_units named = find_restricted(ledger, line->stock, line->quantity);
+    /* The line's unrestricted (`ordinary`) units must be available as usual. If the line also takes
+     * short-dated units, enough stock must remain for the holds, backorders and quotas. */
     int64_t ordinary = line->quantity - named.blocked - named.short_dated;
     int64_t spare =
         stock_free(stock) + named.substitutes - stock->backordered - stock->quota_remaining;
@@ -250,6 +261,7 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
             "the movement precedes a feed that left out blocked lots, and the history since is "
             "purged or too long, so on_hand may be inexact; count the stock level by lot",
     };
+    /* The notes are numbered by importance. Replace only the message of a less important note. */
     bool replaces = ledger->result->message == NULL;
     for (size_t i = 0; i < (size_t)note; i++) {
         replaces = replaces || ledger->result->message == messages[i];

@@ -1,5 +1,7 @@
 /*
- * pins.c - see pins.h.
+ * pins.c - ties ("pins") the held units of an order line to particular lots. See pins.h.
+ *
+ * A Reserve either names the lots, or sets expires_after to ask for lots that expire after a date.
  */
 #include "commands/lots/pins.h"
 
@@ -11,6 +13,9 @@
 #include "commands/stock/stock.h"
 #include "numbers.h"
 
+/*
+ * Adds `units`, which may be negative, to the lot's pinned total and to the lot's item in `list`.
+ */
 static void add_pins(struct level_lot *lot, struct lot_list *list, int64_t units)
 {
     lot_list_item(list, lot->balance.lot)->pinned += units;
@@ -43,11 +48,12 @@ struct pinning {
     struct level_lots *lots;
     int64_t after_date;       /* expires_after, or 0 */
     struct lot_list previous; /* the line's lots before the command */
+    /* The line's lots, with the pins that the command has made so far. */
     struct lot_list line;
 };
 
-/* Returns the units that the line can still pin in a lot. A lot that has become short-dated allows
- * only the pins that the line already had. */
+/* Returns how many more units the line can pin in a lot. A short-dated lot expires too soon for new
+ * holds. In such a lot, the line may pin only as many units as it had pinned before the command. */
 static int64_t pinnable_units(struct pinning *pinning, const struct level_lot *lot)
 {
     enum lot_state state =
@@ -88,6 +94,10 @@ static void pin_named(struct pinning *pinning, const struct lot_units *named)
     }
 }
 
+/*
+ * Pins `units` units in the eligible lots that expire first. Refuses the command if they have too
+ * few units.
+ */
 static void pin_earliest(struct pinning *pinning, int64_t units)
 {
     const struct stock_key level = pinning->lots->level->key;
@@ -110,6 +120,7 @@ static void pin_earliest(struct pinning *pinning, int64_t units)
     }
 }
 
+/* Replaces the line's pins with those that the command requests, and lists them in the result. */
 static void pin_line(const struct order_context *reserve, struct order_line *line,
                      int64_t after_date)
 {

@@ -1,7 +1,7 @@
 /*
- * backorder.c - promising units before they are in stock. A stock level caps its backorders with
- * `backorder_limit`. A Reserve must opt in with `allow_backorder`, so other callers never get OK
- * for missing goods.
+ * backorder.c - backorders, which promise units to an order before they are in stock. A stock level
+ * caps its backorders with `backorder_limit`. A Reserve must opt in with `allow_backorder`, so
+ * other callers never get OK for missing goods.
  *
  * Backordered units are counted separately from held units, in both the stock level and the order
  * line, so a backorder never takes units that another order holds.
@@ -38,10 +38,11 @@ void ledger_check_backorder(const struct ledger *ledger, struct summed_line *lin
         /* If orders hold more units than are in stock, the excess also counts against the limit. */
         other_backorders += stock_overcommitted(&stock->record);
     }
-    /* `allowance` is the most units that this line may backorder. If the line was refused for lack
-     * of stock, it may use whatever other orders leave of the limit. Any other refusal, such as a
-     * retired SKU, allows no new backorders. In both cases the order keeps the backorders that it
-     * already has or inherits from a replaced order (own.backordered). */
+    /* `allowance` is the maximum number of units that this line may backorder. If the line was
+     * refused for lack of stock, it may use the part of the limit that other orders have not used.
+     * Any other refusal, such as a retired SKU, allows no new backorders. In both cases the order
+     * keeps the backorders that it already has or inherits from a replaced order
+     * (own.backordered). */
     int64_t allowance = line->reason == LEDGER_INSUFFICIENT_STOCK
                             ? stock->record.backorder_limit - other_backorders
                             : own.backordered;

@@ -5,17 +5,17 @@
 #include "commands/orders/order.h"
 
 /* Accepts a refused line if its missing units can be backordered: clears its refusal reason and
- * sets its `backordered`. `own` has the units that the order, or the order that it replaces,
- * already holds or has backordered. Call this after ledger_check_line_hold. */
+ * sets its `backordered`. `own` gives the units that are already held or backordered, either by
+ * this order or by the order that it replaces. Call this after ledger_check_line_hold. */
 void ledger_check_backorder(const struct ledger *ledger, struct summed_line *line,
                             struct own_units own);
-/* Like ledger_check_backorder, but accepts the line only if no more units are missing than the
- * order has already backordered. */
+/* Like ledger_check_backorder, but accepts the line only if the order's existing backorder is large
+ * enough. `backordered` is the number of units in that backorder. */
 void ledger_keep_backorder(struct summed_line *line, int64_t backordered);
 /* Creates a backorder for each line of context->lines whose `backordered` is not 0. Call it right
  * after adding those lines to the order. */
 void ledger_backorder_lines(const struct order_context *context);
-/* Adds backordered units to a line of the order, which moves to the end of the queue. */
+/* Adds backordered units to a line of the order, and moves that line to the end of the queue. */
 void ledger_add_backorder(const struct order_context *context, struct order_line *line,
                           int64_t units);
 /* Removes the line's entry from the queue. */

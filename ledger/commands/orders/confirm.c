@@ -1,14 +1,14 @@
 /*
- * confirm.c - Confirm: marks an order as paid, so that its hold no longer expires. A later Deduct
- * records the shipment.
+ * confirm.c - Confirm: marks an order as paid, so that its hold (stock reservation) no longer
+ * expires. A later Deduct records the shipment.
  *
- * The order's held units count as `confirmed` in their stock levels. So do units that it receives
- * later, when it is edited or its backorder is filled. Confirmed orders have priority when stock is
- * overcommitted. An order can therefore be confirmed only if enough units are present for it and
- * for all orders that are already confirmed.
+ * The order's held units count as `confirmed` in their stock levels. Units that an edit or a filled
+ * backorder later adds to the order count as `confirmed` too. If more units are reserved than are
+ * present, confirmed orders are served first. To keep that promise, Confirm succeeds only if the
+ * units present cover both this order and all orders that are already confirmed.
  *
- * With `reacquire`, a closed order takes back the units that it lost when its hold ended
- * (reacquire.c), and becomes ACTIVE again.
+ * If the order's hold has already ended and the command sets `reacquire`, the order reserves its
+ * former units again (reacquire.c) and becomes ACTIVE.
  */
 #include <assert.h>
 
@@ -54,7 +54,7 @@ static void reacquire(const struct order_context *confirm)
     struct order_slot *order = confirm->order;
     assert(confirm->command->reacquire && confirm->lines != NULL && confirm->lines->count > 0);
     order->record.confirmed_ms = confirm->confirmed_ms;
-    /* The expiry of 0 is ignored, because the order is confirmed. */
+    /* The last argument is the expiry time, which is ignored for a confirmed order. */
     ledger_open_order(confirm->ledger, order, 0);
     for (uint32_t i = 0; i < confirm->lines->count; i++) {
         const struct summed_line *line = &confirm->lines->items[i];

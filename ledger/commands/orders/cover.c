@@ -19,7 +19,7 @@
  * Deleted TO_COVER rows and queue entries leave tombstones in the database, which slow down a scan.
  * Three hints avoid scanning over them:
  * - The stock levels that the current log entry marked are listed in memory.
- * - The key of the first stock level left over from earlier log entries is remembered.
+ * - ledger->to_cover_from is the key of the first level that earlier log entries left unprocessed.
  * - Each stock level stores a lower bound for the position of its queue's head.
  *
  * These functions fail on a storage error, or if a row or queue entry contradicts the records. The
@@ -39,8 +39,8 @@
 
 /* Costs that count against the work limit of a log entry. The unit is the work of touching one
  * order line. Covering a line costs 4, because finding the queue's head searches all queue entries
- * that the current log entry has changed. Reading and writing an order costs 1 for every 16
- * lines. */
+ * that the current log entry has changed. Reading and writing an order costs 1 for every 16 lines.
+ * The limit is ledger->entry_lines. */
 enum { COVERED_LINE_COST = 4, ORDER_LINES_PER_COST_UNIT = 16 };
 
 struct covering {
@@ -116,7 +116,7 @@ static struct line_set *read_rows(struct ledger *ledger)
     return &ledger->lines;
 }
 
-/* Defers the stock levels from index `first` onward to the next entry. */
+/* Defers the stock levels from index `first` onward to the next log entry. */
 static void defer_rows(struct ledger *ledger, const struct line_set *levels, uint32_t first)
 {
     ledger->has_to_cover = first < levels->count;

@@ -12,10 +12,10 @@ static inline bool stock_is_to_cover(const struct stock_record *stock)
 }
 /* Adds or removes the stock level's TO_COVER row. Call it when stock_is_to_cover has changed. */
 void ledger_update_to_cover_row(struct ledger *ledger, struct stock_slot *slot);
-/* Initializes ledger->has_to_cover from the store. */
+/* Sets ledger->has_to_cover to whether the store has any TO_COVER row. */
 void ledger_load_to_cover(struct ledger *ledger);
-/* Allocates free units to backorders, up to the entry's work limit. Call it at the end of an entry
- * if ledger->has_to_cover is set. */
+/* Allocates free units to backorders, up to the work limit of one log entry. Call it at the end of
+ * an entry if ledger->has_to_cover is set. */
 void ledger_cover(struct ledger *ledger);
 
 #endif

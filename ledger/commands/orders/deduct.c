@@ -2,9 +2,9 @@
  * deduct.c - Deduct: turns a hold into a sale.
  *
  * For an ACTIVE order, the units leave on_hand and reserved together. Without lines, the command
- * deducts all open units, which are those not yet sold, released or expired. With lines, the rest
- * stays held, unless `final` is set, which releases it. The order is closed as DEDUCTED when no
- * units remain open. Backordered units cannot be deducted.
+ * deducts all open units, which are those not yet sold, released or expired. With lines, it deducts
+ * only the listed units. The other units stay held, or are released if `final` is set. The order is
+ * closed as DEDUCTED when no units remain open. Backordered units cannot be deducted.
  *
  * `reacquire` is for a payment that arrives after the hold has ended. The command then deducts the
  * units that expired, or that were freed by the Release that closed the order. Those units must

@@ -3,10 +3,12 @@
  * hold.
  *
  * As with Reserve, the order stores the request that created it, so a retry is recognized in any
- * later state. A different request for an existing order changes nothing. Such a request succeeds
- * if exactly these units were sold to the order and none were returned. An ACTIVE order is refused
- * with ORDER_CONFLICT and must be sold with Deduct, so that the meaning of DeductNow never depends
- * on the order's state.
+ * later state.
+ *
+ * Any other DeductNow for an existing order changes nothing. It reports success if the order has
+ * sold exactly the requested units and none were returned. If the order is ACTIVE, the command is
+ * refused with ORDER_CONFLICT. Held units must be sold with Deduct, so that the meaning of
+ * DeductNow never depends on the order's state.
  */
 #include <assert.h>
 
@@ -76,9 +78,9 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     /* If the units left before the last observation (a count or SetStock), on_hand already reflects
      * the sale, so they need not be in stock now.
      *
-     * The exception is an observation that excluded confirmed units, among them those of the
-     * replaced order. The ledger added those units to the reported quantity, so on_hand does not
-     * reflect their sale, and they must still be in stock. */
+     * The exception is an observation that was reported net of confirmed orders, including the
+     * replaced order. For example, if it reported 7 units while 3 were confirmed, the ledger set
+     * on_hand to 10. The sale must still subtract those 3 units, so they must be in stock. */
     if (replaced == NULL || line->confirmed <= stock_sellable(stock) ||
         !ledger_observation_omits_order(sale->ledger, stock, sale->replaced->record.confirmed_ms)) {
         ledger_allow_observed_departure(sale->ledger, sale->command, line);

@@ -8,19 +8,20 @@
  * forever. The budget relies on these bounds:
  * - A command creates at most one order to expire, and two records to purge: a request and an
  *   order.
- * - A command with `replaces` can create a third record, but its encoding is at least twice the
- *   minimum size of a command. It therefore counts as two commands, because ledger.c estimates
- *   their number from the entry's size.
- * - A line takes less than four times as many bytes in a record as in the entry.
+ * - A command with `replaces` can create a third record, but gets the budget of two commands. That
+ *   is because ledger.c estimates the number of commands from the entry's size, and such a command
+ *   has at least twice the minimum size.
+ * - An order line's size in a stored record is less than four times its size in the log entry.
  *
  * One command exceeds these bounds. A ReturnOrder with `hold_again` and no lines is small, but
  * creates an order with all the returned lines. A backlog of such orders is cleared by the entries
  * that the leader proposes when it is idle.
  *
- * Expiries are stored in hold time, which is ledger time minus outages. An order counts as expired
- * only once it has been swept. If the sweep lags, orders thus expire late, in order of expiry time
- * and then of id. Commands and reads can rely on the order's record alone, and need not know how
- * far the sweep has progressed. An order whose expiry equals the hold time has not expired yet.
+ * Expiry times are stored in "hold time", a clock that stops during outages. It equals ledger time
+ * minus clock.credits_ms. An order counts as expired only once it has been swept. If the sweep
+ * lags, orders thus expire late, in order of expiry time and then of id. Commands and reads can
+ * rely on the order's record alone, and need not know how far the sweep has progressed. An order
+ * whose expiry equals the hold time has not expired yet.
  *
  * These functions fail on a storage error, or if a row has no matching record. The invariants in
  * order.c rule out the latter.
@@ -96,8 +97,9 @@ static int64_t first_expiry(const struct due_scan *scan)
 
 void ledger_find_first_confirmed(struct ledger *ledger)
 {
-    /* A confirmed order has an expiry row at ORDER_CONFIRMED_ROWS_MS plus its confirmation time,
-     * which is never due. The first such row therefore belongs to the oldest confirmed order. */
+    /* Find the oldest confirmed order in the expiry index. A confirmed order's row has the time
+     * ORDER_CONFIRMED_ROWS_MS plus the confirmation time. That sum is too far in the future ever to
+     * be due, and it sorts these rows oldest first. */
     struct due_scan scan = {.keys = &ledger->due, .next_ms = INT64_MAX};
     scan_due(ledger, LEDGER_KIND_EXPIRY, ORDER_CONFIRMED_ROWS_MS + ledger->first_confirmed_ms,
              &scan);
@@ -170,7 +172,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
             scan.next_ms = order->record.expires_hold_ms;
             break;
         }
-        /* Without a command, the units count as expired instead of released. */
+        /* Passing NULL as the command records the units as expired instead of released. */
         ledger_release_open_units(ledger, order, NULL, NULL);
         ledger_settle_order(ledger, order, ORDER_EXPIRED);
     }
@@ -310,7 +312,8 @@ static void sweep_purge(struct ledger *ledger, uint32_t limit, int64_t byte_limi
         return;
     }
     scan_due(ledger, LEDGER_KIND_PURGE, ledger->first_purge_ms, &scan);
-    /* A record may be rescheduled below instead of purged, which lowers first_purge_ms again. */
+    /* Reset first_purge_ms before the loop. The loop may reschedule a record instead of purging it,
+     * which lowers first_purge_ms to the record's new time. */
     ledger->first_purge_ms = INT64_MAX;
     struct reader keys = reader_of(buffer_bytes(scan.keys));
     while (reader_left(&keys) > 0 && !ledger_failed(ledger)) {
@@ -352,6 +355,7 @@ void ledger_sweep(struct ledger *ledger, uint32_t command_count, size_t entry_by
     if (ledger->history_due_ms > ledger_now_ms(ledger) || ledger_failed(ledger)) {
         return;
     }
+    /* Rows from ledger version 1 are added to the change feed before any history is trimmed. */
     if (ledger->history_progress.old_end.index != 0) {
         ledger_continue_backfill(ledger);
     } else {
@@ -376,7 +380,7 @@ int64_t ledger_next_due_ms(const struct ledger *ledger)
     int64_t first = smaller(smaller(expiry, purge),
                             smaller(ledger->history_due_ms, ledger_quotas_due_ms(ledger)));
     first = smaller(first, larger(ledger->first_lot_ms, ledger_now_ms(ledger)));
-    /* If the last entry left backorders that free units can fill (cover.c), the next entry is due
-     * immediately. */
+    /* The next entry is due immediately if there are still units to allocate to backorders
+     * (cover.c). */
     return ledger->has_to_cover && ledger_now_ms(ledger) < first ? ledger_now_ms(ledger) : first;
 }

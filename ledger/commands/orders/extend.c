@@ -1,11 +1,13 @@
 /*
- * extend.c - Extend: makes a hold last for `ttl` from now, for example during a slow payment. If
- * the hold already lasts that long, the command succeeds without changing it, and sets the result's
- * `replayed` flag.
+ * extend.c - Extend: makes an order's hold (its stock reservation) expire ttl_ms from now, for
+ * example during a slow payment. If the hold already lasts that long, the command succeeds without
+ * changing it, and sets the result's `replayed` flag.
  *
- * The setting longest_hold limits an order's total age, so that a runaway client cannot hold goods
- * forever. An order with backorders may be extended to that limit in one step. For other orders,
- * `ttl` is limited by longest_ttl, as in a Reserve.
+ * Two settings limit an extension:
+ * - longest_hold is the maximum total age of an order, so that a runaway client cannot hold goods
+ *   forever.
+ * - longest_ttl is the maximum ttl_ms of one command, as in a Reserve. It does not apply to an
+ *   order with backorders.
  */
 #include <assert.h>
 
@@ -14,6 +16,7 @@
 #include "commands/command.h"
 #include "commands/orders/order.h"
 
+/* Returns the requested expiry in hold time, which is ledger time minus the cluster's outages. */
 static int64_t new_expiry(const struct order_context *extend)
 {
     return ledger_hold_now_ms(extend->ledger) + extend->command->ttl_ms;

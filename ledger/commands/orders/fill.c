@@ -1,7 +1,8 @@
 /*
- * fill.c - partial orders. With `fill`, the refused lines of a new order are dropped, or reduced to
- * their available units. The checks then run again, because the later checks skip a line that an
- * earlier check has refused. What remains is an ordinary order.
+ * fill.c - partial orders. If the command's `fill` field allows it, the refused lines of a new
+ * order are dropped, or reduced to their available units. The order's checks then run again. This
+ * is necessary because a line that one check refuses skips the remaining checks. What remains is an
+ * ordinary order.
  */
 #include <assert.h>
 

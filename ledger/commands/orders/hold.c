@@ -1,5 +1,9 @@
 /*
  * hold.c - checking that lines are available for an order, and holding them. See hold.h.
+ *
+ * To "hold" units is to reserve them for an order. A "confirmed" order's hold does not expire, and
+ * the units must be physically present when the order is confirmed. A command may "replace" another
+ * order, which releases that order's units.
  */
 #include "commands/orders/hold.h"
 
@@ -28,7 +32,8 @@ int64_t ledger_confirmation_ms(const struct order_context *context)
     return context->command->confirm ? ledger_now_ms(context->ledger) : 0;
 }
 
-/* Returns the order's held and backordered units of the line's stock level. `order` may be NULL. */
+/* Returns the order's held and backordered units of the line's stock level. *at is the position at
+ * which the search of the order's sorted lines continues. `order` may be NULL. */
 static struct own_units units_of(struct order_slot *order, uint32_t *at,
                                  const struct summed_line *line)
 {
@@ -73,7 +78,8 @@ void ledger_check_line_for_order(const struct order_context *context, struct sum
         ledger_check_line_hold(line, sum_of(freed, kept));
         return;
     }
-    /* If the replaced order has a channel, this order has the same one (terms.c). */
+    /* Quotas are kept per sales channel. If the replaced order has a channel, terms.c ensures that
+     * this order has the same one, so the names need no comparison. */
     bool is_same_channel =
         context->replaced != NULL && context->replaced->record.terms.channel.len != 0;
     ledger_check_line_in_quotas(context->ledger, line, context->terms.channel, sum_of(freed, kept),
@@ -124,7 +130,8 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
     return verdict;
 }
 
-/* Returns the units of the line that still belong to the order, whether open or sold. */
+/* Returns the units of the line that still belong to the order, whether open or sold. Older ledger
+ * versions count all units that the line ever reserved. */
 static int64_t units_left(const struct ledger *ledger, const struct order_line *line)
 {
     return ledger_has(ledger, FEATURE_EXACT_RESERVE)
@@ -132,9 +139,10 @@ static int64_t units_left(const struct ledger *ledger, const struct order_line *
                : line->reserved;
 }
 
-/* Returns true if the command's lines have the same quantities as in the order. With `whole`, both
- * must have the same set of lines. Otherwise only the lines that they share are compared. Sets the
- * reason ORDER_CONFLICT on each line that asks for more than the order has. */
+/* Returns true if the command's lines have the same quantities as in the order. With `whole`, the
+ * command and the order must have the same set of lines. Otherwise only the lines that they share
+ * are compared. Sets the reason ORDER_CONFLICT on each line that asks for more than the order
+ * has. */
 bool ledger_order_has_lines(const struct order_context *context, bool whole)
 {
     const struct ledger *ledger = context->ledger;

@@ -1,6 +1,9 @@
 /*
  * hold.h - checking lines and adding them to an order. Reserve shares these steps with DeductNow,
  * ReturnOrder and CheckStock. They work on context->lines.
+ *
+ * The "replaced order" is the order that the command names in `replaces`, such as a cart. The
+ * command releases that order, and may reuse its units.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_HOLD_H
 #define LEDGER_COMMANDS_ORDERS_HOLD_H
@@ -49,7 +52,9 @@ void ledger_hold(const struct order_context *context);
 
 /* ---- replaced.c ---- */
 
+/* Loads the replaced order into context->replaced, if the command names one. */
 void ledger_load_replaced(struct order_context *context);
+/* Refuses the command if any units of the replaced order have been sold. */
 enum ledger_verdict ledger_check_replaced(const struct order_context *context);
 /* Returns true if ledger_release_replaced has anything to do. */
 bool ledger_must_release_replaced(const struct order_context *context);
@@ -64,7 +69,8 @@ static inline bool ledger_asks_to_reacquire(const struct ledger_command *command
     return command->reacquire || command->force;
 }
 
-/* Returns true if a closed order may reacquire units that it lost when its hold ended. */
+/* Returns true if a closed order may reacquire its units: take them from stock again after its hold
+ * has expired or was released. */
 bool ledger_can_reacquire(const struct order_context *context);
 /* Returns the verdict of a Deduct or Confirm on a closed order. If `may_replay` is set and the
  * order was sold in full, returns OK and sets the result's `replayed` flag. Otherwise returns a
@@ -77,8 +83,8 @@ void line_change_reacquire(struct line_change *change, const struct order_line *
 /* ---- fill.c ---- */
 
 /* Reduces context->lines to the units that can be granted. Call it after checking a new order that
- * has `fill`. Returns true if it reduced the lines, and the caller must then check them again.
- * Returns false if no line was refused, or if no units can be granted. */
+ * accepts partial fulfillment (`fill`). Returns true if it reduced the lines. The caller must then
+ * check them again. Returns false if no line was refused, or if no units can be granted. */
 bool ledger_reduce_to_granted(const struct order_context *context);
 
 /* ---- placement.c ---- */

@@ -8,7 +8,7 @@
  * index entries, sorted by the time at which the order expires or is purged.
  *
  * These functions fail only on a storage error, or if an order holds units of a stock level that
- * does not exist. No command can cause the latter.
+ * does not exist. No command can create such an order.
  */
 #include "commands/orders/order.h"
 
@@ -97,8 +97,9 @@ static void add_change_time(struct ledger *ledger, struct order_slot *order, int
 }
 
 /* Returns true if `time_ms` must be added to the order's change times. The creation and closing
- * times are already stored, and a time before creation belongs to an earlier order with the same
- * id. Reads only the start of the encoded record, not its lines. */
+ * times are not added, because they have their own fields. Nor is a time before the creation, which
+ * belongs to an earlier order with the same id. `order` is the encoded record, whose lines are not
+ * decoded. */
 static bool needs_change_time(const struct ledger *ledger, struct bytes order, int64_t time_ms)
 {
     int64_t created_ms;
@@ -240,9 +241,9 @@ void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
             .released = command != NULL ? open : 0,
             .expired = command != NULL ? 0 : open,
             .backordered = -line->backordered,
-            /* If a backdated sale replaces this order, the release must not subtract the sold units
-             * from the stock level's `confirmed`, because the sale does that (deduct_now.c). This
-             * delta adds them back. */
+            /* Keep the stock level's `confirmed` from being reduced twice. If a backdated sale
+             * replaces this order, both this release and the sale (deduct_now.c) subtract the sold
+             * units from it. This delta cancels the release's subtraction. */
             .confirmed = next != NULL ? next->confirmed : 0,
             .more_follows = next != NULL && next->quantity > 0,
         };
@@ -251,8 +252,9 @@ void ledger_release_open_units(struct ledger *ledger, struct order_slot *order,
     }
 }
 
-/* Makes the released units ineligible for `reacquire`. A late payment can reacquire only the units
- * of the Release that closed the order. */
+/* Prevents the units released so far from being reacquired. With `reacquire`, a late payment takes
+ * back units that the order has freed. Released units qualify only if their Release closed the
+ * order. */
 static void clear_reacquirable_releases(struct order_slot *order)
 {
     for (uint32_t i = 0; i < order->record.line_count; i++) {
@@ -260,18 +262,18 @@ static void clear_reacquirable_releases(struct order_slot *order)
     }
 }
 
-/* Returns the expires_hold_ms of an open order that was confirmed at `confirmed_ms`. The offset
- * puts the order's expiry row so far in the future that it is never due, and sorts the confirmed
- * orders by age. */
+/* Returns the time for the expiry row of an ACTIVE order that was confirmed at `confirmed_ms`. A
+ * confirmed order never expires, so ORDER_CONFIRMED_ROWS_MS moves its row into the far future.
+ * There, the rows are sorted by confirmation time. */
 static int64_t confirmed_row_ms(const struct ledger *ledger, int64_t confirmed_ms)
 {
     return ORDER_CONFIRMED_ROWS_MS + time_to_stored(&ledger->times, confirmed_ms);
 }
 
-/* Called when a confirmed order's expiry row is added or removed. `row_ms` is the time in that
- * row's key. ledger->first_confirmed_ms must remain a lower bound on the confirmation times of open
- * orders. If this order may be the oldest confirmed one, updates the bound, and sets a flag so that
- * the exact value is looked up later. */
+/* Keeps ledger->first_confirmed_ms a lower bound on the confirmation times of ACTIVE orders. Call
+ * it when a confirmed order's expiry row is added or removed. `row_ms` is the time in that row's
+ * key. If this order may be the oldest confirmed one, first_confirmed_changed is set, so that the
+ * exact minimum is looked up later. */
 static void update_first_confirmed(struct ledger *ledger, int64_t row_ms)
 {
     int64_t confirmed_ms = row_ms - ORDER_CONFIRMED_ROWS_MS;
@@ -334,7 +336,8 @@ static void close_order(struct ledger *ledger, struct order_slot *order,
         (closed_state != ORDER_RELEASED || !ledger_has(ledger, FEATURE_REACQUIRE_RELEASED))) {
         clear_reacquirable_releases(order);
     }
-    /* A closed order is closed a second time when a Deduct reacquires its units. */
+    /* Remove the order's current index row. The order may already be closed, and then has a purge
+     * row. That happens when a late Deduct reacquires its units. */
     if (record->state == ORDER_ACTIVE) {
         struct ledger_key row;
         ledger_key_expiry(&row, record->expires_hold_ms, order->id);
@@ -411,10 +414,12 @@ enum order_state ledger_reported_state(const struct ledger *ledger,
     return ledger_has(ledger, FEATURE_ORDER_OUTCOME) ? order_outcome(order) : order->state;
 }
 
-/* An order that was closed under ledger version 1 stores its expiry only in hold time, a clock that
- * stops during outages. Converting it to ledger time would need the total outage time up to the
- * closing, which was not stored. The hold time is therefore returned unchanged. It is a lower bound
- * of the true expiry, and does not change between reads. */
+/* expires_hold_ms is in "hold time", a clock that stops during outages. Adding the total outage
+ * time (credits_ms) converts it to ledger time.
+ *
+ * An order that was closed under ledger version 1 cannot be converted exactly, because the total at
+ * the time of its closing was not stored. Its hold time is therefore returned unchanged. That value
+ * is a lower bound of the true expiry, and does not change between reads. */
 int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order)
 {
     if (order->confirmed_ms != 0) {

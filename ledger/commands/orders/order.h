@@ -1,6 +1,9 @@
 /*
  * order.h - the context that the order commands share, and functions to load, close and save an
  * order and to report it in a result.
+ *
+ * A unit is "open" while it is held or backordered. Parameters that end in _hold_ms are in hold
+ * time, a clock that stops during outages. Ledger time, in contrast, includes the outages.
  */
 #ifndef LEDGER_COMMANDS_ORDERS_ORDER_H
 #define LEDGER_COMMANDS_ORDERS_ORDER_H
@@ -16,7 +19,7 @@ struct order_context {
     struct order_slot *replaced; /* NULL if the command replaces no order */
     struct order_terms terms;    /* the channel and purchase limits after the command */
     struct line_set *lines;      /* the units that the command acts on */
-    /* The time at which the order is confirmed once the command is applied, or 0 if it stays
+    /* The confirmation time that the order will have after the command, or 0 if the order stays
      * unconfirmed (ledger_confirmation_ms). */
     int64_t confirmed_ms;
 };
@@ -47,7 +50,8 @@ void ledger_settle_order(struct ledger *ledger, struct order_slot *order,
 /* Like ledger_settle_order, after a Release or Cancel. If a backdated command closes a confirmed
  * order, also stores the command's time in released_ms. */
 void ledger_settle_released_order(const struct order_context *context);
-/* Saves an unknown order as released, so that a Reserve that arrives late holds nothing. */
+/* Saves a tombstone: a released order under an id that was unknown. If the Reserve for that id
+ * arrives later, it holds nothing. */
 void ledger_leave_tombstone(struct ledger *ledger, struct order_slot *order,
                             const struct ledger_command *command);
 /* Adds time_ms to the order's change times, which change_search.c uses to find the order's history
@@ -71,13 +75,15 @@ void ledger_extend_order(struct ledger *ledger, struct order_slot *order, int64_
 
 /* ---- checks ---- */
 
-/* Refuses a hold of `ttl_ms` from now if the order's total age would exceed longest_hold. */
+/* Refuses a hold of `ttl_ms` from now if the order's total age would exceed the setting
+ * longest_hold. */
 enum ledger_verdict ledger_check_hold_age(const struct order_context *context, int64_t ttl_ms);
 /* Returns the refusal for a command on a closed order. This is ORDER_RETURNED if all sold units
  * were returned. Otherwise it is ORDER_DEDUCTED, ORDER_RELEASED or ORDER_EXPIRED, depending on how
  * the order was closed. */
 enum ledger_verdict ledger_closed_verdict(const struct order_context *context);
-/* Returns how many units of a stock level the order can ship. Confirmed orders have priority. */
+/* Returns how many units of a stock level the order can ship. An unconfirmed order cannot ship the
+ * units that confirmed orders hold. */
 static inline int64_t ledger_shippable(const struct order_slot *order,
                                        const struct stock_record *stock)
 {
@@ -110,9 +116,12 @@ void ledger_select_all_units(struct order_context *context, line_units units);
 /* ---- replies ---- */
 
 /* These two functions return an order's state and expiry as replies report them. The expiry is in
- * ledger time, and is 0 for a tombstone. At ledger version 1, the reported state shows only how the
- * last open units were closed, and the reported expiry of a closed order still moves later with
- * each outage. */
+ * ledger time, and is 0 for a tombstone.
+ *
+ * Ledger version 1 differs in two ways:
+ * - The state shows only how the last open units were closed. For example, a partly sold order is
+ *   reported as released if its remaining units were released.
+ * - Each outage postpones the reported expiry, even if the order is already closed. */
 enum order_state ledger_reported_state(const struct ledger *ledger,
                                        const struct order_record *order);
 int64_t ledger_reported_expiry_ms(const struct ledger *ledger, const struct order_record *order);

@@ -24,8 +24,9 @@ static void update_line(struct order_line *line, const struct line_change *chang
     line->expired += change->expired;
     line->returned += change->returned;
     line->backordered += change->backordered;
-    /* released_last is the number of units in the most recent release, the only released units that
-     * `reacquire` can take back. Taking them back is a change with a negative `released`. */
+    /* A late payment (the `reacquire` flag) can take back the units of the most recent release, but
+     * not of earlier ones. released_last counts those units. change->released is negative when they
+     * are taken back. */
     line->released_last =
         change->released > 0 ? change->released : line->released_last + change->released;
     assert(line->reserved <= LIMIT_QUANTITY && line->returned <= line->deducted);
@@ -76,9 +77,9 @@ static void count_under_terms(struct ledger *ledger, const struct order_terms *t
     }
 }
 
-/* Posts returned units. `away` is the number of sold units that had not been returned before this
- * command. line->returned already includes this return, so the formula adds its units
- * (change.on_hand) back. */
+/* Posts returned units. `away` is the number of units that customers had just before this return.
+ * For example, if 5 were sold, 1 was returned earlier and 2 are returned now, `away` is 4.
+ * line->returned already includes the 2, so the formula adds them back (change.on_hand). */
 static void post_return(struct ledger *ledger, struct order_line *line,
                         const struct posting *posting)
 {
@@ -104,8 +105,8 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         ledger_leave_queue(ledger, order, line);
     }
 
-    /* The change in held units. For a confirmed order, it also changes the stock level's
-     * `confirmed`. */
+    /* If the order is confirmed, the stock level's `confirmed` changes along with the held
+     * units. */
     int64_t held = order_line_held(line) - held_before;
     struct stock_key level = STOCK_KEY_OF(line);
     if (change->returned != 0) {

@@ -21,13 +21,14 @@ struct line_change {
     int64_t deducted;
     int64_t released;
     int64_t expired;
-    int64_t returned; /* these units arrive in the command's destination and condition */
+    /* The command specifies the warehouse and the condition in which returned units arrive. */
+    int64_t returned;
     int64_t backordered;
     /* An extra delta for the stock level's `confirmed`. Changes to the held units of a confirmed
      * order are counted automatically. */
     int64_t confirmed;
-    /* If the units in `confirmed` belong to another order (the replaced one), the time at which
-     * that order was confirmed. Otherwise 0. */
+    /* Normally 0. If the units in `confirmed` belong to an order that this order replaces, this is
+     * the time at which the replaced order was confirmed. */
     int64_t confirmed_ms;
     /* For a backdated hold, the time at which it began. Otherwise 0. */
     int64_t occurred_ms;
@@ -35,8 +36,8 @@ struct line_change {
     bool more_follows;
 };
 
-/* Changes a line of the order, and posts the effect on stock. A line that no longer has backordered
- * units leaves the backorder queue. The caller saves the order. */
+/* Changes a line of the order, and updates the line's stock level to match. A line that no longer
+ * has backordered units leaves the backorder queue. The caller saves the order. */
 void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                         struct order_line *line, const struct line_change *change);
 

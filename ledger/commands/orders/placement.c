@@ -1,9 +1,10 @@
 /*
- * placement.c - chooses a warehouse for each line that names none. The command lists the candidates
- * in `sources` or names a pool of them, in order of preference or of distance (allocation/pools.h).
+ * placement.c - chooses a warehouse for each order line that names none. The candidate warehouses
+ * are called sources. The command either lists them in `sources`, or names a pool of them. They are
+ * tried in order of preference or of distance (allocation/pools.h).
  *
- * If the order already has a SKU, its line stays in that warehouse. For the other lines, the rules
- * are:
+ * If the order already has units of a SKU in some warehouse, the line for that SKU stays there. For
+ * the other lines, the rules are:
  * - The first source that has all of the lines supplies them, so that the order ships in one
  *   parcel.
  * - Otherwise, with `split`, each SKU comes from the first source that has its full quantity.

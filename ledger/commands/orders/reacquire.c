@@ -18,8 +18,9 @@ static int64_t released_units(const struct order_line *line)
     return line->released_last;
 }
 
-/* Returns true if the order has units left to reacquire. Even a DEDUCTED order can have some,
- * because it may be reacquired in several partial shipments. */
+/* Returns true if the order has units left to reacquire. Even a DEDUCTED order can have some: the
+ * units may be reacquired in several partial shipments, and the order is DEDUCTED before the last
+ * one. */
 static bool has_reacquirable_units(const struct order_context *context)
 {
     const struct order_record *order = &context->order->record;

@@ -3,9 +3,10 @@
  * written only if the setting reserve_failed_events is on.
  *
  * A refused command writes one row, for the first line that lacked stock, with the requested and
- * available quantities from the result. A refusal therefore writes less data than a successful
- * order would. The refusal is also stored under its request id (idempotency.c), so a retry gets the
- * same result and writes no second row. These functions fail only on a storage error.
+ * available quantities from the result. With only one row, a refusal writes less data than a
+ * successful order would. The refusal is also stored under its request id (idempotency.c), so a
+ * retry gets the same result and writes no second row. These functions fail only on a storage
+ * error.
  */
 #include "commands/orders/refusal.h"
 
@@ -41,6 +42,7 @@ void ledger_record_order_refusal(struct ledger *ledger, const struct ledger_comm
     if (ledger->state.settings.reserve_failed_events == 0) {
         return;
     }
+    /* If `command` is a batch, `subject` is the refused command within it. */
     const struct ledger_command subject = ledger_command_of_result(ledger, command, result);
     const struct ledger_failed_line *line = line_to_record(ledger, &subject, result);
     if (line == NULL) {

@@ -4,7 +4,9 @@
 
 #include "state.h"
 
-/* Returns true if the command's refusal must be recorded in the history. */
+/* Returns true if the command's refusal must be recorded in the history. That is the case if the
+ * setting reserve_failed_events is on, and a Reserve or DeductNow lacked stock. A replayed refusal
+ * is not recorded again. */
 bool ledger_should_record_refusal(const struct ledger *ledger, const struct ledger_command *command,
                                   const struct ledger_result *result);
 /* If the refusal must be recorded, writes a history row for the first line that lacked stock. */

@@ -4,11 +4,11 @@
  * can take them in between, and the cart's own hold does not block the order.
  *
  * If the replaced order is unknown, it is stored as already released (a tombstone), so that a
- * Reserve that arrives late holds nothing. An order with sold units cannot be replaced, because it
- * was paid for.
+ * delayed Reserve for that order holds nothing. An order with sold units cannot be replaced,
+ * because it was paid for.
  *
  * From ledger version 4 on, the replaced order stores the new order's id in `replaced_by`. A late
- * payment (a Deduct or Confirm with `reacquire`) then cannot take its units back.
+ * payment (a Deduct or Confirm with `reacquire`) then cannot take the replaced order's units back.
  */
 #include <assert.h>
 

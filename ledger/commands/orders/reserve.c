@@ -5,14 +5,14 @@
  * result's `replayed` flag, whatever the order's state.
  *
  * By default, a different request for an existing order succeeds only if the order has exactly the
- * requested units, and the hold then lasts for at least the requested ttl. Two modes can change the
+ * requested units. The hold then lasts for at least the requested ttl. Two modes can change the
  * lines: ADD_LINES adds the lines that the order lacks, and SET_LINES edits the order
  * (set_lines.c). The order does not store these later requests, so their results are stored under
  * their request ids.
  *
- * With `allow_backorder`, missing units may be backordered (backorder.c). Without it, backordered
- * units do not satisfy a line. A refusal leaves the order unchanged, and the id of a refused new
- * order can be used again.
+ * With `allow_backorder`, missing units may be backordered (backorder.c). Without that flag, an
+ * order's backordered units do not count toward a requested quantity. A refusal leaves the order
+ * unchanged, and the id of a refused new order can be used again.
  *
  * With `force`, a paid order holds its units even if that overcommits the stock level. Confirmed
  * orders ship first, so the forced order displaces unconfirmed holds.
@@ -68,7 +68,11 @@ static enum ledger_verdict check_existing(struct order_context *reserve)
     return LEDGER_OK;
 }
 
-/* A command that confirms an existing order also confirms the lines that it leaves unchanged. */
+/*
+ * If the command confirms an existing order, checks that all of the order's held units can be
+ * confirmed. A confirmation covers the whole order, including lines that the command leaves
+ * unchanged.
+ */
 static enum ledger_verdict check_confirmation(struct order_context *reserve)
 {
     const struct order_record *order = &reserve->order->record;
@@ -82,6 +86,10 @@ static enum ledger_verdict check_confirmation(struct order_context *reserve)
     return verdict;
 }
 
+/*
+ * Checks the lines against the available stock and the purchase limits. If `fill` allows a partial
+ * order, refused lines are reduced to what can be granted, and are checked again.
+ */
 static enum ledger_verdict check_new_lines(struct order_context *reserve)
 {
     const struct ledger_command *command = reserve->command;

@@ -43,9 +43,9 @@ void ledger_check_returns(struct order_context *context)
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         const struct stock_key target = {line->sku, ledger_destination(command, line->warehouse)};
-        /* With a destination, all lines of a SKU go to the same stock level and share its headroom,
-         * the units that on_hand can still grow by. Without one, each line returns to its own stock
-         * level. */
+        /* `headroom` is the number of units by which the target's on_hand can still grow. If the
+         * command names a destination, all lines of a SKU go to one stock level and share its
+         * headroom. Otherwise each line returns to its own stock level. */
         if (!command->has_destination || line_set_begins_sku(context->lines, i)) {
             headroom = LIMIT_QUANTITY - ledger_load_stock(context->ledger, target)->record.on_hand;
         }
@@ -67,8 +67,8 @@ void ledger_return_units(const struct order_context *context)
     }
 }
 
-/* Avoids ledger_load_order, which would count the order's lines against the log entry's work
- * limit. */
+/* Returns whether the order exists. Reads the store directly, because ledger_load_order would count
+ * the order's lines against the log entry's work limit. */
 static bool order_exists(struct ledger *ledger, struct bytes id)
 {
     struct ledger_key key;

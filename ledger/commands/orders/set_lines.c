@@ -1,7 +1,8 @@
 /*
  * set_lines.c - Reserve with SET_LINES, which edits an order. On success, the order's open (held or
  * backordered) units are exactly the listed lines. On refusal, nothing changes. Sold, released and
- * expired units stay recorded in the order. A line with no units of any kind is dropped.
+ * expired units stay recorded in the order. A line with no units of any kind is dropped. A line's
+ * `reserved` is the sum of its open, sold, released and expired units.
  *
  * An edit is never refused for units that the order already holds. The order also keeps its
  * backorders, but it can add more only with `allow_backorder`. (Before ledger version 4, an edit
@@ -26,6 +27,8 @@ struct line_edit {
 
 static struct line_edit edit_of(const struct order_line *line, const struct summed_line *wanted)
 {
+    /* wanted->quantity includes the backordered units. PLANTED enables a deliberate bug for
+     * tests. */
     int64_t held = wanted->quantity - wanted->backordered - order_line_held(line);
     return (struct line_edit){.held = PLANTED(EDIT_GIVES_NOTHING_BACK) && held < 0 ? 0 : held,
                               .backordered = wanted->backordered - line->backordered};
@@ -106,7 +109,7 @@ static void edit_line(const struct order_context *context, struct order_line *li
                       struct line_edit edit)
 {
     /* Changes of held units and reductions of the backorder are applied together. A larger
-     * backorder is a separate step, because it moves the line to the end of the queue. */
+     * backorder is a separate step, because it moves the line to the end of the backorder queue. */
     int64_t backorder_reduction = edit.backordered < 0 ? -edit.backordered : 0;
     const struct line_change change = {.op = edit.held > 0 ? HISTORY_RESERVE : HISTORY_RELEASE,
                                        .command = context->command,

@@ -1,6 +1,13 @@
 /*
  * terms.c - determines an order's channel and purchase limits, and checks its lines against those
  * limits. See terms.h.
+ *
+ * The sales channel and the purchase limits together are the order's "terms". A purchase limit has
+ * a counter of the units bought. A check first computes the values that the counters would have
+ * after the command. These values are called the plan (purchase_limits.h).
+ *
+ * An order's "open" units are those that it still holds. Its "kept" units are the open ones plus
+ * those that were sold and not returned.
  */
 #include "commands/orders/terms.h"
 
@@ -96,9 +103,7 @@ enum ledger_verdict ledger_merge_terms(struct order_context *context)
     return verdict == LEDGER_OK ? resolve_limits(context, inherited.limits) : verdict;
 }
 
-/* Each purchase limit has a counter of the units bought. A check first computes the values that the
- * counters would have after the command, called the plan (purchase_limits.h). This function adds to
- * the plan the changes that do not come from the command's lines:
+/* Adds to the plan the changes that do not come from the command's lines:
  * - The open units of the replaced order are released.
  * - The order's existing units move from its old limits to its new limits. In an edit, only the
  *   sold units move, because the command's lines replace the open units. */

@@ -1,5 +1,5 @@
 /*
- * terms.h - an order's channel and purchase limits (struct order_terms).
+ * terms.h - an order's "terms": its sales channel and purchase limits (struct order_terms).
  *
  * The terms are stored in the order. A later command, such as a Release, therefore updates the
  * right quotas and counters without repeating the terms. A new order inherits the terms of the
@@ -34,8 +34,8 @@ static inline bool ledger_changes_limits(const struct order_context *context)
 }
 
 /* Refuses a command that adds a purchase limit to an existing order whose units already exceed that
- * limit. With `is_edit`, only sold units count, because the command replaces the open ones. A
- * forced command is not refused. */
+ * limit. `is_edit` means that the command replaces the order's open units, so only its sold units
+ * count toward the limit. A forced command is not refused. */
 enum ledger_verdict ledger_check_added_limits(const struct order_context *context, bool is_edit);
 /* Refuses the lines that would raise the units counted against a purchase limit above its maximum,
  * unless the command is forced. Lines that are already refused are skipped. With `is_edit`, the
@@ -46,8 +46,8 @@ void ledger_check_purchase_limits(const struct order_context *context, bool is_e
  * it. */
 void ledger_reduce_to_allowances(const struct order_context *context, struct ledger_line *lines,
                                  uint32_t count);
-/* Gives the order context->terms, and counts its existing units against its new limits. Call it
- * before the command changes a line of the order. */
+/* Stores context->terms in the order, and counts the order's existing units against any new limits.
+ * Call this before the command changes a line of the order. */
 void ledger_apply_terms(const struct order_context *context);
 
 #endif

@@ -24,8 +24,8 @@ static unsigned read_lowercase(struct reader *name)
     if ((c >= 0x139 && c <= 0x148) || (c >= 0x179 && c <= 0x17e)) {
         return c + (c & 1);
     }
-    /* In its other pairs, the capital is the even one. The Cyrillic capitals from 0x400 to 0x40f
-     * are 0x50 below their lowercase letters. */
+    /* In the rest of Latin Extended-A (0x100 to 0x177), the capital is the even one. The Cyrillic
+     * capitals from 0x400 to 0x40f are 0x50 below their lowercase letters. */
     return c >= 0x100 && c <= 0x177 ? c | 1 : c >= 0x400 && c <= 0x40f ? c + 0x50 : c;
 }
 

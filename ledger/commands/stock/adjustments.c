@@ -1,12 +1,15 @@
 /*
- * adjustments.c - the records of pending adjustments. approval.c decides about them.
+ * adjustments.c - stores pending adjustments, which are stock changes that wait for approval.
+ * approval.c approves or rejects them.
  *
  * With the setting larger_adjustments_wait, a command that exceeds a limit (limits.h) is stored as
  * a numbered pending adjustment. It ends when it is approved or rejected, when it expires, when its
- * import is undone, or when a later observation supersedes it (observation.h).
+ * import is undone, or when a later observation (a SetStock or a physical count) supersedes it
+ * (observation.h).
  *
- * A retry of the original request returns the outcome, because the request record outlives the
- * adjustment and is rewritten when the adjustment ends.
+ * The result of the original request is stored in a request record, which outlives the adjustment.
+ * When the adjustment ends, its outcome is written to that record. A retry of the request therefore
+ * returns the outcome.
  */
 #include "commands/stock/adjustments.h"
 
@@ -28,6 +31,8 @@ const char ADJUSTMENT_SUPERSEDED[] =
 
 /* ---- records ---- */
 
+/* The ledger-wide counters: the last adjustment number assigned, and how many adjustments are
+ * pending. */
 struct totals_slot {
     bool found;
     struct hash128 hash; /* valid if `found` */
@@ -243,11 +248,12 @@ static void supersede(struct ledger *ledger, struct adjustment_slot *slot, struc
                &slot->hash);
 }
 
-/* Returns whether a later observation ends the pending adjustment. That depends on its command:
- * - SetStock ends. So does AdjustStock without lots, which changes only the quantity.
- * - A MarkStock without a time ends, because its write-off may not have happened yet.
- * - All other commands stay pending, because they also change lots, marks, a transfer or an
- *   import. If approved, they are booked as late movements. */
+/* Returns whether a later observation supersedes the pending adjustment. That depends on the
+ * command that is waiting:
+ * - A SetStock is superseded. So is an AdjustStock without lots, which changes only the quantity.
+ * - A MarkStock without a time is superseded, because its write-off may not have happened yet.
+ * - All other commands stay pending, because they also change lots, damaged or inspection units, a
+ *   transfer or an import. If approved, they are booked as movements that were reported late. */
 static bool ends_with_observation(struct ledger *ledger, const struct adjustment_record *record)
 {
     struct ledger_command_lines lines = {0};
@@ -343,7 +349,7 @@ int64_t ledger_pending_observation_ms(struct ledger *ledger, struct stock_key le
     return newest_ms;
 }
 
-/* The result lives in the record cache. */
+/* Returns the encoded command. The record cache owns the bytes. */
 static struct bytes encode_command(struct ledger *ledger, const struct ledger_command *command)
 {
     struct buffer *encoded = ledger_encode_buffer(ledger);

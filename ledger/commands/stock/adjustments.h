@@ -1,5 +1,9 @@
 /*
- * adjustments.h - pending adjustments, which need approval.
+ * adjustments.h - pending adjustments, which are stock changes that wait for approval by a second
+ * person.
+ *
+ * An "observation" is a report of the quantity on hand at a given time, such as a SetStock. A "feed
+ * row" is an observation from another system's stock list.
  */
 #ifndef LEDGER_COMMANDS_STOCK_ADJUSTMENTS_H
 #define LEDGER_COMMANDS_STOCK_ADJUSTMENTS_H
@@ -17,12 +21,13 @@ enum ledger_verdict ledger_check_pending(struct ledger *ledger,
                                          const struct ledger_command *command,
                                          struct ledger_result *result);
 /* Stores the command as a pending adjustment. `level` and `change` describe its largest change. A
- * SetStock replaces the stock level's pending SetStocks. */
+ * new SetStock replaces any SetStock that is already pending for the stock level. */
 void ledger_add_pending(struct ledger *ledger, const struct ledger_command *command,
                         struct stock_slot *level, int64_t change, struct ledger_result *result);
 
 struct adjustment_slot *ledger_load_adjustment(struct ledger *ledger, uint64_t number);
-/* Decodes the command of an adjustment that has one. Returns false after a storage error. */
+/* Decodes record->command, which is set only if the adjustment was requested at ledger version 5 or
+ * later. Returns false after a storage error. */
 bool ledger_adjustment_command(struct ledger *ledger, const struct adjustment_record *record,
                                struct ledger_command_lines *lines, struct ledger_command *command);
 
@@ -40,21 +45,25 @@ void ledger_remove_adjustment(struct ledger *ledger, struct adjustment_slot *slo
 uint32_t ledger_withdraw_pending(struct ledger *ledger, struct bytes import_id, bool only_count);
 
 extern const char ADJUSTMENT_SUPERSEDED[]; /* the message for a superseded adjustment */
-/* Ends the stock level's pending adjustments that are dated no later than time_ms, which is the
- * time of the command's observation. Transfers, undos, an AdjustStock with lots and a MarkStock
- * with occurred_at stay pending.
+/* Ends the stock level's pending adjustments that a new observation makes obsolete. `command` is
+ * that observation, and time_ms is its time. Adjustments dated no later than time_ms are obsolete,
+ * except for these, which stay pending:
+ * - transfers and undos of imports;
+ * - an AdjustStock with lots;
+ * - a MarkStock with occurred_at.
  *
- * If only_feed_rows is set, only adjustments that came from a feed are ended. Set it if the command
- * is a feed row that made no correction. */
+ * If only_feed_rows is set, only adjustments that came from a feed are ended. Set the flag if
+ * `command` is a feed row that agreed with the recorded quantity. */
 void ledger_supersede_pending(struct ledger *ledger, struct stock_slot *level, int64_t time_ms,
                               bool only_feed_rows, const struct ledger_command *command);
 
 /* The data of a pending SetStock that is not in its command. */
 struct approved_observation {
     int64_t time_ms;
-    struct row_link from; /* as in struct observation */
-    int64_t change;       /* as it was computed at the time of the request */
-    bool has_difference;  /* if false, the difference is computed again */
+    /* The position of the first history row that was written after the request. */
+    struct row_link from;
+    int64_t change;      /* as it was computed at the time of the request */
+    bool has_difference; /* if false, the difference is computed again */
     int64_t difference;
 };
 /* Executes a SetStock (stock_commands.c). `approved` is NULL unless the command is a pending

@@ -1,12 +1,17 @@
 /*
  * approval.c - ApproveAdjustment and RejectAdjustment.
  *
- * When another person approves a pending adjustment, its command is executed against the current
- * state, without limits. If the command is refused, the adjustment stays pending.
+ * A pending adjustment is a stock command that exceeded a limit, such as the setting
+ * largest_adjustment. Someone other than the requester must approve it. The command is then
+ * executed against the current state, and those limits do not apply. If the command is refused, the
+ * adjustment stays pending.
  *
- * An approved adjustment is an observation or a movement, dated at the time that it states or else
- * at the time of the request. An adjustment that was requested before ledger version 4 applies its
- * difference at the time of approval.
+ * The command either sets the quantity on hand (an "observation") or changes it by some units (a
+ * "movement"). It takes effect as of the time that it states. If it states none, the time of the
+ * request (asked_ms) is used.
+ *
+ * An adjustment that was requested before ledger version 4 takes effect at the time of approval
+ * instead. Its record is recognized by from.index == 0.
  */
 #include <assert.h>
 
@@ -45,8 +50,10 @@ static const struct stock_slot *load_and_report_stock(struct approval *approval)
     return level;
 }
 
-/* Finds the time of an approved SetStock. Before ledger version 5, also computes its difference,
- * allowing for the corrections and late movements that were booked since it was requested. */
+/* Fills approval->observation for an approved SetStock, starting with the time as of which the
+ * quantity is set. Before ledger version 5 (FEATURE_SIGNED_STOCK), also computes the difference to
+ * apply to on_hand. That difference allows for the corrections and backdated movements that were
+ * booked after the request. */
 static enum ledger_verdict check_set(struct approval *approval)
 {
     const struct adjustment_record *record = &approval->slot->record;
@@ -69,7 +76,8 @@ static enum ledger_verdict check_set(struct approval *approval)
         return approval->result->message == NULL ? LEDGER_OK : LEDGER_TIME_OUT_OF_RANGE;
     }
     /* The adjustment predates ledger version 4. It is stale if the stock level was created, set or
-     * counted after the request. Version 0 means that the level did not exist at the request. */
+     * counted after the request. record->version is the stock level's own version at the time of
+     * the request, or 0 if the level did not exist then. */
     if (record->version == 0 ? level->found : record->version < level->record.counted_version) {
         approval->result->message =
             "the stock level was set or counted after this adjustment was requested; "
@@ -117,9 +125,10 @@ static void load_requested_command(struct approval *approval)
         requested->as_of_ms = record->given_ms;
         requested->orders_until_ms = record->orders_until_ms;
     } else if (requested->kind != LEDGER_UNDO_IMPORT) {
-        /* Keep the client's occurred_at only if it is earlier than the request. Otherwise clear it,
-         * except in a MarkStock, where it is replaced with the time of the request. A forced
-         * MarkStock needs an occurred_at to take units that are missing (mark_stock.c). */
+        /* given_ms is the client's occurred_at, or 0. Keep it if it is earlier than the request,
+         * and otherwise clear it. A MarkStock is the exception: its occurred_at is set to the time
+         * of the request instead of being cleared. Without an occurred_at, a forced MarkStock could
+         * not take units that are missing (mark_stock.c). */
         bool needs_time = requested->kind == LEDGER_MARK_STOCK && record->given_ms != 0;
         requested->occurred_at_ms = record->given_ms < record->asked_ms ? record->given_ms
                                     : needs_time                        ? record->asked_ms

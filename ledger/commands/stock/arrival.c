@@ -1,14 +1,27 @@
 /*
- * arrival.c - posts the units that arrive at a stock level, and matches them with their departure.
+ * arrival.c - records units that enter a stock level, and accounts for any stock that moving them
+ * created or destroyed.
  *
  * Terms used here:
- * - Observation: a report of the units on hand at a given time, such as a count.
- * - Offset: a departure or arrival is offset if an observation already includes it. Booking it then
- *   leaves the recorded quantity unchanged.
- * - Unmatched: units are unmatched if only one of their departure and their arrival changed the
- *   recorded quantity. Each stock level has a limited allowance of such units (limits.h).
+ * - Arrival: units enter a stock level, because an order is returned or a transfer is received.
+ * - Departure: the earlier sale or shipment in which the same units left their source.
+ * - Observation: a report of the units on hand at a given time, such as a stocktake. It sets the
+ *   recorded quantity.
+ * - Offset: a departure or arrival is offset if an observation already includes it. Recording it
+ *   then leaves the quantity unchanged.
+ * - Unmatched: units are unmatched if their departure or their arrival changed the recorded
+ *   quantity, but not both. Each stock level has a limited allowance of such units (limits.h).
  * - Shortfall: the amount by which the recorded quantity is below zero.
- * - Marks: the units that are damaged or in inspection.
+ * - Debt (`owed`): the shortfall that one departure caused. A later observation sets a new
+ *   quantity, and so cancels the debt.
+ * - Marked: recorded as damaged or in inspection, and therefore not sellable.
+ *
+ * For example, 2 units are sold at 9:00, and the shelf is counted at 10:00. The sale is reported
+ * only at 11:00, so it is offset. If the 2 units are returned at 12:00, they raise the recorded
+ * quantity, and are unmatched.
+ *
+ * departure.unmatched counts the units that are still away and did not lower on_hand when they
+ * left. They were either offset or became a debt.
  */
 #include "commands/stock/arrival.h"
 
@@ -26,8 +39,8 @@ static void remove_unmatched(struct departure *departure, int64_t units)
     departure_cap_debt(departure, departure->unmatched);
 }
 
-/* Returns the units that have left without lowering the source's recorded quantity. The `owed`
- * units did lower it, so they are excluded unless an observation has replaced their debt. */
+/* Returns the units that have left without lowering the source's recorded quantity. A debt did
+ * lower that quantity (below zero), so it is excluded unless an observation has cancelled it. */
 static int64_t units_off_the_books(const struct departure *departure,
                                    const struct stock_record *source)
 {
@@ -69,9 +82,11 @@ static bool is_at_source(const struct arrival *arrival)
 
 /* ---- matching an arrival with its departure ---- */
 
+/* The result of comparing an arrival with its departure. The members from `created` to `unmarked`
+ * are charged to the allowance for unmatched units. */
 struct match {
     struct departure departure; /* the departure record, updated for this arrival */
-    /* Offset units that account for a surplus that an observation found. */
+    /* Units that an observation found as a surplus, and that this arrival now explains. */
     int64_t explained;
     /* Units whose arrival raises the recorded quantity, although their departure did not lower
      * it. */
@@ -82,19 +97,21 @@ struct match {
     /* Units that were offset on both departure and arrival, but arrive with a mark. They reduce the
      * sellable units. */
     int64_t marked;
-    /* Returned units that are dated before the order's last departure. An observation that is dated
-     * between the return and that departure may still be reported. It would offset the return but
-     * not the sale, and so destroy these units. */
+    /* Units whose return is dated before the order's last departure. They are at risk, because an
+     * observation made between those two times may still be reported. That observation would offset
+     * the return but not the sale, and the units would vanish from the recorded quantity. */
     int64_t early;
-    /* Units that are returned with a mark, but only repay a shortfall. Their marks exceed on_hand,
-     * so they would make the units of the next delivery unsellable. */
+    /* Marked units whose return only repays a shortfall, and adds nothing to on_hand. More units
+     * are then marked than are on hand, so part of the next delivery would become unsellable. */
     int64_t hidden;
-    /* Units that left their marks behind at the source, and arrive elsewhere as sellable. */
+    /* Units that were marked at the source, but were forced to leave as sellable and arrive
+     * elsewhere as sellable. */
     int64_t unmarked;
 };
 
-/* Accounts for the marked units among the `restocked` ones, which changed the recorded quantity on
- * both departure and arrival. Returns how many of them become sellable. */
+/* Updates departure->marked, the number of marked units that were forced to leave as sellable.
+ * Returns how many of those units become sellable stock through this arrival. `restocked` is the
+ * number of arriving units that changed the recorded quantity on both departure and arrival. */
 static int64_t match_marked_units(const struct arrival *arrival, struct departure *departure,
                                   int64_t restocked)
 {
@@ -116,9 +133,9 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     struct match match = {.departure = *arrival->departure};
     bool is_observed = stock_shortfall_basis_ms(source) >= match.departure.first_ms;
     if (!is_observed && arrival->posting.op == HISTORY_RETURN && match.departure.unmatched != 0) {
-        /* The source has no observation since the sale. If an observation offset the sale, it must
-         * have been undone since then. All unmatched units have therefore lowered the recorded
-         * quantity, like the `owed` units. */
+        /* Treat all unmatched units as debt. Only an observation after the sale could offset them,
+         * and the source has none. If it once had one, that observation was undone, and the sale
+         * has lowered the recorded quantity after all. */
         match.departure.owed = match.departure.unmatched;
         match.departure.owed_ms = match.departure.first_ms;
     }
@@ -146,8 +163,9 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     match.destroyed = only_arrival_offset - match.explained;
     match.marked = larger(smaller(plan->effect.marked, offset) - only_arrival_offset, 0);
 
-    /* Units are also matched if they repay the debt of their own departure. The current shortfall
-     * does not show that debt, because other orders may have raised or repaid it. */
+    /* Units are also matched if they repay the debt of their own departure. That debt is read from
+     * the departure record, because other orders may have changed the stock level's shortfall
+     * since. */
     int64_t repayable =
         is_at_source(arrival) ? departure_minimum_debt(&match.departure, source) : 0;
     int64_t repaid = smaller(added, repayable);
@@ -252,6 +270,8 @@ static void post_from_source(struct ledger *ledger, struct arrival *arrival)
     ledger_write_movement(ledger, &arrival->posting, &plan);
 }
 
+/* Posts a supplier's delivery, which has no departure. If large deliveries need approval, the units
+ * are charged to the adjustment limit. */
 static void post_from_outside(struct ledger *ledger, const struct posting *posting)
 {
     if (ledger->state.settings.larger_deliveries_wait != 0) {
@@ -261,6 +281,7 @@ static void post_from_outside(struct ledger *ledger, const struct posting *posti
     ledger_post(ledger, posting);
 }
 
+/* Describes the units that have left and not yet arrived, for choosing the arrival's lots. */
 static struct units_away units_away_of(struct ledger *ledger, const struct arrival *arrival)
 {
     if (arrival->departure == NULL) {
@@ -270,8 +291,9 @@ static struct units_away units_away_of(struct ledger *ledger, const struct arriv
                               .units = arrival->away,
                               .since_ms = arrival->departure->first_ms};
     if (!is_at_source(arrival)) {
-        /* An arrival elsewhere does not repay the source's shortfall, or reduce its marked or
-         * blocked units. All units that left one of those behind therefore count. */
+        /* The departure may have left the source with a shortfall, or with marked or blocked units
+         * that are no longer there. An arrival in another warehouse corrects none of this, so all
+         * such units count as off the books. */
         away.off_the_books = arrival->departure->unmatched + arrival->departure->marked;
     } else if (arrival->departure->unmatched != 0) {
         away.off_the_books = units_off_the_books(arrival->departure,

@@ -1,10 +1,13 @@
 /*
- * arrival.h - booking the units of an order or a transfer that arrive at a stock level. They may be
- * sellable, damaged or in inspection, or be discarded on arrival.
+ * arrival.h - records an arrival, in which units enter a stock level because an order is returned
+ * or a transfer is received. The units may be sellable, damaged or in inspection, or be discarded
+ * on arrival.
  *
- * Each arrival is compared with the departure of the same units. If only one of the two steps
- * changed the recorded quantity ("the books"), the units are unmatched (limits.h). A step is
- * "offset" if an observation already includes it, so that it does not change the books.
+ * The "departure" is the earlier sale or shipment in which the same units left their source.
+ * Normally the departure lowers the recorded quantity, and the arrival raises it. But either step
+ * leaves the quantity unchanged if a stock count or a similar report already reflects that step.
+ * Each arrival is therefore compared with its departure. If only one of the two changed the
+ * recorded quantity, the units are "unmatched". limits.h limits the number of such units.
  */
 #ifndef LEDGER_COMMANDS_STOCK_ARRIVAL_H
 #define LEDGER_COMMANDS_STOCK_ARRIVAL_H
@@ -12,7 +15,7 @@
 #include "commands/stock/posting.h"
 
 struct arrival {
-    struct posting posting; /* adds the units to on_hand, without marks */
+    struct posting posting; /* adds the units to on_hand, but not to damaged or inspection */
     enum ledger_condition condition;
     /* The members below are unset for a delivery from outside. */
     struct departure *departure;
@@ -45,12 +48,14 @@ static inline int64_t condition_units(const struct stock_record *stock,
                                             : stock_sellable(stock);
 }
 
-/* Posts an arrival. Units that are not sellable are marked in the same history row, so they are
- * never available. Discarded units arrive as damaged and are written off in a second row. */
+/* Records an arrival. Unsellable units get their condition in the same history row that adds them
+ * to on_hand, so they are never available for sale. Discarded units arrive as damaged and are
+ * written off in a second row. */
 void ledger_post_arrival(struct ledger *ledger, struct arrival arrival);
 
-/* Counts discarded or lost units against the adjustment limit of `source`. Units whose departure
- * did not lower the recorded quantity are taken first, and are exempt. */
+/* Charges discarded or lost units to the adjustment limit of `source`. Units whose departure did
+ * not lower the recorded quantity are exempt. If the departure has both exempt and other units, the
+ * exempt ones are assumed to be destroyed first. */
 void ledger_count_destroyed(struct ledger *ledger, const struct ledger_command *command,
                             struct departure *departure, struct stock_key source, int64_t units);
 

@@ -1,9 +1,10 @@
 /*
  * cutoffs.c - CompleteImport, and the lookup of cutoffs.
  *
- * A cutoff records that a stock feed was complete for a warehouse, or for a SKU prefix in it. Any
- * stock level that the feed did not list had 0 units at the time of the feed (cutoffs.h). Each
- * warehouse has one record that lists its cutoffs, the newest first.
+ * A feed is an imported list of the quantities on hand at a stated time. A cutoff records that a
+ * feed listed every stock level of a warehouse, or all those with a certain SKU prefix. Any stock
+ * level that the feed did not list had 0 units at the time of the feed (cutoffs.h). Each warehouse
+ * has one record that lists its cutoffs, the newest first.
  */
 #include "commands/stock/cutoffs.h"
 
@@ -76,6 +77,7 @@ const struct cutoff *ledger_find_cutoff(struct ledger *ledger, const struct stoc
 
 void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms)
 {
+    /* A cutoff does not apply once a stocktake, a feed or a SetStock has reported the quantity. */
     if (level->found && stock_newest_observed_ms(&level->record) != NEVER_OBSERVED_MS) {
         return;
     }
@@ -96,8 +98,8 @@ void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int6
                                        .import_id = cutoff->import_id};
     /* If the row is refused, the stock level stays as if no feed had left it out. */
     struct ledger_result unreported = {0};
-    /* Hide the client's original command, so that the row is executed with its own
-     * as_of. */
+    /* ledger->sent is the client's command that is being executed. Clear it during this call, so
+     * that the SetStock uses row.as_of_ms instead of a time from that command. */
     const struct ledger_command *sent = ledger->sent;
     ledger->sent = NULL;
     ledger_set_stock(ledger, &row, NULL, &unreported);
@@ -113,7 +115,8 @@ struct cutoff_list {
 };
 
 /* Appends the cutoff, unless it has `prefix` and the list already has the maximum for that prefix.
- * Older cutoffs of a prefix matter only if the newer ones are undone, so a few are enough. */
+ * Older cutoffs of a prefix matter only if the imports of the newer ones are undone, so a few are
+ * enough. */
 static void append(struct cutoff_list *list, const struct cutoff *cutoff, struct bytes prefix)
 {
     bool has_prefix = bytes_equal(cutoff->sku_prefix, prefix);

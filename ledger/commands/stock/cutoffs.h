@@ -1,28 +1,35 @@
 /*
- * cutoffs.h - complete feeds. CompleteImport declares that a feed listed every stock level of a
- * warehouse, or of a SKU prefix in it. The ledger stores that declaration as a "cutoff".
+ * cutoffs.h - gives 0 units to the stock levels that a complete feed left out.
  *
- * The sender must send a row with 0 units for each existing stock level that the feed left out. For
- * a stock level that does not exist yet, the ledger adds that row itself. It does so when the level
- * is first named by a report that is older than the feed. From then on the ordinary rules apply:
- * the older observation is stale, an older movement is offset, and undoing the import withdraws the
- * row.
+ * A feed is an imported list of the quantities on hand at a stated time. The command CompleteImport
+ * declares that a feed listed every stock level of a warehouse, or all those with a certain SKU
+ * prefix. The ledger stores that declaration as a "cutoff".
  *
- * A cutoff counts while its import exists and has not been undone. A warehouse keeps LIMIT_CUTOFFS
- * of them, and LIMIT_CUTOFFS_PER_PREFIX for one prefix; older ones are dropped.
+ * Each omitted stock level needs a feed row with 0 units. The importing client sends these rows for
+ * the levels that exist. For a level that does not exist yet, the ledger adds the row later, when a
+ * command that is dated before the feed first names the level. The row then acts like any other
+ * feed row:
+ * - An older report of the quantity on hand is refused as stale.
+ * - An older movement, such as a delivery, is cancelled out by a correction.
+ * - Undoing the import withdraws the row.
+ *
+ * A cutoff is in force while its import exists and has not been undone. A warehouse keeps at most
+ * LIMIT_CUTOFFS cutoffs, and at most LIMIT_CUTOFFS_PER_PREFIX for one prefix. Older ones are
+ * dropped.
  */
 #ifndef LEDGER_COMMANDS_STOCK_CUTOFFS_H
 #define LEDGER_COMMANDS_STOCK_CUTOFFS_H
 
 #include "state.h"
 
-/* Returns the cutoff of the newest complete feed that left the stock level out and is dated time_ms
- * or later, or NULL. Skips the import with the tag ignored_import, which may be 0. */
+/* Finds the newest complete feed that left the stock level out and is dated time_ms or later.
+ * Returns that feed's cutoff, or NULL if there is none. `ignored_import` is the import_tag of an
+ * import to skip, or 0. */
 const struct cutoff *ledger_find_cutoff(struct ledger *ledger, const struct stock_slot *level,
                                         int64_t time_ms, int64_t ignored_import);
 
-/* Records a feed row with 0 units if the stock level was never observed, and a complete feed dated
- * time_ms or later left it out. */
+/* Adds the feed row with 0 units if a complete feed dated time_ms or later left the stock level
+ * out. Does nothing if a stocktake, a feed or a SetStock has ever reported the level's quantity. */
 void ledger_observe_cutoff(struct ledger *ledger, struct stock_slot *level, int64_t time_ms);
 
 #endif

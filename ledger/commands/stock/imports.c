@@ -1,5 +1,14 @@
 /*
- * imports.c - see imports.h.
+ * imports.c - records what each import changes, so that the import can be undone. See imports.h.
+ *
+ * Terms:
+ * - Tag: a hash of the import's id. 0 means no import.
+ * - Level record (struct imported_level): what one import did to one stock level, and the state
+ *   before it.
+ * - Observation: a report of a stock level's quantity at a given time, such as a SetStock.
+ * - Feed row: an observation from an import that reports stock as of a given time.
+ * - Marks: the numbers of damaged units and of units in inspection.
+ * - Policy: a stock level's low-stock threshold, safety stock or backorder limit.
  */
 #include "commands/stock/imports.h"
 
@@ -10,6 +19,7 @@
 
 int64_t import_tag(struct bytes import_id)
 {
+    /* The shift keeps the tag from being negative, and the low bit keeps it from being 0. */
     return import_id.len == 0 ? 0 : (int64_t)(hash128_of(import_id).low >> 1 | 1);
 }
 
@@ -20,6 +30,8 @@ void import_set_next(struct import_slot *import, struct bytes key)
     import->record.next = ledger_key_bytes(ledger_key_of(&import->next, LEDGER_KIND_IMPORT, key));
 }
 
+/* Reads the import's encoded record through a one-entry cache. Returns whether the record
+ * exists. */
 static bool get_import(struct ledger *ledger, int64_t tag, const struct ledger_key *key,
                        struct bytes *value)
 {
@@ -156,10 +168,11 @@ struct import_record ledger_import_of(struct ledger *ledger, const struct ledger
     return import.record;
 }
 
-/* `removed` is a level record that is being removed, and `imported` is the next one for the same
- * stock level. Copies the "before" state of `removed` into `imported`, so that an undo can still
- * restore it. If several consecutive records are removed, only the state before the first is kept.
- * skipped_ms is then set to the time of the newest state that was dropped, so that an undo can
+/* Preserves the "before" state of the level record `removed`, so that an undo can still restore
+ * that state. The state is copied into `imported`, the next record for the same stock level.
+ *
+ * If several consecutive records are removed, only the state before the first is kept. skipped_ms
+ * is then set to the observation time (basis_ms) of the newest dropped state, so that an undo can
  * detect the gap. */
 static void inherit_removed_record(struct imported_level *imported,
                                    const struct imported_level *removed)
@@ -174,9 +187,10 @@ static void inherit_removed_record(struct imported_level *imported,
     imported->replaced.before.skipped_ms = removed->before.basis_ms;
 }
 
-/* Returns whether the last feed row reported `damaged`, `inspection` or lots, and `observation`
- * does not report them again. The row then still decides whether a late movement changes those
- * values, so its record must be kept for an undo. */
+/* Returns whether `row`, the level record of the last feed row, is still needed for an undo after
+ * `observation`. It is needed if the feed row reported marks or lots that `observation` does not
+ * report again. For those values, the feed row remains the newest report, and still decides whether
+ * a backdated movement changes them. */
 static bool outlasts_observation(const struct stock_record *stock, const struct imported_level *row,
                                  const struct observation *observation)
 {
@@ -215,8 +229,9 @@ static void remove_unchanged_feed_record(struct ledger *ledger, const struct sto
     }
 }
 
-/* An undo handles a page of stock levels at a time. It tests the level with the largest correction
- * first, so that it can wait for approval before it has changed anything. */
+/* Records which stock level the import has changed the most. An undo works in pages, and a large
+ * change may need approval. The undo tests this stock level first, so that it can wait for approval
+ * before it has changed anything. */
 static void note_largest_change(struct ledger *ledger, const struct stock_slot *level,
                                 const struct observation *observation)
 {
@@ -280,10 +295,12 @@ void ledger_note_imported_pending(struct ledger *ledger, const struct ledger_com
     }
 }
 
-/* Returns whether an import that repeats a policy's value needs a level record. It does if another
- * import introduced the value, because undoing both imports must restore the previous value. Once a
- * value has been set by LIMIT_POLICY_IMPORTS imports in a row, it can no longer be undone. Without
- * that limit, a frequent feed would pile up records. */
+/* Returns whether an import needs a level record although it sets a policy to its current value.
+ * The record is needed if an earlier import introduced that value. For example, import A changes
+ * the safety stock from 0 to 5, and import B sets 5 again. Undoing both must restore 0.
+ *
+ * Once LIMIT_POLICY_IMPORTS imports in a row have set the same value, the change can no longer be
+ * undone. Without that limit, a frequent feed would pile up records. */
 static bool can_undo_repeated_policy(struct ledger *ledger, struct stock_slot *level, int policy)
 {
     if (!ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
@@ -318,7 +335,7 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
     for (int i = 0; i < STOCK_POLICIES; i++) {
         int64_t *owner = &stock->policy_import[i];
         /* *owner is the tag of the import that last set this policy. Skip the policy if the command
-         * does not set it, or if this import has already saved its previous value. */
+         * does not set it, or if this import has already saved the policy's previous value. */
         if (!is_set[i] ||
             (*owner == tag && (tag == 0 || (slot.record.flags & IMPORTED_POLICY << i) != 0))) {
             continue;

@@ -3,15 +3,19 @@
  * reverse them.
  *
  * An import has one record of its own, and one "level record" for each stock level that it touched.
- * All are keyed by the import's tag, a hash of its id. They are purged order_retention after the
- * import's first command. A stock level stores the tag of the import that last observed it, until
- * another command observes it. It stores a tag for each of its policies in the same way.
+ * All are keyed by the import's tag, a hash of its id. The records are kept for the period in the
+ * setting order_retention, counted from the import's first command.
+ *
+ * An observation is a report of a stock level's quantity, such as a SetStock. If the last
+ * observation came from an import, the stock level stores that import's tag. Likewise, for each
+ * policy (such as the safety stock), it stores the tag of the import that set the value.
  */
 #ifndef LEDGER_COMMANDS_STOCK_IMPORTS_H
 #define LEDGER_COMMANDS_STOCK_IMPORTS_H
 
 #include "commands/stock/observation.h"
 
+/* An import's own record, as loaded from the store. */
 struct import_slot {
     int64_t tag;
     bool found;
@@ -21,12 +25,17 @@ struct import_slot {
     struct ledger_key largest_level; /* storage for record.largest_level */
 };
 
+/* A level record, as loaded from the store. */
 struct imported_level_slot {
     bool found;
     struct hash128 hash; /* valid if `found` */
     struct imported_level record;
 };
 
+/*
+ * Returns true if the import's only effect on the stock level was a feed row that changed nothing.
+ * A feed row is a SetStock that has both an import_id and an as_of time.
+ */
 static inline bool imported_is_unchanged_feed_row(const struct imported_level *imported)
 {
     return (imported->flags & ~IMPORTED_REPLACED_RECORD) == IMPORTED_STOCK;
@@ -48,7 +57,8 @@ struct imported_level_slot ledger_load_imported(struct ledger *ledger, int64_t t
 void ledger_save_imported(struct ledger *ledger, int64_t tag, const struct stock_slot *level,
                           const struct imported_level_slot *slot);
 /* Appends up to `count` level records to `records`, starting at the import's cursor (record.next).
- * Each is written as a key (bytes16) and a value (bytes32). Returns the number appended. */
+ * Each key is written with write_bytes16, and each value with write_bytes32. Returns the number
+ * appended. */
 uint32_t ledger_list_imported(struct ledger *ledger, const struct import_slot *import,
                               uint32_t count, struct buffer *records);
 /* Moves the import's cursor to the level record with this key. */
@@ -71,10 +81,15 @@ void ledger_note_imported_policy(struct ledger *ledger, const struct ledger_comm
 void ledger_note_imported_pending(struct ledger *ledger, const struct ledger_command *command,
                                   const struct stock_slot *level);
 
-/* Updates a stored result for a retry of a command that has an import_id. */
+/*
+ * Brings the stored result of a retried command up to date with its import. A retried UndoImport
+ * gets the undo's current totals. Any other command gets the verdict IMPORT_UNDONE if the import
+ * has been undone.
+ */
 void import_update_replay(const struct import_record *import, const struct ledger_command *command,
                           struct ledger_result *result);
-/* Purges a batch of an import's records, and subtracts their size from *bytes_left. A negative
+/* Purges a batch of an import's records. `id` is the key of the import's own record, and when_ms is
+ * its scheduled purge time. Subtracts the batch's size from the budget *bytes_left. A negative
  * *bytes_left means that records remain for the next log entry. */
 void ledger_purge_import(struct ledger *ledger, int64_t when_ms, struct bytes id,
                          int64_t *bytes_left);

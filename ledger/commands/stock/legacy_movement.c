@@ -1,8 +1,17 @@
 /*
  * legacy_movement.c - late movements at ledger version 4, before FEATURE_SIGNED_STOCK.
  *
- * A movement that an observation includes gets one offsetting correction. on_hand never becomes
- * negative, and only a movement that occurred before a shortfall was recorded repays it.
+ * A movement is a change of stock, such as a sale or a receipt. It is late if it is booked after it
+ * occurred. An observation is a report of the units on hand at some time, such as a count or a row
+ * of a stock feed. Marks are the numbers of unsellable units, such as `damaged`.
+ *
+ * If an observation already includes a late movement, booking the movement would count its units
+ * twice. The ledger therefore also posts one correction that cancels the movement out. The amount
+ * of this correction is called the offset.
+ *
+ * on_hand never becomes negative. The units by which it would fall below zero are recorded as a
+ * shortfall. A late movement repays a shortfall only if the movement occurred before the shortfall
+ * was recorded.
  */
 #include <assert.h>
 
@@ -36,15 +45,20 @@ static int64_t repay_shortfall(struct stock_observed *observed, int64_t occurred
     return repaid;
 }
 
-/* Returns whether the movement precedes the feed row from which on_hand is computed, and that row
- * made no correction. The row only seemed to agree with the ledger, because this movement had not
- * been booked yet. */
+/* Returns whether the movement contradicts the feed row on which on_hand is based. It does if the
+ * row made no correction, and the movement occurred before the row. Such a row agreed with the
+ * ledger only because the movement had not been booked yet.
+ *
+ * basis_ms is the time of that row. time_ms is the time of the newest observation, ignoring feed
+ * rows that made no correction. `net` is the movement's change of on_hand, without the kinds of
+ * units that the observation excludes. */
 static bool contradicts_feed(const struct stock_observed *observed, int64_t occurred_ms,
                              int64_t net)
 {
     return net != 0 && occurred_ms > observed->time_ms && occurred_ms <= observed->basis_ms;
 }
 
+/* Posts the correction that adds `offset` units, keeping on_hand between 0 and LIMIT_QUANTITY. */
 static void post_offset(struct ledger *ledger, const struct posting *movement, int64_t offset,
                         bool more_follows)
 {

@@ -1,7 +1,12 @@
 /*
- * limit_excess.c - the result of a command that was rolled back because it exceeds a limit. See
- * limits.h. A command of the role `stock` then waits for approval. An order command is refused,
- * because an order service cannot wait for days.
+ * limit_excess.c - sets the result of a command that was rolled back because it exceeds a limit.
+ * See limits.h.
+ *
+ * If approvals are enabled, a stock command then waits for approval. A command on an order is
+ * always refused, because approval can take days and an order service cannot wait that long.
+ *
+ * Units are "unmatched" if a command would add or remove them although no other movement and no
+ * observation (a physical count or a SetStock) accounts for them.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -13,6 +18,7 @@
 #include "commands/stock/limits.h"
 #include "commands/stock/stock.h"
 
+/* Returns advice on how to resend a command that was refused for too many unmatched units. */
 static const char *advice_on_unmatched(const struct ledger_command *command, int64_t change,
                                        bool has_lots)
 {
@@ -23,8 +29,8 @@ static const char *advice_on_unmatched(const struct ledger_command *command, int
         !command->has_destination && has_lots) {
         return "count the stock level by lot, and send it again without discard";
     }
-    /* A return is not refused for creating units. The excess must therefore consist of damaged or
-     * inspection units that the return would make sellable. */
+    /* The limit does not refuse a return for creating units. If a return has a positive excess, the
+     * cause must therefore be that it would turn damaged or inspection units into sellable ones. */
     if (command->kind == LEDGER_RETURN_ORDER && command->has_destination && change > 0) {
         return "the sale took units that were not sellable, so return them as damaged or for "
                "inspection";

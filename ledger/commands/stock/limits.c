@@ -1,12 +1,17 @@
 /*
- * limits.c - counts the effect of postings against the limits. See limits.h.
+ * limits.c - charges stock changes (postings) against the limits on creating or destroying units.
+ * See limits.h.
  *
- * An observation is a report of the units on hand, such as a count. A movement that is booked late
- * is "offset" if an observation already includes it. Units are "unmatched" if only one of their
- * departure and their arrival changed the recorded quantity.
- *
- * A "mark" is a number of unsellable units, such as `damaged`. The "allowance" is the number of
- * unmatched units that a stock level accepts between two observations.
+ * Terms:
+ * - Observation: a report of the units on hand, such as a physical count. It "includes" a movement
+ *   that occurred earlier but is booked later. The ledger cancels out ("offsets") such a movement,
+ *   so that it does not change the quantity twice.
+ * - Departure, arrival: units leave a stock level, as in a sale, or enter one, as in a return.
+ * - Unmatched units: their departure or their arrival changed the recorded quantity, but not both.
+ * - Allowance: how many unmatched units a stock level accepts between two observations.
+ * - Explained units: units of a late movement that account for a difference found by an
+ *   observation. For example, a late sale of 3 units explains 3 units that were found missing.
+ * - Marked units: units that are damaged or in inspection.
  */
 #include "commands/stock/limits.h"
 #include "base/planted.h"
@@ -86,8 +91,8 @@ void limits_use_explanation(struct stock_record *stock, int64_t units)
 }
 
 /* Returns the side effect of a movement: the change of on_hand or of the sellable units that is not
- * explained by units arriving or leaving. For example, marking units as damaged at a time before
- * the last count still reduces the sellable units. */
+ * caused by units arriving or leaving. For example, marking units as damaged at a time before the
+ * last count still reduces the sellable units. */
 static int64_t side_effect_of(const struct posting *posting, struct movement_effect effect)
 {
     int64_t sellable = effect.quantity - effect.marked;
@@ -109,8 +114,8 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
     struct departure *departure = posting->departure;
     int64_t offset = plan->effect.quantity - posting->change.on_hand;
     int64_t seen_ms = plan->movement.time_ms;
-    /* A release cannot precede the confirmation of its order. It can therefore explain a difference
-     * only if the difference was observed after the confirmation. */
+    /* A posting that leaves on_hand unchanged may be the release of a confirmed order. The release
+     * cannot have occurred before the confirmation, so use the later of the two times. */
     if (posting->change.on_hand == 0) {
         seen_ms = larger(seen_ms, posting->confirmed_ms);
     }
@@ -139,9 +144,10 @@ void limits_renew_allowance(struct stock_slot *level, const struct observation *
     struct stock_allowance *allowance = &stock->allowance;
     allowance->observed = clamp(observation->found, 0, LIMIT_QUANTITY);
     if (level->found && observation->signed_change != 0) {
-        /* The unmatched units that were booked since the last observation (`used`) account for part
-         * of the difference, so subtract them. Otherwise, each observation that corrects unmatched
-         * units would let a client book the same number again without using the allowance. */
+        /* Record the difference that late movements may explain. First subtract `used`, the
+         * unmatched units booked since the last observation, because they caused part of the
+         * difference. Otherwise a client could book unmatched units, wait for an observation to
+         * correct them, and book them again as "explained", without using the allowance. */
         int64_t units =
             clamp(llabs(observation->signed_change) - allowance->used, 0, LIMIT_QUANTITY);
         allowance->unexplained = observation->signed_change < 0 ? -units : units;

@@ -1,22 +1,24 @@
 /*
- * limits.h - limits on the effect of a command, whichever command it is.
+ * limits.h - limits the number of units that any command can create or destroy.
  *
- * With approvals on, largest_adjustment limits the units that one command creates or destroys in a
- * stock level. Sales, returns and transfers only move units, and are exempt.
+ * If approvals are enabled, the setting largest_adjustment is the maximum for one command in one
+ * stock level. Sales, returns and transfers only move units, and are exempt from that maximum.
  *
- * A departure and an arrival can still create or destroy stock, if only one of the two changes the
- * recorded quantity. For example, a backdated sale changes nothing if an observation (a count or a
- * SetStock) already includes it, but its return adds units. Such units are "unmatched".
+ * Moving units can still create or destroy stock, however. Units leave in a sale or shipment (the
+ * "departure"), and enter in a return or receipt (the "arrival"). If only one of the two changes
+ * the recorded quantity, the units are "unmatched". This happens because of observations, which are
+ * reports of the quantity on hand, such as a stocktake or a SetStock. For example, a backdated sale
+ * subtracts nothing if a stocktake already reflects it, but returning the sold units adds them.
  *
- * If an observation found a difference and a late movement accounts for it, the units of that
- * movement do not count as unmatched. Each stock level has a cumulative allowance for unmatched
- * units, and each observation renews it (struct stock_allowance).
+ * Units are not unmatched if they explain a difference that an observation found (see
+ * limits_explained_units). Each stock level has an "allowance", which limits its total of unmatched
+ * units. Each observation renews the allowance (struct stock_allowance).
  *
- * The effect is known only once the postings are made. A command that may exceed a limit therefore
- * runs under a guard, which can roll it back (commands/guard.h). Its postings count their effect
- * here, and if one exceeds a limit, the command is rolled back, and then waits for approval or is
- * refused. SetStock, AdjustStock and PostCount know their size beforehand, and test it in their own
- * checks.
+ * A command's effect is known only after it has made its postings, the individual changes of stock
+ * levels. A command that may exceed a limit therefore runs under a guard (commands/guard.h). Each
+ * posting reports its effect to the functions below. If a limit is exceeded, the guard rolls the
+ * command back. The command then waits for approval or is refused. SetStock, AdjustStock and
+ * PostCount know their effect beforehand, and check it themselves.
  */
 #ifndef LEDGER_COMMANDS_STOCK_LIMITS_H
 #define LEDGER_COMMANDS_STOCK_LIMITS_H
@@ -24,8 +26,8 @@
 #include "commands/stock/movement.h"
 #include "commands/stock/observation.h"
 
-/* Returns whether largest_adjustment applies to the effect of every command. This requires that
- * approvals are enabled. */
+/* Returns whether the setting largest_adjustment applies to the effect of every command. This
+ * requires that approvals are enabled. */
 static inline bool ledger_limits_effects(const struct ledger *ledger)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
@@ -76,23 +78,24 @@ int64_t limits_allowance_left(const struct ledger *ledger, const struct ledger_c
 void limits_count_unmatched(struct ledger *ledger, const struct ledger_command *command,
                             struct stock_slot *level, int64_t change);
 /* Returns how many units of a late movement account for the difference that an observation found.
- * For example, a sale of 3 units that is reported late explains 3 units that a count found missing.
- * `offset_change` is the part of the movement that the observation already includes, and time_ms is
- * when the movement occurred. */
+ * For example, a sale of 3 units that is reported late explains 3 units that a stocktake found
+ * missing. `offset_change` is the part of the movement that the observation already includes, and
+ * time_ms is when the movement occurred. */
 int64_t limits_explained_units(const struct stock_record *stock, int64_t offset_change,
                                int64_t time_ms);
 /* Subtracts `units` from the unexplained difference, so that no other movement can explain them
  * again. */
 void limits_use_explanation(struct stock_record *stock, int64_t units);
 
-/* Counts a movement other than an arrival (arrival.h), before it is written. The unmatched units of
- * a departure are not limited yet. They are added to posting->departure, and count on arrival. */
+/* Counts a movement against the limits, before the movement is written. Arrivals use arrival.h
+ * instead. For a departure, the unmatched units are only recorded in posting->departure. They count
+ * against the allowance when they arrive. */
 void limits_count_movement(struct ledger *ledger, const struct posting *posting,
                            const struct movement_plan *plan);
 
-/* Renews the allowance for a new observation. Call it while the stock level still has the times of
- * its previous observation. An observation that creates the stock level leaves no difference to
- * explain, because there was no earlier quantity. */
+/* Renews the allowance for a new observation. Call it before storing the new observation's times in
+ * the stock level, because it reads the previous times. An observation that creates the stock level
+ * leaves no difference to explain, because there was no earlier quantity. */
 void limits_renew_allowance(struct stock_slot *level, const struct observation *observation);
 
 #endif

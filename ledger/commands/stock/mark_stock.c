@@ -1,6 +1,9 @@
 /*
- * mark_stock.c - MarkStock: moves units between sellable, damaged and inspection, or writes them
- * off.
+ * mark_stock.c - MarkStock: changes the condition of units (sellable, damaged or in inspection), or
+ * writes them off.
+ *
+ * The test `from_condition <= LEDGER_SELLABLE` means that the command takes sellable units. It
+ * includes an unspecified condition, which defaults to sellable.
  */
 #include <assert.h>
 
@@ -39,9 +42,10 @@ static int64_t units_to_take(const struct stock_record *stock, const struct ledg
         units += state->hidden;
     }
     if (command->occurred_at_ms != 0 && command->occurred_at_ms <= stock->observed.assumed_ms) {
-        /* A later count or SetStock may have found too few units, and reduced the number in
-         * from_condition. `assumed` is then negative. Those units were still in that condition at
-         * occurred_at, so the command may take them. */
+        /* The command is backdated to before a stocktake or SetStock. If that report found too few
+         * units, the ledger may have assumed that the missing ones were in from_condition. It
+         * stored that reduction as a negative `assumed`. The units were still there at occurred_at,
+         * so the command may take them. */
         units += larger(-state->assumed, 0);
     }
     return units;
@@ -68,12 +72,14 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
         bool overflows = -posting->change.on_hand > LIMIT_QUANTITY - stock->observed.shortfall;
         return overflows ? LEDGER_OVERFLOW : LEDGER_OK;
     }
+    /* A backdated write-off needs no stock if a later stocktake or SetStock already reflects it. */
     if (command->discard && command->from_condition <= LEDGER_SELLABLE &&
         ledger_departure_is_observed(ledger, command, slot, command->quantity)) {
         return LEDGER_OK;
     }
     int64_t units = command->quantity;
     if (command->from_condition <= LEDGER_SELLABLE) {
+        /* Units that the command takes by name from blocked lots need no sellable stock. */
         units -= ledger_named_blocked_units(ledger, posting->stock, units);
     }
     if (units > units_to_take(stock, command)) {

@@ -1,9 +1,14 @@
 /*
  * movement.c - plans and writes the stock movements that may need a correction (see movement.h).
  *
- * An observation is a report of the units on hand, such as a count or a row of a stock feed. A mark
- * is a number of unsellable units, such as `damaged`. The shortfall is the amount by which the
- * stock is below zero while on_hand shows 0.
+ * Terms:
+ * - A movement adds units to a stock level (an arrival), removes units (a departure), or changes
+ *   their condition. It is late if it is booked after it occurred.
+ * - An observation is a report of the units on hand, such as a stocktake or a row of a stock feed.
+ * - A correction is an extra history row. For example, if a sale is booked after a stocktake that
+ *   already reflects the sale, a correction adds the sold units back.
+ * - A mark is a quantity of unsellable units: `damaged` or `inspection`.
+ * - The shortfall is the amount by which the stock is below zero while on_hand shows 0.
  */
 #include "commands/stock/movement.h"
 
@@ -20,7 +25,10 @@ bool ledger_movement_is_included(const struct ledger *ledger, const struct ledge
                                  const struct stock_record *stock)
 {
     int64_t occurred_ms = command->occurred_at_ms;
-    /* A feed row that made no correction does not supersede an approved adjustment. */
+    /* An observation includes the movements that occurred up to its time. Normally, compare with
+     * the observation that on_hand is based on (stock_basis_ms). For an approved adjustment, use
+     * stock_observed_ms, which ignores feed rows that merely agreed with the ledger. Such a row
+     * must not cancel the adjustment. */
     int64_t basis_ms =
         command->approved_by.len != 0 ? stock_observed_ms(stock) : stock_basis_ms(stock);
     return occurred_ms != 0 && occurred_ms < ledger_now_ms(ledger) && occurred_ms <= basis_ms;
@@ -77,6 +85,7 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     if (posting_has_lots(posting)) {
         signed_stock_restore_marks(&level, ledger_overlooked_units(ledger, posting, &plan),
                                    &plan.effect);
+        /* Adjust the quantity for any blocked lots that the observation left out. */
         int64_t left_out = ledger_plan_lots(ledger, posting, &plan, &level);
         level.quantity += left_out;
         plan.effect.quantity += left_out;
@@ -148,8 +157,8 @@ static void write_correction(struct ledger *ledger, struct posting correction,
     correction.op = HISTORY_CORRECTION;
     correction.lots = lots;
     correction.change = change;
-    /* A correction always has occurred_ms, because past.c finds corrections by following the chain
-     * of rows that have it. */
+    /* The history rows that have occurred_ms are linked in a chain. past.c searches that chain for
+     * corrections, so every correction needs occurred_ms. */
     correction.occurred_ms = time_ms;
     correction.confirmed_ms = 0;
     if (!quantities_are_zero(change) || lots.len != 0) {
@@ -180,13 +189,16 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     write_correction(ledger, row, quantities_subtract(start, before), lots_before, time_ms);
     row.more_follows = posting->more_follows || !quantities_are_zero(rest) || lots_after.len != 0;
     /* A RESERVE row gets here only if it restores a hold that was released by mistake. Such a hold
-     * may exceed the stock. The audit accepts that only in a row that has occurred_ms, so the time
-     * is always set. */
+     * may exceed the stock. The audit accepts the excess only in a row that has occurred_ms, so a
+     * RESERVE row always gets that field. */
     bool is_taken_back = posting->op == HISTORY_RESERVE;
     row.occurred_ms = plan->movement.is_late || is_taken_back ? time_ms : 0;
     ledger_apply_posting(ledger, &row);
     write_correction(ledger, *posting, rest, lots_after, time_ms);
 
+    /* A late movement can reveal that a feed row, which seemed to agree with the ledger, in fact
+     * differs. That row then supersedes pending adjustments, like any observation that corrects the
+     * stock level. */
     if (plan->effect.promotes_feed) {
         ledger_supersede_pending(ledger, posting->stock, stock->observed.time_ms, false,
                                  posting->command);

@@ -1,11 +1,18 @@
 /*
- * movement.h - posts the stock movements whose effect may differ from their amounts. These are late
- * movements, forced movements, and all movements of a stock level that is below zero or has more
- * marked (damaged or inspection) units than on_hand.
+ * movement.h - books the stock movements that may change a stock level by something other than
+ * their stated amount. These are:
+ * - late movements, which are booked some time after they occurred;
+ * - forced movements;
+ * - all movements of a stock level that is below zero, or whose damaged and inspection units exceed
+ *   on_hand.
+ *
+ * An "observation" is a stocktake or SetStock that reports the quantity at a given time. on_hand is
+ * based on one observation, whose time is stock_basis_ms, plus the later movements. A "posting"
+ * describes one movement to book.
  *
  * The history row of a movement always shows its full amount. Correction rows before or after it
  * bring the stock level to the quantities that signed_stock.h computes. For example, if a sale is
- * booked after a count that already reflects it, a correction adds the sold units back.
+ * booked after a stocktake that already reflects it, a correction adds the sold units back.
  */
 #ifndef LEDGER_COMMANDS_STOCK_MOVEMENT_H
 #define LEDGER_COMMANDS_STOCK_MOVEMENT_H
@@ -26,9 +33,9 @@ static inline bool ledger_is_backdated(const struct ledger *ledger,
            (command->pending_since_ms != 0 || command->occurred_at_ms < ledger_now_ms(ledger));
 }
 
-/* Returns the effective time of a movement that was booked at booked_ms. on_hand is based on an
- * observation, such as a count. If that observation has the same millisecond, the movement counts
- * as one millisecond later, so that the observation does not seem to include it. */
+/* Returns the effective time of a movement that was booked at booked_ms. If on_hand is based on an
+ * observation from the same millisecond, returns booked_ms + 1. Otherwise that observation would
+ * seem to include the movement. */
 static inline int64_t stock_time_after_observation(const struct stock_record *stock,
                                                    int64_t booked_ms)
 {
@@ -48,16 +55,17 @@ static inline int64_t ledger_movement_ms(const struct ledger *ledger,
                : stock_time_after_observation(stock, command->pending_since_ms);
 }
 
-/* Returns whether the observation that on_hand is based on includes the command's movement. */
+/* Returns whether on_hand is based on an observation that already includes the command's
+ * movement. */
 bool ledger_movement_is_included(const struct ledger *ledger, const struct ledger_command *command,
                                  const struct stock_record *stock);
-/* Returns whether the observation that on_hand is based on excluded the units of an order that was
- * confirmed at confirmed_ms. If so, the observation does not show whether those units have
- * shipped. */
+/* Returns whether on_hand is based on an observation that left out an order's units. confirmed_ms
+ * is when the order was confirmed. If the units were left out, the observation does not show
+ * whether those units have shipped. */
 bool ledger_observation_omits_order(const struct ledger *ledger, const struct stock_record *stock,
                                     int64_t confirmed_ms);
-/* Returns whether the newest observation already reflects the departure of `units` at the command's
- * occurred_at. If so, on_hand will not change, and the units need not be in stock. */
+/* Returns whether the newest observation already reflects that `units` left the warehouse at the
+ * command's occurred_at. If so, on_hand will not change, and the units need not be in stock. */
 bool ledger_departure_is_observed(const struct ledger *ledger, const struct ledger_command *command,
                                   const struct stock_slot *stock, int64_t units);
 /* Clears the line's INSUFFICIENT_STOCK refusal if ledger_departure_is_observed is true for it. */
@@ -71,24 +79,28 @@ struct movement_plan {
     struct movement_effect effect;
     struct stock_quantities after;
     struct stock_observed observed;
-    /* How many units a late movement may shift between its lots and the units that have no lot. An
-     * observation that listed no lots has corrected only the total, and the movement shows which
-     * lots the difference belongs to. */
+    /* How many units a late movement may shift between its lots and the units that have no lot. For
+     * example, a stocktake without lots finds 2 units missing, and corrects only the total. A sale
+     * that is booked later then shows which lot those 2 units came from. */
     int64_t reassignable;
     /* The history since the observation is purged or too long, so the result may be inexact. */
     bool lacks_history;
 };
 
-/* Computes the result of the posting, which occurred at its occurred_ms or else at the command's
- * time. May write to the store: if a later complete feed omitted a stock level that was never
- * observed, that is first recorded as an observation of 0 units (cutoffs.h). */
+/* Computes the result of the posting. The movement's time is posting->occurred_ms if that is set,
+ * and the command's time otherwise.
+ *
+ * May write to the store. A complete feed is an import in which an omitted stock level means 0
+ * units (cutoffs.h). If such a feed omitted this stock level after the movement, and the level has
+ * no observation yet, an observation of 0 units is recorded first. */
 struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct posting *posting);
 /* Writes the movement and its corrections. */
 void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
                            const struct movement_plan *plan);
 
-/* Only ledger_post calls these two. The first plans the movement, counts it against the limits, and
- * writes it. The second is the rule of ledger version 4 (legacy_movement.c). */
+/* Only ledger_post calls these two functions. ledger_post_movement plans the movement, counts it
+ * against the limits, and writes it. legacy_post_movement implements the rule of ledger version 4
+ * (legacy_movement.c). */
 void ledger_post_movement(struct ledger *ledger, const struct posting *posting);
 void legacy_post_movement(struct ledger *ledger, struct posting movement);
 

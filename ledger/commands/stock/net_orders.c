@@ -1,17 +1,22 @@
 /*
- * net_orders.c - computes how many units of confirmed orders a client has subtracted from the
- * quantity that it reports (see net_orders.h).
+ * net_orders.c - computes the units to add back to a stock report that excludes confirmed orders.
+ * For example, a client with 10 units on the shelf and 3 in confirmed orders reports 7, and this
+ * file computes the 3. Such a report is an "observation". See net_orders.h.
  *
- * The client knew the orders that were confirmed by orders_until, which are called "known orders"
- * here. The sum starts with the stock level's confirmed units at that time, taken from the history.
- * Later history rows of known orders are then added. Those rows are recognized by the confirmation
- * time that they store.
+ * The client knew only the orders that were confirmed by the time orders_until (until_ms below).
+ * These are the "known orders". The sum starts with the stock level's confirmed units at that time,
+ * taken from the history. The changes in later history rows of known orders are then added. Each
+ * row stores its order's confirmation time, which shows whether the order is known.
  *
- * The history does not show which backorders belong to confirmed orders. Those backorders are
- * therefore summed from the current queue, and their changes since orders_until are subtracted.
+ * The history does not show how many of the backordered units belong to confirmed orders. That
+ * number is therefore summed from the current backorder queue, and the changes since orders_until
+ * are subtracted.
  *
  * An order edit after orders_until may lower the sum. It never raises the sum, because the client
  * cannot have known about the added units.
+ *
+ * A row is "booked" when the ledger writes it (row->time_ms). A "dated row" also has the time at
+ * which its change really occurred (row->occurred_ms). Dated rows are linked in a chain (past.h).
  */
 #include "commands/stock/net_orders.h"
 
@@ -24,7 +29,8 @@ static const char LONG_QUEUE[] = "the stock level has too many backorders to add
 
 struct order_units {
     int64_t time_ms;  /* the time of the observation */
-    int64_t until_ms; /* the sender knew the orders that were confirmed by this time */
+    int64_t until_ms; /* the client knew the orders that were confirmed by this time */
+    /* True if the report also excludes backordered units, and there were some at until_ms. */
     bool has_backorders;
     int64_t units;
     /* `released` counts the units that known orders released in the log entry `index`. An order
@@ -47,15 +53,19 @@ static int64_t change_of(const struct order_units *sum, const struct history_rec
     return change.confirmed + (sum->has_backorders ? change.backordered : 0);
 }
 
-/* Returns whether the row, which was booked after until_ms, was booked no later than the
- * observation. Such a row may be missing from the chain of dated rows (past.h), because a SetStock
- * can reset that chain (is_plain in observation.c). It is therefore counted by add_later_row, which
- * sees every row, and skipped by add_dated_row. */
+/* Returns whether the row was booked between until_ms and the observation. The caller passes only
+ * rows that were booked after until_ms.
+ *
+ * add_later_row counts these rows, and add_dated_row skips them. add_dated_row could miss some,
+ * because it sees only the chain of dated rows, and a SetStock can reset that chain (is_plain in
+ * observation.c). */
 static bool is_before_observation(const struct order_units *sum, const struct history_record *row)
 {
     return row->time_ms <= sum->time_ms && sum->until_ms < sum->time_ms;
 }
 
+/* Adds a change that occurred by the time of the observation, but was booked after it. Returns
+ * false if the sum becomes too large. */
 static bool add_dated_row(void *context, const struct history_record *row)
 {
     struct order_units *sum = context;
@@ -66,6 +76,7 @@ static bool add_dated_row(void *context, const struct history_record *row)
     return is_within_expected(sum->units);
 }
 
+/* Accounts for a row that was booked after until_ms. Returns false if a sum becomes too large. */
 static bool add_later_row(void *context, const struct history_record *row)
 {
     struct order_units *sum = context;
@@ -84,7 +95,8 @@ static bool add_later_row(void *context, const struct history_record *row)
     int64_t change = change_of(sum, row);
     if (is_before_observation(sum, row)) {
         /* An edit must not raise the sum. A row may add only the units that known orders released
-         * earlier in the same log entry. */
+         * earlier in the same log entry. A negative change increases `released`, unless the row is
+         * a sale (DEDUCT). Dated rows and filled backorders (COVER) are exempt from this limit. */
         if (row->occurred_ms == 0 && row->op != HISTORY_COVER) {
             change = smaller(change, sum->released);
             sum->released -= row->op == HISTORY_DEDUCT ? 0 : change;
@@ -123,6 +135,8 @@ static int64_t backordered_in(const struct order_record *order, struct stock_key
     return 0;
 }
 
+/* Adds the units that known orders currently have on backorder. Returns NULL, or an error message
+ * if the queue is too long. */
 static const char *add_queue(struct ledger *ledger, const struct stock_slot *level,
                              struct order_units *sum)
 {

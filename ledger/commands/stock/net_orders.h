@@ -9,9 +9,10 @@
 
 #include "commands/stock/observation.h"
 
-/* Sets *units to the number of units to add back. Only orders that were confirmed by
- * observation->orders_until_ms count, each with the units that it had open at the time of the
- * observation. Returns NULL, or a message that explains why the number cannot be determined. */
+/* Sets *units to the number of units to add back. `observation` is the client's report. An order is
+ * included only if it was confirmed at or before observation->orders_until_ms. It contributes the
+ * units that were still open at observation->time_ms. Returns NULL, or a message that explains why
+ * the number cannot be determined. */
 const char *ledger_net_order_units(struct ledger *ledger, const struct stock_slot *level,
                                    const struct observation *observation, int64_t *units);
 

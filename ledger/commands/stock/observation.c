@@ -1,6 +1,8 @@
 /*
  * observation.c - books an observation, which is a report of the units on hand at a given time (see
- * observation.h). A "feed row" is an observation from a stock feed of another system.
+ * observation.h). A "feed row" is an observation from a stock feed of another system. The
+ * "correction" is the change of on_hand that an observation causes. A "shortfall" is the amount by
+ * which the computed quantity is below zero. on_hand itself is never negative.
  */
 #include "commands/stock/observation.h"
 
@@ -50,10 +52,13 @@ bool observation_overflows(const struct observation *observation, const struct s
            observation->difference < -LIMIT_QUANTITY;
 }
 
-/* Returns the new stock_observed.shortfall_offset_ms when on_hand becomes based on this
- * observation. If the observation replaces a negative quantity, stock_shortfall_basis_ms
- * (departure.h) must advance, even if the observation is no later than the previous one.
- * shortfall_offset_ms is the time added to achieve that. */
+/* Returns the shortfall_offset_ms to store when on_hand becomes based on this observation.
+ *
+ * Shortfalls that are dated up to a threshold count as replaced by an observation. The threshold is
+ * the observation's time plus shortfall_offset_ms (stock_shortfall_basis_ms in departure.h). It
+ * must advance whenever an observation replaces a shortfall, even if that observation is dated no
+ * later than the previous one. For example, if the threshold is 1000 and such an observation is
+ * dated 1000 too, the offset is 1. */
 static int64_t next_shortfall_offset_ms(const struct ledger *ledger,
                                         const struct stock_record *stock,
                                         const struct observation *observation)
@@ -78,8 +83,9 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     int64_t correction = observation->change.on_hand;
     struct stock_observed observed = observation->observed;
     bool overrules_lots = observation->lot_changes.len != 0 && time_ms < observed.lots_ms;
-    /* Base on_hand on this observation, unless it changes nothing and on_hand is already based on a
-     * newer one. That happens if a count agrees with a later feed row. */
+    /* Make this the observation that on_hand is based on (basis_ms). Skip this step if the
+     * observation changes nothing and on_hand is already based on a newer one. An example is a
+     * stock count that agrees with a later feed row. */
     if (correction != 0 || observation->signed_change != 0 || overrules_lots ||
         time_ms >= observed.basis_ms) {
         observed.basis_ms = time_ms;
@@ -104,22 +110,25 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
     assert(observed.shortfall >= 0);
     observed.import = observation->import;
     if (observation->import == 0) {
-        /* stale_ms and skipped_ms tell the undo of an import which reports it cannot restore. They
-         * can be reset here, because an undo never goes back past an observation that was not
-         * imported. There is one exception: a feed row with a later time (newest_ms) may already
-         * have been booked. That row keeps some effects and can no longer be withdrawn, so stale_ms
-         * records its time. */
+        /* This observation is not from an import, so undoing an import never goes back past it.
+         * stale_ms and skipped_ms only tell such an undo which observations it cannot restore, so
+         * both can be reset.
+         *
+         * There is one exception. A feed row dated after this observation may already have been
+         * booked. That row keeps some effects and can no longer be undone, so stale_ms is set to
+         * the row's time. That time is in newest_ms, which is 0 if there is no such row. */
         observed.stale_ms = ledger_has(ledger, FEATURE_COMPLETE_UNDO) ? observed.newest_ms : 0;
         observed.skipped_ms = 0;
     }
     return observed;
 }
 
-/* Returns whether the observation is timestamped now and needed no approval, and the `observed`
- * state has no import, net_of, shortfall or member that ledger version 5 added. Such an observation
- * needs no `observed` state, because counted_ms or created_ms holds its time and all older
- * observations are stale. A stock level with only plain observations therefore keeps the shorter
- * record format. */
+/* Returns true if the stock record need not store its `observed` state, and can therefore keep the
+ * shorter record format. All of these must hold:
+ * - The observation is dated now. The record's counted_ms or created_ms then holds its time, and
+ *   all older observations are stale.
+ * - The observation needed no approval.
+ * - `observed` has no import, net_of or shortfall, and uses no member added in ledger version 5. */
 static bool is_plain(const struct ledger *ledger, const struct observation *observation,
                      const struct posting *correction)
 {
@@ -171,8 +180,9 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
         ledger_save_stock_bookkeeping(ledger, slot);
     }
     if (!has_row && observation->marks_change < 0 && stock->has_lots != 0) {
-        /* Fewer units are damaged or in inspection. Only units beyond on_hand were affected, so
-         * there was no posting that would have updated the lots. */
+        /* The number of damaged or in-inspection units fell, but only in the part that exceeded
+         * on_hand. Such a change does not go through ledger_post, which normally updates the
+         * lots. */
         ledger_refresh_lots(ledger, slot, correction.command);
     }
     if (is_dated) {

@@ -1,15 +1,19 @@
 /*
- * observation.h - the rule for on_hand from ledger version 4 on: on_hand is the newest observation
- * plus the movements that occurred after it, in whatever order they are reported.
+ * observation.h - applies observations to stock levels. An observation is a report of the units on
+ * hand at a given time.
  *
- * SetStock, count lines and approvals take three steps. They measure the difference between the
- * observed and the expected quantity (past.h), plan the change, and book it as a correction.
- * docs/internals/observations.md explains the design.
+ * From ledger version 4 on, on_hand is the newest observed quantity plus the movements (such as
+ * sales and deliveries) that occurred after that observation. The order in which they are reported
+ * does not matter.
  *
- * An observation is a report of the units on hand at a given time. A "net figure" is a reported
- * quantity from which the sender has subtracted confirmed orders or unsellable units. A "mark" is a
- * number of unsellable units, such as `damaged`. The part of a mark that exceeds on_hand is
- * "hidden" from readers.
+ * Observations come from SetStock, from the lines of a stock count, and from approvals. Each is
+ * processed in three steps: measure the difference between the observed and the expected quantity
+ * (past.h), plan the change, and book the change as a correction. docs/internals/observations.md
+ * explains the design.
+ *
+ * A "net figure" is a reported quantity from which the sender has subtracted confirmed orders or
+ * unsellable units. A "mark" is a counter of unsellable units, such as `damaged`. The part of a
+ * mark that exceeds on_hand is "hidden" from readers.
  */
 #ifndef LEDGER_COMMANDS_STOCK_OBSERVATION_H
 #define LEDGER_COMMANDS_STOCK_OBSERVATION_H
@@ -21,12 +25,14 @@
 
 struct observation {
     int64_t time_ms;
-    int64_t net_of;
-    int64_t orders_until_ms; /* 0 unless it is earlier than time_ms */
-    /* For a count line or a pending adjustment: the position of the first history row after it was
-     * submitted. Otherwise its index is 0. */
+    int64_t net_of; /* NET_OF flags: the kinds of units that the sender has subtracted */
+    /* The sender subtracted only the orders that were confirmed by this time. The member is 0
+     * unless that time is earlier than time_ms. */
+    int64_t orders_until_ms;
+    /* For a count line or a pending adjustment: the position of the first history row written after
+     * the submission. For other observations, from.index is 0. */
     struct row_link from;
-    bool is_feed;
+    bool is_feed;   /* it is a row of a stock feed from another system */
     int64_t import; /* the import's tag, or 0 if there is no import */
     bool is_by_lot;
     struct bytes lots; /* the lots that the report lists */
@@ -37,27 +43,29 @@ struct observation {
      * `difference`, and may be negative. */
     int64_t difference; /* observed minus expected */
     int64_t found;      /* the units at time_ms, including those that a net figure leaves out */
-    /* True if the reported figure is 0 and net of confirmed orders, and those orders exceed the
-     * expected quantity. Many systems report 0 for a negative figure. This figure therefore does
-     * not prove that the missing units have arrived. */
+    /* True if a reported 0 may stand for a negative figure, which many systems cannot report. This
+     * applies if the figure is net of confirmed orders, and those orders exceed the expected
+     * quantity. For example, with 3 units expected and 5 in confirmed orders, a 0 may mean -2. It
+     * does not prove that the 2 missing units have arrived. */
     bool is_inconclusive;
-    struct bytes lot_changes;
+    struct bytes lot_changes;   /* the encoded list of changes to individual lots */
     int64_t largest_lot_change; /* with its sign */
-    int64_t blocked_change;
-    int64_t missing_lot_marks; /* marked units that were not found in their lots */
-    int64_t unnamed_units;     /* as in struct stock_observed */
+    int64_t blocked_change;     /* the change of the unmarked units in blocked lots */
+    int64_t missing_lot_marks;  /* marked units that were not found in their lots */
+    /* The next three members are explained in struct stock_observed. */
+    int64_t unnamed_units;
     int64_t omitted_units;
     int64_t overlap_units;
     /* Only for a figure that is net of unsellable units: */
-    int64_t reported_marks; /* the marks at time_ms, without those that were only assumed */
+    int64_t reported_marks; /* the marks at time_ms, without units that the ledger only inferred */
     int64_t cleared_marks;  /* the expected marks minus those in the report */
 
     /* The results of ledger_plan_observation. */
     struct stock_quantities change;
-    int64_t signed_change; /* like change.on_hand, but includes changes below zero */
-    bool changes_marks;    /* including hidden marks */
-    int64_t marks_change;  /* the total change of all marks, including hidden ones */
-    int64_t removed_marks;
+    int64_t signed_change;          /* like change.on_hand, but includes changes below zero */
+    bool changes_marks;             /* including hidden marks */
+    int64_t marks_change;           /* the total change of all marks, including hidden ones */
+    int64_t removed_marks;          /* units taken off the marks because too few units were found */
     struct stock_observed observed; /* with the new marks, but still the old times */
 };
 
@@ -120,10 +128,10 @@ const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot 
  * measured, and observation_overflows must be false. */
 void ledger_plan_observation(struct ledger *ledger, const struct stock_slot *level,
                              const struct ledger_command *command, struct observation *observation);
-/* Guards against an observation that is dated between a backdated sale and its return. The sale and
- * the return cancel out. But the observation would override the sale and not the return, so the
- * return would create units. Returns a refusal message if it would create too many, and NULL
- * otherwise. The check applies to every sender. */
+/* Guards against an observation that is dated between a backdated sale and its return. Normally the
+ * two cancel out. But such an observation is taken to include the sale already, so only the return
+ * changes on_hand, which creates units. Returns a refusal message if too many units would be
+ * created, and NULL otherwise. No sender is exempt from this check. */
 const char *ledger_check_later_returns(struct ledger *ledger, const struct stock_slot *level,
                                        const struct observation *observation);
 /* Posts the planned correction, creating the stock level if necessary, and ends the pending

@@ -1,10 +1,13 @@
 /*
- * observation_plan.c - computes what an observation will change, without writing anything. See
- * observation.h.
+ * observation_plan.c - computes what an observation will change, without writing anything. An
+ * observation is a report of the units on hand at a given time (observation.h).
  *
- * An observation changes only the numbers that it reports (the "stated" ones). A mark is a number
- * of unsellable units, such as `damaged`. A mark that the observation does not state is unchanged,
- * unless fewer units were found than were marked at that time.
+ * A "mark" is a counter of unsellable units, such as `damaged`. The units that it counts are
+ * "marked". An observation "states" a mark if it gives a value for that counter. A mark that is not
+ * stated stays unchanged, unless the observation found fewer units than were marked at its time.
+ *
+ * The ledger sometimes changes a mark by inference, to keep the numbers consistent.
+ * mark_state.assumed is the sum of those changes.
  */
 #include <assert.h>
 
@@ -45,7 +48,7 @@ const char *ledger_measure_observation(struct ledger *ledger, struct stock_slot 
         return refusal;
     }
     struct stock_quantities then;
-    int64_t left_out = 0;
+    int64_t left_out = 0; /* units that the sender subtracted from the reported quantity */
     const char *refusal =
         ledger_quantities_at(ledger, level, observation->time_ms, observation->from, &then);
     if (refusal == NULL && (observation->net_of & NET_OF_CONFIRMED) != 0) {
@@ -119,7 +122,8 @@ static void state_marks(struct mark_plan *plan)
     }
 }
 
-/* Returns the units found beyond the marked ones. The result is negative if too few were found. */
+/* Returns the units found minus the marked units, both at the time of the observation. The result
+ * may be negative. */
 static int64_t unmarked_units(const struct mark_plan *plan)
 {
     int64_t units = plan->found;
@@ -129,9 +133,9 @@ static int64_t unmarked_units(const struct mark_plan *plan)
     return units;
 }
 
-/* Returns the part of plan->then that is only assumed. If a movement removes more marked units than
- * are recorded, the ledger assumes that the rest had been marked earlier. They may have been marked
- * after this observation, so the observation is not expected to find them. */
+/* Returns how many of the marked units in plan->then the observation is not expected to find. If a
+ * movement removes 5 damaged units while only 3 are recorded, the ledger assumes that 2 more were
+ * damaged at some time before the movement. That time may be after this observation. */
 static int64_t unproven_marks(const struct mark_plan *plan)
 {
     const struct stock_observed *observed = &plan->stock->observed;
@@ -144,7 +148,7 @@ static int64_t unproven_marks(const struct mark_plan *plan)
     return units;
 }
 
-/* Reduces the marks to the units that were found, and returns the reduction. */
+/* Lowers the marks if fewer units were found than were marked. Returns the total reduction. */
 static int64_t remove_missing_marks(struct mark_plan *plan)
 {
     struct stock_observed *observed = &plan->stock->observed;
@@ -170,8 +174,9 @@ static int64_t remove_missing_marks(struct mark_plan *plan)
     return removed;
 }
 
-/* Restores marks that earlier feeds removed because units were missing. `units` is the number of
- * units that this feed has found again, and at most that many are marked. */
+/* Marks units again when they reappear. An earlier stock feed from another system may have lowered
+ * the marks because it reported too few units. `units` is the increase that the current feed
+ * reports, and limits how many units are marked again. */
 static void restore_marks(struct mark_plan *plan, int64_t units)
 {
     struct stock_observed *observed = &plan->stock->observed;
@@ -275,11 +280,11 @@ const char *ledger_check_later_returns(struct ledger *ledger, const struct stock
 {
     int64_t allowance = larger(observation->found, LIMIT_SMALLEST_ALLOWANCE);
     int64_t expected = observation->found - observation->signed_change;
-    /* Returns can have created too many units only if the expected quantity is far below 0, or in
-     * the case below. Otherwise the history need not be read. */
+    /* Read the history only if returned sales may have created too many units. There are two such
+     * cases. In the first, the expected quantity is far below 0. */
     bool is_suspect = expected < -allowance;
-    /* Sales that were booked while the observation awaited approval must not make its correction
-     * much larger than the one that was approved. */
+    /* In the second case, sales that were booked while the observation awaited approval have made
+     * its correction much larger than the approved one. */
     int64_t limit = ledger->state.settings.largest_adjustment;
     if (observation->is_approved && ledger_limits_effects(ledger) &&
         observation->signed_change - larger(observation->approved_change, 0) > limit) {

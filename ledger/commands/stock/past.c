@@ -1,5 +1,12 @@
 /*
- * past.c - see past.h.
+ * past.c - computes a stock level's quantities at a past time from its history rows. See past.h.
+ *
+ * A row has the time at which it was booked (time_ms). A "dated row" also has the time at which its
+ * change occurred (occurred_ms), and links to the previous dated row. A "movement" is a row for
+ * units that arrive or leave. A "correction" is a row that makes on_hand agree with an observation,
+ * such as a physical count.
+ *
+ * Functions that return a string return NULL on success, and otherwise one of the messages below.
  */
 #include "commands/stock/past.h"
 
@@ -19,7 +26,8 @@ static const char TOO_BUSY[] = "the stock level has changed too often since as_o
                                "observe it again with a more recent time";
 
 /* Most observations are recent, so the newest RECENT_ROWS rows are scanned before a binary search
- * is used. A search is charged to the entry's work budget as SEARCH_LINES order lines. */
+ * is used. A log entry has a work budget, which is measured in order lines. One search costs
+ * SEARCH_LINES of that budget. */
 enum { RECENT_ROWS = 16, SEARCH_LINES = 4 };
 
 static bool is_movement(const struct history_record *row)
@@ -144,6 +152,7 @@ static void scan_rows(struct ledger *ledger, const struct stock_slot *level, str
     }
 }
 
+/* Finds the stock level's first row that was booked after time_ms, and stores it in `search`. */
 static const char *find_first_after(struct ledger *ledger, const struct stock_slot *level,
                                     int64_t time_ms, struct row_search *search)
 {
@@ -166,6 +175,7 @@ static const char *find_first_after(struct ledger *ledger, const struct stock_sl
         scan_rows(ledger, level, (struct row_link){(int64_t)place.before + 1, 0}, false,
                   visit_later_row, search);
     }
+    /* Rows written before ledger version 4 are recognized by their lack of `available`. */
     return search->at.index != 0 && !search->row.has_available ? TOO_OLD : NULL;
 }
 

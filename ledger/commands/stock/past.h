@@ -1,11 +1,14 @@
 /*
  * past.h - computes the quantity of a stock level at a past time, according to when movements
- * occurred rather than when they were booked.
+ * occurred rather than when they were booked (written to the ledger).
  *
- * The history shows what had been booked by that time. Two kinds of rows that were booked later
- * must be added: movements that had already occurred, and corrections. Both are "dated rows", which
- * have history_record.occurred_ms set. Each dated row links to the previous one, so summing them
- * does not read the ordinary movements.
+ * A movement is units arriving or leaving. An observation, such as a count, reports the quantity at
+ * a given time. A correction is the change that makes on_hand agree with an observation.
+ *
+ * The computation starts from the quantity that had been booked by the past time. It then adds two
+ * kinds of rows that were booked later: movements that had already occurred by that time, and
+ * corrections. Both are "dated rows", which have history_record.occurred_ms set. Each dated row
+ * links to the previous one, so summing them does not read the ordinary movements.
  */
 #ifndef LEDGER_COMMANDS_STOCK_PAST_H
 #define LEDGER_COMMANDS_STOCK_PAST_H
@@ -30,7 +33,8 @@ static inline bool row_is_before(struct row_link a, struct row_link b)
     return a.index < b.index || (a.index == b.index && a.sub < b.sub);
 }
 
-/* Returns whether a running sum is small enough that adding to it cannot overflow. */
+/* Returns whether a running sum is small enough that adding to it cannot overflow. LIMIT_EXPECTED
+ * bounds the quantities that this file computes. */
 static inline bool is_within_expected(int64_t sum)
 {
     return sum > -LIMIT_EXPECTED / 2 && sum < LIMIT_EXPECTED / 2;

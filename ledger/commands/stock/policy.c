@@ -2,8 +2,9 @@
  * policy.c - SetPolicy and RetireSku. Neither moves units, so the stock level's version does not
  * change.
  *
- * SetPolicy keeps the values that it does not specify. A retired SKU is not sold or listed until
- * SetStock revives it, but its existing holds remain.
+ * A policy is a setting of one stock level, such as its safety stock. SetPolicy changes only the
+ * policies that the command specifies. A retired SKU is not sold or listed until SetStock revives
+ * it, but its existing holds remain.
  */
 #include <assert.h>
 
@@ -49,6 +50,8 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
         ledger_record_edit(ledger, slot, &before, command, false);
     } else if (memcmp(stock->policy_import, before.policy_import, sizeof before.policy_import) !=
                0) {
+        /* Only policy_import changed, which records the import that set each policy. That needs no
+         * history row. */
         ledger_save_stock_bookkeeping(ledger, slot);
     }
 }

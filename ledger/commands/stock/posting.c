@@ -1,14 +1,16 @@
 /*
- * posting.c - see posting.h.
+ * posting.c - applies postings, and writes their history rows and alerts. A posting describes one
+ * change to the quantities of one stock level.
  *
  * Invariants:
- * - Each quantity is between 0 and LIMIT_QUANTITY, and the marked units do not exceed on_hand.
+ * - Each quantity is between 0 and LIMIT_QUANTITY, and the damaged and inspection units together do
+ *   not exceed on_hand.
  * - Each posting has one history row, and `version` grows exactly when on_hand changes.
  * - After a command's last posting to a stock level, the level's alerts match its quantities.
  *
- * A posting that would break the first invariant is reported as a storage error. Commands check
- * their postings beforehand, so such a posting means that an order and its stock level disagree
- * about the units held.
+ * A posting that would break the first invariant is reported as a storage error. Commands validate
+ * their postings beforehand. An invalid one can therefore arise only from inconsistent records: an
+ * order and its stock level disagree about the reserved units.
  */
 #include "commands/stock/posting.h"
 
@@ -67,9 +69,10 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
     }
 }
 
-/* Completes the row after the stock level has been updated. Only a command's last row for a stock
- * level can set crossed_zero, so units that pass from one order to another are never reported as
- * back in stock. */
+/* Completes the row after the stock level has been updated. crossed_zero means that the level has
+ * sold out or is back in stock. It is evaluated only in the command's last row for the level.
+ * Otherwise, a command that releases units from one order and reserves them for another would
+ * briefly report them as back in stock. */
 static inline void finish_row(struct history_record *row, const struct posting *posting)
 {
     struct stock_slot *slot = posting->stock;
@@ -101,8 +104,9 @@ static inline void write_row(struct ledger *ledger, struct stock_key level,
     ledger_register_change(ledger, level, hash);
 }
 
-/* The stock level is saved with every row, because history_sums.c skips the levels that have not
- * been updated. */
+/* Writes the row, and saves the stock level even if its quantities are unchanged. Saving marks the
+ * level as updated. history_sums.c reads only the rows of updated levels, and would otherwise miss
+ * this row. */
 static inline void save_with_row(struct ledger *ledger, struct stock_slot *slot,
                                  const struct history_record *row)
 {
@@ -145,8 +149,9 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
     }
 }
 
-/* Returns whether the posting creates or destroys units by itself. A CORRECTION row that only
- * cancels out a late movement does not. */
+/* Returns whether the posting is an adjustment, which creates or destroys units instead of selling
+ * or moving them. A CORRECTION is an adjustment only if it undoes an import. Other corrections
+ * merely compensate for a movement, such as one that was booked late. */
 static bool is_adjustment(const struct posting *posting)
 {
     switch (posting->op) {
@@ -162,9 +167,9 @@ static bool is_adjustment(const struct posting *posting)
     }
 }
 
-/* Schedules an UNUSUAL alert if the posting is an adjustment that exceeds the settings
- * unusual_units and unusual_percent. Call it before the posting is applied. Creating a stock level
- * is never unusual. */
+/* Schedules an UNUSUAL alert if the posting is an adjustment that exceeds two thresholds in the
+ * settings: a number of units (unusual_units), and a percentage of on_hand (unusual_percent). Call
+ * it before the posting is applied. Creating a stock level is never unusual. */
 static void note_if_unusual(const struct ledger *ledger, const struct posting *posting)
 {
     const struct ledger_settings *settings = &ledger->state.settings;
@@ -192,7 +197,8 @@ static void report_invalid_posting(struct ledger *ledger, const struct posting *
         posting->change.backordered);
 }
 
-/* Saves the lots, whose balances the caller has changed, and updates their totals. */
+/* Saves the stock level's lots, and updates the lot totals in the stock record and in the row. The
+ * caller has already changed the quantity of each lot. */
 static void update_lots(struct ledger *ledger, const struct posting *posting,
                         struct history_record *row)
 {
@@ -246,7 +252,9 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
     update_alerts(ledger, posting);
 }
 
-/* Returns whether the posting's effect may differ from its amounts. */
+/* Returns whether the stock level may have to change by something other than posting->change. For
+ * example, a sale that is booked late must not lower on_hand if a stocktake already reflects it.
+ * movement.c handles such postings. */
 static inline bool needs_movement_plan(const struct ledger *ledger, const struct posting *posting)
 {
     const struct ledger_command *command = posting->command;
@@ -256,8 +264,9 @@ static inline bool needs_movement_plan(const struct ledger *ledger, const struct
                (ledger_is_backdated(ledger, command) && !PLANTED(LATE_DELIVERY_ADDED)) ||
                stock_has_hidden_units(&posting->stock->record);
     case POSTING_HOLD:
-        /* The time at which a confirmed order's hold ended matters, because an observation may have
-         * excluded the units of confirmed orders. */
+        /* An imported quantity may exclude the units of confirmed orders, which the ledger then
+         * adds back. If a confirmed order's hold changed in the past, the number that was added
+         * back may need a correction. */
         return posting->confirmed_ms != 0 && !PLANTED(RELEASE_TIME_IGNORED) &&
                (posting->occurred_ms != 0 ||
                 (posting->op == HISTORY_RELEASE && ledger_is_backdated(ledger, command)));
@@ -271,8 +280,8 @@ void ledger_post(struct ledger *ledger, const struct posting *posting)
 {
     assert(posting->stock != NULL);
     assert(history_op_moves_units(posting->op) || posting->op == HISTORY_CREATE);
-    /* The guard (commands/guard.h) is active in every command that involves lots. Testing it first
-     * lets most other commands skip the tests for lots. */
+    /* Testing guard.is_active (commands/guard.h) first is an optimization. The flag is set in every
+     * command that involves lots, so most other commands skip the remaining tests. */
     if (ledger->guard.is_active && posting_kind(posting) == POSTING_MOVEMENT &&
         (posting_has_lots(posting) || ledger_names_lots(ledger, posting->stock->key))) {
         ledger_post_with_lots(ledger, posting);

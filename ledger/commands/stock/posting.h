@@ -3,7 +3,7 @@
  *
  * A command describes each change as a posting. ledger_post applies it, and writes the stock level,
  * its history row and any alerts together. Orders do not build postings themselves: they change
- * their lines, and the postings follow from that (orders/order_line.h).
+ * their lines, and each such change generates its posting (orders/order_line.h).
  */
 #ifndef LEDGER_COMMANDS_STOCK_POSTING_H
 #define LEDGER_COMMANDS_STOCK_POSTING_H
@@ -17,12 +17,18 @@ struct posting {
     struct bytes document; /* the id of the order, transfer or count, if any */
     /* Source of the actor and reason. NULL if the ledger makes the change by itself. */
     const struct ledger_command *command;
-    /* The time when the change occurred, or 0 for now. A nonzero time makes the row a dated row
-     * (past.h). If this is 0 for a movement, it takes its time from the command. */
+    /*
+     * The time when the change occurred, or 0 for now. A nonzero time is stored in the history row,
+     * which past.h then calls a "dated row". For a POSTING_MOVEMENT, 0 selects the command's time
+     * instead of now.
+     */
     int64_t occurred_ms;
-    /* The next two are set from ledger version 5 on. */
-    int64_t confirmed_ms; /* as in struct history_record */
-    /* The record to update if units of an order or a transfer leave the stock level. */
+    /* confirmed_ms and `departure` are set from ledger version 5 on. */
+    int64_t confirmed_ms; /* when the order was confirmed (see struct history_record) */
+    /*
+     * An order line or transfer line records when its units left the stock level. This points to
+     * that record, which is updated if the posting takes units out.
+     */
     struct departure *departure;
     struct bytes *line_lots; /* the lots of the order or transfer line, to be updated; or NULL */
     struct bytes lots;       /* the change of each lot, once chosen (lots/lot_movements.h) */
@@ -34,7 +40,7 @@ struct posting {
 enum posting_kind {
     POSTING_HOLD,       /* changes claims on units, but not the physical stock */
     POSTING_MOVEMENT,   /* units arrive, leave or change their condition */
-    POSTING_CORRECTION, /* brings the books in line with an observation */
+    POSTING_CORRECTION, /* makes the ledger agree with an observed quantity, such as a count */
 };
 
 static inline enum posting_kind posting_kind(const struct posting *posting)
@@ -62,10 +68,13 @@ static inline bool quantities_are_valid(struct stock_quantities quantities)
 #undef X
 }
 
-/* Applies a posting that the command has checked, and creates the stock level if necessary. A late
- * or forced movement may get corrections (movement.h). */
+/*
+ * Applies a posting that the command has checked, and creates the stock level if necessary. If a
+ * movement is reported late or is forced, its effect can differ from its amount. Extra correction
+ * rows then make up the difference (movement.h).
+ */
 void ledger_post(struct ledger *ledger, const struct posting *posting);
-/* Writes exactly this posting as one history row. */
+/* Applies the posting as one history row. Unlike ledger_post, it adds no correction rows. */
 void ledger_apply_posting(struct ledger *ledger, const struct posting *posting);
 
 /* ---- history rows that change no quantity ---- */
@@ -75,8 +84,10 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting);
 void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
                         const struct stock_record *before, const struct ledger_command *command,
                         bool more_follows);
-/* Saves a stock level whose quotas have changed, and writes its history row and alerts. `command`
- * is the PutQuota or RemoveQuota, or NULL for the sweep. */
+/*
+ * Saves a stock level whose quotas have changed, and writes its history row and alerts. `command`
+ * is the PutQuota or RemoveQuota, or NULL if the ledger's background sweep made the change.
+ */
 void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
                          const struct ledger_command *command);
 /* Records that units of the command's transfer were lost in transit. No quantity changes, because

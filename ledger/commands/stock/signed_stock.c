@@ -1,19 +1,31 @@
 /*
  * signed_stock.c - the arithmetic of quantities and marks (see signed_stock.h).
  *
- * A mark is a number of unsellable units, such as `damaged`. It is the value that an observation
- * last stated, plus the movements since then. If a movement has not been reported yet, that sum can
- * be impossible: it may be negative, or exceed the units that an observation found. The ledger then
- * adjusts the mark to a possible value. This adjustment is called an assumption, and is stored in
- * `assumed`, so the mark minus `assumed` is always the exact sum.
+ * An observation is a report of the units on hand, such as a count. A movement is a change, such as
+ * a sale. A mark is a number of unsellable units, such as `damaged`.
+ *
+ * A mark equals the value that an observation last stated, plus the movements since then. If a
+ * movement has not been reported yet, that sum can be impossible: it may be negative, or exceed the
+ * units that an observation found. The ledger then adjusts the mark to a possible value. This
+ * adjustment is called an assumption, and is stored in `assumed`. The mark minus `assumed` is
+ * always the exact sum.
  *
  * When the missing movement is reported, it replaces the assumption and does not change the mark
  * again. Correct reports therefore give the same marks in whatever order they arrive.
+ *
+ * For example, 5 units are damaged, and a count finds only 3 units in total. The mark becomes 3,
+ * and `assumed` becomes -2. Later, a client reports that 2 damaged units were discarded before the
+ * count. The mark stays 3, and `assumed` returns to 0.
+ *
+ * basis_ms is the time of the observation on which on_hand is based. The net_of flags name the
+ * kinds of units that this observation excluded, and that the ledger added back.
  */
 #include "commands/stock/signed_stock.h"
 
 #include <assert.h>
 
+/* Returns whether the observation excluded an order that was confirmed at confirmed_ms, so that the
+ * ledger added the order's units back. */
 static bool added_order(const struct stock_observed *observed, int64_t basis_ms,
                         int64_t confirmed_ms)
 {
@@ -83,10 +95,12 @@ static void assume(struct signed_stock *stock, int mark, int64_t change)
     stock->observed.marks[mark].assumed += change;
 }
 
-/* Withdraws the assumptions that a late movement makes unnecessary. `changes` has the movement's
- * change of each mark, which the caller has already applied. An observation that finds too few
- * units does not show which mark they belonged to. The units that are still missing are therefore
- * distributed over the marks again. */
+/* Withdraws the assumptions that a late movement makes unnecessary. changes[i] is the amount by
+ * which the movement changed mark i. The caller has already applied these changes.
+ *
+ * An observation that finds too few units does not show which mark lost them, so the ledger had to
+ * guess. The units that are still missing after this movement are therefore distributed over the
+ * marks again. */
 static void explain_assumptions(struct signed_stock *stock, const int64_t *changes)
 {
     int64_t missing = signed_stock_missing_marks(stock);
@@ -109,8 +123,8 @@ static void explain_assumptions(struct signed_stock *stock, const int64_t *chang
 }
 
 /* Raises negative marks to 0, and returns the total increase. A negative mark would cancel out the
- * next damaged units, which would then count as sellable. signed_stock_cap sets the time of the
- * assumption. */
+ * next damaged units, which would then count as sellable. assumed_ms is set to INT64_MAX as a
+ * placeholder, which signed_stock_cap replaces with the current time. */
 static int64_t raise_negative_marks(struct signed_stock *stock)
 {
     int64_t units = 0;
@@ -132,7 +146,9 @@ int64_t signed_stock_assume_marks(struct signed_stock *stock, int64_t net_of)
     return added;
 }
 
-/* Applies the movement's marks, and returns their total change. */
+/* Applies the movement to the marks, and returns their total change. `is_included` means that an
+ * observation already reflects the movement. In that case, a mark is skipped if an observation
+ * stated its value at or after the time of the movement. */
 static int64_t move_marks(struct signed_stock *stock, const struct movement *movement,
                           bool is_included)
 {
@@ -186,6 +202,9 @@ struct movement_effect signed_stock_move(struct signed_stock *stock,
     }
     stock->quantity += effect.quantity;
 
+    /* A feed row (an imported observation) that made no correction may have agreed with the ledger
+     * only because this movement was missing. The row wins such a conflict, unless the movement was
+     * approved. */
     bool precedes_unchanged_feed = movement->is_late && movement->time_ms > stock->observed_ms &&
                                    movement->time_ms <= observed->basis_ms;
     if (precedes_unchanged_feed && if_included != movement->change.on_hand) {
@@ -212,6 +231,8 @@ void signed_stock_restore_marks(struct signed_stock *stock, int64_t units,
 
 /* ---- caps ---- */
 
+/* Sets the marks in `visible`, limited so that their sum does not exceed on_hand. Stores each
+ * mark's excess in `hidden`. */
 static void cap_marks(struct signed_stock *stock, int64_t now_ms, struct stock_quantities *visible)
 {
     struct stock_observed *observed = &stock->observed;

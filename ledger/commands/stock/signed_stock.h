@@ -1,6 +1,14 @@
 /*
  * signed_stock.h - the arithmetic of a stock level from ledger version 5 on.
  *
+ * Terms:
+ * - An observation is a report of the units on hand, such as a stock count.
+ * - A feed row is an observation imported from another system. It "makes a correction" if it
+ *   differs from the ledger's quantity.
+ * - A movement adds or removes units, as a sale does.
+ * - A mark is the number of units in one unsellable condition, such as `damaged`.
+ * - The shortfall is the amount by which the quantity is below zero.
+ *
  * The quantity of a stock level is its newest observation plus the movements that occurred after
  * it, and may be negative. Each mark, such as `damaged`, is the sum of its own movements. Readers
  * see these numbers capped: on_hand is the positive part of the quantity, and the marks never
@@ -8,9 +16,6 @@
  *
  * The functions here are pure. A command converts a stock record to a struct signed_stock, applies
  * a movement or an observation to it, and caps the result again.
- *
- * An observation is a report of the units on hand, such as a count or a row of a stock feed. A mark
- * is a number of unsellable units. The shortfall is the amount by which the quantity is below zero.
  */
 #ifndef LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
 #define LEDGER_COMMANDS_STOCK_SIGNED_STOCK_H
@@ -22,16 +27,19 @@ struct signed_stock {
     int64_t quantity;
     int64_t marks[STOCK_MARK_COUNT];
     struct stock_observed observed;
-    /* The result of stock_observed_ms, which is valid even if observed.time_ms is 0. */
+    /* The time of the newest observation, as stock_observed_ms returns it. Unlike observed.time_ms,
+     * which may be 0, it is always filled in. */
     int64_t observed_ms;
 };
 
 struct movement {
     struct stock_quantities change;
-    int64_t time_ms;      /* when it occurred */
-    bool is_late;         /* it is booked after time_ms */
-    bool is_approved;     /* an approval overrules feed rows that made no correction */
-    int64_t confirmed_ms; /* as in struct history_record */
+    int64_t time_ms; /* when it occurred */
+    bool is_late;    /* it is being recorded later than time_ms */
+    /* True if the movement was approved. It then changes the quantity even if it occurred before a
+     * feed row that made no correction. */
+    bool is_approved;
+    int64_t confirmed_ms; /* when the movement's order was confirmed (see history_record) */
 };
 
 /* What a movement did to a stock level. */
@@ -39,9 +47,9 @@ struct movement_effect {
     bool is_included; /* an observation already reflected the movement */
     int64_t quantity; /* the change of the signed quantity */
     int64_t marked;   /* the change of all marks together */
-    /* True if the movement occurred before a feed row that had seemed to agree with the ledger.
-     * With the movement, the two differ, so the row now counts as an observation that made a
-     * correction. */
+    /* True if the movement shows that a later feed row did make a correction. For example, the
+     * ledger and a feed row both had 10 units at noon. Then a sale of 2 units at 11:00 is reported.
+     * The ledger should have had 8 at noon, so the row now counts as a correction from 8 to 10. */
     bool promotes_feed;
 };
 
@@ -53,12 +61,13 @@ static inline bool stock_has_hidden_units(const struct stock_record *stock)
 #undef X
 }
 
-/* Returns whether the ledger added an order's units back to the observation that on_hand is based
- * on. It does so if the reported figure excluded that order. confirmed_ms is when the order was
- * confirmed. */
+/* Returns whether on_hand is based on an observation that excluded the units of a confirmed order.
+ * In that case, the ledger has added those units to the reported quantity. confirmed_ms is when the
+ * order was confirmed. */
 bool stock_observation_added_order(const struct stock_record *stock, int64_t confirmed_ms);
 
-/* Returns the signed form of the visible quantities and the parts that `observed` hides. */
+/* Builds a signed_stock from the capped quantities in `visible` and the hidden parts in
+ * `observed`. */
 struct signed_stock signed_stock_from(struct stock_quantities visible,
                                       const struct stock_observed *observed, int64_t observed_ms);
 struct signed_stock signed_stock_of(const struct stock_record *stock);
@@ -67,9 +76,9 @@ struct signed_stock signed_stock_of(const struct stock_record *stock);
 struct movement_effect signed_stock_move(struct signed_stock *stock,
                                          const struct movement *movement);
 
-/* Raises negative marks to 0. `net_of` has the NET_OF flags of the observation. If the observation
- * excluded marked units, the quantity is raised by the same amount as the marks. Returns the
- * increase of the quantity. */
+/* Raises negative marks to 0. `net_of` has the observation's NET_OF flags, which name the kinds of
+ * units that it excluded. If it excluded unsellable units, the quantity is raised by the same
+ * amount as the marks. Returns the increase of the quantity. */
 int64_t signed_stock_assume_marks(struct signed_stock *stock, int64_t net_of);
 /* Caps the stock level for readers. Sets on_hand and the marks in `visible`, and stores the hidden
  * parts in stock->observed. The shortfall is at least minimum_shortfall. */
@@ -79,8 +88,8 @@ void signed_stock_cap(struct signed_stock *stock, int64_t minimum_shortfall, int
 /* Returns the units that were removed from the marks because observations found too few units. */
 int64_t signed_stock_missing_marks(const struct signed_stock *stock);
 
-/* Marks up to `units` units again, out of those that signed_stock_missing_marks counts. Adds the
- * resulting changes to `effect`. */
+/* Adds up to `units` of the removed units (see signed_stock_missing_marks) back to the marks. Adds
+ * the resulting changes to `effect`. */
 void signed_stock_restore_marks(struct signed_stock *stock, int64_t units,
                                 struct movement_effect *effect);
 

@@ -1,5 +1,7 @@
 /*
- * stock.c - see stock.h.
+ * stock.c - loads and saves stock levels, and checks whether a stock level has enough units for a
+ * line of a command. See stock.h. A stock level is one SKU in one warehouse, and its "slot" is its
+ * decoded copy in memory.
  */
 #include "commands/stock/stock.h"
 
@@ -32,6 +34,9 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
     }
 }
 
+/* Returns the cached slot, and reads it from the store on first use. If `refreshes_lots` is set and
+ * a command is running (ledger->result is set), that first read also brings the level's lots up to
+ * date. The guard records those writes, so that they can be rolled back (guard.h). */
 static inline struct stock_slot *load_stock(struct ledger *ledger, struct stock_key level,
                                             bool refreshes)
 {
@@ -84,6 +89,8 @@ void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slo
     ledger_put(ledger, slot->record_key, slot->found ? &slot->hash : NULL, buffer_bytes(value),
                &slot->hash);
     slot->found = true;
+    /* Maintain the index of stock levels that have free units with which to fill ("cover") their
+     * backorders. */
     if (slot->to_cover != stock_is_to_cover(&slot->record)) {
         ledger_update_to_cover_row(ledger, slot);
     }
@@ -94,6 +101,7 @@ void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, b
     assert(slot->found);
     if (ledger_has(ledger, FEATURE_EXTENDED_STOCK)) {
         slot->record.counted_ms = ledger_now_ms(ledger);
+        /* If the stocktake is about to change on_hand, store the version after that change. */
         slot->record.counted_version = slot->record.version + changes;
     }
 }
@@ -126,6 +134,8 @@ void ledger_check_line_replacing(struct summed_line *line, struct own_units own)
     struct stock_record after_release = line->stock->record;
     after_release.reserved -= own.held;
     after_release.backordered -= own.backordered;
+    /* Sales channel quotas withhold units from orders. `unprotected` is the part that this order
+     * may take. */
     after_release.quota_remaining -= own.unprotected;
     ledger_check_line_available(line, stock_available_if_enabled(&after_release));
     if (after_release.retired) {

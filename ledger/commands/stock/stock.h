@@ -1,6 +1,6 @@
 /*
- * stock.h - loading and saving a stock level, and checking a line against it. Its quantities change
- * only through postings (posting.h).
+ * stock.h - loading and saving a stock level, and checking whether it has enough units for a line
+ * of a command. A stock level's quantities change only through postings (posting.h).
  */
 #ifndef LEDGER_COMMANDS_STOCK_STOCK_H
 #define LEDGER_COMMANDS_STOCK_STOCK_H
@@ -13,9 +13,11 @@ static inline struct stock_key command_stock_key(const struct ledger_command *co
     return (struct stock_key){command->sku, ledger_warehouse(command->warehouse)};
 }
 
-/* Returns the slot in the record cache. A stock level that does not exist has a slot too.
- * During a command, the first load also brings the level's lots up to date, which may write
- * (lots/lot_sweep.h). */
+/*
+ * Returns the stock level's slot, which is its decoded copy in the record cache. A stock level that
+ * does not exist has a slot too. During a command, the first load also brings the level's lots up
+ * to date, which may write to the store (lots/lot_sweep.h).
+ */
 struct stock_slot *ledger_load_stock(struct ledger *ledger, struct stock_key level);
 /* Like ledger_load_stock, but never writes. */
 struct stock_slot *ledger_load_stock_as_stored(struct ledger *ledger, struct stock_key level);
@@ -26,9 +28,13 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot);
 /* Saves internal bookkeeping. Unlike ledger_save_stock, leaves updated_ms and last_index
  * unchanged. */
 void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slot);
-/* Records that the stock level was counted now. The caller saves the stock level. Set `changes` if
- * the count is about to change on_hand, so that earlier counts become stale. */
+/*
+ * Records that the stock level was physically counted now. The caller saves the stock level. Pass
+ * true for `changes` if this stocktake is about to change on_hand. Earlier stocktakes of the level
+ * then become stale.
+ */
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes);
+/* Copies the stock level into the command's result. */
 void ledger_result_stock(struct ledger_result *result, const struct ledger_command *command,
                          const struct stock_slot *slot);
 
@@ -42,8 +48,12 @@ void ledger_check_line_available(struct summed_line *line, int64_t available);
 struct own_units {
     int64_t held;
     int64_t backordered; /* promised, but not in stock */
-    /* The part of stock_record.quota_remaining that is not withheld from this order. It is negative
-     * if more than quota_remaining is withheld (allocation/quotas.c). */
+    /*
+     * Adjusts for sales channel quotas. The check withholds stock_record.quota_remaining -
+     * unprotected units from this order. For example, if quotas set 10 units aside and this order
+     * may take 4 of them, `unprotected` is 4. A negative value withholds additional units
+     * (allocation/quotas.c).
+     */
     int64_t unprotected;
 };
 /* Checks the line against the units that would be available if `own` were released. A retired SKU

@@ -2,11 +2,14 @@
  * stock_commands.c - SetStock, which reports the units on hand (an observation), and AdjustStock,
  * which adds or removes units (a movement). See observation.h.
  *
- * A stock level that does not exist has version 0. A change above the setting largest_adjustment is
- * refused with LIMIT_EXCEEDED, even if stock is also insufficient. If approvals are enabled, the
- * change instead becomes a pending adjustment (adjustments.c), provided that no other check refuses
- * it. The result includes the stock level even after a refusal, so that the client can see the
- * cause of the conflict.
+ * A feed row is a SetStock that has both an import_id and an as_of time. For expected_version, a
+ * stock level that does not exist has version 0.
+ *
+ * The setting largest_adjustment limits the size of a change. A larger change is refused with
+ * LIMIT_EXCEEDED, even if stock is also insufficient. If approvals are enabled, the change instead
+ * becomes a pending adjustment (adjustments.c), provided that no other check refuses it. The result
+ * includes the stock level even after a refusal, so that the client can see the cause of the
+ * conflict.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -84,7 +87,7 @@ static void finish(struct stock_command *context, int64_t pending_change)
 /* ---- SetStock ---- */
 
 /* Returns whether the SetStock must be refused because it would leave fewer sellable units than
- * orders hold. A SetStock with `force` or as_of is recorded anyway, like a count. */
+ * orders hold. A SetStock with `force` or as_of is recorded anyway, as a stocktake would be. */
 static bool is_below_reserved(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;
@@ -96,12 +99,17 @@ static bool is_below_reserved(const struct stock_command *set)
            !set->command->force && set->command->as_of_ms == 0;
 }
 
+/*
+ * Returns true if this feed row is a retry: its import has already recorded the same time and
+ * quantity for the stock level.
+ */
 static bool is_known_feed_row(const struct stock_command *set)
 {
     const struct time_record *times = &set->ledger->times;
     int64_t recorded_ms = set->imported.record.as_of_ms;
     int64_t sent_ms = ledger_as_sent(set->ledger, set->command)->as_of_ms;
-    /* A rewind between a row and its retry has moved the recorded time. */
+    /* If ledger time was set back (a rewind) after the first attempt, the recorded time was
+     * adjusted too. Apply the same adjustment to the retry's time before comparing. */
     bool is_rewound =
         times->rewind_count != 0 &&
         recorded_ms == time_after_rewind(&times->rewinds[times->rewind_count - 1], sent_ms);
@@ -129,7 +137,7 @@ static struct observation observation_of(const struct ledger *ledger,
     return observation;
 }
 
-/* Measures and plans the observation. */
+/* Compares the reported quantity with the expected one, and plans the changes to book. */
 static enum ledger_verdict evaluate(struct stock_command *set,
                                     const struct approved_observation *approved)
 {
@@ -160,9 +168,10 @@ static enum ledger_verdict evaluate(struct stock_command *set,
     if (observation_overflows(observation, &level->record)) {
         return LEDGER_OVERFLOW;
     }
-    /* With approvals on, the limit includes the part of the change that is below zero, because
-     * raising a negative quantity to 0 creates units too. With approvals off, the limit only guards
-     * against typing errors, so it applies to the change of on_hand. */
+    /* Choose the change that largest_adjustment limits. With approvals on, any part below zero
+     * counts, because raising a negative quantity creates units too: from -3 to 5 is a change of 8.
+     * With approvals off, the limit only guards against typing errors. It then applies to on_hand,
+     * which is never negative, so the same change counts as 5. */
     set->size =
         ledger_limits_effects(ledger) ? observation_size(observation) : observation->change.on_hand;
     set->result->message = ledger_check_later_returns(ledger, level, observation);
@@ -242,8 +251,8 @@ static void apply_set(struct stock_command *set)
 }
 
 /* Returns whether the newer observation that made this SetStock stale may belong to an import. If
- * the newer observation has been applied, the stock record names its import. If it still awaits
- * approval, it is assumed to belong to one. */
+ * the newer observation has been applied, the stock record names its import. An observation that
+ * still awaits approval is assumed to belong to an import. */
 static bool may_be_stale_because_of_import(const struct stock_command *set)
 {
     const struct stock_record *stock = &set->posting.stock->record;
@@ -265,7 +274,9 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
     }
     result->existed = command->import_id.len != 0 && level->found;
     if (has_signed_stock && !is_undone && set.observation.time_ms < ledger_now_ms(ledger)) {
-        /* The + 1 selects only complete feeds that are strictly newer than this observation. */
+        /* A complete feed lists all stock, so it implies 0 units for a stock level that it omits.
+         * If such a feed is newer than this SetStock, record that 0 first. The + 1 excludes a feed
+         * with the same time. */
         ledger_observe_cutoff(ledger, level, set.observation.time_ms + 1);
     }
     result->verdict = is_undone ? LEDGER_IMPORT_UNDONE : check_set(&set, approved);
@@ -274,9 +285,10 @@ void ledger_set_stock(struct ledger *ledger, const struct ledger_command *comman
     } else if (result->verdict == LEDGER_COUNT_STALE && may_be_stale_because_of_import(&set)) {
         ledger_note_stale_report(ledger, level, set.observation.time_ms);
     } else if (set.observation.is_inconclusive && set.observation.import != 0) {
-        /* An inconclusive observation (observation.h) is not recorded, so a retry would be
-         * evaluated again. Create the import's record anyway, so that the import can be undone.
-         * After an undo, the retry is refused. */
+        /* Create the import's record, although this SetStock changed nothing. An inconclusive
+         * observation (see evaluate) is not stored, so a retry would be evaluated again and might
+         * take effect. With the record, the import can be undone, and a retry after the undo is
+         * refused. */
         ledger_begin_import(ledger, set.observation.import);
     }
     finish(&set, has_signed_stock ? set.size : set.observation.difference);

@@ -1,16 +1,20 @@
 /*
  * undo_import.c - UndoImport: withdraws an import's observations, pending adjustments and policies.
  *
- * Each stock level becomes what it would be without the import, including all movements since
- * (withdrawal.h). The result lists the stock levels for which that is impossible, for example
- * because they were observed again, and those that are left overcommitted.
+ * Terms:
+ * - An observation is a report of the units on hand at a given time, such as a SetStock.
+ * - A correction is the change that an observation, or its undo, makes to the recorded quantity.
+ * - A feed row is an observation from a stock feed. It is refused as stale if the stock level has a
+ *   newer observation.
+ * - A level record (struct imported_level) stores what the import did to one stock level.
  *
- * One command handles a bounded number of stock levels, and the import's record stores the cursor
- * for the next command. If the undo exceeds a limit (limits.h), one approval covers all of its
- * commands. A dry run makes the same changes and rolls them back, so its caller passes the cursor.
+ * Each stock level becomes what it would be without the import. Later movements stay in effect
+ * (withdrawal.h). The result lists the stock levels that cannot be restored, for example because
+ * they have a newer observation. It also lists the stock levels that are left overcommitted.
  *
- * An observation is a report of the units on hand, and a feed row is an observation from a stock
- * feed. A "level record" (struct imported_level) stores what the import did to one stock level.
+ * One command handles one page of stock levels, and stores the cursor for the next page in the
+ * import's record. A dry run rolls back all its changes, including that cursor, so the client must
+ * pass the cursor instead. If the undo exceeds a limit (limits.h), one approval covers all pages.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -31,11 +35,14 @@ struct undo {
     const struct ledger_command *command;
     struct ledger_result *result;
     struct import_slot import;
-    uint32_t withdrawn; /* pending adjustments */
+    uint32_t withdrawn; /* number of withdrawn pending adjustments */
 };
 
 /* ---- one stock level ---- */
 
+/* Restores each policy that still has the value that this import set. The restored value may come
+ * from an earlier import that has been undone too. In that case, the inner loop goes further
+ * back. */
 static void restore_policies(struct undo *undo, struct stock_slot *level,
                              const struct imported_level *imported)
 {
@@ -53,7 +60,8 @@ static void restore_policies(struct undo *undo, struct stock_slot *level,
     }
 }
 
-/* Writes one history row if the policies changed, and another if the SKU was retired again. */
+/* Writes one history row if the policies changed, and another if the SKU was retired again.
+ * `more_follows` means that the caller will write a further row for this stock level. */
 static void save_edits(struct undo *undo, struct stock_slot *level,
                        const struct stock_record *before, bool more_follows)
 {
@@ -71,6 +79,8 @@ static void save_edits(struct undo *undo, struct stock_slot *level,
     }
 }
 
+/* Checks the withdrawal against the setting largest_adjustment, unless the undo has been
+ * approved. */
 static void count_against_limit(const struct undo *undo, const struct stock_slot *level,
                                 const struct withdrawal *withdrawal)
 {
@@ -92,8 +102,9 @@ static void restore_observation(struct undo *undo, struct stock_slot *level,
     }
     stock->observed = withdrawal->observed;
     stock->retired = stock->retired || withdrawal->retires;
-    /* The withdrawn quantity was wrong, so it must no longer raise the allowance for unmatched
-     * units (limits.h). */
+    /* The import's observation set the allowance that limits backdated movements (limits.h). That
+     * observation was wrong. Clear the difference that it found, and cap the quantity that it
+     * reported at the restored on_hand. */
     if (withdrawal->signed_change != 0) {
         limits_use_explanation(stock, llabs(stock->allowance.unexplained));
         stock->allowance.observed =
@@ -101,8 +112,9 @@ static void restore_observation(struct undo *undo, struct stock_slot *level,
     }
 }
 
-/* If an older observation has corrected the stock level since the import's feed row, the quantity
- * stays as it is. But the row must no longer make other feed rows stale. */
+/* Keeps the import's feed row from making other feed rows stale, although its quantity cannot be
+ * undone. This is needed if another observation corrected the stock level, and was booked after the
+ * row but dated before it. newest_ms then still holds the row's time. */
 static void withdraw_feed_time(struct stock_observed *observed,
                                const struct imported_level *imported)
 {
@@ -112,6 +124,7 @@ static void withdraw_feed_time(struct stock_observed *observed,
     }
 }
 
+/* Reports a change of on_hand in the result. An undo uses placed_lines for this list. */
 static void list_correction(struct undo *undo, struct stock_key level, int64_t change)
 {
     struct ledger_command_lines *lines = &undo->ledger->placed;
@@ -124,9 +137,13 @@ static void list_correction(struct undo *undo, struct stock_key level, int64_t c
 }
 
 /* Returns whether a feed row that made no correction may still affect the stock level. Such a row
- * cancels out earlier movements that are reported after it, and causes older feed rows to be
- * refused as stale. These effects end once on_hand is based on a newer observation. However, any
- * damaged, inspection or lot quantities that the row reported can remain in force after that. */
+ * has two effects:
+ * - A movement that is backdated to before the row does not change on_hand.
+ * - Older feed rows are refused as stale.
+ *
+ * Both effects end once on_hand is based on a newer observation (stock_basis_ms). The row may also
+ * have reported lots, or units that are damaged or in inspection (`marks`). Those quantities can
+ * remain in force for longer. */
 static bool may_still_matter(const struct stock_record *stock,
                              const struct imported_level *imported)
 {
@@ -175,7 +192,8 @@ static void report_level(struct undo *undo, struct stock_key key, const struct s
     }
 }
 
-/* A stock level cannot have both quotas and a backorder limit (allocation/quota_commands.c). */
+/* Returns whether the undo would restore a backorder limit on a stock level that now has quotas. A
+ * stock level cannot have both (allocation/quota_commands.c). */
 static bool restores_backorders_under_quotas(struct undo *undo, const struct stock_slot *level,
                                              const struct imported_level *imported)
 {
@@ -228,8 +246,9 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         } else if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
             withdraw_feed_time(&level->record.observed, &imported);
         }
-        /* The import's SetStock was only pending, but it may have replaced another pending one. */
     } else if ((imported.flags & IMPORTED_CHANGE) != 0) {
+        /* The import's SetStock was only pending, so there is no quantity to restore. But it may
+         * have replaced another pending SetStock, which the undo cannot bring back. */
         withdrawal.is_incomplete = before.observed.stale_ms >= stock_observed_ms(&before);
     }
     bool corrects = withdrawal_corrects(&withdrawal);
@@ -251,8 +270,9 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         ledger_save_stock_bookkeeping(ledger, level);
     }
     if (!corrects && level->record.has_lots != 0) {
-        /* The undo may have removed damaged or inspection units beyond on_hand. That needs no
-         * posting, so the lots have not been updated yet. */
+        /* Update the lots, which ledger_post would otherwise have done. They can change even
+         * without a correction: the undo may have removed damaged or inspection units in excess of
+         * on_hand. */
         ledger_refresh_lots(ledger, level, undo->command);
     }
     report_level(undo, level_key, &level->record, &imported, &withdrawal);
@@ -260,8 +280,9 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
 
 /* ---- one command ---- */
 
-/* Tests the import's largest correction against largest_adjustment now, even if a later command
- * will undo it. The undo can then wait for approval before it has changed anything. */
+/* Lets an undo that needs approval wait before it has changed anything. To do so, checks the
+ * import's largest correction against the setting largest_adjustment now, even if that correction
+ * is on a later page. */
 static void check_largest_change(const struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
@@ -300,7 +321,8 @@ static struct bytes undo_page(struct undo *undo)
     return reader_left(&in) == 0 ? bytes_of(NULL, 0) : read_bytes16(&in);
 }
 
-/* Returns the result of undo_page. */
+/* Undoes one page, and saves the progress in the import's record. Returns the key from
+ * undo_page. */
 static struct bytes apply(struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
@@ -350,6 +372,8 @@ static void dry_run(struct undo *undo)
     }
 }
 
+/* Sets the result's message if pending adjustments are withdrawn, or if a dry run finds that the
+ * undo needs approval. */
 static void explain(const struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;

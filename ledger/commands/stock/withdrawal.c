@@ -1,15 +1,22 @@
 /*
- * withdrawal.c - see withdrawal.h.
+ * withdrawal.c - computes how to withdraw (undo) an import's report of one stock level's quantity.
  *
- * The import's level record (imports.h) stores the stock level's `observed` state before the
- * import, and the position in the history at that time. Since then, ordinary movements have had the
- * same effect with and without the import. All other history rows have occurred_ms set, and are
- * called dated (past.h). The corrections among them are taken back, and the late movements are
- * applied again, against the earlier observation.
+ * Terms:
+ * - An observation is a report of the units on hand, such as a stocktake or a row of a stock feed.
+ *   The "basis" is the observation on which on_hand is currently based.
+ * - A correction is the change that makes on_hand agree with an observation.
+ * - A movement is units arriving or leaving. It is "late" if it occurred before it was booked.
+ * - An observation "offsets" a movement that occurred before it but is booked after it. The
+ *   reported quantity already includes the movement, so a correction cancels the movement out.
+ * - The "dated" history rows are those that have occurred_ms set (past.h). They include corrections
+ *   and late movements.
+ * - A level record (struct imported_level) stores what an import did to one stock level. Its member
+ *   `before` describes the observations before the import. Its member `from` is the position that
+ *   the history had reached then.
  *
- * An observation is a report of the units on hand, such as a count or a row of a stock feed. It
- * "offsets" a movement that occurred before it but is booked after it: the reported quantity
- * already includes the movement, so a correction cancels the movement out.
+ * Only dated rows need to be recomputed, because other rows have the same effect with and without
+ * the import. The undo subtracts all dated rows since `from`, and restores the previous
+ * observation. It then applies the movements among those rows again.
  */
 #include "commands/stock/withdrawal.h"
 
@@ -42,6 +49,8 @@ bool ledger_load_undone(struct ledger *ledger, int64_t tag, const struct stock_s
     return (imported->flags & flag) != 0;
 }
 
+/* Reconstructs the level record of the previous import, which was removed when `imported` was
+ * written. */
 static struct imported_level removed_record_of(const struct imported_level *imported)
 {
     assert((imported->flags & IMPORTED_REPLACED_RECORD) != 0);
@@ -50,7 +59,8 @@ static struct imported_level removed_record_of(const struct imported_level *impo
                                    .before = imported->replaced.before};
 }
 
-/* Loads the level record that precedes `imported`, if its import was undone. */
+/* Loads the level record of the import that preceded `imported`. Returns true only if that
+ * preceding import has been undone. */
 static bool load_earlier(struct ledger *ledger, const struct stock_slot *level,
                          const struct imported_level *imported, struct imported_level *earlier)
 {
@@ -62,9 +72,11 @@ static bool load_earlier(struct ledger *ledger, const struct stock_slot *level,
            !row_is_before(imported->from, earlier->from);
 }
 
-/* Moves withdrawal->oldest back to the oldest observation that must be withdrawn. It may skip feed
- * rows whose level records were removed because the rows made no correction. Returns the time of
- * the newest such row, or 0. */
+/* Moves withdrawal->oldest back to the oldest observation that must be withdrawn. Preceding imports
+ * that are already undone must be withdrawn along with this one.
+ *
+ * A feed row that made no correction may no longer have a level record. The search skips such rows.
+ * Returns the time of the newest skipped row, or 0. */
 static int64_t find_oldest(struct ledger *ledger, const struct stock_slot *level,
                            struct withdrawal *withdrawal)
 {
@@ -112,9 +124,11 @@ struct dated_rows {
     uint32_t capacity;
     int64_t restored_basis_ms;
     int64_t withdrawn_basis_ms;
+    /* The log index at which the undo was submitted for approval, or 0 if it has no approval. */
     uint64_t approved_undo_index;
-    /* Sums of the late movements that occurred after the restored observation (restored_basis_ms),
-     * and no later than the withdrawn one (withdrawn_basis_ms). The undo makes them take effect. */
+    /* The next two members are sums of late movements that occurred after restored_basis_ms, but no
+     * later than withdrawn_basis_ms. The import offset these movements, so the undo makes them take
+     * effect. `returned` is the number of units that orders returned. */
     int64_t returned;
     /* Transfers in minus transfers out, booked since the undo was submitted for approval. */
     int64_t transferred_since_request;
@@ -161,12 +175,13 @@ static bool is_within_bounds(const struct signed_stock *stock)
     return is_within;
 }
 
-/* Returns whether the undo would create or destroy too many units. A departure and an arrival that
- * were both offset have used no allowance (limits.h). If the undo stops offsetting only one of the
- * two, it creates or destroys their units.
+/* Returns whether the undo would create or destroy too many units. For example, suppose that the
+ * import offset both a sale and its return. Neither changed the quantity, so neither counted
+ * against a limit (limits.h). If the undo makes only the return take effect, it creates units. The
+ * two ends of a transfer can create or destroy units in the same way.
  *
- * An approval of the undo covers the transfers that were booked before the undo was requested. It
- * never covers returns, because users without the role `stock` can book those. */
+ * An approval of the undo covers the transfers that were booked before the undo was requested. The
+ * approval never covers returns, because even users without the role `stock` can book a return. */
 static bool exceeds_allowance(const struct ledger *ledger, const struct dated_rows *rows,
                               int64_t quantity)
 {
@@ -206,6 +221,8 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct import_slo
     return exceeds_allowance(ledger, &rows, stock->quantity) ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
 }
 
+/* Fills in `withdrawal`, whose member `oldest` is already set. `skipped_ms` is the result of
+ * find_oldest. */
 static void plan(struct ledger *ledger, const struct import_slot *import, struct stock_slot *level,
                  int64_t skipped_ms, struct withdrawal *withdrawal)
 {
@@ -229,21 +246,26 @@ static void plan(struct ledger *ledger, const struct import_slot *import, struct
     if (record->has_lots != 0) {
         ledger_plan_lot_withdrawal(ledger, level, withdrawal);
     }
-    /* The feed rows that find_oldest skipped cannot be applied again. They agreed with the recorded
-     * quantity, so that matters only if the undo changes the stock level. */
+    /* The rest of this function detects the cases in which the result may be inexact.
+     *
+     * The feed rows that find_oldest skipped cannot be applied again. They agreed with the recorded
+     * quantity, so losing them matters only if the undo changes the stock level. */
     bool changes = withdrawal->signed_change != 0 || withdrawal_corrects(withdrawal);
     bool passes_lost_rows = changes && skipped_ms > larger(observed->time_ms, observed->basis_ms);
-    /* This import may have observed the stock level twice, with another import in between. */
+    /* The restored observation may itself come from this import, or from an undone one. For
+     * example, this import may have set the quantity twice, with another import in between. */
     bool is_still_imported =
         observed->import == record->observed.import || is_undone(ledger, observed->import);
-    /* If a count is booked after a feed row but dated before it, newest_ms keeps the row's time
-     * while `import` is cleared. It is then unknown whether the row's import has been undone.
-     * Ledger version 4 did not record this case in stale_ms, so it is tested here. */
+    /* The restored state may include a feed row whose import is unknown, and so might be undone.
+     * This happens if a stocktake is booked after the row but dated before it: newest_ms keeps the
+     * row's time, but `import` is cleared. From ledger version 5 on, stale_ms records this case.
+     * The test here is for data from version 4. */
     const struct stock_observed *before = &withdrawal->oldest.before;
     bool has_unknown_row = before->import == 0 && before->newest_ms != 0;
-    /* Without the import, the stock level would never have been observed. A late movement would
-     * then have made the ledger record 0 units for a complete feed that omitted the level
-     * (cutoffs.h). The undo does not add that observation. */
+    /* The result may lack a feed row with 0 units. The ledger adds such a row when a late movement
+     * reaches a level that has no observation and that a complete feed omitted (cutoffs.h). If the
+     * import was the level's first observation, it prevented that row. The undo does not add the
+     * row. */
     bool lacks_cutoff_row = larger(before->time_ms, before->newest_ms) == NEVER_OBSERVED_MS &&
                             ledger_find_cutoff(ledger, level, earliest_ms, import->tag) != NULL;
     withdrawal->is_incomplete = withdrawal->is_incomplete ||

@@ -3,11 +3,11 @@
  *
  * A stock level has one record for each time at which units are expected. The record holds the
  * total over all transfers. The units due by a given date can thus be read with one range scan,
- * without reading any transfers. Only shipment.c changes these records. Their sum is the stock
- * level's `incoming`.
+ * without reading any transfers. Only shipment.c changes these records. A stock level's records add
+ * up to its `incoming` quantity.
  *
- * If the time is known, each lot among those units has a further record, so that available to
- * promise can leave out the lots that will not be sellable.
+ * If a transfer has an expected time, there is also a record for each lot that it carries. The
+ * available-to-promise query uses these records to exclude the lots that will not be sellable.
  */
 #include <assert.h>
 
@@ -15,6 +15,8 @@
 #include "ledger/lot.h"
 #include "records/store_access.h"
 
+/* Adds `change` to the units that are expected at expected_ms. An empty `lot` selects the record of
+ * the total. */
 static void change_record(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
                           struct bytes lot, int64_t change)
 {

@@ -7,8 +7,9 @@
  * off as lost.
  *
  * From ledger version 4 on, a closed transfer is kept under a separate key for as long as closed
- * orders are kept (the setting order_retention). Its id can be reused immediately, and the next
- * transfer that closes with that id replaces the record. History rows carry the transfer id.
+ * orders are kept (the setting order_retention). The transfer's id can be reused immediately, and
+ * the next transfer that closes with that id replaces the record. History rows carry the transfer
+ * id.
  */
 #include <assert.h>
 
@@ -45,6 +46,7 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
         for (uint32_t i = 0; i < record->line_count; i++) {
             transfer->lines[i] = record->lines[i];
             if (transfer->lines[i].lots.len != 0) {
+                /* A rule for lots may refuse the command midway, so prepare for a rollback. */
                 ledger_begin_guard(ledger);
             }
         }
@@ -145,6 +147,7 @@ static enum ledger_verdict refuse_unknown(struct shipment *shipment)
     return LEDGER_TRANSFER_STATE;
 }
 
+/* Builds a posting (a change of one stock level) that adds `units` to on_hand. */
 static struct posting movement(const struct shipment *shipment, struct stock_key level,
                                enum history_op op, int64_t units)
 {
@@ -286,8 +289,8 @@ static enum ledger_verdict check_receive(struct shipment *shipment)
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
         const struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
-        /* All lines of a SKU arrive in the same stock level, so they share its headroom, the units
-         * that on_hand can still grow by. */
+        /* All lines of a SKU arrive in the same stock level, so they share one `headroom`. That is
+         * the amount by which on_hand can still grow. */
         if (line_set_begins_sku(lines, i)) {
             const struct stock_key target = {line->sku, to};
             headroom = LIMIT_QUANTITY - ledger_load_stock(shipment->ledger, target)->record.on_hand;
@@ -312,6 +315,7 @@ static void apply_receive(struct shipment *shipment)
     for (uint32_t i = 0; i < shipment->lines->count; i++) {
         const struct summed_line *line = &shipment->lines->items[i];
         struct transfer_line *shipped = find_line(shipment->transfer, &at, line);
+        /* PLANTED is a deliberate bug, enabled only to verify that the tests detect it. */
         int64_t arrived = PLANTED(TRANSFER_STAYS_ON_ITS_WAY) ? 0 : line->quantity;
         assert(shipped != NULL && shipped->quantity >= line->quantity);
         change_incoming(shipment, line->sku, -arrived);

@@ -5,6 +5,9 @@
  * Each line writes two consecutive history rows, and creates the destination's stock level if there
  * is none. A refusal lists every line whose stock level is missing, has too few units available, or
  * would overflow at the destination.
+ *
+ * The "departure" is the half of a transfer that takes the units from the source. The "arrival" is
+ * the half that adds them to the destination.
  */
 #include "commands/transfers/transfer.h"
 
@@ -20,15 +23,19 @@
 static void check_source(struct ledger *ledger, const struct ledger_command *command,
                          struct summed_line *line)
 {
-    /* The conditions after SELLABLE are DAMAGED and INSPECTION. For those two, only the units in
-     * from_condition can be transferred. */
+    /* A transfer of unsellable units needs enough units in that condition. The enum values after
+     * SELLABLE are DAMAGED and INSPECTION. */
     if (command->from_condition > LEDGER_SELLABLE) {
         ledger_check_line_available(line,
                                     condition_units(&line->stock->record, command->from_condition));
         return;
     }
+    /* Use the same availability check as for an order. A transfer holds no units of its own. */
     ledger_check_line_replacing(line, (struct own_units){0});
     line->is_subject_to_quotas = line->stock->record.quota_count != 0;
+    /* A line that lacks available units may still pass in two cases:
+     * - The command names blocked or nearly expired lots that have the units.
+     * - The transfer is backdated, and a later count or SetStock already reflects it. */
     ledger_allow_named_units(ledger, line);
     ledger_allow_observed_departure(ledger, command, line);
 }
@@ -51,8 +58,8 @@ enum ledger_verdict ledger_check_departure(struct ledger *ledger,
     }
     for (uint32_t i = 0; i < lines->count; i++) {
         struct summed_line *line = &lines->items[i];
-        /* All lines of a SKU go to the same stock level, so they share its headroom, the units that
-         * it can still take without exceeding LIMIT_QUANTITY. */
+        /* `headroom` is the number of units that the destination can still take without exceeding
+         * LIMIT_QUANTITY. All lines of a SKU go to the same stock level, so they share it. */
         if (line_set_begins_sku(lines, i)) {
             const struct stock_record *target =
                 &ledger_load_stock(ledger, (struct stock_key){line->sku, to})->record;

@@ -1,11 +1,17 @@
-/* transfer.h - functions that the transfer commands share. */
+/*
+ * transfer.h - functions that the transfer commands share. In a "departure", units leave the source
+ * warehouse. In an "arrival", they reach the destination.
+ */
 #ifndef LEDGER_COMMANDS_TRANSFERS_TRANSFER_H
 #define LEDGER_COMMANDS_TRANSFERS_TRANSFER_H
 
 #include "state.h"
 
-/* Checks that the lines of a Transfer or ShipTransfer are available and would not overflow the
- * quantities at the destination. Loads their source stock levels, unless they come from outside. */
+/*
+ * Checks that the lines of a Transfer or ShipTransfer are available and would not overflow the
+ * quantities at the destination. Loads each line's source stock level. A delivery from an outside
+ * supplier has no source to load.
+ */
 enum ledger_verdict ledger_check_departure(struct ledger *ledger,
                                            const struct ledger_command *command,
                                            struct line_set *lines, struct ledger_result *result);
@@ -20,7 +26,10 @@ struct departure ledger_post_departure(struct ledger *ledger, const struct ledge
  * (arrivals.c). */
 void ledger_change_arrivals(struct ledger *ledger, struct stock_key level, int64_t expected_ms,
                             int64_t change);
-/* Adds the lots that a line has in transit to the expected ones, or removes them if sign is -1. */
+/*
+ * Updates the lots that are expected to arrive. A `sign` of 1 adds the lots that the line has in
+ * transit, and -1 removes them.
+ */
 void ledger_change_lot_arrivals(struct ledger *ledger, const struct transfer_record *transfer,
                                 const struct transfer_line *line, int64_t sign);
 

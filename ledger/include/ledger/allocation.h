@@ -21,12 +21,12 @@ struct quota {
     uint8_t channel_len;
     uint8_t channel[LIMIT_CHANNEL_BYTES];
     int64_t quantity;
-    int64_t used;
+    int64_t used; /* units that the channel's orders have taken */
     int64_t priority;
     int64_t starts_ms; /* 0: from the beginning */
     int64_t ends_ms;   /* 0: never */
-    bool cap;
-    bool borrow;
+    bool cap;          /* the channel may take only its own share (see struct quota_shares) */
+    bool borrow;       /* the channel may also take the shares of quotas with a lower priority */
 };
 
 /* The quotas of one stock level, in the order in which they receive units: by descending priority,
@@ -88,7 +88,10 @@ bool ledger_list_quotas(struct ledger *ledger, struct bytes sku, struct bytes cu
 
 /* ---- purchase limits ---- */
 
-/* Commands and orders store their purchase limits as bytes. purchase_limit_write appends one limit
+/* A purchase limit caps the units that all orders with the same key and end time may hold or buy.
+ * The key identifies the buyer, for example.
+ *
+ * Commands and orders store their purchase limits as bytes. purchase_limit_write appends one limit
  * to those bytes. */
 struct purchase_limit {
     struct bytes key;
@@ -117,7 +120,7 @@ void purchase_counter_encode(struct buffer *out, const struct purchase_counter *
 bool purchase_counter_decode(struct bytes value, struct purchase_counter *counter,
                              struct error *error);
 
-/* ---- pools and positions ---- */
+/* ---- pools ---- */
 
 /* A pool is a named list of warehouses that can supply an order. */
 struct pool_record {

@@ -45,15 +45,16 @@ static inline bool ledger_decides_adjustment(enum ledger_command_kind kind)
 }
 
 enum ledger_reserve_mode {
-    LEDGER_RESERVE_WHOLE = 0,
-    LEDGER_RESERVE_ADD_LINES = 1,
-    LEDGER_RESERVE_SET_LINES = 2,
+    LEDGER_RESERVE_WHOLE = 0,     /* the lines are the complete order */
+    LEDGER_RESERVE_ADD_LINES = 1, /* the lines are added to the order */
+    LEDGER_RESERVE_SET_LINES = 2, /* the lines replace the order's held lines */
 };
 
+/* What to do if there is not enough stock for the whole order. */
 enum ledger_fill {
-    LEDGER_FILL_ALL = 0,
-    LEDGER_FILL_LINES = 1,
-    LEDGER_FILL_UNITS = 2,
+    LEDGER_FILL_ALL = 0,   /* refuse the order */
+    LEDGER_FILL_LINES = 1, /* grant the lines that are completely available */
+    LEDGER_FILL_UNITS = 2, /* grant as many units as possible */
 };
 
 enum ledger_condition {
@@ -99,10 +100,11 @@ struct ledger_command {
      * different command. From ledger version 4 on. */
     bool authenticated;
     /* Set by the node if access control is on and the caller lacks the role `stock` for a stock
-     * level that the command touches. A backdated movement can create or destroy stock: for
-     * example, a sale that a stocktake already reflects subtracts nothing, but its return adds
-     * units. For such a caller, the ledger always limits these "unmatched" units
-     * (commands/stock/limits.h). From ledger version 5 on. */
+     * level that the command touches. From ledger version 5 on.
+     *
+     * For such a caller, the ledger always limits the units that backdated movements create or
+     * destroy (commands/stock/limits.h). For example, a backdated sale subtracts nothing if a
+     * stocktake already reflects it. Returning that sale still adds units. */
     bool lacks_stock_role;
     struct bytes reason;
     struct bytes remark;
@@ -120,8 +122,8 @@ struct ledger_command {
     bool has_ttl;
     int64_t ttl_ms;
     enum ledger_reserve_mode mode;
-    bool final;
-    bool reacquire;
+    bool final;     /* after a partial Deduct, release the rest of the order */
+    bool reacquire; /* take the units of an expired or released hold again, if available */
     /* Reserve, DeductNow: the id of an order that this order replaces */
     struct bytes replaces;
     struct ledger_sources sources; /* candidates for lines that name no warehouse */
@@ -165,14 +167,14 @@ struct ledger_command {
     int64_t expected_at_ms; /* 0 if unknown */
     bool lost;              /* CancelTransfer: write the units off */
     /* MarkStock, ReturnOrder, ReceiveTransfer */
-    bool discard;
+    bool discard; /* write the units off */
     bool has_destination;
     uint32_t destination;
     enum ledger_condition from_condition;
     enum ledger_condition condition;
     /* OpenCount, SubmitCount, PostCount, CancelCount: the lines name no warehouse */
     struct bytes count_id;
-    bool strict;
+    bool strict;           /* require a recount if stock changes after it was counted */
     int64_t counted_at_ms; /* 0 means now */
     bool add;              /* add to the quantities already counted */
     /* Record an event that has already happened, even if orders hold the units or the units are
@@ -185,9 +187,9 @@ struct ledger_command {
     int64_t pending_since_ms; /* when the approved movement occurred */
     int64_t asked_ms;         /* when the approval was requested */
     /* SetStock. SetPolicy and UndoImport also use import_id. */
-    int64_t as_of_ms; /* 0 means now */
-    bool net_of_confirmed;
-    bool net_of_unsellable;
+    int64_t as_of_ms;       /* 0 means now */
+    bool net_of_confirmed;  /* `quantity` excludes the units of confirmed orders */
+    bool net_of_unsellable; /* `quantity` excludes damaged, inspection and blocked units */
     struct bytes import_id;
     /* Commands that move units */
     int64_t occurred_at_ms; /* 0 means now */
@@ -269,7 +271,7 @@ unsigned ledger_command_since(const struct ledger_command *command, ledger_field
 ledger_field_set ledger_command_fields(const struct ledger_command *command,
                                        ledger_field_set among);
 #define LEDGER_SINCE_LATER (UINT16_MAX + 1u) /* greater than any ledger version */
-/* Returns the first ledger version in which a CHOICE field may have this value, or
+/* Returns the first ledger version in which an enum (CHOICE) field may have this value, or
  * LEDGER_SINCE_LATER if the value is unknown. */
 unsigned ledger_choice_since(unsigned field_number, unsigned value);
 
@@ -298,8 +300,8 @@ struct ledger_entry_clocks {
      * leader. The sum of time_ms and rewound_ms never decreases. If rewound_ms exceeds the total in
      * the ledger's state, the entry sets ledger time back. */
     int64_t rewound_ms;
-    /* After a sudden change (step) of the voting nodes' wall clocks, their time minus time_ms.
-     * Otherwise 0. */
+    /* Normally 0. After a sudden change (step) of the voters' wall clocks, it is the voters' time
+     * minus time_ms. */
     int64_t wall_offset_ms;
     /* True if the header's outage_credit_ms is a clock step that an operator confirmed as real
      * elapsed time. */
@@ -336,7 +338,7 @@ void ledger_command_lines_free(struct ledger_command_lines *lines);
 struct ledger_entry_reader {
     struct ledger_entry_header header;
     struct bytes rest;
-    uint32_t read;
+    uint32_t read; /* the number of commands read so far */
 };
 bool ledger_entry_open(struct ledger_entry_reader *reader, struct bytes entry, struct error *error);
 /* Returns false if the entry certainly has no RegisterNode. This is much faster than decoding the

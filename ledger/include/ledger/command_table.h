@@ -24,8 +24,9 @@
  * - all its fields
  * - {version, fields} for each ledger version that added fields
  *
- * While the ledger version is older than a command or one of its fields, a node refuses the command
- * before it enters the log. If it is in the log anyway, every node treats it as malformed.
+ * A command or one of its fields may require a newer ledger version than the cluster has. A node
+ * refuses such a command before it enters the log. If the command is in the log anyway, every node
+ * treats it as malformed.
  *
  * BATCH is an Execute call in atomic mode. Commands numbered 64 and higher come only from the
  * cluster itself.
@@ -221,6 +222,7 @@ enum ledger_identity {
 struct ledger_command_row {
     const char *name; /* such as "set_stock"; NULL for an unused number */
     enum ledger_identity identity;
+    /* The fields that the command must have. */
     ledger_field_set needed;
     ledger_field_set fields; /* from all versions, excluding the common fields */
     struct {

@@ -3,9 +3,9 @@
  * Order processing never reads items.
  *
  * The search uses an index in which each key consists of a term and a SKU. An item has a term for
- * each word of its name and barcode, and one for its whole barcode. The index is part of the state
- * digest, which must be equal on all replicas, so the rules for splitting words (commands/items.c)
- * cannot change within a ledger version.
+ * each word of its name and barcode, and one for its whole barcode. The rules for splitting words
+ * (commands/items.c) must not change within a ledger version. The index is part of the state
+ * digest, so every replica must build the same index.
  */
 #ifndef LEDGER_ITEM_H
 #define LEDGER_ITEM_H
@@ -70,7 +70,8 @@ struct item_filter {
     struct bytes sku_prefix;
 };
 
-/* The maximum number of items that one ledger_search_items call loads, which takes about 10 ms. */
+/* The maximum number of items that one ledger_search_items call loads. Loading that many takes
+ * about 10 ms. */
 #define ITEM_SEARCH_CANDIDATES 2000
 
 /* Returns false to end the search. Must not call the ledger. */

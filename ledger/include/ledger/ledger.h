@@ -6,6 +6,10 @@
  * The ledger implements the rules for stock and orders. A command such as Reserve, Deduct or
  * Release is atomic across its lines, and takes effect exactly once.
  *
+ * Terms: a verdict is the result code of a command. A stock level is one SKU in one warehouse. A
+ * line is a quantity of one stock level in a command or an order. A hold is an order's reservation
+ * of units.
+ *
  * Ownership: the caller owns the store and keeps it until ledger_close. Results and records point
  * into the ledger's memory, and are valid until the next call.
  * Threads: one at a time.
@@ -34,8 +38,8 @@ struct ledger *ledger_open(struct ledger_store store, struct error *error);
 struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_known,
                                    struct error *error);
 void ledger_close(struct ledger *ledger);
-/* Replaces LIMIT_ENTRY_LINES as the work budget of an entry, so that simulations can reach the
- * budget. All nodes must use the same value. */
+/* Sets how many lines one entry may touch (see ledger_apply), in place of LIMIT_ENTRY_LINES.
+ * Simulations lower the limit so that they can reach it. All nodes must use the same value. */
 void ledger_bound_entries(struct ledger *ledger, uint32_t lines);
 
 struct ledger_result {
@@ -51,11 +55,13 @@ struct ledger_result {
     enum order_state order_state; /* ORDER_STATE_NONE if no order is involved */
     /* Release, Cancel: false if the order was never created */
     bool existed;
-    /* The expiry in ledger time, or 0 if there is none. A later outage can postpone it. */
+    /* When the order's hold expires, in ledger time, or 0 if there is none. A later outage can
+     * postpone it. */
     int64_t expires_at_ms;
     const struct ledger_failed_line *failed_lines;
     uint32_t failed_line_count;
-    /* For a successful command with `sources`: the order's lines, with their warehouses. */
+    /* For a successful command that lists candidate warehouses (`sources`): the order's lines, each
+     * with the warehouse that was chosen. */
     const struct ledger_line *placed_lines;
     uint32_t placed_line_count;
     bool has_count; /* true for a command on an existing count (stocktake) */
@@ -63,7 +69,7 @@ struct ledger_result {
     /* For a successful Reserve with `allow_backorder`: the backordered units. */
     const struct ledger_line *backordered_lines;
     uint32_t backordered_line_count;
-    uint64_t adjustment; /* the number of the adjustment, if it needs or needed approval */
+    uint64_t adjustment; /* the id of the stock adjustment, if it needs or needed approval */
     /* True for SetStock, AdjustStock and ApproveAdjustment, but not for a retried
      * ApproveAdjustment. */
     bool has_stock;
@@ -106,7 +112,7 @@ bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,
 
 /*
  * Like ledger_apply, but for a thread that must not block for long. Gives up as soon as the entry
- * touches more than `max_lines` lines. The count includes the lines that commands name, the lines
+ * touches more than `max_lines` lines. That total includes the lines that commands name, the lines
  * of orders that are read, and one for each command.
  *
  * On giving up, the function sets *gave_up and returns false. The store's owner must then drop the
@@ -131,8 +137,9 @@ int64_t ledger_time_ms(const struct ledger *ledger);
  * whether ledger time can be set back again. */
 int64_t ledger_rewound_ms(const struct ledger *ledger);
 bool ledger_can_rewind(const struct ledger *ledger);
-/* Returns how far ledger time is allowed to be ahead of the clients' clocks, or 0 if no such lead
- * has been accepted. Without this tolerance, their requests would be refused as too old. */
+/* Returns the accepted lead of ledger time over the clients' clocks, or 0 if there is none. If
+ * ledger time runs ahead, the timestamps of new requests look old. The ledger allows for the
+ * accepted lead before it refuses a request as too old. */
 int64_t ledger_accepted_lead_ms(const struct ledger *ledger);
 /* Returns how much longer closed orders are kept than request ids: order_retention minus
  * request_retention, or 0 if that is negative. */
@@ -216,8 +223,9 @@ bool ledger_waiting_command(const struct adjustment_record *adjustment,
 /* An authorization check for undoing an import. ledger_test_import calls `accept` for everything
  * that the undo would change, and the test passes if all calls return true. */
 struct ledger_import_test {
-    /* Receives a stock level, or the SKU prefix and the warehouse for which the import was declared
-     * complete (commands/stock/cutoffs.h). */
+    /* Called for each affected stock level. An import can also declare that it lists all stock with
+     * a given SKU prefix in a warehouse (commands/stock/cutoffs.h). For such a declaration, `sku`
+     * is the prefix. */
     bool (*accept)(void *context, struct bytes sku, uint32_t warehouse);
     void *context;
     uint32_t records_left; /* the test fails if it would have to read more records */
@@ -228,7 +236,7 @@ struct ledger_import_test {
 bool ledger_test_import(struct ledger *ledger, struct bytes import_id,
                         struct ledger_import_test *test, struct error *error);
 
-/* The units that a stock level expects at one time, summed over all transfers. */
+/* The units that are due to arrive at a stock level at expected_ms, summed over all transfers. */
 struct ledger_arrival {
     int64_t expected_ms; /* 0 if unknown */
     int64_t quantity;
@@ -240,8 +248,8 @@ struct ledger_stock_place {
     bool disabled; /* the warehouse accepts no new holds */
     struct stock_record stock;
     /* The next four quantities and `arrivals` are set only if the caller passed a
-     * ledger_promise_time. "The promise time" is its by_ms. `arriving`, `overdue` and `undated` are
-     * parts of stock.incoming. */
+     * ledger_promise_time. The "promise time" below is ledger_promise_time.by_ms. `arriving`,
+     * `overdue` and `undated` are parts of stock.incoming. */
     int64_t arriving; /* expected between now and the promise time */
     int64_t overdue;  /* expected before now */
     int64_t undated;  /* without an expected time */
@@ -280,9 +288,9 @@ bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledg
 
 /* Evaluates a Reserve for a new order without changing anything. Uses the command's lines,
  * replaces, sources, split, split_lines and allow_backorder. Sets result->failed_lines. If no line
- * failed and the command names candidate warehouses, also sets result->placed_lines. Lines that
- * ledger_lines_check refuses fail with MALFORMED_COMMAND, and sums that overflow fail with
- * OVERFLOW. */
+ * failed and the command names candidate warehouses, also sets result->placed_lines. Invalid lines
+ * (ledger_lines_check) fail with MALFORMED_COMMAND. If a sum of quantities overflows, the failure
+ * is OVERFLOW. */
 bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
                         struct ledger_result *result, struct error *error);
 
@@ -439,7 +447,8 @@ bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filt
                          struct buffer *next_cursor, struct error *error);
 /* Returns the time up to which a search from since_ms may miss changes, or 0 if it misses none.
  * Changes can be missing because they were purged. Also, for a while after an upgrade from ledger
- * version 1, that version's changes can be found only by stock level. */
+ * version 1, that version's changes can be found only by stock level. Set `by_stock` if the search
+ * is for one stock level. */
 int64_t ledger_incomplete_until_ms(const struct ledger *ledger, bool by_stock, int64_t since_ms);
 
 /* ---- history sums and past stock levels ---- */

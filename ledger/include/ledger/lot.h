@@ -13,7 +13,8 @@
 
 /* ---- dates ---- */
 
-/* A printed date is stored as the number YYYYMMDD. 0 means that there is no date. */
+/* The expiry date that is printed on the goods is stored as the number YYYYMMDD. 0 means that there
+ * is no date. */
 enum { LOT_DATE_MAX = 99981231, LOT_DATE_TEXT_BYTES = sizeof "YYYY-MM-DD" };
 
 /* Parses YYYY-MM-DD. Empty text gives 0. The error names `field`. */
@@ -34,10 +35,11 @@ struct lot_record {
     /* The start and the end of the last recall. unblocked_ms is 0 while the recall lasts. */
     int64_t recalled_ms;
     int64_t unblocked_ms;
-    /* The recall before that, for reports that arrive late. */
+    /* The start and the end of the previous recall. Backdated commands need them. */
     int64_t earlier_recalled_ms;
     int64_t earlier_unblocked_ms;
-    int64_t forgotten_until_ms; /* the end of all older recalls, or 0 */
+    /* Still older recalls are not stored. This is when the last of them ended, or 0. */
+    int64_t forgotten_until_ms;
     /* 1 if a forced command created the lot before its receipt was reported. That receipt may
      * still supply the date. */
     int64_t is_provisional;
@@ -48,16 +50,21 @@ static inline bool lot_is_recalled(const struct lot_record *lot)
     return lot->recalled_ms != 0 && lot->unblocked_ms == 0;
 }
 
-/* Returns when the stock level stops shipping the lot because of its date, or INT64_MAX. */
+/* Returns the time from which the lot has too little shelf life left to be shipped from this stock
+ * level. Returns INT64_MAX if the lot has no date. */
 static inline int64_t lot_shipping_ends_ms(const struct lot_record *lot,
                                            const struct stock_record *stock)
 {
     return lot->expires_ms != 0 ? lot->expires_ms - stock->min_shelf_life_ms : INT64_MAX;
 }
 
-/* Returns the minimum shelf life for a past time. Up to the time of a figure that is net of
- * unsellable units, a later change of the policy does not apply. Otherwise, a late movement would
- * disagree with the figure about which lots it left out. */
+/* Returns the minimum shelf life to use for a movement at the past time time_ms. This is normally
+ * the current setting.
+ *
+ * The exception arises if on_hand is based on a reported quantity that excluded unsellable units.
+ * Which lots it excluded depends on the setting at the time of that report (stock_basis_ms). A
+ * movement up to that time uses the same setting, so that both treat the same lots as
+ * unsellable. */
 static inline int64_t stock_past_shelf_life_ms(const struct stock_record *stock, int64_t time_ms)
 {
     return (stock->observed.net_of & NET_OF_UNSELLABLE) != 0 && time_ms <= stock_basis_ms(stock)
@@ -71,7 +78,7 @@ enum lot_state {
     LOT_BLOCKED,     /* recalled, or past the minimum shelf life */
 };
 
-/* time_ms is the current time or a later one. */
+/* Returns the lot's state at time_ms, which must not be in the past. */
 static inline enum lot_state lot_state_at(const struct lot_record *lot,
                                           const struct stock_record *stock, int64_t time_ms)
 {
@@ -92,23 +99,26 @@ struct lot_balance {
     int64_t quantity;
     int64_t marked; /* the part of `quantity` that is known to be damaged or in inspection */
     int64_t pinned; /* held for orders that asked for this lot; may exceed `quantity` */
-    /* `deficit` counts the units that left this lot beyond its recorded quantity, and deficit_ms is
-     * when such a departure was last booked. An arrival that occurred by deficit_ms reduces the
-     * deficit before it adds to `quantity`. */
+    /* `deficit` is the number of units that were taken from this lot beyond its recorded quantity.
+     * For example, shipping 5 units from a lot of 3 leaves a deficit of 2. deficit_ms is when such
+     * an excess was last booked. Incoming units that are dated at or before deficit_ms reduce the
+     * deficit first, and only the rest is added to `quantity`. */
     int64_t deficit;
     int64_t deficit_ms;
-    int64_t stated_ms;  /* when a count or SetStock last reported the lot's quantity */
-    int64_t arrived_ms; /* the earliest arrival; 0 if an observation found the lot first */
+    int64_t stated_ms; /* when a stocktake or SetStock last reported the lot's quantity */
+    /* When units of the lot first arrived. 0 if a stocktake or SetStock reported the lot first. */
+    int64_t arrived_ms;
     /* `marked` is clamped between 0 and `quantity`. unsettled_marks is the amount that was cut off,
      * which is negative if `marked` would have been below 0. unsettled_ms is when that last
-     * happened. A late movement that occurred by unsettled_ms adds the amount back to `marked`. */
+     * happened. A movement that is backdated to unsettled_ms or earlier adds the amount back to
+     * `marked`. */
     int64_t unsettled_marks;
     int64_t unsettled_ms;
     int64_t has_guessed_marks; /* 1 if `marked` depends on lots that the ledger had to guess */
 };
 
 /* A LOT_TABLE record lists the balances in which `quantity` or `pinned` is nonzero. An EMPTY_LOT
- * record has the same format, and holds one balance that has neither. */
+ * record has the same format, and holds one balance in which both are 0. */
 struct lot_table {
     int64_t due_ms;        /* when a date next changes the state of a lot; 0 if never */
     struct bytes balances; /* read them with lot_balance_next */
@@ -131,7 +141,7 @@ bool lot_balance_next(struct reader *in, struct lot_balance *balance);
  *   order, transfer line  quantity (the units that left), arrived, pinned, is_assumed, reported
  *   count line            quantity
  *
- * Units that belong to no item are unassigned.
+ * A list need not cover all units. The remaining units have no lot, and are called "unassigned".
  */
 struct lot_units {
     struct bytes lot;
@@ -144,8 +154,8 @@ struct lot_units {
     int64_t expires;
     int64_t expires_ms;
     int64_t is_assumed; /* 1 if the ledger chose the lot for any of the units */
-    /* Set only with is_assumed: the units for which the client named this lot, and that have not
-     * been returned or received yet. */
+    /* The units whose lot the client named, rather than the ledger. Excludes units that have been
+     * returned or received. Set only if is_assumed is 1. */
     int64_t reported;
 };
 

@@ -1,9 +1,10 @@
 /*
- * lot_queries.h - lists lots, their units in each stock level, and their movements.
+ * lot_queries.h - lists lots (production batches), their units in each stock level, and their
+ * movements.
  *
  * Each list continues after `cursor` until the visitor returns false. One call examines a bounded
  * number of records, and sets `next_cursor` as ledger_list_orders does. A visitor must not call the
- * ledger, and its arguments are valid until it returns.
+ * ledger. The visitor's arguments are valid only during the visit.
  */
 #ifndef LEDGER_LOT_QUERIES_H
 #define LEDGER_LOT_QUERIES_H
@@ -11,8 +12,9 @@
 #include "ledger/ledger.h"
 #include "ledger/lot.h"
 
-/* Returns how many examined records a list of lots counts as. A query examines a limited number of
- * records per page, so adding this cost bounds both the work for a page and its size. */
+/* Returns the cost of including an encoded list of lots in a page of results. A query has a budget
+ * of records to examine per page, and each lot is charged as two records. This bounds both the work
+ * for a page and the page's size. */
 static inline uint32_t lot_list_page_cost(struct bytes list)
 {
     struct lot_units item;
@@ -46,8 +48,9 @@ struct stocked_lot {
     struct lot_record record;
 };
 
-/* A stock level and its lots that match the filter, earliest expiry first. A lot is included only
- * if it has units, or if orders hold units of that specific lot. */
+/* A stock level, with those of its lots that match the filter. The lots are sorted by expiry,
+ * earliest first. A lot is included only if it has units, or if orders hold units of that specific
+ * lot. */
 struct lot_stock {
     struct stock_key level;
     const struct stock_record *stock;
@@ -55,15 +58,16 @@ struct lot_stock {
     struct stocked_lot lots[LIMIT_LEVEL_LOTS];
 };
 
-/* Lists the stock levels that have has_lots set, even if none of their lots matches. */
+/* Lists the stock levels that track lots (stock_record.has_lots). A level is listed even if none of
+ * its lots matches the filter. */
 typedef bool (*ledger_lot_stock_visit)(void *context, const struct lot_stock *stock,
                                        struct bytes cursor);
 bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filter,
                            struct bytes cursor, ledger_lot_stock_visit visit, void *context,
                            struct buffer *next_cursor, struct error *error);
 
-/* Lists the history rows that name the filter's lot, by stock level and then in log order. The
- * `lots` of each row are reduced to that lot. */
+/* Lists the history rows that involve filter->lot, by stock level and then in log order. All other
+ * lots are removed from each row's `lots`. */
 bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
                       ledger_found_visit visit, void *context, struct buffer *next_cursor,
                       struct error *error);

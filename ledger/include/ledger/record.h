@@ -15,11 +15,15 @@
  * - Stock level: the stock of one SKU in one warehouse.
  * - Observation: a report of how many units were there at a given time, such as a count.
  * - Movement: units that arrive or leave, such as a sale. It may be reported late.
- * - Mark: a number of units on hand that are not sellable, such as `damaged`.
- * - Signed quantity: on_hand as the reports imply it, which may be negative. on_hand itself is then
- *   0, and the difference is the shortfall.
+ * - Booked: written to the ledger. A movement is booked when it is reported.
+ * - Correction: the change that makes on_hand agree with an observation.
+ * - Basis: the observation from which on_hand is computed, by adding the later movements.
+ * - Mark: a counter of units that are on hand but not sellable: `damaged` or `inspection`.
+ * - Signed quantity: the quantity that the observations and movements add up to. It may be
+ *   negative. For example, if it is -3, on_hand is 0 and the "shortfall" is 3.
  * - Import: a group of SetStock and SetPolicy commands that can be undone together. Records refer
  *   to an import by a number, its tag.
+ * - Feed row: a SetStock that belongs to an import and states the time of its observation.
  */
 #ifndef LEDGER_RECORD_H
 #define LEDGER_RECORD_H
@@ -80,17 +84,17 @@ enum {
 struct mark_state {
     /* The part of the mark that readers do not see, because it exceeds the units on hand. */
     int64_t hidden;
-    /* The change that the ledger has made to the mark by assumption. It is negative if an
-     * observation found too few units for the mark, and positive if the mark would otherwise have
-     * been negative. A late movement can still explain the change. */
+    /* The amount by which the ledger changed the mark on its own, to keep the quantities
+     * consistent. It is negative if an observation found fewer units than were marked. It is
+     * positive if the mark would otherwise have been negative. A movement that is reported late may
+     * still account for this amount. */
     int64_t assumed;
     int64_t stated_ms; /* the newest observation that stated the mark; 0 if none did */
 };
 
 /*
- * The newest observations of a stock level. An observation is a statement of how many units were
- * there at a given time (commands/stock/observation.h). A feed row is an observation from an import
- * (ledger_is_feed_row).
+ * The newest observations of a stock level. See commands/stock/observation.h, and
+ * ledger_is_feed_row for feed rows.
  *
  * All members are 0 if the newest observation is the one at stock_record.counted_ms, or if the
  * level has not been observed since its creation.
@@ -104,43 +108,51 @@ struct stock_observed {
     int64_t shortfall;    /* the units by which the signed quantity is below zero */
     int64_t shortfall_ms; /* when the shortfall was recorded, if that was at ledger version 4 */
     /* From ledger version 5 on: */
-    /* The orders_until of the observation at basis_ms, if it is earlier than that observation. */
+    /* The sender of the basis observation knew only the orders that were confirmed by this time. 0
+     * unless this time is earlier than the observation. */
     int64_t orders_until_ms;
-    /* The time of the newest observation that was refused as stale. If the observation that
-     * superseded it is undone, this time shows that the stock level has missed a report. It is also
-     * set to the time of a feed row that made no correction, if a count or SetStock with an earlier
-     * time is booked after that row. */
+    /* Lets an undo detect that the stock level has missed a report. It is the time of the newest
+     * observation of these two kinds:
+     * - An observation that was refused as stale, because a newer one had superseded it.
+     * - A feed row that made no correction, if a count or SetStock was booked after the row but
+     *   dated before it. */
     int64_t stale_ms;
-    /* The time of the newest feed row that an undo had to skip. An undo skips a row whose record
-     * was removed because the row made no correction (commands/stock/imports.c). */
+    /* The time of the newest feed row that an undo had to skip. The record of a feed row that made
+     * no correction may have been removed, and an undo then cannot apply that row again
+     * (commands/stock/imports.c). */
     int64_t skipped_ms;
     struct mark_state marks[STOCK_MARK_COUNT];
-    int64_t assumed_ms;       /* the newest observation that changed mark_state.assumed */
-    int64_t restorable_marks; /* the marks that keep_missing_marks may still bring back */
-    int64_t lots_ms;          /* the newest observation by lot */
-    int64_t lots_booked_ms;   /* when that was booked */
-    int64_t lots_counted_ms;  /* the newest count by lot; a count covers blocked lots too */
+    int64_t assumed_ms; /* the newest observation that changed mark_state.assumed */
+    /* The number of units that lost their mark because a feed row reported them missing. With the
+     * setting keep_missing_marks, they are marked again if a later feed row finds them. */
+    int64_t restorable_marks;
+    int64_t lots_ms;         /* the newest observation by lot */
+    int64_t lots_booked_ms;  /* when that was booked */
+    int64_t lots_counted_ms; /* the newest count by lot; a count covers blocked lots too */
     /* The number of observations by lot that an undo cannot reverse exactly. */
     int64_t lossy_lot_observations;
-    /* Nonzero if an observation replaced a shortfall without being later than the previous
-     * observation. It is added to the observation's time when deciding whether the shortfall caused
-     * by a shipment has been replaced (commands/stock/departure.h). */
+    /* Separates the shortfalls that an observation has replaced from newer ones. A shortfall counts
+     * as replaced if it arose by stock_basis_ms() + shortfall_offset_ms. That sum must grow with
+     * each replacement. The offset makes it grow even if the observation is dated no later than the
+     * previous one (commands/stock/departure.h). */
     int64_t shortfall_offset_ms;
-    /* If the observation at basis_ms is a SetStock by lot: the units that it reported without a
-     * lot, and the units that its omitted blocked lots had at that time. on_hand includes only the
-     * larger of the two. omitted_units is kept only if unnamed_units is not 0. */
+    /* These two apply if the basis is a SetStock by lot. unnamed_units is the quantity that it
+     * reported without a lot. omitted_units is the quantity that was then in the blocked lots that
+     * it did not list. on_hand includes only the larger of the two. omitted_units is kept only if
+     * unnamed_units is not 0. */
     int64_t unnamed_units;
     int64_t omitted_units;
     /* If the observation at basis_ms excluded unsellable units, the ledger added back both the
      * marked units and those of blocked lots. A marked unit whose lot is unknown may be in both
      * groups. This is the number of such units, which were added only once. */
     int64_t overlap_units;
-    /* For such a figure: the minimum shelf life that decided which lots were blocked. */
+    /* For such an observation: the minimum shelf life that decided which lots were blocked. */
     int64_t min_shelf_life_ms;
 };
 
-/* The data for limiting a stock level's unmatched units, which are units that moved without a
- * matching change of on_hand (commands/stock/limits.h). */
+/* The data for limiting a stock level's unmatched units (commands/stock/limits.h). Units are
+ * unmatched if they moved without a matching change of on_hand. For example, a sale that is
+ * reported late subtracts nothing if a count already reflects it. */
 struct stock_allowance {
     int64_t observed; /* the quantity that the newest observation reported */
     /* The difference that the last correcting observation found, which is negative if units were
@@ -155,8 +167,8 @@ struct stock_allowance {
     int64_t used; /* the unmatched units since the newest observation */
 };
 
-/* When the units of an order line or a transfer line left their stock level. All members are 0 if
- * no units have left at ledger version 5 or later. */
+/* Records when and how the units of an order line or a transfer line left their stock level. All
+ * members are 0 if no units have left at ledger version 5 or later. */
 struct departure {
     int64_t first_ms; /* 0 if some units left at an earlier ledger version */
     int64_t last_ms;
@@ -207,7 +219,7 @@ struct stock_record {
     int64_t policy_import[STOCK_POLICIES];
     struct stock_allowance allowance; /* from ledger version 5 on */
     int64_t quota_count;
-    /* The units that the channels of its active quotas have yet to take. It may exceed the stock
+    /* The total unused units of the stock level's active quotas. The total may exceed the stock
      * (commands/allocation/quotas.h). */
     int64_t quota_remaining;
     /* 1 once the stock level has had a lot or a policy for lots. Until then, the six members below
@@ -390,8 +402,9 @@ struct order_request {
 /* The expiry that replies show for a confirmed order: 2200-01-01. Programs that keep times in
  * nanoseconds can still represent it. */
 #define ORDER_NEVER_EXPIRES_MS INT64_C(7258118400000)
-/* For an open confirmed order, expires_hold_ms is this constant plus confirmed_ms. The order's
- * expiry row is therefore never due. The expiry rows of confirmed orders sort after all other
+/* Keeps confirmed orders from expiring. Each open order has an expiry row, an index entry that is
+ * sorted by expires_hold_ms. For a confirmed order, expires_hold_ms is this constant plus
+ * confirmed_ms, so the row is never due. The expiry rows of confirmed orders sort after all other
  * expiry rows, oldest first. */
 #define ORDER_CONFIRMED_ROWS_MS (LIMIT_DUE_MS + 1)
 
@@ -399,10 +412,10 @@ struct order_record {
     enum order_state state; /* ACTIVE, or the closing action: DEDUCTED, RELEASED or EXPIRED */
     bool tombstone;         /* released before it was reserved, so it has no lines */
     int64_t created_ms;
-    /* When the hold expires. An open order uses expires_hold_ms, in hold time (ledger time minus
-     * outage credits). A closed order uses expires_ms, in ledger time, so that outages do not move
-     * it. An order closed at ledger version 1 still uses expires_hold_ms, and its expires_ms is
-     * 0. */
+    /* When the hold expires. An open order uses expires_hold_ms, which is in hold time. Hold time
+     * is ledger time minus the time credited for outages, so an outage extends every open hold. A
+     * closed order uses expires_ms, which is in ledger time and is not moved by outages. An order
+     * closed at ledger version 1 still uses expires_hold_ms, and its expires_ms is 0. */
     int64_t expires_hold_ms;
     int64_t expires_ms;
     int64_t closed_ms;    /* 0 while open */
@@ -726,6 +739,7 @@ struct request_record {
 struct clock_record {
     uint16_t ledger_version; /* the version set by the last RaiseVersion */
     int64_t time_ms;
+    /* The total time credited to holds for outages. */
     int64_t credits_ms;
     uint64_t last_index; /* the last entry applied */
     /* The newest changes, buffered until there are enough for a CHANGES record, and in that
@@ -871,7 +885,8 @@ struct imported_level {
     int64_t flags;
     int64_t as_of_ms; /* this and `quantity` are from the import's last SetStock */
     int64_t quantity;
-    /* The position that the next history row had just before the import's first SetStock. */
+    /* The end of the history just before the import's first SetStock: the position of the next row
+     * to be written. */
     struct row_link from;
     struct stock_observed before;
     int64_t policies[STOCK_POLICIES]; /* the values before the import changed them */
@@ -884,7 +899,8 @@ struct imported_level {
     } replaced;
 };
 
-/* A complete feed of a warehouse (commands/stock/cutoffs.h). */
+/* Records that an import listed all of a warehouse's stock under sku_prefix, as of as_of_ms
+ * (commands/stock/cutoffs.h). */
 struct cutoff {
     int64_t as_of_ms;
     int64_t booked_ms;
@@ -934,8 +950,8 @@ struct count_line {
     uint64_t version; /* the stock level's version then; 0 if it is no longer comparable */
     int64_t counted_ms;
     struct bytes actor;
-    /* Used only if count_record.observes is set. `from` is the history position from which dated
-     * rows are not yet included in `expected`. In such a count, `expected` may be negative. */
+    /* Used only if count_record.observes is set. `expected` does not yet include the dated rows at
+     * or after this history position, and may be negative. */
     struct row_link from;
     /* If the quantity was submitted in several parts, the time at which the last part was
      * counted. */

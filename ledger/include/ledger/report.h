@@ -1,6 +1,6 @@
 /*
- * report.h - reports on sales, turnover, reordering and counts. docs/guides/reports.md defines the
- * metrics.
+ * report.h - reports on sales, turnover, reordering and counts (stocktakes). docs/guides/reports.md
+ * defines the metrics.
  *
  * A report is computed from the stock levels, their history and the counts, and stores nothing. It
  * may read millions of records, so it runs on a snapshot, off the thread that applies entries.
@@ -192,11 +192,13 @@ struct report_result;
 struct report_result *report_compute(struct ledger *ledger, const struct report_request *request,
                                      const struct ledger_yield_hook *yield_hook,
                                      struct error *error);
-/* Returns true if the result has the whole requested page, and was computed with the same
- * selection and options. If the request has a cursor, that must be from the same snapshot. */
+/* Returns true if the result has the whole requested page, and was computed with the same selection
+ * and options. If the request has a cursor, the cursor must come from the same snapshot as the
+ * result. */
 bool report_result_has_page(const struct report_result *result,
                             const struct report_request *request);
-/* Copies a page that the result has into `report`, which the caller frees. */
+/* Copies the requested page into `report`, which the caller frees. Requires
+ * report_result_has_page. */
 void report_result_page(const struct report_result *result, const struct report_request *request,
                         struct report *report);
 uint64_t report_result_log_index(const struct report_result *result);

@@ -25,9 +25,9 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
  * Each row has a setting's name, kind, default, minimum and maximum, the meaning of 0 (NULL if 0 is
  * not allowed), and a description.
  *
- * The node enforces read_only before a command enters the log (node/requests/read_only.h). If the
- * ledger refused the command instead, the refusal would be stored under the request id, and retries
- * would get it even after read_only is turned off.
+ * The node enforces read_only before a command enters the log (node/requests/read_only.h). The
+ * ledger itself must not enforce it, because the ledger stores each refusal under the request id. A
+ * retry would then be refused even after read_only is turned off.
  */
 #define LEDGER_SETTINGS(X)                                                                         \
     X(default_ttl, DURATION, DEFAULT_TTL_MINUTES *INT64_C(60000), 1000, SETTING_YEAR_MS, NULL,     \
@@ -104,8 +104,9 @@ int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number)
  * setting. */
 bool ledger_setting_check(const char *name, int64_t value, struct error *error);
 
-/* The allowed skew between a client's clock and ledger time. A request may be this far in the
- * future. Its maximum age is the request retention minus this margin. */
+/* The allowed skew between a client's clock and ledger time. A request's timestamp may be this far
+ * in the future. The maximum age of a request is the value of the setting request_retention minus
+ * this margin. */
 #define LEDGER_REQUEST_MARGIN_MS SETTING_HOUR_MS
 
 /* How long a count (stocktake) is retained after it was opened. */
@@ -114,8 +115,8 @@ bool ledger_setting_check(const char *name, int64_t value, struct error *error);
 /* How long a pending adjustment waits for approval. */
 #define LEDGER_APPROVAL_TIMEOUT_MS (7 * SETTING_DAY_MS)
 
-/* A cap on the retention of old requests, set when request_retention changes. Requests made before
- * before_ms are retained for at most retention_ms (settings.c). */
+/* Limits how long the ids of older requests are retained after the setting request_retention has
+ * changed. Requests made before before_ms are retained for at most retention_ms (settings.c). */
 struct ledger_request_floor {
     int64_t before_ms; /* 0 if the retention was never changed */
     int64_t retention_ms;

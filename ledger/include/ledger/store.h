@@ -16,9 +16,9 @@
  * caller must then stop the node.
  *
  * In the keys below, "index sub" is the position of a history row: a log index, and a sequence
- * number within that entry. NUL is a zero byte. A "tag" is a hash of an import id. Hold time is
- * ledger time minus outages. Retention time is the clock that measures retention periods
- * (records/time_record.h).
+ * number within that entry. NUL is a zero byte. A "tag" is a hash of an import id. Hold time is the
+ * clock on which holds expire: ledger time minus the duration of outages. Retention time is the
+ * clock that measures retention periods (records/time_record.h).
  */
 #ifndef LEDGER_STORE_H
 #define LEDGER_STORE_H
@@ -29,23 +29,27 @@
 /* The byte that prefixes every key on disk. These values must never change, and 'A' is reserved for
  * the database. Each comment gives the rest of the key and, after a colon, the content. */
 enum ledger_kind {
-    LEDGER_KIND_META = 'M',       /* a name, such as "clock" or "digest" */
-    LEDGER_KIND_STOCK = 'S',      /* sku NUL warehouse */
-    LEDGER_KIND_ORDER = 'O',      /* order id */
-    LEDGER_KIND_HISTORY = 'H',    /* sku NUL warehouse index sub */
-    LEDGER_KIND_REQUEST = 'R',    /* request id, or a key of commands/shared_ids.h */
-    LEDGER_KIND_EXPIRY = 'E',     /* expiry (hold time), order id: orders with an open line */
-    LEDGER_KIND_PURGE = 'P',      /* retention time, kind, id: records to purge */
-    LEDGER_KIND_NODE = 'N',       /* node id: its registered incarnation */
-    LEDGER_KIND_WAREHOUSE = 'W',  /* warehouse */
-    LEDGER_KIND_TRANSFER = 'T',   /* transfer id: a transfer in transit */
-    LEDGER_KIND_ARRIVALS = 'I',   /* sku NUL warehouse time: units expected at that time */
-    LEDGER_KIND_DISABLED = 'D',   /* warehouse: marks it as disabled */
-    LEDGER_KIND_CHANGES = 'C',    /* index sub: a record of the change feed's index */
-    LEDGER_KIND_COUNT = 'Q',      /* count id: a count; NUL index sub sku: a count line */
+    LEDGER_KIND_META = 'M',      /* a name, such as "clock" or "digest" */
+    LEDGER_KIND_STOCK = 'S',     /* sku NUL warehouse */
+    LEDGER_KIND_ORDER = 'O',     /* order id */
+    LEDGER_KIND_HISTORY = 'H',   /* sku NUL warehouse index sub */
+    LEDGER_KIND_REQUEST = 'R',   /* request id, or a key of commands/shared_ids.h */
+    LEDGER_KIND_EXPIRY = 'E',    /* expiry (hold time), order id: orders with an open line */
+    LEDGER_KIND_PURGE = 'P',     /* retention time, kind, id: records to purge */
+    LEDGER_KIND_NODE = 'N',      /* node id: its registered incarnation */
+    LEDGER_KIND_WAREHOUSE = 'W', /* warehouse */
+    LEDGER_KIND_TRANSFER = 'T',  /* transfer id: a transfer in transit */
+    LEDGER_KIND_ARRIVALS = 'I',  /* sku NUL warehouse time: units expected at that time */
+    LEDGER_KIND_DISABLED = 'D',  /* warehouse: marks it as disabled */
+    LEDGER_KIND_CHANGES = 'C',   /* index sub: a record of the change feed's index */
+    /* Two key forms. "count id" is a physical count. "NUL index sub sku" is a line of the count
+     * that was opened at that position. */
+    LEDGER_KIND_COUNT = 'Q',
     LEDGER_KIND_ADJUSTMENT = 'J', /* number: a pending adjustment */
     LEDGER_KIND_PENDING = 'j',    /* sku NUL warehouse number: index of pending adjustments */
-    LEDGER_KIND_IMPORT = 'F',     /* tag: an import; tag sku NUL warehouse: an imported_level */
+    /* Two key forms. "tag" is an import, and "tag sku NUL warehouse" is what that import did to one
+     * stock level (struct imported_level). */
+    LEDGER_KIND_IMPORT = 'F',
     LEDGER_KIND_CUTOFF = 'f',     /* warehouse: the newest imports declared complete for it */
     LEDGER_KIND_BACKORDER = 'B',  /* sku NUL warehouse index sub: a backordered order line */
     LEDGER_KIND_TO_COVER = 'b',   /* sku NUL warehouse: has backorders and free units */

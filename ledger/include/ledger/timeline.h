@@ -4,9 +4,10 @@
  * make them.
  *
  * A timeline is the history of one cluster, and has that cluster's id. The timeline record is not
- * part of the state digest that replicas compare, so older releases preserve the record without
- * understanding it. These functions leave their changes in the store, for the store's owner to
- * commit.
+ * part of the state digest that replicas compare. An older release that does not know the record
+ * therefore computes the same digest, and leaves the record in place.
+ *
+ * These functions leave their changes in the store, for the store's owner to commit.
  */
 #ifndef LEDGER_TIMELINE_H
 #define LEDGER_TIMELINE_H
@@ -18,7 +19,7 @@ struct ledger;
 
 /* These values are stored on disk. */
 enum timeline_purpose {
-    TIMELINE_SERVICE = 0,
+    TIMELINE_SERVICE = 0, /* a cluster in normal use */
     /* A trial restore, which does not replace the cluster that it was restored from. */
     TIMELINE_REHEARSAL = 1,
     TIMELINE_READ_ONLY = 2, /* a rehearsal that accepts no commands and whose time is frozen */
@@ -36,8 +37,8 @@ struct ledger_ancestor {
 
 /* All zero in a state that was never restored. */
 struct ledger_timeline {
-    /* The cluster's id. If an earlier release restored the state, this is still the id of the
-     * previous cluster. */
+    /* The cluster's id. Older releases do not update this record when they restore a state. After
+     * such a restore, this is still the id of the previous cluster. */
     uint64_t id;
     uint64_t predecessor_id;
     uint64_t branch_index; /* the last entry of the predecessor that the state contains */

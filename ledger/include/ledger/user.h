@@ -33,7 +33,7 @@ struct ledger_grant {
     enum ledger_role role;
     uint32_t warehouse;      /* 0 for all warehouses */
     struct bytes sku_prefix; /* empty for all SKUs */
-    struct bytes channel;    /* empty for all orders; only with SELL and RECORD */
+    struct bytes channel;    /* sales channel, or empty for all; only for SELL and RECORD */
 };
 
 /* A sequence of grants, encoded as in entries and records. */
@@ -50,8 +50,9 @@ bool ledger_grants_check(const struct ledger_grants *grants, struct error *error
 bool ledger_grants_read(const struct ledger_grants *grants,
                         struct ledger_grant decoded[LIMIT_GRANTS]);
 
-/* Returns the first ledger version that supports the grants, or 0 if they have no channel and only
- * the original roles (READ, SELL, STOCK and ADMIN). */
+/* Returns the lowest ledger version that supports the grants. Returns 0 if the grants need no
+ * particular version: none names a sales channel, and all have the role READ, SELL, STOCK or
+ * ADMIN. */
 unsigned ledger_grants_since(const struct ledger_grants *grants);
 
 /* A rate and concurrency limit for a user, which each node applies separately. */
