@@ -1,5 +1,7 @@
 /*
  * apply.c - passes committed entries to the state machine, through the `apply` callback (rule 9).
+ * The numbered rules are in docs/internals/replication.md. The "owner" is the code that runs the
+ * replica and provides its callbacks.
  *
  * An entry is applied only when it is both committed and locally durable. libraft can commit an
  * entry on a majority of followers while the leader's own write is still pending, and the leader

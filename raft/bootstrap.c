@@ -1,10 +1,12 @@
 /*
- * bootstrap.c - entry 1 of the log, which lists the cluster's initial members (rule 0).
+ * bootstrap.c - entry 1 of the log, which lists the cluster's initial members.
  *
- * The members are sorted by id, so every node encodes the same list to the same bytes. The cluster
- * id is a hash of these bytes. Nodes that were configured with different initial members therefore
- * get different cluster ids and refuse each other's connections. This is necessary because entry 1
- * always has term 1, and Raft assumes that entries with the same index and term are identical.
+ * Raft assumes that entries with the same index and term are identical, and entry 1 always has term
+ * 1. Nodes that were configured with different initial members must therefore never form a cluster.
+ * To ensure this, the cluster id is a hash of entry 1 ("rule 0" in other files), and nodes with
+ * different cluster ids refuse each other's connections.
+ *
+ * The members are sorted by id, so every node encodes the same list to the same bytes.
  */
 #include <stdio.h>
 #include <stdlib.h>

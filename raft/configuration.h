@@ -20,7 +20,8 @@
  * valid configuration has:
  * - 1 to LIMIT_NODES servers, with distinct ids other than 0;
  * - distinct addresses of 1 to LIMIT_ADDRESS_BYTES bytes;
- * - only the roles VOTER and STANDBY, never SPARE (rule 11), and at least one voter;
+ * - only the roles VOTER and STANDBY, never SPARE (rule 11 in docs/internals/replication.md);
+ * - at least one voter;
  * - nothing but the zero padding at its end. */
 bool configuration_is_valid(struct bytes encoded, struct error *why);
 

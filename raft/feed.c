@@ -11,8 +11,11 @@
  *   6. Send the messages, which are valid only until the next raft_step.
  *   7. Arm the timer (rule 14).
  *
+ * A generation is a number that tags log writes, so that the completion of an outdated write can be
+ * ignored. replication.md also lists the numbered rules.
+ *
  * Before the next event, the caller feeds a CONFIGURATION event for each membership change that is
- * now committed (rule 8). Entries are applied at the end of the public call.
+ * now committed (rule 8). Entries are applied just before the replica's public function returns.
  *
  * Entry data is never copied, because libraft 0.22.1 needs almost none of it:
  * - It keeps only the index and term of each entry, in its `trail`.
@@ -231,6 +234,8 @@ static void write_libraft_entries(struct replica *replica, const struct raft_upd
     }
 }
 
+/* Queues the write of the update's new entries. `source` holds the entries that the event
+ * carried. */
 static bool write_new_entries(struct replica *replica, const struct raft_update *update,
                               struct entry *const *source, size_t source_count, struct error *error)
 {
@@ -292,16 +297,18 @@ static bool note_commit(struct replica *replica, struct error *error)
 }
 
 /*
- * Sets the time of the next TIMEOUT event (rule 14). The minimum gap is measured from the last
- * TIMEOUT rather than from now. Otherwise a steady stream of events would postpone the timeout
- * forever.
+ * Sets the time of the next TIMEOUT event (rule 14). Two TIMEOUT events must be at least `gap`
+ * apart. The gap is measured from the last TIMEOUT rather than from now. Otherwise a steady stream
+ * of events would postpone the timeout forever.
  *
  * A leader delays its TIMEOUT by up to one heartbeat interval, until heartbeats are due for all
- * followers at once. This keeps the first write after an idle period fast. libraft marks a follower
- * as lost if it has not replied since the last TIMEOUT (timeout.c, checkContactQuorum). If each
- * follower had its own TIMEOUT, that event would mark the other followers as lost. libraft then
- * holds back their new entries until the next heartbeat, and keeps doing so until they reply
- * (progress.c, progressShouldReplicate).
+ * followers at once. This keeps the first write after an idle period fast, for the following
+ * reason.
+ *
+ * libraft marks a follower as lost if the follower has not replied since the last TIMEOUT
+ * (timeout.c, checkContactQuorum). If each follower had its own TIMEOUT, that event would mark the
+ * other followers as lost. libraft then holds back their new entries until the next heartbeat, and
+ * keeps doing so until they reply (progress.c, progressShouldReplicate).
  */
 static void arm_timer(struct replica *replica)
 {

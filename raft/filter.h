@@ -3,7 +3,8 @@
  * libraft 0.22.1 that messages from a real network can trigger. The rule numbers refer to
  * docs/internals/replication.md.
  *
- * The filters keep no state and do no I/O. Each one classifies or rewrites a single message.
+ * The filters keep no state and do no I/O. Each one classifies or rewrites a single message. An
+ * "append" is an AppendEntries message, and an "offer" is an InstallSnapshot message.
  */
 #ifndef RAFT_FILTER_H
 #define RAFT_FILTER_H
@@ -18,8 +19,11 @@
 bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *message,
                              struct error *why);
 
-/* Returns false if the append contains an entry 1 whose hash is not cluster_id (rule 0), in which
- * case it must be ignored. A joining node has no entry 1 of its own to compare with. */
+/*
+ * Returns false if the append comes from another cluster, and must be ignored. A cluster's id is
+ * the hash of its log entry 1 (rule 0). If the append contains entry 1, that entry's hash is
+ * compared with cluster_id. The check uses the id because a joining node has no entry 1 of its own.
+ */
 bool filter_append_matches_cluster(const struct peer_message *append, uint64_t cluster_id);
 
 /* ---- filter_term.c: rule 5 ---- */
@@ -68,10 +72,12 @@ struct filter_append_cursor {
 };
 bool filter_append_next(const struct peer_message *append, struct filter_append_cursor *cursor,
                         struct filter_append_part *part);
-/* Handles an append whose previous entry has been trimmed, which means that it lies before
- * first_index, the start of the local log. Rewrites the append so that it continues from the
- * snapshot. The skipped entries are committed, so they are known to match. If the append ends
- * before the snapshot, it becomes a heartbeat at the snapshot's index. */
+/*
+ * Handles an append whose prev_log_index lies before first_index, the start of the local log.
+ * Rewrites the append so that it continues from the snapshot. The skipped entries are committed, so
+ * they are known to match. If the append ends before the snapshot, it becomes a heartbeat at the
+ * snapshot's index.
+ */
 void filter_append_skip_trimmed(struct peer_message *append, uint64_t first_index,
                                 uint64_t snapshot_index, uint64_t snapshot_term);
 /* Releases the append's entries, which turns it into a heartbeat. A follower does this when its

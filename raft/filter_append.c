@@ -1,20 +1,22 @@
 /*
- * filter_append.c - splits and rewrites a received AppendEntries before libraft sees it. The files
- * cited below are libraft's, except for receive.c.
+ * filter_append.c - splits and rewrites a received AppendEntries before libraft sees it.
+ * replication.c is a file of libraft, and receive.c is ours. The numbered rules are in
+ * docs/internals/replication.md. "The dissertation" is Ongaro's on Raft (2014).
  *
  * Splitting (rule 7). Each ENTRY_CHANGE (a membership change) begins a new part. If the message
  * starts with an ENTRY_CHANGE, an empty part goes first. There are two reasons:
  * - libraft records a new configuration under the index of the message's first new entry
- *   (replication.c, replicationAppend calls membershipUncommittedChange with `index`).
+ *   (replication.c, replicationAppend calls membershipUncommittedChange with `index`). That index
+ *   is right only if the change comes first.
  * - libraft tracks only one uncommitted configuration. A change must therefore be reported as
  *   committed, with a CONFIGURATION event, before the next change arrives. Otherwise a rollback of
  *   the second change would undo both.
  *
  * When a new change arrives, the earlier one is always committed, because a leader starts a change
  * only after the previous one has committed (dissertation, section 4.1). The message's commit index
- * may not show this if the leader has restarted. The part before the new change is therefore fed
- * first. If libraft accepts it, the local log matches the leader's up to there, and the earlier
- * change can be reported as committed (receive.c, settle_earlier_changes).
+ * may not show this if the leader has restarted. The part before the new change is therefore passed
+ * to libraft first. If libraft accepts that part, the local log matches the leader's up to there,
+ * and the earlier change can be reported as committed (receive.c, settle_earlier_changes).
  *
  * Commit index. Each part's leader_commit is capped at the part's last index. Whenever
  * leader_commit exceeds libraft's commit index, libraft sets the commit index to min(leader_commit,
@@ -23,10 +25,11 @@
  * but means only the entries that are known to match.)
  *
  * Trimmed entries (rule 12). libraft does not know the terms of entries that a snapshot has
- * trimmed, so it rejects an append that follows one of them. If the leader knows that this node has
- * the entry, it drops the rejection as stale (rule 5) and repeats the append forever. Trimmed
- * entries are committed, so the current leader has the same ones (dissertation, section 3.6.3,
- * Leader Completeness). The append is therefore rewritten to continue from the snapshot.
+ * trimmed, so it rejects an append that follows one of them. The leader may know that this node
+ * already has that trimmed entry. The leader then discards the rejection as stale (rule 5), and
+ * repeats the append forever. Trimmed entries are committed, so the current leader has the same
+ * ones (dissertation, section 3.6.3, Leader Completeness). The append is therefore rewritten to
+ * continue from the snapshot.
  *
  * Backpressure (rule 14). A follower drops the entries that it cannot buffer, but still treats the
  * message as a heartbeat.

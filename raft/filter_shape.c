@@ -1,12 +1,13 @@
 /*
  * filter_shape.c - keeps malformed messages away from libraft, whose assertions are compiled out
- * (rule 15).
+ * (rule 15 in docs/internals/replication.md).
  *
  * A correct member never sends a message that is rejected here. Each check covers an assumption
  * that libraft makes without verifying it:
- * - Terms are positive and never decrease along the log (dissertation, figure 3.2, Log Matching).
+ * - Terms are positive and never decrease along the log (Raft dissertation, figure 3.2, Log
+ *   Matching).
  * - Indexes are consecutive.
- * - The previous term is 0 exactly if the previous index is 0.
+ * - The previous term is 0 if and only if the previous index is 0.
  * - Configurations can be decoded.
  * - A candidate requests votes only for itself.
  * - Terms and indexes are below LIMIT_RAFT_NUMBER, so libraft's arithmetic cannot overflow.
@@ -200,7 +201,7 @@ bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *messag
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
-        break; /* handled by the owner, so invalid for a replica */
+        break; /* the node handles these itself, and must not pass them to the replica */
     }
     return error_set(why, "unknown message type %d", (int)message->type);
 }

@@ -1,6 +1,6 @@
 /*
- * filter_term.c - filters stale requests and replies (rule 5). The files cited below are libraft's,
- * except for read_index.c.
+ * filter_term.c - filters stale requests and replies (docs/internals/replication.md, rule 5). The
+ * files cited below are libraft's, except for read_index.c.
  *
  * Requests from an older term are not passed to libraft. libraft would reject a stale AppendEntries
  * with an uninitialized last_log_index (recv_append_entries.c, `goto reply`), and would even answer
@@ -10,7 +10,7 @@
  * The replica sends a rejection itself instead of ignoring the request. Suppose that this node is
  * one term ahead of a live leader, which is the only node that sends it messages. If this node
  * ignored those messages, it would stay cut off. The rejection shows the leader the higher term,
- * and the leader steps down (dissertation, section 3.3 and figure 3.1).
+ * and the leader steps down (Raft dissertation, section 3.3 and figure 3.1).
  *
  * Every reply echoes the term in which its request was sent. These replies are dropped:
  * - A reply to a request from an earlier term. It refers to another election, or to a log that may

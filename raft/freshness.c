@@ -16,11 +16,11 @@
  * commit index covers every entry that was committed by 4970 ms on the follower's clock.
  *
  * A time and its commit index form a "moment" (struct replica_moment). Invariants:
- * - A moment counts only after its commit index is applied. That index is the highest one that any
- *   leader had reported when the moment was recorded.
- * - An entry of the leader's term, or of a later term, must also be applied (rule 10). A leader
- *   might not know what its predecessor committed until the first entry of its own term (the
- *   barrier) commits.
+ * - A moment takes effect only after its commit index is applied. That index is the highest one
+ *   that any leader had reported when the moment was recorded.
+ * - An entry of the leader's term, or of a later term, must also be applied (rule 10 in
+ *   docs/internals/replication.md). A leader might not know what its predecessor committed until
+ *   the first entry of its own term (the barrier) commits.
  * - Only messages from the current term are used.
  * - An echo that is ahead of the local clock is ignored, because it comes from an earlier run with
  *   a different clock. For the same reason, a peer's clock reading is discarded when the peer

@@ -3,9 +3,9 @@
  * member's state (docs/internals/repair.md).
  *
  * The log, term and vote are intact, so a halted replica still acknowledges entries and votes. It
- * cannot serve requests as leader, but it may have the only log that can win an election. It
- * therefore still campaigns, after a delay. If it wins, its owner transfers leadership with
- * replica_abdicate.
+ * cannot serve requests as leader, but it may be the only member whose log is complete enough to
+ * win an election. It therefore still campaigns, after a delay. If it wins, the code that runs the
+ * replica transfers leadership with replica_abdicate.
  */
 #include <assert.h>
 
@@ -52,9 +52,10 @@ bool replica_postpones_campaign(const struct replica *replica)
  *
  * Normally that requires the local commit index to reach the entry. A replica that abstains from
  * voting cannot wait for that: without its vote there may be no leader to advance the commit index.
- * It trusts the copy's sender instead, once its own term has reached the sender's. This is safe
- * because no leader of that term or a later one replaces the entry, and the replica no longer
- * follows earlier leaders.
+ * Such a replica relies on the copy's sender, which applied the entry and so knew it to be
+ * committed. The replica's own term must first have reached copy->sender_term. From then on,
+ * nothing can replace the entry: leaders of that term or a later one keep it, and the replica
+ * rejects leaders of earlier terms.
  */
 static bool is_known_committed(const struct replica *replica, const struct replica_copy *copy)
 {

@@ -46,13 +46,13 @@ struct replica_limits replica_limits_complete(const struct replica_limits *given
     /* The replica must reach its in-flight limit before libraft reaches its own. */
     assert(limits.inflight_entries < limits.raft_inflight_entries);
     /* The log must keep enough trailing entries that a slightly lagging follower needs no snapshot
-     * (rule 12). This is checked only if raft_inflight_entries is overridden, so that snapshot
-     * tests can use a short log. */
+     * (rule 12 in docs/internals/replication.md). This is checked only if raft_inflight_entries is
+     * overridden, so that snapshot tests can use a short log. */
     assert(given->raft_inflight_entries == 0 ||
            2 * limits.raft_inflight_entries <= limits.trailing_entries);
     /* Unsynced entries exist only in the in-memory tail, so they must fit into it. A single entry
-     * may be larger than append_bytes. The tail keeps such an entry even if that exceeds its
-     * limit. */
+     * may be larger than append_bytes. The tail keeps such an entry even if the tail then exceeds
+     * tail_bytes. */
     assert(limits.unsynced_entries + limits.append_entries <= limits.tail_entries);
     assert(limits.unsynced_bytes + limits.append_bytes <= limits.tail_bytes);
     assert(limits.inflight_bytes + limits.append_bytes <= limits.tail_bytes);

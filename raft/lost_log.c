@@ -1,5 +1,6 @@
 /*
- * lost_log.c - handles a replica whose log has lost entries that it had acknowledged (rule 16).
+ * lost_log.c - handles a replica whose log has lost entries that it had acknowledged (rule 16 in
+ * docs/internals/replication.md).
  *
  * Such a replica neither votes nor campaigns, because its vote could elect a leader that lacks
  * committed entries. It also moves to the next term. The leader of the old term believes that the
@@ -8,8 +9,9 @@
  * releases.
  *
  * The leader of any later term was elected without this replica, and so has every entry that the
- * lost acknowledgements helped to commit. Those entries precede the leader's own. One durable entry
- * of a later term therefore proves that the log is complete again, however much was lost.
+ * lost acknowledgements helped to commit. In that leader's log, those entries precede all entries
+ * of its own term, and a follower stores entries in order. So once the replica has one durable
+ * entry of a later term, its log is complete again, however much was lost.
  *
  * The owner (the code that embeds the replica) finds most losses at startup. But it cannot tell
  * that the entire data directory was replaced by an older copy. In that case a peer may remember a
@@ -18,10 +20,12 @@
  * If no peer remembers a later state, only the leader's behavior reveals the loss. The replica
  * rejects an append, because it lacks the previous entry. The leader knows that this entry was
  * acknowledged, so it drops the rejection as stale (rule 5) and sends the same append again, with
- * the same clock echo. The leader would also repeat the append if the rejections were lost in
- * transit. To tell the two cases apart, the replica requests a read index after each rejection. An
- * answer proves that the replica's messages reach the leader. After LOST_LOG_ROUND_TRIPS such
- * answers, the replica concludes that it has lost entries.
+ * the same echo_ms (the last timestamp that it took from the replica).
+ *
+ * The leader would also repeat the append if the rejections were lost in transit. To tell the two
+ * cases apart, the replica requests a read index after each rejection. An answer proves that the
+ * replica's messages reach the leader. After LOST_LOG_ROUND_TRIPS such answers, the replica
+ * concludes that it has lost entries.
  */
 #include "base/planted.h"
 #include "replica_internal.h"
@@ -35,6 +39,7 @@ bool replica_has_lost_entries(const struct replica *replica)
     return replica->lost_term != 0 && !PLANTED(LOST_TAIL_VOTES);
 }
 
+/* Returns the term of the last durable entry. */
 static uint64_t durable_term(const struct replica *replica)
 {
     const struct entry *durable = tail_get(&replica->tail, replica->durable_index);

@@ -1,5 +1,6 @@
 /*
- * membership.c - membership changes (rule 11; dissertation, chapter 4).
+ * membership.c - membership changes (rule 11, chapter 4). Rule numbers refer to
+ * docs/internals/replication.md. Chapters and sections refer to the Raft dissertation.
  *
  * Each change affects one server. The other servers keep their order, because libraft looks up a
  * server's replication progress by its position in the list.

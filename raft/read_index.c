@@ -1,6 +1,7 @@
 /*
  * read_index.c - linearizable reads with the ReadIndex protocol, which does not write to the log
- * (dissertation, section 6.4).
+ * (Raft dissertation, section 6.4). Rule numbers refer to docs/internals/replication.md. The
+ * "owner" is the code that uses the replica and receives its callbacks.
  *
  * A read may be answered only from a state that includes every write acknowledged before the read
  * arrived. Once a leader has committed an entry of its own term (rule 10), its commit index covers
@@ -28,11 +29,12 @@
  * - A voter confirms by replying with the leader's term. A voter with a higher term may have
  *   elected a new leader. A voter with a lower term has elected no newer leader, but its reply does
  *   not count until it has reached the leader's term.
- * - A round uses the voters of the configuration that was the latest when the round was sent. A
- *   change starts only after the previous one has committed (rule 11), so any newer leader that
- *   existed by then was elected by that configuration or by the one before it. The two differ by
- *   one voter, so their majorities overlap. At least one voter in any confirming majority would
- *   therefore have a higher term, and would not confirm.
+ * - A round uses the voters of the latest configuration at the time when it is sent. These voters
+ *   suffice to detect any newer leader that existed by then. A membership change starts only after
+ *   the previous one has committed (rule 11). The newer leader was therefore elected by the round's
+ *   configuration or by the one before it. The two differ by one voter, so their majorities
+ *   overlap. Every majority of the round's voters thus includes one that has a higher term and
+ *   does not confirm.
  * - A membership change during a round does not affect the round's safety. It could stall the
  *   round, however, because a removed voter may be shut down. The round is therefore sent again to
  *   the new set of voters.
@@ -164,8 +166,11 @@ static void start_queued_reads(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
     reads->in_progress = true;
-    /* The owner sees its own sequence of round numbers, separate from reads->number, which goes to
-     * peers. own_round is 0 if only followers are waiting for this round. */
+    /*
+     * A round has two numbers, from separate sequences. reads->number identifies the round in
+     * messages to peers, and own_round identifies it to the owner. own_round is 0 if no local read
+     * is in the round.
+     */
     reads->own_round = reads->wanted ? reads->next_round++ : 0;
     reads->wanted = false;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
@@ -270,7 +275,8 @@ static void tick_as_follower(struct replica *replica)
  *
  * An entry must not be applied before libraft knows that it is committed (snapshot.c). The index is
  * therefore fed to libraft as a synthetic empty append from the leader, and libraft's reply is
- * discarded. During a snapshot install the tail is empty, so this function does nothing.
+ * discarded. The function needs the entry at `index` from the in-memory tail of the log. During a
+ * snapshot install that tail is empty, so the function does nothing.
  */
 static bool feed_commit(struct replica *replica, uint64_t index, struct error *error)
 {

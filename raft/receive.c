@@ -8,11 +8,14 @@
  * These messages are ignored:
  * - malformed messages (rule 15);
  * - stale replies (rule 5);
- * - appends from a second leader in this leader's own term. libraft only asserts against them
- *   (recv_append_entries.c), and would overwrite its leader state with follower state.
+ * - appends from a second leader in the term in which this node leads. libraft's only protection is
+ *   an assertion (recv_append_entries.c). Past that, it would overwrite its leader state with
+ *   follower state.
  *
  * If libraft finds entries that conflict with committed ones, it returns RAFT_SHUTDOWN. Some
  * member's log is then corrupt, possibly this node's, so the process must stop.
+ *
+ * The numbered rules are in docs/internals/replication.md.
  */
 #include <stdio.h>
 

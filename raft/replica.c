@@ -1,5 +1,6 @@
 /*
- * replica.c - the public entry points of a replica.
+ * replica.c - the public entry points of a replica. Rule numbers refer to
+ * docs/internals/replication.md.
  *
  * Each call that feeds events to libraft is enclosed in replica_call_begin and replica_call_end.
  * Calls must not be nested (rule 1). After the event has been fed, replica_call_end does the
@@ -10,8 +11,8 @@
  *   4. It advances a leadership transfer or a snapshot install.
  *   5. It evicts entries from the in-memory tail.
  *
- * A failed call breaks the replica. Every later call fails with the same error, and the process
- * must stop (rule 2).
+ * A failed call marks the replica as `broken`. Every later call fails with the same error, and the
+ * process must stop (rule 2).
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -141,8 +142,10 @@ static bool log_written(struct replica *replica, uint64_t generation, uint64_t l
     assert(last_index > replica->durable_index && last_index <= replica->last_index);
     replica_became_durable(replica, last_index);
     if (last_index <= replica->raft.last_stored) {
-        /* This is a new node's entry 1, which libraft has treated as durable since the START
-         * event. */
+        /*
+         * libraft already treats this write as durable. That happens for the first log entry of a
+         * new node, which libraft received in the START event.
+         */
         return true;
     }
     if (replica->state == REPLICA_CANDIDATE) {
@@ -328,9 +331,13 @@ uint64_t replica_members_index(const struct replica *replica)
     return uncommitted != 0 ? uncommitted : replica->raft.configuration_committed_index;
 }
 
-/* Returns the last configuration entry up to the commit index, or NULL if there is none. The entry
- * may still be in `changes`: commit_index includes everything applied before startup, so it can be
- * ahead of libraft's commit index (rule 8). */
+/*
+ * Returns the last configuration entry up to the commit index, or NULL if there is none.
+ *
+ * `settled` holds the configurations that were reported to libraft as committed, and `changes`
+ * holds the later ones. Both must be searched. Our commit_index includes everything applied before
+ * startup, so it can be ahead of libraft's commit index (rule 8).
+ */
 static const struct entry *committed_members(const struct replica *replica)
 {
     const struct entry *latest = NULL;

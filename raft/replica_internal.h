@@ -112,6 +112,7 @@ struct replica_repeated_append {
     uint64_t term; /* 0 if no append is being tracked */
     uint64_t prev_index;
     uint64_t echo_ms;
+    /* Read index requests test the connection to the leader. round_trips counts their answers. */
     bool awaits_read_answer;
     unsigned round_trips;
 };
@@ -185,7 +186,7 @@ struct replica {
     uint64_t offer_peer;
     struct replica_install install;
 
-    /* Leader state. */
+    /* Leader state. The barrier is the first entry that a leader submits in its term. */
     uint64_t barrier_term; /* last term in which a barrier was submitted (rule 10) */
     uint64_t barrier_index;
     uint64_t own_first_index; /* first index appended as the current leader */
@@ -198,7 +199,8 @@ struct replica {
     uint64_t last_led_ms;     /* when the replica started or was last the leader */
     uint64_t discarded_index; /* set by replica_discard_entries */
 
-    /* State of lost_log.c. */
+    /* State of lost_log.c. lost_term is set when entries are lost. It returns to 0 once the log has
+     * a durable entry of a later term. */
     uint64_t lost_term;
     /* has_voted is true if the replica has voted or campaigned since it started. The flag is
      * cleared when the log catches up after a loss. term_before_vote is the term of the last entry
@@ -328,9 +330,10 @@ bool replica_postpones_campaign(const struct replica *replica);
 void replica_end_halt(struct replica *replica);
 
 /* lost_log.c */
+/* Records that the replica has voted or campaigned (see has_voted). */
 void replica_note_vote(struct replica *replica);
-/* Detects a leader that relies on entries that this log has lost. Call it after feeding the
- * leader's append. */
+/* Detects that the leader assumes this replica still has entries that were lost. Call it after
+ * feeding the leader's append. */
 bool replica_check_repeated_append(struct replica *replica, const struct peer_message *append,
                                    struct error *error);
 /* Records that the leader has answered a read index request. */

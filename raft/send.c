@@ -6,17 +6,19 @@
  * as the frame limits require, and gives each frame its own previous index and term.
  *
  * Entries beyond LIMIT_APPEND_ITERATION_BYTES are not sent, and a full send queue can drop frames.
- * Both cases are handled like message loss. The recovery depends on the state in which libraft has
- * the follower. In the pipeline state (sending without waiting for replies), libraft has already
- * moved next_index past the missing entries (replication.c, sendAppendEntries). The follower
- * rejects the append after the gap, and libraft resumes from the match index (progress.c,
- * progressMaybeDecrement). In the probe state (one append at a time), the follower acknowledges the
- * entries that it received, and libraft sends the rest immediately.
+ * Both cases are handled like message loss. The recovery depends on libraft's replication state for
+ * the follower:
+ * - In the pipeline state (sending without waiting for replies), libraft has already moved
+ *   next_index past the missing entries (replication.c, sendAppendEntries). The follower rejects
+ *   the append after the gap, and libraft resumes from the match index (progress.c,
+ *   progressMaybeDecrement).
+ * - In the probe state (one append at a time), the follower acknowledges the entries that it
+ *   received, and libraft sends the rest immediately.
  *
- * A request carries the current term, and a reply echoes the term of its request (rule 5). The
- * append result that libraft sends when a write completes does not answer a particular request. It
- * acknowledges entries from the current term's leader (replication.c, followerPersistEntriesDone),
- * so it echoes the current term.
+ * A request carries the current term, and a reply echoes the term of its request (rule 5 in
+ * docs/internals/replication.md). One reply has no particular request: the append result that
+ * libraft sends when a disk write completes. That result acknowledges entries from the current
+ * term's leader (replication.c, followerPersistEntriesDone), so it echoes the current term.
  */
 #include <assert.h>
 #include <inttypes.h>
@@ -53,9 +55,9 @@ struct replica_peer *replica_peer_slot(struct replica *replica, uint64_t peer_id
     return vacant;
 }
 
-/* Returns true for the requests that set peer->asked. Until that flag is set, the peer's replies
- * are dropped as stale. Read requests do not set the flag. Their replies do not need it, because
- * their round number identifies the request (filter_term.c). */
+/* Returns true if sending this type of message sets peer->asked. Until that flag is set, replies
+ * from the peer are dropped as stale. Read requests do not need the flag, because a reply to a read
+ * is matched to its request by a round number (filter_term.c). */
 static bool is_request(enum peer_message_type type)
 {
     return type == PEER_REQUEST_VOTE || type == PEER_APPEND_ENTRIES || type == PEER_TIMEOUT_NOW ||
@@ -154,7 +156,8 @@ static bool send_append_entries(struct replica *replica, uint64_t peer_id,
                 return false;
             }
             if (count == 0) {
-                /* Send only a heartbeat until the owner has trimmed the damaged entries. */
+                /* The entries are damaged on disk. Send only heartbeats until the node has trimmed
+                 * them from its log. */
                 end = prev_index;
             }
         }

@@ -1,8 +1,10 @@
 /*
- * snapshot.c - takes, sends and installs snapshots (rule 12; dissertation, chapter 5).
+ * snapshot.c - takes, sends and installs snapshots (rule 12 in docs/internals/replication.md;
+ * Ongaro's Raft dissertation, chapter 5).
  *
- * The replica knows only a snapshot's index, term and configuration. The owner stores, transfers
- * and installs the state itself, through the callbacks in struct replica_env.
+ * The replica knows only a snapshot's index, term and configuration. The code that uses the replica
+ * is called its owner. The owner stores, transfers and installs the actual state, through the
+ * callbacks in struct replica_env.
  *
  * Taking: the owner makes its state durable at some applied index, gets the metadata from
  * replica_snapshot_at, stores it, and calls replica_snapshot_taken. libraft then trims its log up
@@ -16,10 +18,11 @@
  * offer is sent until the owner has a checkpoint of that state.
  *
  * Receiving: an offer from the current leader is passed to the owner, which fetches the checkpoint
- * separately. A repeated offer only updates the stored offer's term. When the checkpoint is staged,
- * the offer is fed to libraft if it is still needed. libraft discards its log immediately
- * (TrailRestore) and waits (snapshot.installing). The replica waits for the pending log writes, and
- * then has the owner install the state. The PERSISTED_SNAPSHOT event completes the install.
+ * separately. A repeated offer only updates the stored offer's term. Once the checkpoint is staged
+ * (completely fetched), the offer is fed to libraft, unless the follower no longer needs the
+ * snapshot. libraft discards its log immediately (TrailRestore) and waits (snapshot.installing).
+ * The replica waits for the pending log writes, and then has the owner install the state. The
+ * PERSISTED_SNAPSHOT event completes the install.
  *
  * Invariants:
  * - A snapshot is taken only if libraft knows that its index and configuration are committed.
@@ -28,9 +31,10 @@
  * - libraft's log never begins before the log on disk, so every entry that libraft sends can be
  *   read.
  * - During an install, no entry is applied or written, the commit index does not change, and
- *   neither a SNAPSHOT event nor another offer is fed. Otherwise a heartbeat at the snapshot's
- *   index would make libraft commit the snapshot before it is durable, and a second offer would
- *   leak memory in libraft. libraft would reply to neither of those messages.
+ *   neither a SNAPSHOT event nor another offer is fed. Without these restrictions, two things could
+ *   go wrong. A heartbeat at the snapshot's index would make libraft commit the snapshot before it
+ *   is durable. A second offer would leak memory in libraft. libraft would not reply to either
+ *   message anyway.
  * - An install never discards committed entries that the snapshot does not cover.
  *   replica_begin_install checks this.
  *

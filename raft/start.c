@@ -1,6 +1,6 @@
 /*
  * start.c - opens a replica, validates the state found on disk, and feeds libraft the START event.
- * The files cited below are libraft's.
+ * The C files cited below are libraft's. The numbered rules are in docs/internals/replication.md.
  *
  * The log must have consecutive indexes and non-decreasing terms. If it begins at index 1, that
  * entry must be the configuration whose hash is the cluster id (rule 0). The snapshot, the stored
@@ -279,6 +279,8 @@ static bool check_sole_voter(const struct replica *replica, const struct replica
     return true;
 }
 
+/* Converts the log to libraft's entries, for START. Only configuration entries carry their data.
+ * Returns NULL if memory is exhausted. */
 static struct raft_entry *start_entries(const struct replica_disk *disk, void *batch)
 {
     struct raft_entry *array = raft_calloc(disk->entry_count, sizeof *array);
@@ -360,8 +362,9 @@ static struct replica_disk with_snapshot_at_applied(const struct replica_disk *d
     return advanced;
 }
 
-/* Initializes the lists of settled and pending configurations (rule 8). START treats only the
- * snapshot, or else entry 1, as committed (raft.c, stepStart). All later changes are pending. */
+/* Initializes the lists of settled and pending configurations (rule 8). A configuration is settled
+ * once libraft knows that it is committed. START treats only the snapshot as committed, or only
+ * entry 1 if there is no snapshot (raft.c, stepStart). All later changes are pending. */
 static void init_configurations(struct replica *replica, const struct replica_disk *disk)
 {
     uint64_t last_settled_index = disk->snapshot.index > 0 ? disk->snapshot.index : 1;
@@ -411,9 +414,10 @@ static bool start_log(struct replica *replica, const struct replica_disk *disk, 
     if (is_sole_voter && !replica_has_lost_entries(replica) && !PLANTED(LONE_VOTER_KEEPS_TERM)) {
         term++;
         vote = replica->id;
-        /* Only entries that arrived before a replica voted can prove that its log is complete
-         * (replica_note_reverted). A sole voter has voted in every term of its log, so it has no
-         * such entries, and term_before_vote stays 0. */
+        /* Setting has_voted keeps term_before_vote at 0. replica_note_reverted uses that term to
+         * decide whether the log is known to be complete. Only entries that arrived before the
+         * replica voted can prove that. A sole voter has no such entries, because it has voted in
+         * every term of its log. */
         replica->has_voted = true;
     }
     if (term != replica->stored_term || vote != replica->stored_vote) {

@@ -1,6 +1,6 @@
 /*
  * tail.h - an in-memory cache of the newest log entries. The replica sends and applies entries from
- * it, and it holds the only readable copy of entries that are not synced yet.
+ * the tail. The tail also holds the only readable copy of entries that are not synced yet.
  *
  * Invariants: the entries are consecutive and end with the last entry of the log. Only durable
  * entries are evicted, so an evicted entry can be read from disk.
@@ -13,7 +13,7 @@
 struct tail {
     struct entry **slots; /* ring buffer of references */
     size_t capacity;
-    size_t head;
+    size_t head; /* slot of the oldest entry */
     size_t count;
     size_t bytes;
     uint64_t first_index; /* index of the first entry, or of the next one if the tail is empty */

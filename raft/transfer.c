@@ -1,5 +1,6 @@
 /*
- * transfer.c - leadership transfer (rule 13; dissertation, section 3.10).
+ * transfer.c - leadership transfer (rule 13 in docs/internals/replication.md; Raft dissertation,
+ * section 3.10).
  *
  * The replica must be the leader and have applied its barrier, the first entry of its term. The
  * target must be another voter that is not far behind. During the transfer, replica_can_submit
@@ -8,15 +9,16 @@
  * libraft, which tells the target to start an election immediately. If the target does not win,
  * this replica can remain the leader.
  *
- * This file waits for the target, instead of leaving that to libraft. libraft mistakes any
- * acknowledgement for the final one (replication.c, replicationUpdate, compares the match index
- * with the message's own index). It then sends its only TIMEOUT_NOW too early, and the target
- * ignores it.
+ * libraft could wait for the target to catch up, but it does so incorrectly. It takes any
+ * acknowledgement as proof that the target has the whole log. (replicationUpdate in replication.c
+ * compares the match index with the acknowledgement's own index.) libraft would then send
+ * TIMEOUT_NOW, the request to start an election, too early and only once. The target would ignore
+ * the request. This file therefore does the waiting.
  *
- * The target has WAIT_TIMEOUTS election timeouts to catch up. This deadline needs no timer of its
- * own, because it is checked with every heartbeat. After TRANSFER, libraft allows one more election
- * timeout (timeout.c, timeoutLeader). A lost TIMEOUT_NOW is not resent: the transfer ends, and the
- * caller may request another.
+ * The target must catch up within WAIT_TIMEOUTS times the election timeout. This deadline needs no
+ * timer of its own, because it is checked with every heartbeat. After TRANSFER, libraft allows one
+ * more election timeout (timeout.c, timeoutLeader). A lost TIMEOUT_NOW is not resent: the transfer
+ * ends, and the caller may request another.
  */
 #include <assert.h>
 #include <inttypes.h>

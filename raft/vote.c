@@ -1,6 +1,7 @@
 /*
- * vote.c - works around two voting problems in libraft that arise from membership changes (rule
- * 11 in docs/internals/replication.md). The files cited below are libraft's, except for start.c.
+ * vote.c - works around two voting problems in libraft that arise from membership changes (rule 11
+ * in docs/internals/replication.md). A standby is a member that receives the log but is not a
+ * voter. election.c, timeout.c and convert.c, cited below, are files of libraft.
  *
  * 1. A standby must be able to vote. In Raft, a server grants its vote to any candidate with an
  *    up-to-date log, regardless of the server's own configuration. The candidate decides whose
@@ -16,10 +17,11 @@
  * current leader only when the follower becomes a candidate (timeout.c, convert.c). A standby never
  * becomes a candidate, so it would deny votes forever.
  *
- * While libraft handles a vote request, a non-voter is therefore given a temporary
- * configuration in which it is a voter. Its current leader is also cleared if that leader has been
- * silent for an election timeout (section 4.2.3 protects a live leader for that long). Both are
- * restored immediately afterwards. As usual, the vote is stored before the reply is sent.
+ * While libraft handles a vote request, a non-voter is therefore given a temporary configuration in
+ * which it is a voter. If the current leader has been silent for an election timeout, libraft's
+ * record of that leader is cleared too. Until that timeout, votes are still denied, to protect a
+ * live leader (section 4.2.3). The configuration and the leader are restored immediately
+ * afterwards. As usual, the vote is stored before the reply is sent.
  *
  * 2. A sole voter must elect itself in a new term. After it has stepped down because of a higher
  *    term, libraft would make it the leader of that same term without an election (convert.c,

@@ -1,12 +1,13 @@
 /*
  * accept.c - incoming connections. A connection is pending until it has sent an acceptable hello.
- * It then belongs to a peer, and its messages are delivered.
+ * The hello is the handshake message that identifies the sender. The connection then belongs to a
+ * peer, and its messages are delivered.
  *
  * on_connection accepts the socket. pending_on_frame receives the hello and validates it with
  * admit_hello. `establish` sends the answer and closes the peer's previous connection. From then
  * on, established_on_frame passes each message to the `received` callback.
  *
- * Invariants:
+ * Invariants (the rule numbers refer to docs/internals/replication.md):
  * - At most LIMIT_UNIDENTIFIED_PEERS connections are pending. Each has a deadline and a receive
  *   buffer that is only large enough for a hello. If the limit is reached, a new connection evicts
  *   the oldest.
@@ -145,8 +146,8 @@ static bool is_from_ancestor_cluster(const struct transport *transport, const st
             events->is_ancestor(events->context, theirs->cluster_id));
 }
 
-/* Builds the answer to a hello. A connection that lacks the required TLS is not sent this node's
- * identity. An empty `refusal` accepts the connection. removed_index is 0 unless the node is
+/* Builds the answer to a hello. If the connection lacks the required TLS, the answer omits this
+ * node's identity. An empty `refusal` accepts the connection. removed_index is 0 unless the node is
  * refused because it was removed. */
 static struct frame *build_answer(const struct connection *connection, const struct hello *theirs,
                                   const char *refusal, uint64_t removed_index)
@@ -268,8 +269,9 @@ static bool admit_hello(const struct connection *connection, const struct hello 
     return *peer != NULL;
 }
 
-/* Returns true if the hello names a removed node of this cluster. Such a node's host is no longer
- * listed, but the node must get past the certificate check so that it learns of its removal. */
+/* Returns true if the hello names a removed node of this cluster. Such a node would fail the
+ * certificate check, because its host is no longer listed. It is exempt from that check, so that it
+ * can be told of its removal. */
 static bool was_removed(const struct transport *transport, const struct hello *theirs)
 {
     const struct transport_events *events = &transport->events;
@@ -277,11 +279,11 @@ static bool was_removed(const struct transport *transport, const struct hello *t
            events->removed_at(events->context, theirs->node_id) != 0;
 }
 
-/* Refuses a node of an ancestor cluster, and tells it which cluster runs at this address. The
- * node's certificate is not checked against the node hosts, because a recovered cluster does not
- * know its ancestors' hosts. Any certificate that passes the TLS handshake can therefore trigger
- * the met_predecessor callback. That is acceptable, because the callback fences no node and the
- * connection is never admitted. */
+/* Refuses a node of an ancestor cluster (one from which this cluster was recovered), and tells the
+ * node which cluster runs at this address. The node's certificate is not checked against the node
+ * hosts, because a recovered cluster does not know its ancestors' hosts. Any certificate that
+ * passes the TLS handshake can therefore trigger the met_predecessor callback. That is acceptable,
+ * because the callback stops no node from serving and the connection is never admitted. */
 static void refuse_ancestor(struct connection *connection, const struct hello *theirs)
 {
     struct transport *transport = connection->transport;

@@ -445,9 +445,10 @@ static bool set_option(uv_os_fd_t fd, int level, int option, int value, const ch
     return true;
 }
 
-/* Sets the socket options. TCP_NODELAY avoids latency, and connection_flush already batches frames.
- * The other options make the kernel detect a peer that vanishes silently (RFC 5482), for example
- * after a power failure, a pulled cable or an expired firewall entry. */
+/* Sets the socket options. TCP_NODELAY turns off the kernel's batching, which would only add
+ * latency because connection_flush already batches frames. The other options make the kernel detect
+ * a peer that vanishes silently (RFC 5482), for example after a power failure, a pulled cable or an
+ * expired firewall entry. */
 static bool set_socket_options(struct connection *connection, struct error *error)
 {
     uv_os_fd_t fd;

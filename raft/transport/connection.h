@@ -3,8 +3,8 @@
  * TLS if the dialing side starts a TLS handshake (connection_tls.h).
  *
  * Lifecycle: call connection_new, then connection_connect or connection_accept, and then
- * connection_start once TCP is established. A connection ends in exactly one of two ways. Either
- * its owner calls connection_close, which invokes no callback, or it fails, which invokes on_end
+ * connection_start once TCP is established. A connection ends in exactly one of two ways. If the
+ * owner calls connection_close, no callback is invoked. If the connection fails, on_end is invoked
  * once. After that no callback is invoked, and the owner must not use the pointer. The memory is
  * freed when libuv has closed the handle.
  *
@@ -95,7 +95,8 @@ int connection_accept(struct connection *connection, uv_stream_t *listener);
  * close the connection. */
 bool connection_start(struct connection *connection, struct error *error);
 
-int connection_read(struct connection *connection); /* returns 0 or a libuv error code */
+/* Starts reading from the socket. Returns 0 or a libuv error code. */
+int connection_read(struct connection *connection);
 /* Passes each complete frame in `received` to on_frame. Call it after adding input. */
 void connection_deliver_frames(struct connection *connection);
 

@@ -145,8 +145,8 @@ void connection_tls_leave_queue(struct connection *connection)
 
 uint64_t connection_tls_deadline(const struct transport *transport)
 {
-    /* Wait 1 ms, so that the loop handles I/O between batches of handshakes. libuv would run a
-     * timer that is already due before it polls. */
+    /* Wait 1 ms, so that the loop handles I/O between batches of handshakes. With no delay, libuv
+     * would run the timer again without first polling for I/O. */
     return TAILQ_EMPTY(&transport->handshakes) ? NO_DEADLINE : uv_now(transport->loop) + 1;
 }
 

@@ -6,8 +6,8 @@
  * byte.
  *
  * Anyone who can reach the port can start a handshake, which costs CPU time. The handshake steps of
- * accepted connections are therefore queued, and get about LOOP_HANDSHAKE_BUDGET_MS in each
- * event-loop iteration.
+ * accepted connections are therefore queued. Each event-loop iteration spends only a limited time
+ * on them (about LOOP_HANDSHAKE_BUDGET_MS).
  */
 #ifndef RAFT_TRANSPORT_CONNECTION_TLS_H
 #define RAFT_TRANSPORT_CONNECTION_TLS_H
@@ -35,12 +35,15 @@ uv_buf_t connection_tls_read_buffer(struct connection *connection);
 void connection_tls_receive(struct connection *connection, struct bytes input);
 /* Runs queued handshake steps until the queue is empty or LOOP_HANDSHAKE_BUDGET_MS have passed. */
 void connection_tls_run_handshakes(struct transport *transport);
-/* Returns when connection_tls_run_handshakes is due, or NO_DEADLINE if no handshake is queued. */
+/* Returns the time at which connection_tls_run_handshakes is due, or NO_DEADLINE if no handshake is
+ * queued. */
 uint64_t connection_tls_deadline(const struct transport *transport);
 void connection_tls_leave_queue(struct connection *connection); /* does nothing if not queued */
 
 /* ---- output ---- */
 
+/* Returns true if frames can be sent: the handshake is complete, and the connection is not
+ * discarding its input. */
 bool connection_tls_is_open(const struct connection *connection);
 bool connection_tls_has_output(const struct connection *connection);
 /* Encrypts `parts` and returns all pending output. The connection owns the result, which is valid

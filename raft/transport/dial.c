@@ -1,7 +1,7 @@
 /*
  * dial.c - maintains an outgoing connection to each peer that has an address, and reconnects
  * whenever it is lost. The connection carries this node's messages. The only frame received on it
- * is the answer to the hello.
+ * is the answer to the hello, the handshake message in which this node identifies itself.
  *
  * A successful attempt passes through these states:
  *   DIAL_WAITING     until the deadline set by dial_begin or by the backoff

@@ -45,6 +45,7 @@ struct frame {
 };
 
 struct frame *frame_of_message(const struct peer_message *message);
+/* Builds a hello, the handshake message in which a connecting node identifies itself. */
 struct frame *frame_of_hello(const struct hello *hello);
 /* Builds the answer to a hello. An empty `refusal` accepts the connection. A longer text than
  * LIMIT_PEER_REASON_BYTES is truncated. */
@@ -53,11 +54,13 @@ struct frame *frame_of_answer(const struct hello *hello, const char *refusal);
  * If removed_index is 0, this is the same as frame_of_answer. */
 struct frame *frame_of_removal(const struct hello *hello, const char *refusal,
                                uint64_t removed_index);
-/* Builds a refusal that the receiver treats as an ordinary connection failure, and retries. Use
- * it if a membership change that this node has not received yet could make the receiver
- * acceptable. */
+/* Builds a refusal that the receiver treats as an ordinary connection failure, and retries. Use it
+ * if this node's member list may be out of date, and a newer list might admit the receiver. */
 struct frame *frame_of_temporary_refusal(const struct hello *hello, const char *refusal);
+/* Builds a frame that lists the hosts of the cluster's members. */
 struct frame *frame_of_member_hosts(const struct member_hosts *members);
+/* Builds a frame that announces how far the sender's data directory has advanced
+ * (raft/peer_mark.h). */
 struct frame *frame_of_mark(const struct peer_mark *mark);
 void frame_free(struct frame *frame);
 

@@ -65,7 +65,8 @@ static void copy_text(char *out, size_t size, const char *text)
     out[i] = '\0';
 }
 
-/* Returns a zeroed mark if `proto` is absent or has sequence number 0. Both mean "no mark". */
+/* Decodes a mark, which records how far a node's data directory has advanced (peer_mark.h). Returns
+ * a zeroed mark if `proto` is absent or has sequence number 0. Both mean "no mark". */
 static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
 {
     if (proto == NULL || proto->sequence == 0) {
@@ -77,8 +78,8 @@ static struct peer_mark decode_mark(const Holdfast__Peer__V1__Mark *proto)
                               .term = proto->term};
 }
 
-/* Decodes a hello, and ignores its unknown fields. A newer release may add fields, and a node
- * that runs it must still get an answer that explains why it is refused. */
+/* Decodes a hello, the first message of the handshake. Unknown fields are ignored, because a newer
+ * release may add some. Even if such a node is refused, it must get an answer that explains why. */
 static bool decode_hello(const Hello *proto, struct hello *hello, struct error *error)
 {
     if (strlen(proto->client_address) > LIMIT_ADDRESS_BYTES) {
@@ -102,8 +103,8 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .checks_hosts = proto->checks_hosts,
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,
-        /* True if the sender's cluster is a successor of the dialing node's cluster, which means
-         * that it was recovered from that cluster. */
+        /* True if the sender's cluster was recovered from the dialing node's cluster, and so is its
+         * successor. */
         .succeeds_caller = proto->succeeds_caller,
         .keeps_marks = proto->keeps_marks,
         .seen_mark = decode_mark(proto->seen_mark),
@@ -275,8 +276,9 @@ static bool decode_checkpoint_part(const CheckpointPart *proto, struct bytes bod
     return true;
 }
 
-/* Checks only the ranges of the index and the lineage. node/core/digests.c evaluates the report
- * itself. */
+/* Decodes a node's report of the digest (hash) of its state. The lineage lists the nodes from which
+ * that state was copied. Only the index's range and the lineage's length are checked here.
+ * node/core/digests.c evaluates the report. */
 static bool decode_digest_report(const DigestReport *proto, struct peer_message *message,
                                  struct error *error)
 {

@@ -2,7 +2,8 @@
  * frame_encode.c - encodes messages as frames.
  *
  * A message's fields are copied into a protobuf Header, which is packed after the 16-byte prefix.
- * The frame refers to the entries instead of copying them, and the CRC covers their data too.
+ * The frame refers to the message's log entries instead of copying them, and the CRC covers their
+ * data too.
  *
  * Encoding cannot fail. A message that exceeds the limits is a bug, and fails an assertion.
  */
@@ -53,6 +54,7 @@ static struct frame *build(const Header *header, struct entry *const *entries, s
     return frame;
 }
 
+/* Converts a mark, which records how far a node's data directory has advanced (peer_mark.h). */
 static Holdfast__Peer__V1__Mark mark_to_proto(const struct peer_mark *mark)
 {
     Holdfast__Peer__V1__Mark proto = HOLDFAST__PEER__V1__MARK__INIT;
@@ -63,8 +65,8 @@ static Holdfast__Peer__V1__Mark mark_to_proto(const struct peer_mark *mark)
     return proto;
 }
 
-/* Converts a hello. The result may point to `seen_mark`, which is storage that the caller
- * provides. */
+/* Converts a hello, the message that opens a connection. The result may point to `seen_mark`, which
+ * is storage that the caller provides. */
 static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark *seen_mark)
 {
     Hello proto = HOLDFAST__PEER__V1__HELLO__INIT;

@@ -1,9 +1,10 @@
 /*
- * hello.c - validates a hello.
+ * hello.c - validates a hello, the message with which a node identifies itself on a new connection.
  *
  * The checks are ordered to give the most useful error. The protocol version comes first, because
- * the other fields depend on it. The cluster id and the node ids follow. The removal and
- * incarnation of a node are checked separately, by transport_admits.
+ * the other fields depend on it. The cluster id and the node ids follow. transport_admits
+ * separately checks whether the node was removed from the cluster, and whether it has the expected
+ * data directory (incarnation).
  */
 #include "hello.h"
 

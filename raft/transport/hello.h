@@ -41,10 +41,11 @@ struct hello {
     /* Set only in an answer. The answering node's cluster was recovered from the dialing node's
      * cluster, directly or through several recoveries. */
     bool succeeds_caller;
-    bool keeps_marks; /* the sender understands announced marks */
-    /* The last mark (raft/peer_mark.h) that the receiver of this hello announced to the sender.
-     * From this mark, the receiver can detect that its own data directory has been replaced by
-     * an older copy. */
+    /* The sender understands marks (raft/peer_mark.h). A mark records how far a node's data
+     * directory has advanced, and each node announces its mark to its peers. */
+    bool keeps_marks;
+    /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
+     * behind this mark, the directory has been replaced by an older copy. */
     struct peer_mark seen_mark;
 };
 

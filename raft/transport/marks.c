@@ -1,10 +1,11 @@
 /*
  * marks.c - exchanges marks (raft/peer_mark.h), which record how far a node's data directory has
  * advanced. Each node announces its mark to its peers. In every later handshake, a peer sends back
- * the last mark that it received from that node (rule 16 in docs/internals/replication.md).
+ * the last mark that it received from that node (rule 16 in docs/internals/replication.md). A node
+ * can thus detect that its data directory was replaced by an older copy.
  *
- * Two nodes have one connection in each direction, and both connections begin with a handshake. The
- * mark that a peer remembers therefore reaches this node in time:
+ * Two nodes have one connection in each direction, and both connections begin with a handshake.
+ * This node therefore receives the mark that a peer remembers:
  * - on the incoming connection, before any message from the peer;
  * - on the outgoing connection, before this node's next announcement overwrites that mark.
  */

@@ -154,8 +154,9 @@ bool transport_is_node(const struct transport *transport, struct tls_session *se
     return tls_session_is_node_at(session, (const char *)transport->node_hosts.all.data);
 }
 
-/* Returns true if the hello comes from a member that this node cannot reach, and the certificate is
- * valid for the address that the hello advertises. */
+/* Returns true if the peer is a member that seems to have moved to another host. This node must
+ * have no outgoing connection to the member. The certificate must also be valid for the address in
+ * `theirs`, the peer's handshake message. */
 static bool has_moved(const struct transport *transport, struct tls_session *session,
                       const struct hello *theirs)
 {

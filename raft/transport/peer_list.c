@@ -1,14 +1,16 @@
 /*
- * peer_list.c - the table of peers, which holds members and admitted non-members.
+ * peer_list.c - the table of peers, which holds the cluster's members and the non-members that are
+ * admitted (allowed to connect).
  *
- * A member comes from transport_set_members, and is dialed for as long as it is on the list. A
- * member that is taken off the list stays as a non-member if it has an incoming connection and is
- * still admitted.
+ * transport_set_members supplies the list of members. A member is dialed for as long as it is on
+ * the list. A member that is taken off the list stays as a non-member if it has an incoming
+ * connection and is still admitted.
  *
  * A non-member is added by peers_find_or_add after accept.c has validated its hello. It is dialed
  * back at the address in the hello, and removed when its last connection ends. This node must be
  * able to reply to a non-member, because the non-member may belong to a newer configuration, or
- * even be its leader (Raft dissertation, section 4.1). A joining node has only non-member peers.
+ * even be the leader in that configuration (Raft dissertation, section 4.1). A joining node has
+ * only non-member peers.
  *
  * A member that has moved advertises its new address in its hello. If the configured address fails,
  * dial.c tries the two addresses alternately. The node that answers is identified by its id and
@@ -19,7 +21,7 @@
  *   non-member.
  * - A non-member has an incoming connection, or an outgoing one that is established or in progress.
  *   Otherwise peer_release_if_idle removes it.
- * - A free slot (id 0) has no connection, no lookup and no deadline.
+ * - A free slot (id 0) has no connection, no DNS lookup and no deadline.
  *
  * If a member's address is invalid, the `disconnected` callback reports it and the member is not
  * dialed.

@@ -34,8 +34,8 @@ bool transport_admits(struct transport *transport, const struct hello *theirs,
                          " of cluster %016" PRIx64 "; stop it, because its id cannot be reused",
                          theirs->node_id, *removed_index, transport->self.cluster_id);
     }
-    /* Set a default reason in case the `admit` callback refuses without giving one. On the wire,
-     * an answer with an empty reason means that the connection is accepted. */
+    /* Set a default reason in case the `admit` callback refuses without giving one. The reason must
+     * not be empty, because the peer takes an empty reason as acceptance. */
     error_set(why, "node %" PRIu64 " is not admitted", theirs->node_id);
     return transport->events.admit(transport->events.context, theirs->node_id, theirs->incarnation,
                                    why);
@@ -46,7 +46,8 @@ void transport_store_hello(struct peer *peer, const struct hello *hello)
     memcpy(peer->client_address, hello->client_address, sizeof peer->client_address);
     peer->incarnation = hello->incarnation;
     peer->predecessor_id = hello->predecessor_id;
-    /* This flag describes the whole cluster, so adopt it from any peer that has it set. */
+    /* replaces_predecessor means that this cluster was recovered from another one, whose nodes must
+     * stop serving. That is a fact about the whole cluster, so adopt it from any peer. */
     peer->transport->self.replaces_predecessor |= hello->replaces_predecessor;
 }
 
@@ -154,6 +155,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .is_fenced = config->is_fenced,
         .node_id = config->node_id,
         .incarnation = config->incarnation,
+        /* These two flags announce protocol features that this node supports (struct hello). */
         .checks_hosts = true,
         .keeps_marks = true,
     };

@@ -6,6 +6,10 @@
  *   accept.c     incoming connections
  *   dial.c       outgoing connections
  *   bulk.c       connections for checkpoint transfers
+ *
+ * A hello is the message that begins a connection's handshake. A mark records how far a node's data
+ * directory has advanced. Peers remember each other's marks, so that a node can detect that its
+ * directory was replaced by an older copy (marks.c).
  */
 #ifndef RAFT_TRANSPORT_PRIVATE_H
 #define RAFT_TRANSPORT_PRIVATE_H
@@ -48,8 +52,8 @@ struct bulk {
     struct connection *outgoing; /* NULL exactly in BULK_NONE */
     struct frame *request_frame; /* request to send once connected, or NULL */
 
-    /* The connection over which the peer fetches a checkpoint from this node, with the `session`
-     * and `connection` fields of its hello. */
+    /* The connection over which the peer fetches a checkpoint from this node. incoming_session and
+     * incoming_number are copies of hello.session and hello.connection. */
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
@@ -84,14 +88,18 @@ struct peer {
     size_t candidate_count;
     size_t candidate_next;
     uint64_t attempt_ms; /* when the last attempt began */
+    /* The number of recent failed attempts, which determines the delay before the next one. */
     unsigned failures;
     uint64_t connected_ms;
-    bool checks_hosts;                             /* from the peer's answer to the hello */
-    bool keeps_marks;                              /* from the peer's answer to the hello */
+    /* The peer understands member_hosts and temporary refusals. This flag and the next come from
+     * the peer's answer to the hello. */
+    bool checks_hosts;
+    /* The peer understands announced marks. */
+    bool keeps_marks;
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
-    /* The incoming connection (accept.c), with the `session`, `connection` and `incarnation`
-     * fields of its hello. */
+    /* The incoming connection (accept.c). The three numbers are copies of hello.session,
+     * hello.connection and hello.incarnation. */
     struct connection *incoming;
     uint64_t incoming_session;
     uint64_t incoming_number;
@@ -100,8 +108,10 @@ struct peer {
     struct bulk bulk;
 
     char client_address[LIMIT_ADDRESS_BYTES + 1]; /* from the peer's last hello, or empty */
-    uint64_t incarnation;                         /* from the peer's last hello */
-    uint64_t predecessor_id;                      /* from the peer's last hello */
+    /* The random id of the peer's data directory, from the peer's last hello. */
+    uint64_t incarnation;
+    /* The cluster from which the peer's cluster was recovered, or 0. Also from the last hello. */
+    uint64_t predecessor_id;
 };
 
 TAILQ_HEAD(connection_list, connection);
@@ -187,12 +197,14 @@ void transport_report(struct transport *transport, const char *who, const char *
 /* accept.c */
 /* Listens on every address that `text` resolves to. */
 bool accept_begin(struct transport *transport, const char *text, struct error *error);
+/* Fails the accepted connections whose handshake has timed out. */
 void accept_expire(struct transport *transport, uint64_t now_ms);
 uint64_t accept_deadline(const struct transport *transport);
 void accept_close(struct transport *transport);
 
 /* dial.c */
 void dial_begin(struct peer *peer);
+/* If the peer's deadline has passed, starts the next attempt or times out the current one. */
 void dial_expire(struct peer *peer, uint64_t now_ms);
 void dial_skip_backoff(struct peer *peer);
 void dial_close(struct peer *peer);
@@ -208,11 +220,15 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
 const struct sockaddr *dial_connected_address(const struct peer *peer);
 
 /* marks.c */
+/* Returns the last mark that this node received from the peer. */
 struct peer_mark marks_recall(const struct transport *transport, uint64_t peer_id);
-/* Passes theirs->seen_mark to the `reminded` callback, if this node announced that mark in an
- * earlier run. Call it after accepting a hello or an answer. */
+/* Reports the mark that the peer remembers for this node (theirs->seen_mark) to the `reminded`
+ * callback. Does so only if an earlier run of this node announced that mark. Call it after
+ * accepting a hello or an answer. */
 void marks_report_remembered(const struct peer *peer, const struct hello *theirs);
+/* Passes a mark that the peer has announced to the mark_announced callback. */
 void marks_learn(const struct peer *peer, const struct peer_mark *mark);
+/* Sends this node's mark to the peer. */
 void marks_announce(struct peer *peer);
 
 /* bulk.c */
@@ -221,6 +237,8 @@ void bulk_begin(struct peer *peer);
  * take ownership of the frame, and return false if it was dropped. */
 bool bulk_send_request(struct peer *peer, struct frame *request_frame);
 bool bulk_send_part(struct peer *peer, struct frame *part);
+/* Returns true if the hello's connection is no newer than the last bulk connection that was
+ * accepted from the peer. */
 bool bulk_is_older(const struct peer *peer, const struct hello *hello);
 /* Takes over an accepted bulk connection after its handshake. */
 void bulk_accept(struct peer *peer, struct connection *connection, const struct hello *hello);

@@ -13,8 +13,8 @@
 #include "raft/entry.h"
 
 /* A handshake refusal that contains this text means that the refused node's data directory was
- * wiped. The text is part of the protocol, because released nodes send no error code for this case
- * and accept no new field. */
+ * wiped. The text is part of the protocol and must not change. Existing releases send no error code
+ * for this case, and would reject a new field for one. */
 #define PEER_REFUSAL_WIPED " is registered with incarnation "
 
 enum peer_message_type {
@@ -88,7 +88,8 @@ struct peer_message {
             uint64_t term;
             uint64_t rejected; /* the rejected index; 0 on success */
             uint64_t last_log_index;
-            /* The follower's disk status (enum peer_disk), set by the replica's owner. */
+            /* The follower's disk status, set by the replica's owner. Despite the name, this is an
+             * enum peer_disk value, not a size. */
             uint32_t capacity;
             struct peer_clock clock;
         } append_entries_result;
@@ -160,8 +161,8 @@ struct peer_message {
             uint64_t echo_ms;
             int64_t wall_ms; /* Unix time when the ping was answered */
             uint32_t ledger_version_known;
-            /* The last ledger time that the sender learned, advanced by its own clock; 0 if
-             * absent. */
+            /* The sender's estimate of the current ledger time: the last value that it learned,
+             * plus the time elapsed since. 0 if absent. */
             int64_t ledger_time_ms;
         } pong;
     };

@@ -12,7 +12,8 @@ struct peer_mark {
     /* Identifies the data directory. It is chosen at random when the directory is created. */
     uint64_t incarnation;
     uint64_t session; /* identifies the run of the process */
-    /* The sequence number from storage/log_mark.h, or 0 if no mark was announced. */
+    /* Increases each time the node records the end of its log on disk (storage/log_mark.h). 0 if no
+     * mark was announced. */
     uint64_t sequence;
     uint64_t term;
 };

@@ -6,6 +6,10 @@
  * called its owner, provides these through struct replica_env. The simulator and a real node
  * therefore run the same code.
  *
+ * Terms: the "state" is the owner's state machine, except in enum replica_state and state_changed,
+ * which mean follower, candidate or leader. A "checkpoint" is a copy of the state's files that
+ * another node can fetch. A "configuration" is the list of members, stored in an ENTRY_CHANGE.
+ *
  * Usage: the owner calls replica_receive, replica_log_written and replica_tick as events occur, and
  * replica_submit to propose an entry. Each call runs to completion and may invoke any callback in
  * struct replica_env. Callbacks must not call back into the replica. `now_ms` is a monotonic clock
@@ -94,8 +98,8 @@ struct replica_env {
 
     /*
      * Applies an entry that is committed and locally durable. Entries arrive in log order, and each
-     * index is applied once per run of the replica (rule 9). Only ENTRY_COMMAND entries, which
-     * include the owner's barriers, mean anything to the owner. The other types are passed so that
+     * index is applied once per run of the replica (rule 9). The owner acts only on ENTRY_COMMAND
+     * entries, which include its barriers (see make_barrier). The other types are passed so that
      * the applied index has no gaps.
      *
      * An entry is the owner's own proposal if it has the index that replica_submit returned and the
@@ -126,8 +130,9 @@ struct replica_env {
 
     /* Called on the leader when a peer needs entries that have been trimmed from the log. `index`
      * is the index of the latest snapshot, which may be the one found at startup. Stores in
-     * *checkpoint the id of a checkpoint of exactly that state, which the peer can fetch from this
-     * node. Returns false if there is no such checkpoint yet; the replica asks again soon. */
+     * *checkpoint the id of a checkpoint of the state at exactly that index. The peer can fetch the
+     * checkpoint from this node. Returns false if there is no such checkpoint yet; the replica asks
+     * again soon. */
     bool (*describe_snapshot)(void *context, uint64_t peer_id, uint64_t index,
                               struct hash128 *checkpoint);
     /* Called on a follower when its leader offers a snapshot. The owner cancels any fetch in
@@ -143,8 +148,8 @@ struct replica_env {
 
     /* Called when the replica detects that its log has lost entries (rule 16). The replica had
      * acknowledged the entries up to `index` to the leader of `term`. `index` is 0 if it is
-     * unknown. The owner must store and sync the term. It passes the term as replica_disk.lost_term
-     * at each start, until replica_status.lost_term is 0 again. */
+     * unknown. The owner must store and sync the term. The owner then passes the term as
+     * replica_disk.lost_term at each start, until replica_status.lost_term is 0 again. */
     bool (*log_lost)(void *context, uint64_t term, uint64_t index, struct error *error);
 };
 
@@ -316,9 +321,9 @@ void replica_snapshot_fetch_failed(struct replica *replica);
  * and the log is empty and continues from there. */
 bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct error *error);
 
-/* Reports that a peer has revealed this node's data directory to be an older copy. `term` is the
- * term that the peer remembers this node reaching (rule 16). The replica calls env.log_lost with
- * index 0, and stops voting and campaigning.
+/* Reports that this node's data directory was replaced by an older copy (rule 16). The evidence
+ * comes from a peer, which remembers that this node had reached `term`. The replica calls
+ * env.log_lost with index 0, and stops voting and campaigning.
  *
  * The replica ignores the report if its log has already caught up. The log counts as caught up if
  * it has an entry of a term after `term`, and that entry arrived before the replica first voted or
@@ -358,12 +363,13 @@ bool replica_check_copy(struct replica *replica, const struct replica_copy *copy
  * do not change. */
 bool replica_resume(struct replica *replica, const struct replica_copy *copy, uint64_t now_ms,
                     struct error *error);
-/* Like replica_transfer_leadership, but for a leader that may never apply its log. Waits only until
- * the target's log matches the leader's. The outcome of unapplied proposals is then unknown. */
+/* Like replica_transfer_leadership, but for a leader that might be unable to apply its log, such as
+ * a halted one. Waits only until the target's log matches the leader's. The outcome of unapplied
+ * proposals is then unknown. */
 bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, bool *accepted,
                       struct error *why, struct error *error);
-/* Marks the entries up to `up_to` as damaged on disk, so that a snapshot at a higher index does not
- * keep them as trailing entries. 0 clears the mark. */
+/* Marks the entries up to `up_to` as damaged on disk. A snapshot at a higher index then trims them,
+ * instead of keeping them for slow followers. 0 clears the mark. */
 void replica_discard_entries(struct replica *replica, uint64_t up_to);
 
 /* ---- membership ---- */

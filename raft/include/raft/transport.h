@@ -12,11 +12,13 @@
  *
  * Terms: a node's incarnation is a random id of its data directory. After a restore or a forced
  * recovery, the old cluster is the predecessor and the new one its successor. A fenced node has
- * stopped serving because a successor has replaced its cluster.
+ * stopped serving because a successor has replaced its cluster. A node is admitted if the `admit`
+ * callback accepts it. A node's mark records how far its data directory has advanced. Peers send
+ * the mark back after a restart, so that the node can detect an outdated copy of its directory.
  *
  * Membership: transport_set_members sets the list of members. An admitted node that is not on the
- * list may connect too, because it may have a newer configuration in which it is a member. While it
- * stays connected, the transport dials it back at the address in its hello.
+ * list may connect too, because it may have a newer configuration in which it is a member. While
+ * that node stays connected, the transport dials it back at the address in its hello.
  *
  * TLS: one port accepts both plaintext and TLS, so that a cluster can migrate between them. The
  * first byte of a connection selects the protocol.
@@ -98,7 +100,7 @@ struct transport_relative {
     const char *address;
     bool is_fenced;
     /* True if the node's cluster is this cluster's direct successor, and was declared to replace
-     * it. */
+     * this cluster. */
     bool replaces_predecessor;
 };
 
@@ -155,8 +157,8 @@ struct transport_events {
 
 /* Starts listening and begins to dial the members. Blocks while it resolves a host name in the
  * listen address. Returns NULL and sets `error` if the address cannot be bound or a configured
- * address is invalid. In that case the caller must still run the loop until it is idle before
- * closing it. */
+ * address is invalid. Even then, the caller must run the loop until it is idle, and only then close
+ * the loop. */
 struct transport *transport_open(uv_loop_t *loop, const struct transport_config *config,
                                  const struct transport_events *events, struct error *error);
 /* Replaces the list of members, which the transport keeps dialing. The list has at most LIMIT_NODES
@@ -183,10 +185,10 @@ void transport_send(struct transport *transport, uint64_t peer_id,
  * Like transport_send, but for PEER_CHECKPOINT_ASK and PEER_CHECKPOINT_PART. They use a separate
  * connection, so that large transfers do not delay other messages.
  *
- * A request opens that connection, to the address at which the peer is already connected. Parts
- * return over the same connection, which is closed after PEER_BULK_IDLE_MS without a request. While
- * the connection is being opened, only the newest request is kept. A part is dropped if the queue
- * would exceed LIMIT_PEER_BULK_BYTES. The requesting node must retry in both cases.
+ * A request (ASK) opens that connection, to the same address as the peer's main connection. The
+ * replies (PART) return over the new connection, which is closed after PEER_BULK_IDLE_MS without a
+ * request. While the connection is being opened, only the newest request is kept. A part is dropped
+ * if the queue would exceed LIMIT_PEER_BULK_BYTES. The requesting node must retry in both cases.
  */
 void transport_send_bulk(struct transport *transport, uint64_t peer_id,
                          const struct peer_message *message);
