@@ -2,8 +2,8 @@
  * copy_check.c - verifies the files of a copied state (storage/copy_check.h).
  *
  * The records of RocksDB's MANIFEST hold a sequence of tagged fields. Only the fields that add a
- * table matter here. Fields have no length prefix, so the parser must know the layout of every
- * other field in order to skip it.
+ * table (an .sst file) matter here. Fields have no length prefix, so the parser must know the
+ * layout of every other field in order to skip it.
  */
 #include "storage/copy_check.h"
 
@@ -11,8 +11,8 @@
 
 #include "formats.h"
 
-/* The max_bytes to use when one step should check the whole file. The value exceeds any file size,
- * but does not overflow when it is added to an offset. */
+/* A byte limit that makes check_table verify a whole file in one call. The value exceeds any file
+ * size, but does not overflow when it is added to an offset. */
 #define WHOLE_FILE_BYTES (UINT64_C(1) << 62)
 
 #define TAG_NEW_TABLE 103u

@@ -1,6 +1,6 @@
 /*
- * direct_file.c - O_DIRECT reads through an aligned window. If the file system does not support
- * O_DIRECT, the range is evicted from the page cache before it is read.
+ * direct_file.c - O_DIRECT reads through an aligned buffer, the "window". If the file system does
+ * not support O_DIRECT, the range is evicted from the page cache before it is read.
  */
 #include "direct_file.h"
 
@@ -84,6 +84,8 @@ bool direct_file_size_has_changed(const struct direct_file *file)
            (uint64_t)status.st_size != file->size;
 }
 
+/* Fills the window of a file that was opened with direct_file_open_copy. Such a file has no
+ * descriptor, and is read through a callback. */
 static bool fill_from_copy(struct direct_file *file, uint64_t begin, size_t len)
 {
     if (file->size - begin < len) {
@@ -97,7 +99,8 @@ static bool fill_from_copy(struct direct_file *file, uint64_t begin, size_t len)
     return true;
 }
 
-/* Reads from the aligned offset `begin` to the end of the window or of the file. */
+/* Reads `len` bytes into the window, starting at the aligned offset `begin`. Reads fewer if the
+ * file ends first. */
 static bool fill_window(struct direct_file *file, uint64_t begin, size_t len)
 {
     file->window_offset = begin;

@@ -10,14 +10,14 @@
 
 struct direct_file {
     const char *path;
-    uint64_t size; /* size when the file was opened */
-    uint64_t read_bytes;
+    uint64_t size;             /* size when the file was opened */
+    uint64_t read_bytes;       /* total bytes read so far */
     enum check_result failure; /* set when a call returns false */
     struct error *error;
 
     const struct copied_file *copy; /* if not NULL, read instead of `fd` */
     int fd;
-    bool is_direct;
+    bool is_direct;  /* `fd` was opened with O_DIRECT */
     uint8_t *window; /* read buffer, aligned for O_DIRECT */
     size_t window_capacity;
     size_t window_len;

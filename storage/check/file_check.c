@@ -20,8 +20,8 @@
 typedef bool (*format_check)(struct direct_file *file, struct file_check *check,
                              uint64_t max_bytes);
 
-/* Checks the node's own manifest, which holds two copies (slots) of one record. It is unrelated
- * to RocksDB's MANIFEST, which run_state_manifest_check checks. */
+/* Checks the node's own manifest, which holds two copies (slots) of one record. For RocksDB's
+ * unrelated MANIFEST file, see run_state_manifest_check. */
 static bool check_manifest(struct direct_file *file, struct file_check *check, uint64_t max_bytes)
 {
     (void)max_bytes;

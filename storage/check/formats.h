@@ -1,5 +1,6 @@
 /*
- * formats.h - one step of a check (storage/file_check.h) for each file format.
+ * formats.h - the functions that verify a file, one for each file format. A file is verified in
+ * several steps (storage/file_check.h), and each call performs one step.
  *
  * Each function advances check->offset, which reaches the file's size once the whole file has been
  * verified. On failure, it returns false and sets file->failure.

@@ -8,6 +8,9 @@
  * be decompressed. The footer has no checksum, but damage to it is still detected: each of its
  * bytes either has a known value or is needed to find or verify a checksummed block.
  *
+ * A file is checked in steps. Each step is one call of check_table, which continues at
+ * check->offset.
+ *
  * In tables that an earlier release (124d93f) wrote, the index and the filter are partitioned: the
  * block that the footer or the metaindex locates is itself an index of the partitions.
  */
@@ -310,8 +313,9 @@ static bool check_filter(const struct table *table, struct bytes name, struct ha
                           : check_block(table, handle, &block);
 }
 
-/* Checks the properties block in every step, because each step needs it. The filter and any other
- * meta blocks are checked only in the first step. */
+/* Checks the blocks that the metaindex lists. The properties block is checked in every step,
+ * because it says whether the index is partitioned. The filter and any other meta blocks are
+ * checked only in the first step. */
 static bool check_meta_blocks(struct table *table, bool is_first_step)
 {
     struct buffer metaindex = {0};

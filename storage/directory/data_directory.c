@@ -43,7 +43,7 @@ struct data_directory {
     char *log_path;
     struct file *lock;
     struct file *manifest_file;
-    struct buffer slot;
+    struct buffer slot; /* scratch buffer for one encoded manifest slot */
     bool is_new;
     bool has_state;
     /* Copies of the manifest's immutable fields, which can be read without the mutex. */
@@ -621,8 +621,9 @@ bool data_directory_install(struct data_directory *directory, const struct snaps
     struct manifest next = begin_manifest_update(directory);
     assert(snapshot->index > next.snapshot.index); /* only a newer snapshot is installed */
     next.snapshot = *snapshot;
-    /* The caller empties the log next. Clear the flag, so that the next startup does not mistake
-     * that empty log for a log that has lost its entries. */
+    /* The caller empties the log next. Clear log_begun, which says that the log has received
+     * entries, so that the next startup does not mistake that empty log for a log that has lost its
+     * entries. */
     next.log_begun = false;
     return store_staged(directory, &next, lineage, error);
 }

@@ -10,8 +10,9 @@
 
 #define STATE_PREFIX      "state."
 #define CHECKPOINT_PREFIX "checkpoint."
-/* The checkpoint for backups is named like an ordinary checkpoint, with an index that no log can
- * reach. Releases that predate backups therefore clean it up like any other checkpoint. */
+/* The number in the name of the checkpoint for backups. An ordinary checkpoint has a log index
+ * there, and no log can reach this one. Because both names have the same form, a release that
+ * predates backups cleans up this checkpoint like any other. */
 #define BACKUP_NUMBER INT64_MAX
 /* RocksDB's suffix for an unfinished checkpoint. */
 #define UNFINISHED_SUFFIX ".tmp"

@@ -19,6 +19,8 @@
 struct directory_contents {
     bool manifest;
     bool log;
+    /* The numbers of the state directories that were found. Each holds one generation of the state
+     * database. */
     uint64_t *generations;
     size_t generation_count;
     char **checkpoints; /* directory names */

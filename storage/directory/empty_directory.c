@@ -1,4 +1,5 @@
-/* empty_directory.c - checks a directory without a manifest, and stores its enrollment plan. */
+/* empty_directory.c - checks a directory without a manifest, and stores its enrollment plan. The
+ * plan records the identity that a new node has agreed to take. */
 #include "storage/empty_directory.h"
 
 #include <errno.h>

@@ -14,9 +14,10 @@
 #define CRC_OFFSET 8u
 #define CRC_BYTES  4u
 
-/* The 100 bytes before the configuration, and the lineage's u32 count. */
+/* The size of the fixed-length fields: 100 bytes before the Raft configuration, plus 4 for the
+ * length of the lineage (the list of nodes that the state was copied from). */
 #define FIXED_FIELDS_BYTES 104
-/* The predecessor's id is the last u64 of a slot. */
+/* The id of the predecessor cluster is the last u64 of a slot. */
 #define PREDECESSOR_OFFSET (MANIFEST_SLOT_BYTES - 8)
 
 _Static_assert(LIMIT_CONFIGURATION_BYTES + FIXED_FIELDS_BYTES + sizeof(uint64_t) * LIMIT_LINEAGE <=

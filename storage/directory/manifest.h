@@ -38,7 +38,8 @@
  *   slots, the difference would matter: falling back to the older slot could then lose a vote.
  * - Two damaged slots cannot result from a crash, so the node must not start.
  *
- * Opening the directory rewrites the chosen record to both slots before the record is used.
+ * When the data directory is opened, the newest valid record is written to both slots before it is
+ * used.
  */
 #ifndef STORAGE_MANIFEST_H
 #define STORAGE_MANIFEST_H
@@ -56,8 +57,10 @@
 struct manifest {
     uint64_t sequence; /* incremented by each update */
     uint64_t cluster_id;
+    /* The cluster that this one succeeds, for example after a restore. */
     uint64_t predecessor_id;
     uint64_t node_id;
+    /* Identifies this data directory, so that peers can detect a replaced one. */
     uint64_t incarnation;
     uint64_t term;
     uint64_t voted_for;

@@ -10,10 +10,13 @@
 #include "base/hash.h"
 #include "base/limits.h"
 
-#define MAGIC                    0x424c4648u /* "HFLB" */
-#define HEADER_MARK              0xa5c3965au /* contains no zero byte */
-#define END_MARK                 0xa5u
-#define CHAINED_BYTES            52u /* the header bytes before `crc`, which that field covers */
+#define MAGIC 0x424c4648u /* "HFLB" */
+/* HEADER_MARK ends the header, and END_MARK ends the batch. Neither contains a zero byte, so a zero
+ * in their place reveals an incomplete write. */
+#define HEADER_MARK 0xa5c3965au
+#define END_MARK    0xa5u
+/* The number of header bytes that precede the `crc` field. chained_crc covers these bytes. */
+#define CHAINED_BYTES            52u
 #define HEADER_CRC_COVERED_BYTES 56u
 #define MAX_BATCH_BYTES          (LIMIT_LOG_BATCH_BYTES)
 
@@ -51,8 +54,8 @@ size_t log_batch_length_with(const struct buffer *out, size_t data_bytes)
     return padded(out->len + LOG_ENTRY_HEADER_BYTES + data_bytes);
 }
 
-/* Computes a batch's checksum. It is seeded with the previous batch's checksum, and skips the
- * last 12 header bytes, which hold the two checksums and the mark. */
+/* Computes a batch's checksum. It is seeded with the previous batch's checksum, and skips the last
+ * 12 header bytes, which hold the two checksums and HEADER_MARK. */
 static uint32_t chained_crc(struct bytes batch, uint32_t previous_crc)
 {
     uint32_t crc = crc32c(previous_crc, batch.data, CHAINED_BYTES);

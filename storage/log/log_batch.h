@@ -1,6 +1,6 @@
 /*
- * log_batch.h - encodes and decodes one batch of the log, and classifies invalid batches as torn or
- * damaged.
+ * log_batch.h - encodes and decodes a batch, which is a group of log entries that are written
+ * together. An invalid batch is classified as torn (incompletely written) or damaged.
  *
  * All integers are little-endian. A batch begins at a multiple of LOG_BATCH_ALIGNMENT. The header's
  * fields are shown with their byte offsets.
@@ -12,20 +12,24 @@
  *   entries, count times        term u64, length u32, type u8, zero u8 x 3, then the bytes
  *   padding, 1 to 64 bytes      zeros, then the end mark
  *
+ * The header's `mark` and the one-byte end mark are constants without zero bytes.
+ *
  * `crc` is the CRC-32C of bytes 0..51 and of everything after the header. It is seeded with
  * `previous crc`, the crc of the preceding batch (0 for the first batch). This ties each batch to
  * its predecessor. Because the header stores the seed, a batch can still be verified on its own.
  * `header crc` is the CRC-32C of bytes 0..55.
  *
- * A batch is written once, over zeros (log_recovery.c ensures this). We assume that an interrupted
- * write stores either some whole 512-byte sectors, in any order, or a prefix of the data. A header
- * never straddles two sectors. The header's first and last bytes and the batch's last byte are
- * never zero. An invalid batch can therefore be a torn write only if one of those three bytes, or a
- * whole sector, still reads as zero. The same holds for a torn batch that recovery has partly
- * zeroed.
+ * Torn batches are recognized as follows:
+ * - A batch is written once, over zeros (log_recovery.c ensures this), so unwritten bytes are zero.
+ * - We assume that an interrupted write stores either some whole 512-byte sectors, in any order, or
+ *   a prefix of the data. A header never straddles two sectors.
+ * - Three bytes of a complete batch are never zero: the header's first byte, the header's last
+ *   byte, and the end mark.
+ * An invalid batch can therefore be torn only if one of those three bytes, or a whole sector, reads
+ * as zero. The same holds for a torn batch that recovery has partly zeroed.
  *
- * If every part is present but a checksum is wrong, the batch was changed after it was written.
- * That is damage, even in the last batch. Two kinds of damage to the last batch cannot be
+ * If none of these reads as zero but a checksum is wrong, the batch was changed after it was
+ * written. That is damage, even in the last batch. Two kinds of damage to the last batch cannot be
  * distinguished from a torn write: a sector that has been zeroed, and a bit flip in a batch whose
  * data contains a whole sector of zeros.
  */
@@ -47,7 +51,7 @@ struct log_batch_header {
     uint64_t segment;
     uint64_t number;
     uint64_t first_index;
-    uint32_t count;
+    uint32_t count; /* number of entries */
     uint32_t length;
     uint32_t previous_crc;
     uint32_t crc;

@@ -1,5 +1,9 @@
 /*
- * log_index.c - the log index, as an array that is sorted by first index and searched by bisection.
+ * log_index.c - finds where a log entry is stored on disk.
+ *
+ * Entries are written in batches. struct log_index has an array with one log_place for each batch.
+ * The array is sorted by first_index, the number of the batch's first entry, and is searched by
+ * bisection. `index->before` is the number of the entry that precedes the first batch.
  */
 #include "log_index.h"
 

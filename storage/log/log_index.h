@@ -1,6 +1,7 @@
 /*
  * log_index.h - an in-memory index from log entries to their locations on disk. It has one struct
- * log_place for each batch, sorted by first index.
+ * log_place for each batch, sorted by the Raft index of the batch's first entry. A batch is a group
+ * of entries that were written together.
  *
  * Invariant: the first location begins at entry `before` + 1, and each further one begins where the
  * previous one ends. A batch that begins at or before the last entry supersedes all entries from
@@ -32,10 +33,10 @@ struct log_index {
     struct log_place *places;
     size_t count;
     size_t capacity;
-    uint64_t before; /* the first index - 1, even if the log is empty */
+    uint64_t before; /* the Raft index just before the first entry; valid in an empty log too */
 };
 
-/* Empties the index. The next entry will have first_index. */
+/* Removes all locations. The next entry will have the Raft index `first_index`. */
 void log_index_begin(struct log_index *index, uint64_t first_index);
 /* Adds a batch, superseding any entries from its first index on. The batch must not begin after the
  * last index + 1. If it begins before the first entry, it becomes the new start of the log. */

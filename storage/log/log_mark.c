@@ -164,15 +164,15 @@ unsigned log_mark_valid_slots(const struct log_mark *mark)
     return mark->valid_slots;
 }
 
-/* Entries were lost only if the log's end has a lower batch number than the mark, and its last
- * entry is also earlier than the mark's. Either sign alone can be harmless:
- * - An earlier last entry: a truncation can shorten the log before the mark is updated. A
- *   truncation raises the batch number, though.
- * - A lower batch number: batch numbers restart in an empty log. An earlier release may then
- *   have appended to that log without updating the mark.
+/* Compares the log's actual end with the end that the mark recorded. Entries were lost only if the
+ * log has both an earlier last entry and a lower batch number. Either sign alone can be harmless:
+ * - The last entry is earlier if Raft truncated the log and the mark is not updated yet. But a
+ *   truncation writes a new batch, so the batch number is then higher.
+ * - The batch number can be lower because numbering restarts in an empty log. An older release,
+ *   which ignores the mark, may then have appended to that log.
  *
- * An empty log (end.batch == 0) never counts as a loss. Such a log follows a snapshot that
- * replaced the marked entries. A log that is empty because it lost its entries fails to open
+ * An empty log (end.batch == 0) never counts as a loss, because a snapshot must have replaced its
+ * entries. If the log had lost all its entries instead, opening it would already have failed
  * (log_store_options.begun). */
 bool log_mark_shows_loss(struct log_end marked, struct log_end end)
 {

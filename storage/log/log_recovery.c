@@ -2,17 +2,18 @@
  * log_recovery.c - finds the valid batches at startup, and decides whether the log ends in a torn
  * write or in damage.
  *
- * Torn write or damage. Batches are numbered across the whole log, and batch n + 1 is written only
- * after batch n has been synced. Let X be the first position, reading from the start, that does not
- * hold a valid next batch. The log is damaged at X in either of these cases:
+ * Torn write or damage. A batch is a group of entries that are written together. Batches are
+ * numbered across the whole log, and batch n + 1 is written only after batch n has been synced. Let
+ * X be the first position, reading from the start, that does not hold a valid next batch. The log
+ * is damaged at X in either of these cases:
  * - The batch at X was written completely but is invalid (log_batch.h).
  * - The header of a later batch follows X, in the same segment or a later one. The batch at X must
  *   have been synced before that header was written.
  *
  * A node with a damaged log must not start, because it may have acknowledged the lost entries. In
  * all other cases, the data at X looks like the write that was in progress when the node stopped,
- * and is dropped. Only the log mark can distinguish it from acknowledged batches that have been
- * zeroed (log_mark.h).
+ * and is dropped. Acknowledged batches that have been zeroed would look the same. Only the log
+ * mark, a separate file that records a recent end of the log, can reveal such a loss (log_mark.h).
  *
  * Dropped bytes cannot reappear. Suppose that the torn batch has the number n. Its only header is
  * at X. The next batch to be written gets the number n again, and overwrites that header. No header
@@ -34,7 +35,8 @@
  *
  * The log and the snapshot (Ongaro 2014, section 5.3). The log continues the snapshot if it holds
  * the snapshot's last entry with the same term, or begins right after that entry. Otherwise the
- * manifest's `log begun` flag decides:
+ * manifest's `log begun` flag (options->begun) decides. The flag records that the log has had
+ * entries since it was created or a snapshot was installed.
  * - If the flag is clear, the node stopped after it installed a snapshot and before it reset the
  *   log. The log is obsolete and is removed, newest segment first. If a crash interrupts the
  *   removal, the remaining segments still begin before the snapshot, and cannot be mistaken for a
@@ -617,9 +619,9 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
 
 /* ---- damage that the snapshot covers ---- */
 
-/* Sets *obsolete if the segment's first batch begins at or before snapshot_index + 1. Earlier
- * segments are then not needed: the batch supersedes their entries from its first index on, and the
- * snapshot covers the others. */
+/* Sets *obsolete if the segments before this one are not needed. That is the case if this segment's
+ * first batch begins at or before snapshot_index + 1. The snapshot then covers all entries before
+ * that batch. Any other entries in the earlier segments are superseded by the batch. */
 static bool makes_earlier_obsolete(const struct log_store_options *options, uint64_t segment,
                                    bool *obsolete, struct error *error)
 {

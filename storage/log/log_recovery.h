@@ -6,7 +6,8 @@
 #include "log_segments.h"
 #include "storage/log_store.h"
 
-/* The position and chain values for the next batch. */
+/* Where the next batch will be written, and the values that link it to the previous batch. A batch
+ * is a group of log entries that are written together. */
 struct log_tail {
     uint64_t segment; /* number of the last segment; 0 if there is none yet */
     uint64_t offset;
@@ -26,9 +27,9 @@ struct log_recovered {
  * Reads and verifies every segment, and checks that the log continues the snapshot. Passes each
  * record to `visit`, which may be NULL (see log_store.h).
  *
- * Discards a torn last batch, or a whole log that the snapshot supersedes, and describes that in
- * *dropped. The message is empty if nothing was discarded. On success, the log is synced and only
- * zeros follow its tail.
+ * Discards the last batch if it is torn (partly written). Discards the whole log if the snapshot
+ * supersedes it. *dropped receives a message about what was discarded, or an empty message if
+ * nothing was. On success, the log is synced and only zeros follow its tail.
  */
 bool log_recover(const struct log_store_options *options, log_store_visit visit, void *context,
                  struct log_recovered *recovered, struct error *dropped, struct error *error);

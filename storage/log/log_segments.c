@@ -70,9 +70,9 @@ bool log_segments_list(const struct file_system *files, const char *directory,
     return true;
 }
 
-/* Removes one segment, and adds its size to *bytes. The file stays open until the removal is
- * durable, so that `close_removed` frees its disk space only when a crash can no longer bring the
- * file back. */
+/* Removes one segment, and adds its size to *bytes. Closing the file with `close_removed` frees its
+ * disk space. That must not happen while a crash could still bring the file back, so the file stays
+ * open until the removal is durable. */
 static bool remove_segment(const struct file_system *files, const char *directory, uint64_t segment,
                            void (*close_removed)(struct file *file), uint64_t *bytes,
                            struct error *error)

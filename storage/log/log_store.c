@@ -15,9 +15,9 @@
  * then makes the batch visible to readers. If the batch does not fit, the next segment is first
  * created, allocated and synced, as is its directory entry.
  *
- * Some writes append zeros after the batch, to initialize the blocks for later batches. A sync
- * costs twice as much if a block is written for the first time, because the file system must also
- * update its metadata.
+ * A sync costs twice as much if a block is written for the first time, because the file system must
+ * also update its metadata. Some writes therefore append zeros after the batch, to initialize the
+ * blocks for later batches.
  *
  * If any of these system calls fails, the disk's contents are unknown: a failed fdatasync may have
  * dropped the pages. The store then rejects all further operations. The node must stop, and
@@ -51,6 +51,8 @@ struct log_store {
     uint64_t file_bytes;
     uint64_t written_bytes; /* end of the data and zeros written to `file` since it was opened */
     struct buffer batch;
+    /* `begun` is true once it is durably recorded that the log has held an entry. The callback
+     * `begin` makes that record (see mark_begun). */
     bool begun;
     bool (*begin)(void *context, struct error *error);
     void *begin_context;
@@ -65,12 +67,13 @@ struct log_store {
     _Atomic uint64_t first_segment;
 
     atomic_bool failed;
-    _Atomic uint64_t sealed_segment; /* 0 if none */
+    _Atomic uint64_t sealed_segment; /* a segment that takes no more appends; 0 if none */
     _Atomic uint64_t first_index;
     _Atomic uint64_t last_index;
     _Atomic uint64_t disk_bytes;
 };
 
+/* Makes the store reject further operations. Always returns false. */
 static bool mark_failed(struct log_store *store)
 {
     atomic_store(&store->failed, true);
@@ -474,9 +477,9 @@ size_t log_store_read(struct log_store *store, uint64_t first_index, size_t max_
 
 /* ---- removing ---- */
 
-/* Drops the batches of the segments to be trimmed from the index. The first segment to keep is the
- * one with entry up_to_index + 1, or with the last entry if that comes earlier. Returns the number
- * of that segment, or 0 if there is nothing to trim. */
+/* Updates the index for a trim, by dropping all batches before the first segment to keep. That
+ * segment holds entry up_to_index + 1, or the last entry if the log ends earlier. Returns the
+ * segment's number, or 0 if there is nothing to trim. */
 static uint64_t drop_trimmed_batches(struct log_store *store, uint64_t up_to_index)
 {
     struct log_index *index = &store->index;
@@ -532,8 +535,9 @@ bool log_store_reset(struct log_store *store, uint64_t index, struct error *erro
     }
     bool reset = true;
     if (store->first_segment <= store->tail.segment) {
-        /* Remove the newest segment first. After a crash, the remaining log then still begins
-         * before the snapshot, and recovery sees that it does not continue the snapshot. */
+        /* A reset discards a log that a snapshot has replaced. Remove the newest segment first, so
+         * that any log left by a crash still begins before the snapshot. Recovery can then detect
+         * that this log does not continue the snapshot. */
         reset = log_segments_remove(store->files, store->directory, store->tail.segment,
                                     store->first_segment, error);
     }

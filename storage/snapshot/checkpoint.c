@@ -1,6 +1,7 @@
 /*
  * checkpoint.c - builds, encodes and decodes the list of a checkpoint's files, and reads those
- * files for the sender.
+ * files so that they can be sent. A checkpoint is a directory with a copy of the state's files. Its
+ * lineage lists the nodes from which that state was copied.
  *
  * The encoded list is little-endian:
  *
@@ -128,6 +129,7 @@ static bool add_name(void *context, const char *name)
     return !listing->failed;
 }
 
+/* Fills in the size of `entry`, and its checksum if requested. Adds the size to list->bytes. */
 static bool measure_file(const struct file_system *files, const char *directory,
                          bool with_checksums, struct checkpoint_list *list,
                          struct checkpoint_file *entry, struct error *error)

@@ -1,8 +1,9 @@
 /*
  * checkpoint_receiver.c - receives a checkpoint's files one at a time, each from beginning to end.
  *
- * Invariant: a file counts as complete only if its size and checksum match the list and it has been
- * synced. The directory holds only complete files and at most one partial file.
+ * Invariant: a file counts as complete only if its size and checksum match the checkpoint's list of
+ * files, and the file has been synced. The directory holds only complete files and at most one
+ * partial file.
  *
  * Opening checks the files that already exist. The caller then alternates between
  * checkpoint_receiver_wants and checkpoint_receiver_take until nothing is missing, and calls
@@ -27,8 +28,8 @@ struct checkpoint_receiver {
     bool *is_complete; /* for each file, whether it is complete */
     uint64_t bytes;    /* bytes received, including those of the partial file */
     size_t current;    /* first incomplete file; list.count if all are complete */
-    uint64_t offset;
-    uint32_t crc; /* checksum of the current file up to `offset` */
+    uint64_t offset;   /* bytes of the current file received so far */
+    uint32_t crc;      /* checksum of the current file up to `offset` */
     struct file *file;
     bool failed;
 };

@@ -1,6 +1,10 @@
 /*
- * chunks.c - the arena, as lists of equally sized chunks. A larger allocation gets a chunk of its
- * own, which is never reused.
+ * chunks.c - an arena allocator that takes its memory from equally sized chunks. An allocation that
+ * exceeds this size gets a chunk of its own, which is never reused.
+ *
+ * `filled` lists the chunks in use, starting with the one that is being filled. `spare` lists empty
+ * chunks for reuse, up to a total of kept_bytes. If are_large is set, the chunks are allocated in
+ * large memory pages.
  */
 #include "chunks.h"
 

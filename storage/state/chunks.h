@@ -15,7 +15,8 @@ struct chunk;
 struct chunks {
     struct chunk *filled; /* chunks in use, starting with the one being filled */
     struct chunk *spare;
-    size_t bytes; /* total bytes allocated */
+    /* The bytes that chunks_alloc has handed out since the last chunks_clear. */
+    size_t bytes;
     size_t spare_bytes;
     size_t kept_bytes; /* upper limit for spare_bytes */
     bool are_large;    /* use huge pages; set before the first allocation */

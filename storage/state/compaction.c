@@ -1,7 +1,8 @@
 /*
  * compaction.c - paces compaction by sleeping inside a compaction filter. The filter keeps every
- * record, and exists only because RocksDB makes no other callback during compaction. If the
- * low-priority thread cannot be created, RocksDB starts its own thread.
+ * record, and exists only because RocksDB makes no other callback during compaction. Compaction
+ * also runs on a low-priority thread. If that cannot be arranged, RocksDB starts a thread at normal
+ * priority.
  */
 #include "compaction.h"
 
@@ -30,8 +31,9 @@
 #define PAUSE_NS            150000
 #define NORMAL_LEVEL0_FILES 14u
 
-/* One compaction reads at most this multiple of the target file size. This is RocksDB's default,
- * but RocksDB computes the limit only when it opens a database. */
+/* One compaction reads at most this multiple of the target file size. The multiple is RocksDB's
+ * default. RocksDB applies it only when it opens a database, so this file must set the limit
+ * whenever the target size changes. */
 #define FILES_PER_COMPACTION 25u
 
 struct compaction {
@@ -42,9 +44,9 @@ struct compaction {
 
 /* ---- the thread ---- */
 
-/* Runs on a temporary thread, which lowers its own priority and then starts RocksDB's compaction
- * thread. That thread inherits the low priority. The calling thread cannot do this itself,
- * because it could not raise its priority again. */
+/* Starts RocksDB's compaction thread at low priority. A new thread inherits its creator's priority,
+ * so this function first lowers its own. A thread cannot raise its priority again, which is why
+ * this function runs on a temporary thread. */
 static void *start_at_low_priority(void *argument)
 {
     int priority = nice(COMPACTION_NICE); /* affects only this thread */

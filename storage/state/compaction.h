@@ -3,11 +3,13 @@
  *
  * The compaction thread runs at low priority and pauses after every few records. The more level-0
  * files there are, the less often it pauses. Compaction thus runs steadily, instead of occupying a
- * processor and the disk for seconds at a time. Its output files are kept as small as the state's
- * size allows, because a disk may stall while a large file is removed.
+ * processor and the disk for seconds at a time.
  *
- * Threads: the committing thread calls compaction_set_backlog, and the flusher calls
- * compaction_update_file_size.
+ * Compaction's output files are kept small, because a disk may stall while a large file is removed.
+ * Their target size grows only as the state (the database) grows.
+ *
+ * Threads: the committing thread calls compaction_set_backlog, and the thread that flushes
+ * memtables calls compaction_update_file_size.
  *
  * Ownership: this object must outlive every database that is opened with its options.
  */
@@ -20,7 +22,8 @@
 struct compaction;
 
 /* Installs the pacing in `options`, and starts the process's compaction thread at low priority.
- * Call it before opening a database, which would start that thread at normal priority. */
+ * Call it before opening any database. Otherwise RocksDB starts that thread itself, at normal
+ * priority. */
 struct compaction *compaction_new(rocksdb_options_t *options);
 void compaction_free(struct compaction *compaction);
 

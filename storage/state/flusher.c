@@ -126,9 +126,9 @@ static bool add_applied_index(struct sorted_file *file, uint64_t applied_index)
     return ok;
 }
 
-/* Yields the processor unless flushing is urgent. Without this, another thread that wakes on
- * this processor would wait for milliseconds. Giving the flusher a low priority would also work,
- * but the priority could not be raised again when the flusher falls behind. */
+/* Yields the processor unless flushing is urgent. Without this, another thread that wakes on this
+ * processor would wait for milliseconds. The flusher does not lower its priority instead, because
+ * it could not raise the priority again when it falls behind. */
 static void yield_unless_urgent(const struct flusher *flusher)
 {
     if (!memtables_is_urgent(flusher->memtables)) {

@@ -29,15 +29,15 @@ struct flusher *flusher_start(rocksdb_t *db, const rocksdb_options_t *options, c
                               struct compaction *compaction, struct error *error);
 void flusher_stop(struct flusher *flusher);
 
-/*
- * Repairs a database that cannot be opened after a failed ingestion. If the disk fails while
- * RocksDB records an ingested file in its MANIFEST, RocksDB removes its link to the file. The
- * record may still have reached the disk, and then refers to a missing table. The flusher's own
- * link still exists, so this function restores the table from it.
+/* Repairs a database that cannot be opened after a failed ingestion.
+ *
+ * RocksDB ingests a file by hard-linking it as a table and recording that table in the MANIFEST. If
+ * the MANIFEST write fails, RocksDB removes the link. The MANIFEST record may still have reached
+ * the disk, and then refers to a missing table. The file still exists under the name that the
+ * flusher gave it, so this function recreates the link.
  *
  * `message` is RocksDB's error message from opening the database. Returns true if the table was
- * restored and opening should be retried.
- */
+ * restored and opening should be retried. */
 bool flusher_restore_table(const char *path, const char *message);
 
 #endif

@@ -1,11 +1,11 @@
 /*
  * hot_records.c - a cache of recently used records, split into shards. Each shard has two overlays
- * (in-memory hash tables, overlay.h), a young one and an old one. A record that is found
- * in the old overlay is copied to the young one. When the young overlay is full, the old one is
- * emptied and the two swap roles.
+ * (in-memory hash tables, overlay.h), a young one and an old one. A record that is found in the old
+ * overlay is copied to the young one. When the young overlay is full, the old one is emptied and
+ * the two swap roles.
  *
- * A shard starts small, so a large cache costs nothing until it is used. It also stays small enough
- * that growing or emptying it does not stall the caller.
+ * A shard starts small, so a large cache costs nothing until it is used. The size of a shard is
+ * limited, so that growing or emptying one does not stall the caller.
  */
 #include "hot_records.h"
 
@@ -18,6 +18,7 @@ struct shard {
 
 struct hot_records {
     size_t bytes; /* size limit of one overlay */
+    /* The only kind of record that this cache holds. */
     uint8_t kind;
     uint64_t last_prefetched_hash; /* hash of the last key passed to hot_records_prefetch */
     size_t shard_count;
@@ -57,8 +58,10 @@ static bool is_full(const struct hot_records *hot, const struct shard *shard)
     return overlay_bytes(shard->young) >= hot->bytes;
 }
 
-/* Returns the young overlay for this hash, after swapping the overlays if it is full. This
- * invalidates values returned by hot_records_find. */
+/*
+ * Returns the young overlay for this hash. If the young overlay is full, first empties the old one
+ * and swaps the two. A call invalidates the values returned by hot_records_find.
+ */
 static struct overlay *writable_overlay(void *context, uint64_t hash)
 {
     struct shard *shard = shard_of(context, hash);
@@ -95,7 +98,10 @@ bool hot_records_prefetch(struct hot_records *hot, const struct overlay_key *key
         return false;
     }
     overlay_prefetch_slot(shard_of(hot, key->hash)->young, key->hash);
-    /* The previous key's slot should be in the CPU cache by now, so prefetch its entry. */
+    /*
+     * Prefetching takes two steps, because a hash table slot must be read to locate its entry. The
+     * previous call prefetched the slot of the previous key, so prefetch that key's entry now.
+     */
     overlay_prefetch_entry(shard_of(hot, hot->last_prefetched_hash)->young,
                            hot->last_prefetched_hash);
     hot->last_prefetched_hash = key->hash;

@@ -17,8 +17,9 @@
 
 #include "overlay.h"
 
-/* Maximum size of one overlay in a shard. An overlay of 100,000 records can be resized in a few
- * milliseconds. */
+/* The cache is split into shards. Each shard stores each generation in an overlay, which is an
+ * in-memory hash table (overlay.h). This is the maximum size of one overlay. An overlay of 100,000
+ * records can be resized in a few milliseconds. */
 #define HOT_SHARD_BYTES ((size_t)16 << 20)
 
 struct hot_records;
@@ -30,8 +31,8 @@ void hot_records_free(struct hot_records *hot);
  * to exist, or OVERLAY_UNCHANGED if the key is not cached. */
 enum overlay_found hot_records_find(struct hot_records *hot, const struct overlay_key *key,
                                     struct bytes *value);
-/* Prefetches the memory for an upcoming lookup into the CPU cache. Returns false if the key is of
- * another kind. */
+/* Prefetches the memory for an upcoming lookup into the CPU cache. Returns false if the key is not
+ * of the record kind that this cache holds. */
 bool hot_records_prefetch(struct hot_records *hot, const struct overlay_key *key);
 /* Caches a record that was read from elsewhere. Records of other kinds are ignored. Neither `key`
  * nor `value` may point into a result of hot_records_find. */

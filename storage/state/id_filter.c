@@ -1,11 +1,13 @@
 /*
- * id_filter.c - a growing series of Bloom filters, each twice as large as the previous one. All
- * bits of a key are in one block, which has the size of a cache line.
+ * id_filter.c - detects that an order id or request id is not in the database's files. A "set" is a
+ * growing series of Bloom filters, each twice as large as the previous one. All bits of a key are
+ * in one block, which has the size of a cache line.
  *
  * There are up to two such sets of filters: the active set, which answers lookups, and the set that
  * is being built. The flusher adds its ids to both. The builder thread adds the ids that were in
- * the files when the build began. A build never begins during a flush. Only the owner thread
- * switches to the new set (id_filter_switch), so a lookup never uses a set that has been freed.
+ * the files when the build began. A build never begins during a flush. The owner thread both does
+ * the lookups and switches to the new set (id_filter_switch), so a lookup never uses a set that has
+ * been freed.
  *
  * Bits are set under the mutex but read without it, so they are atomic. A key whose bits are not
  * visible yet is still in the memtables, which are searched first. The memtables' mutex ensures
@@ -206,11 +208,11 @@ static uint64_t hash_of(struct bytes kind_and_key)
 
 /* Returns true if a new set should be built. The caller holds the mutex.
  *
- * A set is built if there is none yet. It is rebuilt if too many ids have been purged from the
- * database, because the bits of a purged id stay set. The tolerated number of purges is
- * first_keys plus the number of keys that the set was built with. A set that has overflowed is
- * useless, so it is rebuilt sooner: after first_keys plus a quarter of the keys that it was built
- * with. Growth alone is no reason to rebuild, because the new set would hold the same keys. */
+ * A set is built if there is none yet. It is rebuilt after many ids have been purged from the
+ * database, because a Bloom filter cannot remove them. If the set was built with N keys, it
+ * tolerates first_keys + N purges. (first_keys is the capacity of a set's first part.) A set that
+ * has overflowed is useless, so it tolerates only first_keys + N / 4. Growth alone is no reason to
+ * rebuild, because the new set would hold the same keys. */
 static bool needs_rebuild(const struct id_filter *filter)
 {
     const struct id_set *active = filter->active;

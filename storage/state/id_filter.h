@@ -2,13 +2,14 @@
  * id_filter.h - a Bloom filter of the order ids and request ids in the state database's files.
  *
  * Nearly every command looks up an id that does not exist yet. RocksDB has one filter per file, and
- * checking them all would cost a quarter of a node's time. This filter is checked first, and needs
- * one to three memory accesses.
+ * checking them all would cost a quarter of a node's time. The id filter covers all files. It is
+ * checked first, and needs one to three memory accesses.
  *
  * Invariant: an id that is in a file is never reported as absent. A background thread builds the
- * filter from the files when the database is opened. Until it has finished, no id is reported as
- * absent. The flusher adds new ids before RocksDB ingests them. Purged ids stay in the filter but
- * are counted, and the filter is rebuilt when there are too many.
+ * filter from the files when the database is opened. Until that thread has finished, no id is
+ * reported as absent. The flusher, the thread that writes new files, adds a file's ids before
+ * RocksDB ingests the file. Purged ids stay in the filter but are counted, and the filter is
+ * rebuilt when there are too many.
  *
  * Memory: up to max_bytes, and twice that during a rebuild. If the ids do not fit, the filter is
  * disabled and lookups are slower.
@@ -29,9 +30,9 @@ struct id_filter;
 
 struct id_filter_options {
     rocksdb_t *db; /* must outlive the filter */
-    /* Capacity of the first Bloom filter. Each additional one has twice the capacity of the
-     * previous one. The same number is also the minimum of purged ids that can trigger a
-     * rebuild. */
+    /* The id filter grows by adding Bloom filters, each with twice the capacity of the previous
+     * one. This is the capacity of the first, in ids. It also serves as a threshold: a rebuild
+     * needs at least this many purged ids. */
     uint64_t first_keys;
     size_t max_bytes;
 };

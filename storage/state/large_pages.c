@@ -8,7 +8,8 @@
 
 #include "base/bytes.h"
 
-/* AddressSanitizer checks only heap memory, so nothing is mapped in such a build. */
+/* Returns true if a block of this size comes from mmap rather than from the heap. AddressSanitizer
+ * checks only heap memory, so nothing is mapped in such a build. */
 static bool is_mapped(size_t size)
 {
 #ifdef __SANITIZE_ADDRESS__

@@ -23,8 +23,8 @@
 
 #include "stagger.h"
 
-/* The flush of a sealed table becomes urgent when the newest table is 1/URGENT_DIVISOR full, so
- * that the flush finishes before the newest table fills. */
+/* A sealed table should be flushed before the newest table fills up. Its flush therefore becomes
+ * urgent once the newest table is 1/URGENT_DIVISOR full. */
 #define URGENT_DIVISOR 3u
 
 struct memtable {
@@ -43,6 +43,7 @@ struct memtables {
     size_t full_bytes;   /* size at which the newest table is sealed */
     size_t urgent_bytes; /* size of the newest table at which flushing becomes urgent */
     atomic_bool is_urgent;
+    /* The live view: the current list of all tables. tables[0] is the newest table. */
     struct memtables_view newest;
     size_t added_bytes; /* bytes added by the last commit */
     bool has_dropped;   /* true if the last commit dropped a table */

@@ -3,8 +3,8 @@
  * yet.
  *
  * A commit only writes to the newest table in memory. A full table is sealed and flushed as one
- * sorted file (flusher.h) while the next table fills. Until then, the Raft log keeps the changes
- * durable.
+ * sorted file (flusher.h) while the next table fills. Until a table is flushed, the Raft log keeps
+ * its changes durable. A frozen view is a snapshot of the tables that later commits do not affect.
  *
  * Invariants: tables are flushed strictly in order. Reads consult a table until it has been flushed
  * completely. There are at most STATE_WRITE_BUFFERS tables, plus those that frozen views still
@@ -47,7 +47,8 @@ bool memtables_has_dropped_table(const struct memtables *memtables);
 struct memtables_view {
     struct memtable *tables[STATE_WRITE_BUFFERS]; /* newest first */
     size_t count;
-    uint32_t epoch; /* epoch of tables[0]; OVERLAY_NEWEST if the view is not frozen */
+    /* The version (epoch) of tables[0] to read; OVERLAY_NEWEST if the view is not frozen. */
+    uint32_t epoch;
     uint64_t applied_index;
 };
 
@@ -61,8 +62,8 @@ enum overlay_found memtables_find(struct memtables *memtables, const struct memt
                                   const struct overlay_key *key, struct bytes *value);
 /* Prefetches the memory for the owner's upcoming lookup of a key that is probably absent. */
 void memtables_prefetch(const struct memtables *memtables, const struct overlay_key *key);
-/* Calls overlay_fetch on one table of the view, with the necessary locking. Sets range->epoch. May
- * be called from any thread. */
+/* Reads up to `limit` records in `range` from view->tables[table], by calling overlay_fetch with
+ * the necessary locking. Sets range->epoch. May be called from any thread. */
 size_t memtables_fetch(struct memtables *memtables, const struct memtables_view *view, size_t table,
                        struct overlay_range *range, struct overlay_record *records, size_t limit);
 

@@ -12,9 +12,9 @@
  * Changes belong to numbered epochs. overlay_freeze ends the current epoch, and a reader can then
  * look up the versions as of that epoch while changes continue.
  *
- * A put of an existing key overwrites the value in place if it fits, so a stock level that a
- * thousand orders change needs memory for only one value. A value from an older epoch is never
- * overwritten, because a reader may be using it.
+ * A put of an existing key overwrites the value in place if it fits, so a thousand changes to one
+ * stock level need memory for only one value. A value from an older epoch is never overwritten,
+ * because a reader may be using it.
  */
 #include "overlay.h"
 
@@ -305,8 +305,8 @@ static void copy_entry(struct overlay *overlay, const struct overlay_entry *entr
                  entry->current.removed);
 }
 
-/* Copies the entries of a run. Their target slots are rarely in the CPU cache, so all of them are
- * prefetched first. */
+/* Copies the entries of a run, which is one array of the sorted index (overlay_order.h). Their
+ * target slots are rarely in the CPU cache, so all of them are prefetched first. */
 static void merge_run(struct overlay *overlay, const struct order_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {

@@ -2,9 +2,9 @@
  * overlay.h - an in-memory table of puts and removals, keyed by kind and key, that takes precedence
  * over the state database.
  *
- * An overlay lets gets and scans see changes before they are written. A record is also written only
- * once, however often it has changed. One overlay holds the uncommitted changes, and larger ones
- * serve as memtables (memtables.h).
+ * An overlay lets gets and scans see changes before they are written. It also saves writes: a
+ * record that has changed many times is written only once. One overlay holds the uncommitted
+ * changes, and larger ones serve as memtables (memtables.h).
  *
  * Epochs: overlay_freeze ends the current epoch. Readers can use the epoch's number to see the
  * overlay as it was at that time, while changes continue.

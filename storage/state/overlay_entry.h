@@ -1,6 +1,9 @@
 /*
  * overlay_entry.h - an overlay's representation of a changed record, shared by overlay.c and
  * overlay_order.c.
+ *
+ * An overlay holds changes to records in memory. It divides the changes into numbered epochs, so
+ * that a reader can see the records as they were at the end of an earlier epoch (overlay.h).
  */
 #ifndef STORAGE_OVERLAY_ENTRY_H
 #define STORAGE_OVERLAY_ENTRY_H

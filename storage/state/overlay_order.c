@@ -23,11 +23,12 @@
 /* A walk prefetches the entry this many positions ahead in the same run. */
 #define PREFETCH_DISTANCE 4
 
-/* Returns the key's sort prefix: the eight bytes that follow order->common, as a number.
- * order->common is the common prefix, the bytes that most keys begin with. Comparing sort
- * prefixes decides most comparisons without reading the keys. A key that does not begin with the
- * common prefix gets 0 if it sorts before the common prefix, and UINT64_MAX if it sorts after
- * it. */
+/* Returns the key's sort prefix, a number that decides most comparisons without reading the keys.
+ *
+ * Most keys begin with the same bytes, the common prefix (order->common). The sort prefix consists
+ * of the next eight bytes. For example, if the common prefix is "order-", the sort prefix of
+ * "order-1234567890" is "12345678". A key without the common prefix gets 0 if it sorts before the
+ * keys that have it, and UINT64_MAX if it sorts after them. */
 static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
 {
     size_t len = key.len < order->common_len ? key.len : order->common_len;

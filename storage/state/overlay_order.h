@@ -1,11 +1,12 @@
 /*
- * overlay_order.h - a sorted index of an overlay's entries of one kind, designed to make insertion
- * nearly free.
+ * overlay_order.h - a sorted index of the entries in an overlay, which buffers recent writes in
+ * memory. Each kind of record has its own index. Insertion is nearly free. "Order" in these names
+ * means sort order, and a "walk" is an iteration over a key range.
  *
- * New entries are appended to an unsorted list. The list is turned into a run, a sorted array, when
- * it has a few thousand entries, or when a scan begins. Small runs of similar size are merged. A
- * run whose keys all follow those of the previous run is simply appended to it, which is typical
- * for keys that begin with a timestamp.
+ * New entries are appended to an unsorted list. When the list has a few thousand entries, or when a
+ * walk begins, it is sorted into an array called a "run". Small runs of similar size are merged. If
+ * all keys of a new run follow those of the previous run, the two runs are simply concatenated.
+ * This is typical for keys that begin with a timestamp.
  *
  * Ownership: the entries belong to the overlay, and must outlive the index.
  *
@@ -20,8 +21,8 @@
 
 struct overlay_entry;
 
-/* An entry with its sort key. `prefix` holds the eight key bytes after the common prefix, as a
- * big-endian number. It decides most comparisons without reading the entry. */
+/* An entry with its sort key. `prefix` holds the eight key bytes that follow overlay_order.common,
+ * as a big-endian number. It decides most comparisons without reading the entry. */
 struct order_item {
     uint64_t prefix;
     const struct overlay_entry *entry;
@@ -48,7 +49,8 @@ struct overlay_order {
 struct overlay_order *order_new(void);
 void order_free(struct overlay_order *order);
 void order_clear(struct overlay_order *order);
-/* Sorts the unsorted entries. Until the next change, walks then modify nothing. */
+/* Sorts the unsorted entries. After this call, walks are read-only until the index changes
+ * again. */
 void order_sort_pending(struct overlay_order *order);
 void order_add(struct overlay_order *order, const struct overlay_entry *entry);
 

@@ -1,13 +1,14 @@
 /*
- * prefetch.h - reads a batch of records from the files on other threads, split into a few
- * concurrent parts.
+ * prefetch.h - reads a batch of records from RocksDB before they are needed. The batch is split
+ * into a few parts, which other threads read concurrently.
  *
  * Call prefetch_add for each key, then prefetch_begin, then prefetch_run once for each part, and
  * finally prefetch_take.
  *
  * Threads: any thread may call prefetch_run. Only the owner calls the other functions.
  *
- * Errors: a record that cannot be read is skipped. The get that needs it reports the error.
+ * Errors: a record that cannot be read is skipped. The error is reported later, by the ordinary
+ * lookup of that record.
  */
 #ifndef STORAGE_PREFETCH_H
 #define STORAGE_PREFETCH_H

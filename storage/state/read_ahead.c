@@ -1,7 +1,8 @@
 /*
- * read_ahead.c - caches the next records of the ledger's queues, to save RocksDB seeks. The cache
- * consists of a few windows. Each window holds consecutive records of one kind,
- * starting at some key. A seek outside all windows replaces the least recently used one.
+ * read_ahead.c - caches the next records of the ledger's queues, to save RocksDB seeks. A queue is
+ * a range of records that is read in key order, such as the holds that are due to expire. The cache
+ * consists of a few windows. Each window holds consecutive records of one kind, starting at some
+ * key. A seek outside all windows replaces the least recently used one.
  */
 #include "read_ahead.h"
 
@@ -15,16 +16,20 @@
 #define WINDOWS        8
 #define WINDOW_BYTES   (32u << 10)
 #define WINDOW_RECORDS 256u
-/* Expiry windows are smaller, because they are costly to fill. Most holds end before they expire,
- * so many tombstones lie between two expiry rows. */
+/*
+ * Windows on the expiry queue are smaller, because they are costly to fill. Most holds end before
+ * they expire, which deletes their records from the queue. RocksDB must therefore skip many
+ * tombstones between two live records.
+ */
 #define WINDOW_EXPIRY_RECORDS 32u
 
 struct read_ahead_window {
     struct buffer from;    /* start key; empty if the window is unused */
     struct buffer records; /* length-prefixed keys and values */
+    /* The offset of each record in `records`. */
     uint32_t starts[WINDOW_RECORDS];
     size_t count;
-    bool is_last; /* the files have no later record of this kind */
+    bool is_last; /* the database has no later record of this kind */
     uint64_t last_used;
 };
 
@@ -144,6 +149,7 @@ static void move_cursor(struct read_ahead_cursor *cursor, size_t place)
     }
 }
 
+/* Returns the position of the first record whose key is not less than `key`. */
 static size_t count_below(const struct read_ahead_window *window, struct bytes key)
 {
     size_t low = 0;

@@ -1,10 +1,11 @@
 /*
- * read_ahead.h - caches the next records of the ledger's queues, as they are stored in the files.
+ * read_ahead.h - caches the records at the front of the ledger's queues. The cache reflects only
+ * RocksDB's files, and not the newer changes in the memtables.
  *
  * Expiry, purging and the change feed each take a few records from the front of a queue for every
  * log entry. A RocksDB iterator seeks in every overlapping file before it returns anything, which
- * costs as much as reading a hundred records in sequence. A long-lived iterator would pin files
- * that compaction has replaced, so the records are copied instead.
+ * costs as much as reading a hundred records in sequence. Keeping an iterator open would avoid the
+ * seeks, but would pin files that compaction has replaced, so the records are copied instead.
  *
  * A flush makes the copies outdated. That is harmless while the flushed memtable is still in
  * memory, because its changes take precedence. The owner must call read_ahead_invalidate when a
@@ -26,6 +27,7 @@ struct read_ahead *read_ahead_new(rocksdb_t *db);
 void read_ahead_free(struct read_ahead *ahead);
 void read_ahead_invalidate(struct read_ahead *ahead);
 
+/* Returns true if records of this kind form one of the cached queues. */
 bool read_ahead_has_kind(uint8_t kind);
 
 /* A position in the cached records. Keys begin with their kind byte. `key` and `value` are valid

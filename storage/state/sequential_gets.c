@@ -1,8 +1,11 @@
 /*
- * sequential_gets.c - see sequential_gets.h.
+ * sequential_gets.c - speeds up point lookups (gets) that arrive in key order. After a run of
+ * ascending keys, one scan copies the next records into a "window" in memory. The window then
+ * answers all gets in its key range. See sequential_gets.h.
  *
- * A feed interleaves several ascending sequences: the stock levels, its own import's records, and
- * those of earlier imports. Each sequence is identified by its upper bound, and has its own window.
+ * Importing a sorted file interleaves several ascending sequences of keys: the stock levels, the
+ * records of this import, and the records of earlier imports. Each sequence has its own window, and
+ * is identified by the upper bound of its key range.
  */
 #include "sequential_gets.h"
 
@@ -14,16 +17,18 @@ enum {
     SEQUENCES = 8,
     WINDOW_RECORDS = 1024,
     WINDOW_BYTES = 128 << 10,
-    IMPORT_PREFIX_BYTES = 1 + 8, /* the kind and the import's tag */
+    IMPORT_PREFIX_BYTES = 1 + 8, /* the kind byte and a hash of the import's id */
     /* A window is read after a run of ascending keys. The required length starts at FIRST_RUN. It
      * drops to MIN_RUN after a window that paid off, and otherwise doubles, up to MAX_RUN. */
     FIRST_RUN = 256,
     MIN_RUN = 16,
     MAX_RUN = 16384,
-    /* The cost of a window, in gets: one seek, and its records. */
+    /* A window pays off once it has answered as many gets as it cost to read. The seek costs as
+     * much as SEEK_COST_GETS gets. Copying RECORDS_PER_GET records costs as much as one get. */
     SEEK_COST_GETS = 32,
     RECORDS_PER_GET = 6,
-    /* A purged import leaves millions of tombstones. A window ends at a run of this many. */
+    /* A window ends when the scan meets this many consecutive tombstones (deleted keys). The limit
+     * is needed because a purged import leaves millions of them. */
     MAX_SKIPPED_KEYS = 256,
 };
 
@@ -108,13 +113,16 @@ static size_t bound_of(struct bytes key, uint8_t bound[IMPORT_PREFIX_BYTES + 1])
     if (kind != LEDGER_KIND_IMPORT || key.len < IMPORT_PREFIX_BYTES) {
         return 0;
     }
-    /* The import's own record is read between those of its levels, so it is a separate sequence. */
+    /* An import has a main record, whose key is just the prefix, and a record for each stock level.
+     * Gets of the main record come between the others and would break their ascending run. The main
+     * record therefore has a different bound, which makes it a separate sequence. */
     memcpy(bound, key.data, IMPORT_PREFIX_BYTES);
     bound[IMPORT_PREFIX_BYTES] = key.len == IMPORT_PREFIX_BYTES ? 0 : UINT8_MAX;
     return IMPORT_PREFIX_BYTES + 1;
 }
 
-/* A new sequence replaces the least recently used one. */
+/* Returns the sequence with this bound. If there is none, a new sequence replaces the least
+ * recently used one. */
 static struct sequence *sequence_of(struct sequential_gets *gets, struct bytes bound)
 {
     struct sequence *oldest = &gets->sequences[0];
@@ -240,7 +248,8 @@ enum sequential_result sequential_gets_find(struct sequential_gets *gets, struct
     if (!is_covered && sequence->run >= sequence->required_run) {
         read_window(gets, sequence, key);
         is_covered = covers(sequence, key);
-        /* The window counts as wasted until it has had enough hits. */
+        /* Assume that this window will not pay off, and require a longer run for the next one. The
+         * code below lowers required_run if the window does get enough hits. */
         sequence->run = 0;
         if (sequence->required_run < MAX_RUN) {
             sequence->required_run *= 2;

@@ -1,14 +1,20 @@
 /*
- * sequential_gets.h - answers gets that arrive in key order from one sequential read of the files.
+ * sequential_gets.h - speeds up RocksDB point lookups ("gets") whose keys arrive in ascending
+ * order.
  *
- * A sorted feed looks up each stock level and its import records, and a report looks up each SKU's
- * item. A get searches every overlapping file, even for a record that does not exist. After a run
- * of ascending keys, the next records are therefore copied into a window, which answers all gets in
- * its range.
+ * Such lookups are common. An import of a sorted stock list looks up each stock level and its
+ * import records. A report looks up the item record of each SKU.
  *
- * As in read_ahead.h, the owner must invalidate the copies when a memtable is dropped.
+ * An ordinary get is slow, because it searches every file whose key range includes the key, even if
+ * the record does not exist. After a run of ascending keys, this module therefore reads the next
+ * records sequentially into a buffer, the "window". The window answers all gets in its key range.
  *
- * Errors: a window ends before an unreadable record. The get that needs it reports the error.
+ * A window lacks the changes that are flushed to the files later. That is harmless while the
+ * flushed memtable is still in memory, because it is searched first. The owner must call
+ * sequential_gets_invalidate when a memtable is dropped.
+ *
+ * Errors: a window ends before an unreadable record. An ordinary get of that record then reports
+ * the error.
  * Threads: one at a time.
  */
 #ifndef STORAGE_SEQUENTIAL_GETS_H
@@ -25,8 +31,9 @@ struct sequential_gets *sequential_gets_new(rocksdb_t *db, const rocksdb_snapsho
 void sequential_gets_free(struct sequential_gets *gets);
 void sequential_gets_invalidate(struct sequential_gets *gets);
 
-/* `key` begins with its kind byte, and must not point into an earlier value. `value` is valid until
- * the next call. */
+/* Looks up `key`. Returns SEQUENTIAL_UNKNOWN if no window covers the key; the caller must then ask
+ * RocksDB. The first byte of `key` is the record kind. `key` must not point into a value that an
+ * earlier call returned. `value` is valid until the next call. */
 enum sequential_result sequential_gets_find(struct sequential_gets *gets, struct bytes key,
                                             struct bytes *value);
 

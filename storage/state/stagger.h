@@ -11,8 +11,9 @@
 #include <stdint.h>
 
 /* Returns a fraction of `whole` that depends on the node id. For the ids 0, 1, 2 and 3, the
- * fractions are 0, 0.62, 0.23 and 0.85. Each id adds 158/256, the fractional part of the golden
- * ratio, modulo 1. That spreads the fractions well for any number of nodes. */
+ * fractions are 0, 0.62, 0.23 and 0.85. The fraction is node_id * 158/256, modulo 1. 158/256
+ * approximates the fractional part of the golden ratio, whose multiples are spread well for any
+ * number of nodes. */
 static inline size_t stagger_offset(size_t whole, uint64_t node_id)
 {
     return whole / 256 * (node_id * 158 % 256);

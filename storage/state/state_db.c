@@ -47,7 +47,9 @@ struct state_db {
     rocksdb_t *db;
     rocksdb_options_t *options;
     struct overlay *pending; /* changes since the last commit */
-    struct hot_records *hot; /* NULL if read-only, like memtables, ids, flusher and prefetch */
+    /* The cache of stock records. In a read-only database it is NULL, and so are `memtables`,
+     * `ids`, `flusher` and `prefetch`. */
+    struct hot_records *hot;
     struct memtables *memtables;
     struct id_filter *ids; /* also NULL if its thread could not be started */
     struct flusher *flusher;
@@ -196,8 +198,10 @@ static bool check_space(const char *path, size_t write_buffer_bytes, struct erro
                      path, available, write_buffer_bytes);
 }
 
-/* Sets the error for a failed open, and frees `message`. If an unusable state came from elsewhere,
- * the error gives no recovery advice, because the node's own state is unaffected. */
+/* Sets the error for a failed open, and frees `message`. `is_unusable` means that the files are
+ * damaged or come from another release. A caller sets the pointer options->is_foreign only when it
+ * opens a state that came from elsewhere. If such a state is unusable, the error gives no recovery
+ * advice, because the node's own state is unaffected. */
 static void report_open_failure(const struct state_db_options *options, bool is_foreign,
                                 char *message, struct error *error)
 {
@@ -218,8 +222,9 @@ void state_db_enter_thread(void)
 }
 
 /* Makes RocksDB delete its empty write-ahead logs. RocksDB creates one at each start, and keeps it
- * until a later write has been flushed. We make no ordinary writes, so this function deletes a
- * nonexistent key and flushes the deletion. */
+ * until a later write has been flushed. This module ingests whole table files, and makes no
+ * ordinary writes. To provide one, this function deletes a nonexistent key and flushes the
+ * deletion. */
 static bool drop_empty_logs(const struct state_db *db, struct error *error)
 {
     /* No record has a key that is only this kind byte. */
@@ -590,14 +595,16 @@ void state_db_prefetch_run(struct state_db *db, size_t part)
     prefetch_run(db->prefetch, part);
 }
 
-/* Only records that were not in memory were prefetched, so the files held their latest values. A
- * commit since then may have changed them, in which case the results are discarded. */
+/* Moves the prefetched records into the stock cache, unless there has been a commit since the
+ * prefetch began. A commit may have changed the records. Without one, the values read from the
+ * files are current, because only records with no copy in memory were prefetched. */
 void state_db_prefetch_end(struct state_db *db)
 {
     size_t found =
         prefetch_take(db->prefetch, db->prefetch_index == db->applied_index ? db->hot : NULL);
     /* Count prefetched records as cache misses too. Prefetching is enabled only while there are
-     * many misses, so it would otherwise be disabled as soon as it worked. */
+     * many misses, and a successful prefetch prevents a miss. Without this line, prefetching would
+     * switch itself off. */
     db->recent_misses += found;
     db->stock_prefetched += found;
 }

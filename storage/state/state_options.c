@@ -13,28 +13,32 @@
 #define TABLE_FORMAT 5
 #define BLOCK_BYTES  (8u << 10)
 /* The size limit of the base level, as a multiple of the write buffer size. The base level is the
- * level into which level-0 files are compacted. Each node adds up to one more buffer, depending on
- * its id. RocksDB compacts the level-0 files when their total size reaches this same limit. Under a
- * typical load of orders, a flushed file has a fifth of its write buffer's size, so the limit
- * amounts to ten to fifteen files. */
+ * level into which level-0 files are compacted. Each node raises the limit by up to one buffer,
+ * depending on its id, so that the nodes compact at different times.
+ *
+ * RocksDB also compacts the level-0 files when their total size reaches this limit. Under a typical
+ * load of orders, one buffer yields a file of a fifth of its size. A limit of two to three buffers
+ * therefore amounts to ten to fifteen files. */
 #define BASE_LEVEL_BUFFERS 2
 /* Level-0 files are compacted when there are this many, even if their total size is below the base
  * level's limit. The reason is that each file adds a lookup to every read. With a lower trigger,
  * RocksDB under load would keep compacting into the base level, and would never get to move that
  * data further down. */
 #define LEVEL0_TRIGGER_FILES 16
-/* At this number of level-0 files, RocksDB would make opening and checkpoints wait for a
- * compaction. Write throttling keeps the number of files below this value. */
+/* At this number of level-0 files, opening the database or creating a checkpoint would block until
+ * RocksDB has compacted them. Write throttling keeps the number of files below this value. */
 #define STALLING_FILES (2 * (int)THROTTLE_STOP_FILES)
 /* Size ratio between levels, for states of up to 40 GiB. In each level, a record is rewritten about
  * LEVEL_MULTIPLIER / 2 times. Obsolete records add a third to the disk usage. */
 #define LEVEL_MULTIPLIER 4
 #define LEVELS           7
 #define READ_BYTES       (256u << 10) /* read-ahead size for compaction */
-/* Options that the C API has no setters for. sst_partitioner_factory puts only one kind of record
- * in each file. If the keys of a kind grow with time, its new files then overlap no older files,
- * and move down the levels without being rewritten. periodic_compaction_seconds=0 prevents the
- * periodic compactions that a compaction filter (compaction.c) would otherwise enable. */
+/* Options that the C API has no setters for:
+ * - sst_partitioner_factory splits files by the first key byte, which is the kind of record. Some
+ *   kinds have ever-increasing keys. Their new files then overlap no older files, and move down the
+ *   levels without being rewritten.
+ * - periodic_compaction_seconds=0 turns off periodic compactions. RocksDB would otherwise enable
+ *   them, because the database has a compaction filter (compaction.c). */
 #define OPTIONS_STRING                                                                             \
     "sst_partitioner_factory={id=SstPartitionerFixedPrefixFactory;length=1};"                      \
     "periodic_compaction_seconds=0"
@@ -66,8 +70,9 @@ static unsigned char is_filtered_key(void *context, const char *key, size_t len)
                        key[0] == LEDGER_KIND_IMPORT);
 }
 
-/* The prefix extractor. It uses the whole key as the prefix, because only a prefix filter can be
- * restricted to some keys (is_filtered_key). */
+/* The prefix extractor, which returns the whole key as the prefix. The aim is a Bloom filter that
+ * holds only some keys (is_filtered_key). RocksDB allows such a selection for prefix filters, but
+ * not for whole-key filters. */
 static char *whole_key(void *context, const char *key, size_t len, size_t *whole)
 {
     (void)context;
@@ -90,10 +95,10 @@ static void nothing_to_free(void *context)
 }
 
 /* RocksDB stores this name in each file, and ignores filters that were built under another name.
- * Change the name if you add a kind to is_filtered_key and a release has already stored records
- * of that kind. Otherwise RocksDB would trust the filters of existing files, which lack those keys.
- * Import records needed no new name, because every release that stores them also adds them to the
- * filters. */
+ * Change the name if you add a kind to is_filtered_key and a release has already stored records of
+ * that kind. Otherwise RocksDB would trust the filters of existing files, which lack those keys.
+ * The name does not mention import records, because every release that stores them also adds them
+ * to the filters. */
 static const char *filter_rule_name(void *context)
 {
     (void)context;

@@ -1,6 +1,9 @@
 /*
  * state_read.c - point reads and ordered scans.
  *
+ * An "overlay" is a set of in-memory changes that take precedence over RocksDB's files. The pending
+ * changes form one overlay, and each memtable is another.
+ *
  * A get searches the in-memory changes, newest first, and then asks RocksDB for a pinned value,
  * which avoids a copy. A scan merges RocksDB's iterator with the sorted changes of each overlay, in
  * either direction. If several sources have a key, the newest one wins. Reads can fail on a disk
@@ -11,9 +14,9 @@
 #include <assert.h>
 #include <errno.h>
 
-/* Derives the advice and the error kind from RocksDB's message, which is all that the C API
- * provides. A missing table counts as damage. Disk errors are checked first, because they can also
- * cause reports of corruption. */
+/* Returns advice for the operator, and sets the error kind. Both are derived from RocksDB's
+ * message, because the C API has no error codes. A missing table file counts as damage. Disk errors
+ * are checked first, because they can also cause reports of corruption. */
 static const char *advice_of(const char *message, enum error_kind *kind)
 {
     *kind = ERROR_OTHER;
@@ -187,9 +190,10 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 /* Changes are fetched in batches. The first batch is small, because many scans need few records. */
 #define FIRST_FETCH 8u
 #define MAX_FETCH   64u
-/* A shared iterator is replaced regularly, because it pins files that compaction has replaced. */
+/* History scans may share one iterator. It is recreated after this many scans, because an open
+ * iterator keeps RocksDB from deleting files that compaction has made obsolete. */
 #define SCANS_PER_ITERATOR 64u
-/* The pending overlay and the memtables. */
+/* The maximum number of overlays in a scan: the pending overlay and the memtables. */
 #define SOURCES (1 + STATE_WRITE_BUFFERS)
 
 /* A scan's position in one overlay, with the current batch of changes. */
@@ -202,6 +206,7 @@ struct source {
     struct overlay_record records[MAX_FETCH];
 };
 
+/* The state of one scan. `back` is true if the scan runs in descending key order. */
 struct walk {
     const struct memory_layers *layers;
     rocksdb_iterator_t *iterator; /* NULL if records from the files come from `cursor` */
@@ -400,7 +405,8 @@ static char *merge_with_iterator(struct state_reader *reader, struct walk *walk,
     walk->cursor = (struct read_ahead_cursor){0};
     bool is_shared = reader->is_frozen && !walk->back && reader->key.data[0] == LEDGER_KIND_HISTORY;
     if (is_shared && reader->history_iterator != NULL) {
-        /* It points to the bounds in `options`, and reads them again when it seeks. */
+        /* The saved iterator can be reused for a new range. It keeps pointers to the bounds in
+         * `options`, and rereads the bounds on every seek. */
         walk->iterator = reader->history_iterator;
         reader->history_iterator = NULL;
     } else {
@@ -453,8 +459,9 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     copied.to =
         range->to.len > 0 ? bytes_of(reader->bound.data + 1, reader->bound.len - 1) : range->to;
     state_reader_release(reader);
-    /* Reports alternate between stock levels and history. A reader that scans other kinds, such as
-     * the audit, may not return to the history for minutes. */
+    /* Drop the shared history iterator unless it is likely to be reused soon, because it pins
+     * files. Reports alternate between stock levels and history, so those two kinds keep it. A scan
+     * of another kind, as in an audit, may not be followed by a history scan for minutes. */
     if (range->kind != LEDGER_KIND_HISTORY && range->kind != LEDGER_KIND_STOCK) {
         drop_history_iterator(reader);
     }

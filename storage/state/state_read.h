@@ -1,6 +1,6 @@
 /*
- * state_read.h - gets and scans for the state database and its views. Uncommitted changes take
- * precedence over the memtables, which take precedence over RocksDB.
+ * state_read.h - point lookups ("gets") and range scans for the state database and its views.
+ * Uncommitted changes take precedence over the memtables, which take precedence over RocksDB.
  *
  * Ownership: a value from a get is valid until the next call on the same reader. A record from a
  * scan is valid only during the visitor's call.
@@ -22,13 +22,13 @@
 
 /* The in-memory layers that are consulted before RocksDB. NULL layers are skipped. */
 struct memory_layers {
-    struct overlay *pending;
+    struct overlay *pending; /* uncommitted changes */
     struct hot_records *hot; /* cache of the latest committed stock levels */
     struct memtables *memtables;
-    const struct memtables_view *view; /* the view of `memtables` to read */
-    const struct id_filter *ids;       /* filter of the ids in the files; consulted last */
-    struct read_ahead *ahead;          /* replaces RocksDB's iterator in forward scans of queues */
-    struct sequential_gets *sequential;
+    const struct memtables_view *view;  /* the view of `memtables` to read */
+    const struct id_filter *ids;        /* Bloom filter of the ids in RocksDB; consulted last */
+    struct read_ahead *ahead;           /* caches forward scans of the ledger's queues */
+    struct sequential_gets *sequential; /* reads ahead for gets that arrive in key order */
 };
 
 struct state_reader {
@@ -36,12 +36,13 @@ struct state_reader {
     rocksdb_readoptions_t *options;
     const char *path;
     struct memory_layers layers;
-    rocksdb_pinnableslice_t *pinned;
-    struct buffer key;
-    struct buffer bound;
+    rocksdb_pinnableslice_t *pinned; /* holds the value of the last get from RocksDB */
+    struct buffer key;               /* the key of a get, or the lower bound of a scan */
+    struct buffer bound;             /* the upper bound of a scan */
     uint64_t stock_misses; /* stock levels that were read from the files; reset by the owner */
-    /* Set by the owner if `options` has a snapshot. Forward scans of the history then share an
-     * iterator, so a seek does not read and decompress each file's current block again. */
+    /* The owner sets is_frozen if `options` has a RocksDB snapshot. Forward scans of the history
+     * then share history_iterator. A new iterator for each scan would read and decompress each
+     * file's current block again. */
     bool is_frozen;
     rocksdb_iterator_t *history_iterator;
     unsigned history_scans;
@@ -56,8 +57,9 @@ void state_reader_close(struct state_reader *reader);
 
 /* Returns true if a get of this key would be answered from memory. */
 bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind, struct bytes key);
-/* If a sequential read covers this stock level, caches it or its absence in layers.hot. The key
- * must not be in memory. */
+/* Looks up a stock level in the records that layers.sequential has read ahead. If they span the
+ * key, caches the result in layers.hot, even if the result is "absent". Call this only if
+ * state_reader_has_in_memory is false for the key. */
 enum sequential_result state_reader_cache_stock(struct state_reader *reader, struct bytes key);
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error);

@@ -1,6 +1,7 @@
 /*
- * throttle.c - limits commits to a byte rate that halves with every two additional level-0 files.
- * Commits below that rate are never delayed.
+ * throttle.c - slows down commits when RocksDB's compaction falls behind. The number of level-0
+ * files measures the backlog. The allowed byte rate halves with every two additional files. Commits
+ * below that rate are never delayed.
  */
 #include "throttle.h"
 
@@ -8,10 +9,12 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* Bytes per second allowed when there are THROTTLE_SLOWDOWN_FILES level-0 files. This is more
- * than a node can apply. With two files fewer than THROTTLE_STOP_FILES, the rate has fallen to 4
- * MiB per second, or about 7,000 orders per second. A compaction thus has half a minute to
- * finish before the flusher must wait for it. */
+/* Bytes per second allowed when there are THROTTLE_SLOWDOWN_FILES level-0 files. A node cannot
+ * apply entries this fast, so the initial rate delays nothing.
+ *
+ * At THROTTLE_STOP_FILES, flushes stop until a compaction has finished. Two files before that
+ * limit, the rate has fallen to 4 MiB per second, or about 7,000 orders per second. At that rate,
+ * the last two files take half a minute to fill, which gives the compaction time to finish. */
 #define INITIAL_RATE (UINT64_C(128) << 20)
 /* The number of files is queried once per this many committed bytes. */
 #define STEP_BYTES (64u << 10)

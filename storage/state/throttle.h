@@ -2,9 +2,12 @@
  * throttle.h - write throttling: slows commits to the rate that compaction can sustain.
  *
  * RocksDB throttles ordinary writes when there are too many level-0 files, but it does not throttle
- * ingestion. This module does so in two stages. First, each commit is delayed by some milliseconds,
- * increasing with the number of files. The event loop keeps running between commits. If compaction
- * still falls behind, the flusher waits, and commits block once the memtables are full.
+ * the ingestion of files. Commits reach RocksDB by ingestion: a background thread, the flusher,
+ * turns the memtables into files. This module therefore throttles commits itself, in two stages:
+ * 1. Each commit is delayed by some milliseconds. The delay grows with the number of level-0 files.
+ *    The event loop keeps running between commits.
+ * 2. If compaction still falls behind, the flusher waits. Commits then block once the memtables are
+ *    full.
  *
  * Threads: only the committing thread uses this state, except that any thread may read slowed_us.
  */
@@ -37,8 +40,8 @@ struct throttle {
 /* Accounts for the bytes that a commit has added, and sleeps if throttling is needed. Call it after
  * each commit. */
 void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes);
-/* Returns the delay for this number of level-0 files, after `bytes` were committed within
- * took_us. */
+/* Returns how long to sleep if there are `files` level-0 files, and `bytes` bytes were committed in
+ * the last `took_us` microseconds. */
 uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us);
 
 /* Waits until there are fewer than THROTTLE_STOP_FILES level-0 files, or compaction has failed. */

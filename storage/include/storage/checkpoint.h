@@ -66,8 +66,8 @@ struct checkpoint_reader *checkpoint_reader_open(const struct file_system *files
                                                  const struct checkpoint_list *list);
 void checkpoint_reader_close(struct checkpoint_reader *reader);
 /* Appends up to max_bytes of list->files[file], starting at `offset`. Returns false if the read
- * fails or the range does not exist. A nonexistent range is not a bug in the caller, because the
- * range comes from a peer. */
+ * fails or the range does not exist. The range comes from a peer, so an invalid one is an ordinary
+ * error, not a bug in the caller. */
 bool checkpoint_reader_read(struct checkpoint_reader *reader, size_t file, uint64_t offset,
                             size_t max_bytes, struct buffer *out, struct error *error);
 

@@ -18,15 +18,16 @@ struct copied_file {
     void *context;
 };
 
-/* The tables listed in the state's MANIFEST. Zero-initialize. */
+/* The tables (SST files) listed in the state's MANIFEST. Zero-initialize. */
 struct copy_check {
     struct buffer tables;
 };
 
 bool copy_check_is_manifest(const char *name);
-/* Verifies one file. Check the MANIFEST first, because it holds each table's sequence number, which
- * no checksum in the table covers. A file that has no checksums is reported as sound without being
- * read. Never returns CHECK_MORE. */
+/* Verifies one file. Pass the MANIFEST before the tables. No checksum in a table covers the table's
+ * sequence number, so that number is compared with the one in the MANIFEST. A file that has no
+ * checksums is reported as sound without being read. One call checks the whole file, so the result
+ * is never CHECK_MORE. */
 enum check_result copy_check_file(struct copy_check *check, const struct copied_file *file,
                                   struct error *error);
 void copy_check_free(struct copy_check *check);

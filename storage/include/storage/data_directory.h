@@ -104,8 +104,9 @@ bool data_directory_begin_log(struct data_directory *directory, struct error *er
 bool data_directory_clear_lineage(struct data_directory *directory, uint64_t generation,
                                   struct error *error);
 
-/* Rewrites the current record to both slots. The damaged slot (0 or 1) is written first, so that a
- * crash cannot break both. The record in memory is the newest, so no vote is lost. */
+/* Repairs the manifest, which has two slots for its record. Writes the in-memory record to both
+ * slots. The damaged slot (0 or 1) is written first, so that a crash cannot leave both damaged. The
+ * in-memory record is the newest, so no vote is lost. */
 bool data_directory_repair_manifest(struct data_directory *directory, uint64_t damaged_slot,
                                     struct error *error);
 
@@ -127,7 +128,7 @@ bool data_directory_load_note(const struct data_directory *directory, const char
 
 /* Returns the path of the staging directory, where the next state generation is received. The
  * string is valid until the next install. The receiver (checkpoint.h) creates the staging
- * directory. The next data_directory_open removes a staged state that was not installed. */
+ * directory. If the staged state is never installed, the next data_directory_open removes it. */
 const char *data_directory_staging_path(const struct data_directory *directory);
 /*
  * Atomically makes the staged state the current one, and records its snapshot and lineage. The

@@ -1,8 +1,8 @@
 /*
  * empty_directory.h - a data directory that has no manifest yet. It may hold one file, the
  * enrollment plan, which records the identity that the node has agreed to take. The plan is stored
- * as a note (data_directory.h) without a cluster id or incarnation. Like any note, it is replaced
- * atomically and counts as absent if it is damaged.
+ * as a "note", a small auxiliary file (data_directory.h). This note is not tied to a cluster id or
+ * incarnation. Like any note, it is replaced atomically and counts as absent if it is damaged.
  */
 #ifndef STORAGE_EMPTY_DIRECTORY_H
 #define STORAGE_EMPTY_DIRECTORY_H

@@ -5,7 +5,7 @@
  * RocksDB's files are parsed here rather than by RocksDB. The C API of RocksDB cannot verify a
  * file. We could open a second database instance and iterate over its records, but that would pin a
  * checkpoint, decompress every block, and still skip the filters. The formats are stable, and
- * state_options.c pins the table format.
+ * state_options.c selects a fixed version of the table format.
  *
  * A check keeps no state but an offset, so it can be paced, and resumed after a restart. Files may
  * be deleted while they are checked: the caller decides whether a damaged file is still in use.
@@ -19,7 +19,8 @@
 
 #include "base/error.h"
 
-/* The values are stored in the scrubber's position file. */
+/* Do not renumber: the scrubber (the background task that runs these checks) stores a kind in its
+ * position file. */
 enum file_kind {
     FILE_KIND_MANIFEST = 0,       /* both slots of the node's manifest */
     FILE_KIND_LOG_SEGMENT = 1,    /* the Raft log */
@@ -41,8 +42,9 @@ struct file_check {
      * if more batches may be appended during the check. */
     uint64_t written_bytes;
     bool is_growing;
-    /* For tables of an open state only: the table's sequence number, from state_db_list_tables. An
-     * ingested table stores this number in eight bytes that no checksum covers. */
+    /* Only for tables of an open state database: the table's sequence number, from
+     * state_db_list_tables. The check needs the expected number because an ingested table stores it
+     * in eight bytes that no checksum covers. */
     bool has_last_sequence;
     uint64_t last_sequence;
 

@@ -13,8 +13,8 @@
  *   0 crc u32, 4 format u32, 8 incarnation u64, 16 sequence u64, 24 index u64, 32 term u64,
  *   40 batch u64
  *
- * crc is the CRC-32C of bytes 4 to 47. The valid slot with the higher sequence is the current one.
- * Earlier releases ignore the file.
+ * crc is the CRC-32C of bytes 4 to 47. The incarnation identifies the node's data directory. The
+ * valid slot with the higher sequence is the current one. Earlier releases ignore the file.
  *
  * Threads: one at a time. Errors: after a failed write or sync, the node must stop.
  */
@@ -35,10 +35,11 @@ bool log_mark_read(const struct file_system *files, const char *directory, uint6
                    struct log_end *found, struct error *error);
 void log_mark_close(struct log_mark *mark); /* NULL is allowed */
 
-/* Replaces the mark, even with a lower one. The mark is durable when this returns true. */
+/* Stores `end` as the new mark, even if it is earlier than the current mark. The new mark is
+ * durable when this returns true. */
 bool log_mark_store(struct log_mark *mark, struct log_end end, struct error *error);
 
-/* Counts the marks that this incarnation has stored; 0 if no slot was valid. */
+/* Returns how many marks this incarnation has stored, or 0 if no slot was valid. */
 uint64_t log_mark_sequence(const struct log_mark *mark);
 /* The number of slots that were valid when the mark was opened: 0, 1 or 2. */
 unsigned log_mark_valid_slots(const struct log_mark *mark);

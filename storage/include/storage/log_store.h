@@ -4,7 +4,7 @@
  * of the previous batch.
  *
  * A batch is written only after the previous one has been synced. Recovery relies on this:
- * - An invalid batch that is followed by a later one is corruption. Opening fails, and the error
+ * - An invalid batch that is followed by another batch is corruption. Opening fails, and the error
  *   names the file, the offset and the remedy.
  * - An invalid last batch that could be a torn write is dropped and reported (see also log_mark.h).
  * - An invalid last batch that was written completely is corruption as well. log_batch.h explains
@@ -64,10 +64,11 @@ struct log_store_options {
     void *begin_context;
 };
 
-/* Called for each record in the order of writing, so that startup reads the log only once. A record
- * whose index is not above that of an earlier record supersedes all earlier records from that index
- * on. The visitor may also see records that do not end up in the log: only the records between the
- * opened log's first and last index are valid. record->data is valid only during the call. */
+/* Called for each record in the order of writing, so that startup reads the log only once. If an
+ * index repeats, the log was truncated there: the new record supersedes all earlier records with
+ * that index or a higher one. The visitor may also see records that do not end up in the log: only
+ * the records between the opened log's first and last index are valid. record->data is valid only
+ * during the call. */
 typedef bool (*log_store_visit)(void *context, const struct log_record *record,
                                 struct error *error);
 
@@ -135,8 +136,8 @@ char *log_store_segment_path(const struct log_store *store, uint64_t number);
  * opened. Otherwise *trimmed is false and nothing changes. Returns false if the disk fails. */
 bool log_store_trim_damaged(const struct log_store_options *options, bool *trimmed,
                             struct error *error);
-/* Stops appending to this segment. The next append starts a new segment, after which a trim can
- * remove this one. */
+/* Stops appending to this segment. The next append starts a new segment. A trim can then remove the
+ * sealed segment. */
 void log_store_seal(struct log_store *store, uint64_t segment);
 /* Returns false if the log does not have this segment. Otherwise *next_index is the first entry in
  * a later segment, or 0 if there is none yet. */

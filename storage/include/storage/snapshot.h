@@ -2,8 +2,9 @@
  * snapshot.h - describes a snapshot: a log position that the state on disk is known to have
  * reached. Entries up to that position may be removed from the log.
  *
- * A snapshot is a plain value that is stored in the manifest (data_directory.h). It has no file of
- * its own. Its data is the current state database, whose applied index is at least the snapshot's.
+ * A snapshot is a plain value that is stored in the manifest (data_directory.h). No copy of the
+ * state is made for a snapshot. The live state database serves as the snapshot's data, and has
+ * applied at least the entries up to `index`.
  *
  * Source: Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 5.
  */

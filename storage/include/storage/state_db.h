@@ -38,9 +38,9 @@ struct state_db_options {
      * NULL when opening the node's own state. An error from state_db_open then advises how to
      * replace the state.
      *
-     * When opening a state that came from elsewhere, point this at a flag that state_db_open sets
-     * on failure. The flag is true if the files were readable but not understood, because they are
-     * damaged or come from another release. The flag is false if the disk failed or is full.
+     * When opening a state that came from elsewhere, point this at a bool. If state_db_open fails,
+     * the bool tells why. True means that the files are damaged or come from another release. False
+     * means that the disk failed or is full.
      */
     bool *is_foreign;
     /* Opens the database without modifying its files. It may then be read only through views. */
@@ -65,8 +65,8 @@ struct ledger_store state_db_store(struct state_db *db);
  * flushing or compaction is falling behind (storage/state/throttle.h). */
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error);
 /* Returns false if a flush or a compaction has failed in the background. Nothing is written after
- * that. The next commit would also report a failed flush, but a failed compaction might never be
- * reported otherwise. */
+ * that. A failed flush is also reported by the next commit, but this function may be the only one
+ * to report a failed compaction. */
 bool state_db_check(struct state_db *db, struct error *error);
 /* Discards all changes since the last commit. */
 void state_db_rollback(struct state_db *db);
