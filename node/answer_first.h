@@ -6,9 +6,10 @@
  * are waiting for the follower to write the new entry, but not for it to apply the previous one. On
  * a machine with few processors, applying first would take CPU time from the log writer thread.
  *
- * Only the entry immediately before the write is deferred, so a node that is catching up is not
- * slowed down. The deferral ends when that write completes. If the write takes longer than
- * ANSWER_FIRST_MS, the deferral ends in the next event-loop iteration after that time.
+ * If a write begins with entry N, only the applying of entry N - 1 is deferred. Earlier entries are
+ * applied as usual, so a node that is catching up is not slowed down. The deferral ends when the
+ * write completes, or at the latest in the first event-loop iteration after ANSWER_FIRST_MS
+ * milliseconds.
  *
  * The module does no I/O, and the caller passes in the time. Threads: event loop only.
  */
@@ -24,8 +25,8 @@
 /* Zero-initialize. */
 struct answer_first {
     uint64_t first_index; /* first log index of the awaited write; 0 if there is none */
-    uint64_t since_ms;
-    bool is_written;
+    uint64_t since_ms;    /* when that write was queued */
+    bool is_written;      /* true once that write has completed */
 };
 
 /* Records that a follower has queued a write of the entries that start at `first_index`. */

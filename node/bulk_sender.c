@@ -10,8 +10,9 @@
 #include <assert.h>
 #include <string.h>
 
-/* The burst is large enough to reach the configured rate with millisecond timers on a busy loop. It
- * is still small compared to what a network carries in a millisecond. */
+/* The capacity of the token bucket. It is large enough to reach the configured rate with
+ * millisecond timers on a busy loop. It is still small compared to what a network carries in a
+ * millisecond. */
 #define BURST_BYTES (UINT64_C(4) * LIMIT_CHECKPOINT_PART_BYTES)
 
 static void send_now(struct bulk_sender *sender, uint64_t peer_id,

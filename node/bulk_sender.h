@@ -1,8 +1,8 @@
 /*
  * bulk_sender.h - sends the messages of a snapshot transfer, with a rate limit.
  *
- * Requests for parts of a checkpoint are sent immediately. The parts themselves are sent in FIFO
- * order, as fast as --snapshot-rate allows.
+ * A snapshot is transferred in parts, which the receiving node requests. Requests are sent
+ * immediately. The parts themselves are sent in FIFO order, as fast as --snapshot-rate allows.
  *
  * At most one part is queued for each peer. A newer part replaces the queued one, because the peer
  * has sent a new request. No function here can fail: if a message is dropped, the receiving node

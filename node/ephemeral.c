@@ -65,7 +65,9 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
         {"HOLDFAST_LOG_LEVEL", "error"},
     };
     clear_options();
-    unsetenv("NOTIFY_SOCKET"); /* only the test process may notify the service manager */
+    /* The socket is inherited from the program that started this node, usually a test. Only that
+     * program may notify the service manager. */
+    unsetenv("NOTIFY_SOCKET");
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         if (setenv(options[i][0], options[i][1], 1) != 0) {
             log_fatal("start", "cannot set the options of the ephemeral node: out of memory");
@@ -77,8 +79,8 @@ static void set_options(const char *directory, uint16_t client_port, uint16_t pe
  * ledger version automatically, to the highest that this build supports. The version is final
  * once that has happened, or if only an operator may raise it.
  *
- * Serving alone is not enough, because a new node starts to serve after BOOTSTRAP_WAIT_MS even
- * if it has not raised the version yet. */
+ * Serving alone is not enough, because a new node waits only a limited time (BOOTSTRAP_WAIT_MS) for
+ * the version to be raised, and then serves anyway. */
 static bool is_ready(const struct node *node)
 {
     const struct core *core = &node->core;

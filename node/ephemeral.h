@@ -14,9 +14,10 @@
 
 #define EPHEMERAL_FLAG "--ephemeral"
 
-/* Forks into the supervisor and the node. Returns only in the node's process, with the node's
- * options set in the environment, where flags can override them. The supervisor exits with 0, or
- * with the node's exit status if the node exited first. Call this before any thread is started. */
+/* Forks into the supervisor and the node. Returns only in the node's process. The node's options
+ * are set as environment variables, so command-line flags can override them. The supervisor exits
+ * with 0, or with the node's exit status if the node exited first. Call this before any thread is
+ * started. */
 void ephemeral_begin(void);
 
 /* Prints the client address on standard output as soon as the node is ready to serve. Call it after

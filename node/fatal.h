@@ -17,8 +17,8 @@ static inline void node_must(const char *event, bool ok, const struct error *err
 }
 
 /* Checks `ok`, the result of a read from the state database, and returns it. If the read failed
- * because the state is damaged, the core halts, and the caller must continue without the data. Any
- * other failure terminates the process. */
+ * because the state is damaged, the node stops applying log entries but keeps running. The caller
+ * then must continue without the data. Any other failure terminates the process. */
 static inline bool node_check_state_read(struct core *core, bool ok, const struct error *error)
 {
     if (!ok) {

@@ -1,5 +1,5 @@
 /*
- * log_writer.c - see log_writer.h.
+ * log_writer.c - writes Raft log entries to disk on a dedicated thread. See log_writer.h.
  *
  * A mutex protects the write queue (core/log_queue.h). The thread takes a run of queued writes, and
  * appends them as one batch with one write and one fdatasync. It then wakes the event loop to
@@ -25,6 +25,7 @@ struct log_writer {
     uv_mutex_t mutex; /* guards everything below */
     uv_cond_t work;
     struct log_queue queue;
+    /* How long the appends took. */
     struct durations times;
     bool stopping;
     bool failed;

@@ -31,9 +31,9 @@ struct log_writer_events {
 
 struct log_writer *log_writer_open(uv_loop_t *loop, struct log_store *store,
                                    const struct log_writer_events *events, struct error *error);
-/* Queues a write of `count` entries from `first_index` on. `generation` is the replica's tag for
- * the write, and is passed back to `written`. Returns false if the queue is full, which cannot
- * happen while the replica respects its in-flight limits. */
+/* Queues a write of `count` entries from `first_index` on. `generation` is a tag that the caller
+ * (the Raft replica) chooses. It is passed back to `written`. Returns false if the queue is full,
+ * which cannot happen while the replica respects its in-flight limits. */
 bool log_writer_queue(struct log_writer *writer, uint64_t generation, uint64_t first_index,
                       struct entry *const *entries, size_t count);
 /* Returns the histogram of write durations, which include the sync. */

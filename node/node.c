@@ -408,8 +408,9 @@ static void on_outcome(void *context, const struct rpc_call_outcome *outcome)
 /* Returns true if this node may report SERVING for the health service "quorum". A voter always
  * may.
  *
- * A standby (a non-voting member) may do so only if the cluster can afford to lose a voter. The
- * reason is that Kubernetes may evict any one pod, including a voter, while all pods are ready. */
+ * A standby (a non-voting member) may do so only if the cluster can afford to lose a voter.
+ * Kubernetes may evict any one pod, including a voter, while all pods are ready. A standby that is
+ * not ready prevents that eviction. */
 static bool counts_for_quorum(const struct node *node)
 {
     struct replica_member members[LIMIT_NODES];

@@ -2,8 +2,8 @@
  * peers.c - decides which nodes to connect to and which to admit, and handles the transport's
  * events.
  *
- * At each upkeep, peers_sync_members gives the transport the replica's latest membership, even if
- * it is not committed. It notifies the transport again when the change commits, because the
+ * peers_sync_members runs periodically. It gives the transport the replica's latest membership,
+ * even an uncommitted one. It notifies the transport again when the change commits, because the
  * transport must not refuse a removed node before the removal is committed.
  *
  * The process terminates if the state cannot be read, or if so many voters refuse this node that it
@@ -82,8 +82,8 @@ static void on_refused_as_removed(void *context, uint64_t peer_id, uint64_t remo
  * remaining voters cannot form a majority, this node can never take part, so the process
  * terminates.
  *
- * The process does not terminate if the node is already stopping, was removed from the cluster,
- * or is fenced. A fenced node still serves stale reads. */
+ * The process does not terminate if the node is already stopping (is_abandoned), was removed from
+ * the cluster, or is fenced. A fenced node still serves stale reads. */
 static void on_refused(void *context, uint64_t peer_id, const char *reason)
 {
     struct peers *peers = context;
@@ -126,9 +126,9 @@ static struct peer_mark on_recall_mark(void *context, uint64_t peer_id)
     return peer_marks_get(&peers->marks, peer_id);
 }
 
-/* Called when a peer sends back the last log mark that this node announced to it. The mark
- * reveals whether this node's data directory was replaced by an older copy
- * (recovery/peer_marks.h). */
+/* Called when a peer sends back the last mark that this node announced to it. A mark records how
+ * far a data directory has advanced. The returned mark therefore reveals whether this node's data
+ * directory was replaced by an older copy (recovery/peer_marks.h). */
 static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark *mark)
 {
     struct core *core = ((struct peers *)context)->core;
@@ -275,7 +275,8 @@ void peers_log_leader_change(struct peers *peers)
     const struct core *core = peers->core;
     struct last_leader *last_leader = &peers->last_leader;
     uint64_t now_ms = core_now_ms(core);
-    /* When the leader is lost, record once when its last message arrived. */
+    /* No leader is known. Date the loss from the old leader's last message, unless the loss is
+     * already recorded. */
     if (core->leader_id == 0) {
         uint64_t silent_ms = 0; /* stays 0 if this node was the leader */
         if (last_leader->leader_id != 0 && last_leader->lost_ms == 0) {

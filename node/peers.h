@@ -38,8 +38,10 @@ struct peers {
         uint64_t term;
         uint64_t lost_ms; /* time of that leader's last message; 0 while it still leads */
     } last_leader;
-    uint64_t unreached_ms;  /* time since which no peer has connected to this node; 0 if one has */
-    bool is_unreached;      /* no peer has connected for so long that an error was logged */
+    /* This node is "unreached" while it is connected to a peer but no peer is connected to it.
+     * unreached_ms is when that condition began, or 0 if it does not hold. */
+    uint64_t unreached_ms;
+    bool is_unreached;      /* the condition has lasted so long that an error was logged */
     uint64_t removed_index; /* log index of this node's removal, as last logged; 0 if not removed */
 };
 
@@ -58,9 +60,9 @@ void peers_log_leader_change(struct peers *peers);
  * one (recovery/fence.h). Returns false if this node was not fenced. */
 bool peers_lift_fence(struct peers *peers);
 
-/* Returns true, and sets `why`, if this node is cut off from its cluster. That is the case if it is
- * fenced, or if for several seconds it has been connected to peers while no peer has connected to
- * it. */
+/* Returns true, and sets `why`, if this node is cut off from its cluster. A node is cut off if it
+ * is fenced, or if it has had outgoing peer connections but no incoming ones for several
+ * seconds. */
 bool peers_is_cut_off(const struct peers *peers, struct error *why);
 /* Returns true if this node is not a working member of its cluster, and writes an explanation for
  * clients to `text`. */

@@ -1,4 +1,5 @@
-/* refusals.c - see refusals.h. The set is an unsorted array. */
+/* refusals.c - the set of peers that have refused this node's connection (see refusals.h). The set
+ * is an unsorted array. */
 #include "refusals.h"
 
 #include <assert.h>

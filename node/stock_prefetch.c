@@ -4,6 +4,7 @@
 
 #include "storage/state_db.h"
 
+/* Runs in the thread pool. The stock levels to load are divided into parts, one for each job. */
 static void run_part(struct pool_work *work)
 {
     const struct prefetch_part *part = (struct prefetch_part *)work;
@@ -25,9 +26,12 @@ static void add_key(void *db, struct bytes key)
     state_db_prefetch_add(db, key);
 }
 
-/* The core calls this repeatedly for the same entry, until it returns false. The first call starts
- * the prefetch. Later calls return true while it runs. The last call ends the prefetch, and returns
- * false because the entry has already been examined (prefetch->index). */
+/* Returns true while `entry` must wait for its prefetch. The core repeats the call for the same
+ * entry until the result is false:
+ * - The first call starts the prefetch, and stores the entry's index in prefetch->index.
+ * - Later calls return true while any part is running.
+ * - The last call ends the prefetch. It finds the entry's index already stored, and returns
+ * false. */
 bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
                            const struct entry *entry)
 {

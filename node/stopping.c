@@ -1,14 +1,15 @@
 /*
  * stopping.c - transfers leadership before a node stops.
  *
- * Normally the core accepts the transfer and holds back new commands until the target has the whole
- * log and is elected. This node then follows the new leader, and forwards to it any commands that
- * arrive during the drain. The other nodes do not know that this node is draining, and may elect it
- * again. In that case it makes another transfer.
+ * Normally the core (the node's replication logic) accepts the transfer. It holds back new commands
+ * until the target node has the whole log and is elected. This node then drains: it finishes its
+ * calls as a follower, and forwards any new commands to the new leader. The other nodes do not know
+ * that this node is stopping. If they elect it again, it makes another transfer.
  *
- * The core refuses a transfer if this node has only just been elected, or if the best voter is too
- * far behind. This node then tries again in the next event-loop iteration. If the target does not
- * take over in time, this node stops anyway, and the others hold a normal election.
+ * The core refuses a transfer if this node has only just been elected, or if even the most
+ * up-to-date voter is too far behind. This node then tries again in the next event-loop iteration.
+ * If the target does not take over in time, this node stops anyway, and the others hold a normal
+ * election.
  */
 #include "stopping.h"
 
@@ -24,7 +25,8 @@ static void transfer_leadership(struct stopping *stopping, struct core *core)
     bool accepted;
     replica_status_get(core->replica, &status);
     if (status.transferring_to == 0) {
-        /* The target 0 lets the core choose. If it refuses, transferring_to stays 0. */
+        /* Passing 0 lets the core choose the target. If the core refuses the transfer,
+         * transferring_to stays 0. */
         node_must("replication", core_transfer_leadership(core, 0, &accepted, &why, &error),
                   &error);
         replica_status_get(core->replica, &status);

@@ -42,9 +42,10 @@ bool stopping_begin(struct stopping *stopping, struct core *core);
 /* Returns true once the transfer has succeeded or timed out. Call it at the end of each event-loop
  * iteration during the transfer. */
 bool stopping_poll(struct stopping *stopping, struct core *core);
-/* Transfers leadership if this node is the leader, because a draining node accepts no new calls.
- * Only one transfer is made, so that draining nodes do not pass the leadership back and forth. Call
- * it at the end of each event-loop iteration during the drain. */
+/* Transfers leadership if this node is the leader during the drain. A draining node should not
+ * lead, because it accepts no new calls. At most one transfer is made during the drain, so that
+ * draining nodes do not pass the leadership back and forth. Call this function at the end of each
+ * event-loop iteration during the drain. */
 void stopping_transfer_while_draining(struct stopping *stopping, struct core *core);
 
 #endif

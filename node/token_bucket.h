@@ -1,9 +1,9 @@
 /*
  * token_bucket.h - a token bucket rate limiter.
  *
- * The only state is the time at which the bucket will be full again. Taking tokens advances that
- * time by the time needed to refill them. The bucket therefore needs no periodic tick, and loses no
- * fractions of tokens.
+ * The only state is the time at which the bucket will be full again. Taking tokens postpones that
+ * moment by as long as the tokens take to refill. The bucket therefore needs no periodic tick, and
+ * loses no fractions of tokens.
  *
  * While the bucket is not empty, a caller may take any amount, even more than the bucket holds.
  * Later callers wait until the deficit is refilled. The total taken in any interval T is thus at

@@ -2,7 +2,8 @@
  * access.c - admits or refuses calls, and records refusals and admin actions in the audit log.
  *
  * An unauthenticated client is told only how to authenticate. An authenticated caller is told which
- * role it lacks and how an admin can grant it.
+ * role it lacks and how an admin can grant it. A "need" (enum access_need) is the role that a
+ * method requires.
  */
 #include "access.h"
 
@@ -19,9 +20,9 @@
 #include "services/pages.h"
 #include "services/service.h"
 
-/* A follower may admit a call that it cannot authorize, because its copy of the users may be out
- * of date. Such a call is "undecided", and is checked again against the latest users
- * (should_defer_decision). */
+/* The rate limit for "undecided" calls. A follower's copy of the users may be out of date, so the
+ * follower may admit a call that its copy would refuse. Such a call is undecided until it is
+ * checked against the latest users (should_defer_decision). */
 #define MAX_UNDECIDED_PER_S 200
 
 /* ---- startup ---- */
@@ -145,8 +146,9 @@ static bool refuse(struct rpc_denial *denial, enum rpc_status status)
 /* The permission that a request requires. */
 struct requirement {
     enum access_need need;
-    /* Whether the permission must cover all stock levels. If not, any scope is admitted, and the
-     * stock levels that the request touches are checked later. */
+    /* Whether the permission must cover all stock levels. If false, a caller who has the role for
+     * only some SKUs or warehouses is admitted too, and the stock levels that the request touches
+     * are checked later. */
     bool needs_all_stock;
 };
 

@@ -38,8 +38,11 @@ struct access {
     /* Placeholder caller for "undecided" calls, which a follower admits without being able to
      * authorize them. */
     struct caller *undecided;
-    uint64_t undecided_second; /* the second that undecided_count refers to */
+    /* For the rate limit on undecided calls: the current second, and their number in that
+     * second. */
+    uint64_t undecided_second;
     unsigned undecided_count;
+    /* The permission that each kind of command requires. */
     enum access_need command_needs[LEDGER_FIRST_INTERNAL_KIND];
     struct claim_table claims;
     const struct rpc_page *login; /* the page shown to a browser that is not logged in */
@@ -95,9 +98,9 @@ struct access_authorization {
 bool access_begin_commands(struct access *access, struct rpc_call *call,
                            struct access_authorization *authorization);
 
-/* Returns true if the caller may send this command, and sets command->lacks_stock_role.
- * Otherwise returns false, and sets `error` and authorization->status. `authorization` points to
- * a struct access_authorization. */
+/* Returns true if the caller may send this command. Also records in command->lacks_stock_role
+ * whether the caller lacks the stock role. If the command is refused, returns false, and sets
+ * `error` and authorization->status. `authorization` points to a struct access_authorization. */
 bool access_authorize_command(void *authorization, struct ledger_command *command,
                               struct error *error);
 
@@ -113,7 +116,7 @@ void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status
 
 /* ---- forwarding ---- */
 
-/* Stores the headers that identify the caller to the leader in `metadata`, which must have
+/* Fills `metadata` with the headers that tell the leader who the caller is. The array must have
  * ACCESS_METADATA elements. Returns the number of headers. Their values point into the call and
  * into `scratch`, which must be freed afterwards. */
 #define ACCESS_METADATA 2

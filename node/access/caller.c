@@ -1,6 +1,11 @@
 /*
  * caller.c - a caller's grants. The list is short, so it is searched linearly. Most callers have a
  * grant for all stock levels, which makes the search unnecessary.
+ *
+ * A grant gives the caller a role, which may be limited to a SKU prefix, a warehouse or a sales
+ * channel. A "need" is a permission that a call requires. enum access_need names both the needs and
+ * the roles. The fields `needs` and `unscoped_needs` are bit sets of the permissions that have been
+ * granted.
  */
 #include "caller.h"
 
@@ -46,8 +51,9 @@ static struct caller_channel channel_of(struct bytes name)
     return channel;
 }
 
-/* A grant for a channel is in effect only in the copy that caller_in_channel makes for that
- * channel. A grant that is not in effect allows only reading. */
+/* Adds a grant to the caller. A grant that is limited to a channel is normally not in effect. It
+ * takes effect only in the copy of the caller that caller_in_channel makes for that channel. A
+ * grant that is not in effect allows only reading. */
 static void add_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                       uint32_t warehouse, struct bytes channel, bool is_in_effect)
 {

@@ -2,6 +2,9 @@
  * caller.h - an authenticated caller, which has a name and a list of grants. A grant gives a role
  * for all stock levels, or only for a SKU prefix or a warehouse.
  *
+ * A "need" (enum access_need) is a permission that a call requires, such as NEED_SELL. A role
+ * satisfies one or more needs.
+ *
  * A grant can also be limited to a sales channel. Such a grant normally allows only reading. For a
  * command on that channel's orders, caller_in_channel makes a copy of the caller in which the grant
  * has its full role.
@@ -38,7 +41,9 @@ struct caller_grant {
 
 struct caller {
     unsigned references;
-    uint64_t changes;  /* the change counter of callers.c when the caller was looked up */
+    /* The number of user changes and reloads that callers.c had counted when it looked up this
+     * caller. The cached lookup is outdated once that number differs. */
+    uint64_t changes;
     int64_t expires_s; /* Unix time at which the cached lookup expires; 0 counts as expired */
     char name[LIMIT_ID_BYTES + 1];
     unsigned needs;          /* bit set of the needs satisfied for at least some stock levels */
@@ -52,8 +57,9 @@ struct caller {
 
 /* Creates a caller with one reference and no grants. A name that is too long is truncated. */
 struct caller *caller_new(struct bytes name);
-/* Adds a grant. A role is identified by its main need, such as NEED_SELL for `sell`, which also
- * allows reading. An admin or backup grant is ignored if it has a SKU prefix or a warehouse. */
+/* Adds a grant. `role` is the role's main permission. For example, NEED_SELL stands for the role
+ * `sell`, although that role also allows reading. An admin or backup grant is ignored if it has a
+ * SKU prefix or a warehouse. */
 void caller_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                   uint32_t warehouse);
 /* Like caller_grant, but limits the grant to the orders of `channel`. An empty `channel` means

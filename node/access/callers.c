@@ -1,5 +1,6 @@
 /*
- * callers.c - looks up callers and caches the results.
+ * callers.c - finds the caller (a user and its grants) that a credential identifies, and caches the
+ * result.
  *
  * The cache is indexed by a hash of the credential. On a hit, the whole credential is compared in
  * constant time. On a miss, the token is looked up in the ledger, or the JWT's signature is
@@ -288,7 +289,8 @@ enum callers_result callers_find(struct callers *callers, const struct credentia
     const struct users *users = &callers->config.users;
     bool was_busy = users->is_busy(users->context);
     enum callers_result answer = look_up(callers, kind, text, now_s, &caller, why);
-    /* The ledger becomes busy during a lookup only if a read failed. Roles may then be missing. */
+    /* Detect a failed read of the ledger, which could leave the caller without some of its roles.
+     * Such a failure is the only way for is_busy to become true during a lookup. */
     if (!was_busy && users->is_busy(users->context)) {
         caller_release(caller);
         error_set(why, "this node cannot read its state; nothing was executed, try another node");

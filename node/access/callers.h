@@ -2,7 +2,8 @@
  * callers.h - maps a credential to a caller. The credential can be the admin token from a file, the
  * token of a ledger user, the name in a client certificate, or a JWT.
  *
- * A result is cached until it expires, or until a user, the JWT keys or the admin token changes.
+ * A caller is cached until it expires. Any change to a user, to the JWT keys or to the admin token
+ * also invalidates the cache.
  *
  * Ownership: the strings in the configuration are borrowed. Threads: event loop only.
  * Bounds: the cache holds up to LIMIT_CACHED_CALLERS callers.
@@ -55,7 +56,7 @@ enum callers_result {
 };
 
 /* Looks up the caller for a credential. The cache owns *found, and the next call of this function
- * may free it. Use caller_retain to retain it. */
+ * may free it. To keep it longer, call caller_retain. */
 enum callers_result callers_find(struct callers *callers, const struct credential *credential,
                                  int64_t now_s, struct caller **found, struct error *why);
 

@@ -2,10 +2,11 @@
  * claims.c - detects commands in flight whose authorizations conflict (see claims.h).
  *
  * A document is an order, transfer, count or import. One command "relies" on a document if it was
- * authorized for the stock levels that the document has now. Another "extends" it if it may add
- * stock levels. The two conflict in either of these cases:
+ * authorized for the stock levels that the document has now. Another command "extends" the document
+ * if that command may add stock levels to it. The two conflict in either of these cases:
  * - The added levels could be outside the scope of the relying command's caller.
- * - That caller is limited to a sales channel, and the order could be created in another channel.
+ * - The relying command's caller is limited to a sales channel, and the order could be created in
+ *   another channel.
  *
  * A document is identified by a hash. A collision is harmless, because it only causes a retry.
  */
@@ -21,14 +22,15 @@ struct claim {
     uint64_t call;
     uint64_t document;
     struct caller *caller;
+    /* The permission that the command requires. */
     enum access_need need;
 };
 
 static bool conflict(enum claim_subject subject, const struct claim *relying,
                      const struct claim *extending)
 {
-    /* A transfer always conflicts. Its sender needs no access to the destination, so the sender's
-     * grants do not bound the stock levels that it adds. */
+    /* Claims on a transfer always conflict. The caller that ships a transfer needs no access to the
+     * destination, so it can add stock levels outside its own scope. */
     return subject == CLAIM_TRANSFER ||
            !caller_covers(relying->caller, relying->need, extending->caller, extending->need);
 }

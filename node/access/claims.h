@@ -1,11 +1,11 @@
 /*
  * claims.h - keeps the authorization of a command valid until the command is executed.
  *
- * A document is an order, transfer, count or import. If a caller's rights are limited to some SKUs
- * or warehouses, a command such as a Deduct without lines is authorized against the stock levels
- * that its document has at that moment. But another command may be executed first, and add stock
- * levels to the document. Likewise, an order that does not exist yet may be created in a channel
- * for which the caller has no role.
+ * A document is an order, transfer, count or import. Some commands name only a document, such as a
+ * Deduct without lines. If the caller's rights are limited to some SKUs or warehouses, such a
+ * command is authorized against the stock levels that the document has at that moment. But another
+ * command may be executed first, and add stock levels to the document. Likewise, an order that does
+ * not exist yet may be created in a channel for which the caller has no role.
  *
  * The leader therefore keeps a claim for each command in flight that relies on a document or can
  * extend one. It refuses a command whose claim conflicts with an earlier one. The client retries
@@ -64,6 +64,8 @@ struct claims {
     struct claim *newest;
 };
 
+/* Claims the document `id` for the call, unless that conflicts with an earlier claim. `need` is the
+ * permission that the command requires. */
 enum claim_outcome claims_add(struct claims *claims, enum claim_mode mode,
                               enum claim_subject subject, struct bytes id, enum access_need need);
 void claims_release(struct claims *claims);

@@ -6,8 +6,8 @@
 #include "base/limits.h"
 #include "rpc/server.h"
 
-/* Header of a forwarded call that carries the name from the client's certificate. It is trusted
- * only if the call comes from a node. */
+/* The header in which a node passes on the name from a client's certificate when it forwards the
+ * client's call. The header is trusted only if the call comes from a node. */
 #define METADATA_CALLER "holdfast-caller"
 
 /* Header with which a proxy, such as the gateway, marks a call that it makes on behalf of a client.
@@ -32,8 +32,8 @@ struct credential {
 };
 
 /* Reads the call's credential. The Authorization header takes precedence over the cookie. Both take
- * precedence over a client certificate, which may be present only because the TLS connection
- * requires one. */
+ * precedence over a client certificate, because a client might present a certificate just to
+ * establish the TLS connection. */
 void credential_read(const struct rpc_call *call, struct credential *out);
 
 #endif

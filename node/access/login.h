@@ -18,8 +18,8 @@
 /* Returns true if the page is served without authentication. This applies to the assets of the
  * login page, and to the login page itself unless the request has an Authorization header. */
 bool login_is_public(const struct rpc_call *call, const struct rpc_page *page);
-/* Returns true for an HTML page, for which a refused browser gets the login page instead of an
- * error. */
+/* Returns true if `page` is an HTML page. If access to such a page is refused, the browser gets the
+ * login page instead of an error. */
 bool login_replaces_error(const struct rpc_page *page);
 /* Adds two cookies to the response after a successful login. One holds the token, and the other
  * holds the user name for the console to display. */

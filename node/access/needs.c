@@ -1,6 +1,6 @@
 /*
- * needs.c - looks up a method's required role, as listed in proto/methods.toml, by the method's
- * path.
+ * needs.c - maps a method's path to its "need", which is the role that a caller must have. The
+ * roles come from proto/methods.toml.
  */
 #include "needs.h"
 

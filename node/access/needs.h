@@ -7,7 +7,7 @@
 
 #include <stdbool.h>
 
-/* The console's upload (tables/table_service.h). */
+/* The path of the method through which the console uploads a file (tables/table_service.h). */
 #define READ_TABLE_PATH "/holdfast.console.Tables/ReadTable"
 
 enum access_need {

@@ -1,6 +1,7 @@
 /*
  * scope.c - checks access to a stock level, or to the stock levels in an order, a transfer or a
- * count.
+ * count (a stocktake). Orders, transfers and counts are called "documents". A "need" is a required
+ * permission.
  *
  * Records are read from this node's current state. If a read fails, the result is
  * SCOPE_UNAVAILABLE, and handling the failure is left to the other readers of the state.
@@ -68,6 +69,8 @@ enum scope_answer scope_refuse_large_batch(struct error *error)
     return SCOPE_OUTSIDE;
 }
 
+/* Counts `records` against the number of records that the checks of one call may read. Refuses the
+ * call if that limit is exceeded. */
 static enum scope_answer charge_records(struct scope_call *call, uint32_t records,
                                         struct error *error)
 {
@@ -84,9 +87,9 @@ enum scope_answer scope_charge_lines(struct scope_call *call, uint32_t lines, st
     return charge_records(call, lines / LINES_PER_RECORD, error);
 }
 
-/* The call caches the last document that passed a check, which is safe because the ledger does not
- * change while a call is admitted. Returns the bit set of the permissions that were verified for
- * this document, or 0 if it is not the cached one. */
+/* Returns the bit set of the needs that this call has already verified for the document. The call
+ * caches only the last document that passed a check, so the result is 0 for any other document.
+ * Caching is safe because the ledger does not change between the checks of one call. */
 static uint32_t known_needs(const struct scope_call *call, enum claim_subject subject,
                             struct bytes id)
 {
@@ -126,7 +129,7 @@ static bool may_touch_order(const struct caller *caller, enum access_need need,
 
 bool scope_shows_order(const struct caller *caller, const struct order_record *order)
 {
-    /* An order without lines is a tombstone, which belongs to no scope. */
+    /* An order without lines is a tombstone. It has no stock levels, so it belongs to no scope. */
     return order->line_count > 0 && may_touch_order(caller, NEED_READ, order);
 }
 
@@ -196,7 +199,8 @@ enum scope_answer scope_transfer(struct scope_call *call, enum access_need need,
         !ledger_get_transfer(ledger, transfer_id, closed, &transfer, &found, &why)) {
         return scope_unavailable(error);
     }
-    /* The command may be a retry of the one that closed the transfer. */
+    /* Look among the closed transfers too. The command may be a retry of the one that closed the
+     * transfer. */
     if (!found && command != NULL &&
         !ledger_get_transfer(ledger, transfer_id, true, &transfer, &found, &why)) {
         return scope_unavailable(error);

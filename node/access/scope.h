@@ -21,10 +21,11 @@ enum scope_answer {
     SCOPE_UNAVAILABLE, /* the check is impossible right now, and a retry can succeed */
 };
 
-/* A document, and the needs for which the caller has access to all its stock levels. */
+/* The cached result of a successful check of a document. The caller has each permission in `needs`
+ * for all of the document's stock levels. */
 struct known_document {
-    enum claim_subject subject;
-    uint32_t needs; /* one bit for each enum access_need */
+    enum claim_subject subject; /* the kind of document */
+    uint32_t needs;             /* one bit for each enum access_need */
     size_t id_len;
     uint8_t id[LIMIT_ID_BYTES];
 };
@@ -84,15 +85,17 @@ bool scope_counted_skus(const struct caller *caller, enum access_need need, stru
 
 /* ---- scope_reads.c ---- */
 
-/* Checks a read. A list that passes must still be filtered (struct query_state). */
+/* Checks a read. Even if a request for a list passes, the rows outside the caller's scope must be
+ * filtered from the reply (query_state.scoped_caller). */
 enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
                              const ProtobufCMessageDescriptor *type, const void *request,
                              struct error *error);
 
 /* ---- scope_commands.c ---- */
 
-/* Authorizes a command whose method requires `need`, including its `force`. Also sets
- * command->lacks_stock_role. */
+/* Authorizes a command whose method requires `need`. If the command has `force`, also checks that
+ * the caller may use that flag. Records in command->lacks_stock_role whether the command is outside
+ * the scope of the caller's `stock` role. */
 enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
                                   struct ledger_command *command, struct error *error);
 /* Like scope_authorize, for a single command with no others in flight. Leaves the command as is. */
@@ -102,9 +105,12 @@ enum scope_answer scope_command(const struct caller *caller, enum access_need ne
 
 /* ---- scope_channels.c ---- */
 
-/* Sets *in_channel to the caller with its grants for the channel of an order command in effect
- * (caller_in_channel). Sets it to NULL if no such grant applies, or none is needed. Sets
- * *replaces_foreign if that is because the command replaces an order outside the channel. */
+/* Activates the caller's grants for the sales channel of an order command. Sets *in_channel to a
+ * version of the caller in which those grants are in effect (caller_in_channel). Sets *in_channel
+ * to NULL if no such grant applies, or if none is needed.
+ *
+ * The grants do not apply if the command replaces an order outside the channel. *replaces_foreign
+ * reports that case. */
 enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need need,
                                       const struct ledger_command *command,
                                       struct caller **in_channel, bool *replaces_foreign,
@@ -112,8 +118,9 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
 
 /* ---- scope_warehouses.c ---- */
 
-/* An order command can create a stock level, and with it a new warehouse. Refuses that unless the
- * warehouse already exists, or the caller has the role `stock` for this stock level. */
+/* Keeps an order command from creating a warehouse without permission. Such a command can create a
+ * stock level, which also creates the warehouse if it is new. The check passes if the warehouse
+ * already exists, or if the caller has the role `stock` for this stock level. */
 enum scope_answer scope_existing_warehouse(struct scope_call *call, struct bytes sku,
                                            uint32_t warehouse, struct error *error);
 

@@ -3,9 +3,11 @@
  * command.
  *
  * The grants apply if every order that the command names belongs to that channel. A new order
- * belongs to the channel in the command. An unknown order or a tombstone has no channel yet, so a
+ * belongs to the channel in the command.
+ *
+ * A command may also name an unknown order without creating it. That order has no channel yet, so a
  * grant for any channel is accepted. This lets a caller release an order whose Reserve may still
- * arrive.
+ * arrive. Such a release leaves a "tombstone", a placeholder record that has no channel either.
  */
 #include "scope.h"
 
@@ -66,8 +68,8 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
     struct named_order order;
     *in_channel = NULL;
     *replaces_foreign = false;
-    /* No channel grant is needed if the caller's unscoped grants allow the command, including
-     * its `force`. */
+    /* No channel grant is needed if the caller has the required permission (`need`) for all stock
+     * levels. A command with `force` also requires the permission NEED_RECORD. */
     if (caller_may_all(caller, need) && (!command->force || caller_may_all(caller, NEED_RECORD))) {
         return SCOPE_WITHIN;
     }

@@ -1,11 +1,12 @@
 /*
- * scope_commands.c - checks a command against the caller's scope.
+ * scope_commands.c - checks a command against the caller's scope, which is the set of SKUs and
+ * warehouses for which the caller has a role. `need` is the role that the command requires.
  *
  * A command that lists lines needs access to those lines only. A command without lines needs access
- * to all stock levels of the order, transfer or count that it refers to.
+ * to all stock levels of the order, transfer or count (stocktake) that it refers to.
  *
  * For each command, `scope` in proto/methods.toml names the function in this file that checks it.
- * apply_rule builds the table.
+ * apply_rule calls that function.
  *
  * Orders, transfers, counts and imports are called documents. A document can gain stock levels
  * between the check and the execution of a command. To prevent that, commands take claims on
@@ -76,8 +77,9 @@ static enum scope_answer claim(const struct scope_check *scope_check, enum claim
     return SCOPE_WITHIN;
 }
 
-/* If `answer` is SCOPE_WITHIN, claims the document, so that no other command can add foreign stock
- * levels to it before this one is executed. Otherwise returns `answer` unchanged. */
+/* If `answer` is SCOPE_WITHIN, claims the document, so that no other command can add stock levels
+ * outside the caller's scope before this command is executed. Otherwise returns `answer`
+ * unchanged. */
 static enum scope_answer rely_on(const struct scope_check *scope_check, enum scope_answer answer,
                                  enum claim_subject subject, struct bytes id)
 {
@@ -240,8 +242,8 @@ static enum scope_answer check_order(const struct scope_check *scope_check, stru
 
 /* Checks a command that creates an order or changes an existing one. An edit also needs access to
  * all lines that the order already has. Otherwise it could add a line that the order's owner may
- * not access, which would lock the owner out. `confirm` and purchase limits need the same access,
- * because they apply to those lines. */
+ * not access, which would lock the owner out. A command with `confirm` or purchase limits needs the
+ * same access, because these options apply to the existing lines too. */
 static enum scope_answer authorize_new_order(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
@@ -266,7 +268,7 @@ static enum scope_answer check_affected_lines(const struct scope_check *scope_ch
                : answer;
 }
 
-/* Checks the SKUs of a return in its destination. */
+/* Checks that the caller has access to the returned SKUs in the warehouse that receives them. */
 static enum scope_answer check_returned_skus(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
@@ -304,8 +306,9 @@ static enum scope_answer authorize_order(const struct scope_check *scope_check)
     return answer == SCOPE_WITHIN ? check_returned_skus(scope_check) : answer;
 }
 
-/* Checks that the caller may use `force` on the stock levels whose stock check it overrides.
- * Lines that the command only releases are not checked. */
+/* `force` skips the test for sufficient stock, and requires the role `record`. Checks that the
+ * caller has that role for the affected stock levels. Lines that the command only releases are not
+ * checked. */
 static enum scope_answer authorize_force(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
@@ -322,7 +325,7 @@ static enum scope_answer authorize_force(const struct scope_check *scope_check)
         answer = check_lines(&forcing);
     }
     if (answer == SCOPE_WITHIN && command->kind == LEDGER_RESERVE) {
-        answer = check_order(&forcing, command->order_id, false); /* it confirms all lines */
+        answer = check_order(&forcing, command->order_id, false); /* force confirms all lines */
     }
     if (answer == SCOPE_OUTSIDE) {
         error_wrap(scope_check->error, "cannot use force");
@@ -343,10 +346,12 @@ static enum scope_answer check_new_levels(const struct scope_check *scope_check)
                                           : SCOPE_WITHIN;
 }
 
-/* A backdated command, a return or a Cancel can move units without a matching change of on_hand.
- * The ledger limits such "unmatched" units if the caller lacks the role `stock`. This function
- * repeats the command's check with that role, and records the outcome in lacks_stock_role. Commands
- * other than order commands require the role anyway. */
+/* Sets command->lacks_stock_role, by repeating the command's scope check with the role `stock`.
+ * Only order commands need the flag, because the others require that role anyway.
+ *
+ * A backdated command, a return or a Cancel can move units without a matching change of on_hand.
+ * For example, a sale subtracts nothing if a stocktake already reflects it. The ledger limits such
+ * "unmatched" units if the flag is set. */
 static enum scope_answer note_stock_role(const struct scope_check *scope_check,
                                          struct ledger_command *command)
 {
@@ -395,8 +400,9 @@ static enum scope_answer authorize_shipment(const struct scope_check *scope_chec
                                               : check_lines(scope_check);
 }
 
-/* Adding a SKU to a partial count needs access to the SKUs that it already has. Otherwise the
- * count's owner could neither post nor cancel it. */
+/* Checks a command that may add SKUs to a count of part of a warehouse. Adding a SKU requires
+ * access to all SKUs that the count already lists. Otherwise a caller could add a SKU outside the
+ * scope of the count's owner, who could then neither post nor cancel the count. */
 static enum scope_answer check_added_skus(const struct scope_check *scope_check)
 {
     const struct ledger_command *command = scope_check->command;
@@ -501,9 +507,10 @@ static bool test_import(const struct scope_check *scope_check, import_query quer
     return true;
 }
 
-/* Checks a command that adds to an import. A stock level from another scope would keep the import's
- * owner from undoing it, so the caller must have access to the import. An import can have millions
- * of stock levels, so only the first one is checked, and only once in a call. */
+/* Checks a command that adds to an import. The caller must have access to the import's existing
+ * stock levels. Otherwise the caller could add a level outside the scope of the import's owner, who
+ * could then no longer undo the import. An import can have millions of stock levels, so only the
+ * first one is checked, and only once in a call. */
 static enum scope_answer check_extended_import(const struct scope_check *scope_check)
 {
     struct scope_call *call = scope_check->call;
@@ -567,7 +574,8 @@ static enum scope_answer check_waiting_command(const struct scope_check *scope_c
     struct ledger_command waiting;
     struct scope_check inner = *scope_check;
     struct error why;
-    /* The rule may read other records, which invalidates the bytes of this one. */
+    /* Copy the encoded command. `check` may read other records, which invalidates the bytes that
+     * `adjustment` points to. */
     buffer_append_bytes(&encoded, adjustment.command);
     adjustment.command = buffer_bytes(&encoded);
     inner.command = &waiting;
@@ -695,9 +703,9 @@ static enum scope_answer rely_on_channel(const struct scope_check *scope_check,
     return rely_on(scope_check, answer, CLAIM_ORDER, order_id);
 }
 
-/* Authorizes a command with `in_channel` temporarily in place of the call's caller. The two
- * callers have different permissions, so the cached result in known_document is cleared before
- * and after. */
+/* Authorizes a command with the caller's roles for the order's sales channel. `in_channel` has
+ * those roles, and temporarily replaces call->caller. The two callers have different permissions,
+ * so the cached result in known_document is cleared before and after. */
 static enum scope_answer authorize_in_channel(struct scope_call *call, struct caller *in_channel,
                                               enum access_need need, struct ledger_command *command,
                                               struct error *error)

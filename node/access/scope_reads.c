@@ -1,12 +1,13 @@
 /*
- * scope_reads.c - checks a read against the caller's scope.
+ * scope_reads.c - checks a read against the caller's scope, which is the set of SKUs and warehouses
+ * that the caller has been granted.
  *
- * A list is refused only if its filter lies entirely outside the scope. Otherwise its query leaves
- * out the rows that the caller may not read. Totals and streams are never filtered, because a part
- * of them would look like the whole.
+ * A list is refused only if its filter lies entirely outside the scope. Otherwise the list is
+ * allowed, and the query later omits the rows that the caller may not read. Totals and streams must
+ * lie entirely within the scope, because a partial result would look complete.
  *
- * For each read, `scope` in proto/methods.toml names the function in this file that checks it. See
- * the table `reads`.
+ * proto/methods.toml assigns a rule to each read: `scope = "x"` selects authorize_x in this file.
+ * See the table `reads`. The rules named *_rows are for lists.
  */
 #include "scope.h"
 
@@ -42,6 +43,9 @@ static uint32_t warehouse_of(const struct scope_check *scope_check)
     return *(const uint32_t *)field_of(scope_check, "warehouse", PROTOBUF_C_TYPE_UINT32);
 }
 
+/* Requires access to a SKU or a SKU prefix. An empty `sku` means all SKUs, and warehouse 0 means
+ * all warehouses. In many requests, 0 means warehouse 1 instead; ledger_warehouse converts such a
+ * value. */
 static enum scope_answer authorize_sku(const struct scope_check *scope_check, const char *sku,
                                        uint32_t warehouse)
 {
@@ -76,6 +80,7 @@ static enum scope_answer authorize_none(const struct scope_check *scope_check)
     return SCOPE_WITHIN;
 }
 
+/* Requires access to all SKUs in all warehouses. */
 static enum scope_answer authorize_all(const struct scope_check *scope_check)
 {
     return authorize_sku(scope_check, "", 0);
@@ -93,8 +98,8 @@ static enum scope_answer authorize_prefix(const struct scope_check *scope_check)
                          warehouse_of(scope_check));
 }
 
-/* Accepts a list's filter if the caller may read any part of it. Otherwise authorize_sku fails too,
- * and supplies the error message. */
+/* Accepts a list's filter if the caller may read any part of it. If not, authorize_sku is certain
+ * to refuse, and is called only to build the error message. */
 static enum scope_answer authorize_overlap(const struct scope_check *scope_check,
                                            const char *prefix, uint32_t warehouse)
 {
@@ -140,8 +145,8 @@ static enum scope_answer authorize_count(const struct scope_check *scope_check)
                        scope_check->error);
 }
 
-/* Checks a SKU in any warehouse. An item contains no quantities, so a grant for one warehouse is
- * enough. */
+/* Requires access to the SKU in at least one warehouse. That is enough for reading an item (the
+ * SKU's name and barcode), which contains no quantities. */
 static enum scope_answer authorize_in_any_warehouse(const struct scope_check *scope_check,
                                                     const char *sku)
 {
@@ -219,7 +224,7 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
             answer = authorize_sku(scope_check, line->sku, ledger_warehouse(line->warehouse));
             continue;
         }
-        /* The ledger may choose any of the sources, so all of them are checked. */
+        /* The ledger may choose any of the source warehouses, so all of them are checked. */
         for (size_t k = 0; k < request->n_sources && answer == SCOPE_WITHIN; k++) {
             answer = authorize_sku(scope_check, line->sku, ledger_warehouse(request->sources[k]));
         }
@@ -227,8 +232,8 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
     return answer;
 }
 
-/* Returns `answer`. If it is a refusal, appends the hint on how to narrow the request to the error.
- */
+/* Returns `answer`. If it is a refusal, extends the error message with `hint`, which says how to
+ * narrow the request. */
 static enum scope_answer narrow(const struct scope_check *scope_check, enum scope_answer answer,
                                 const char *hint)
 {

@@ -1,12 +1,16 @@
 /*
  * scope_warehouses.c - keeps order commands from creating warehouses.
  *
- * A return with a destination and a forced sale create their stock level if it is missing. If the
- * warehouse number is mistyped or invented, nobody would look for the units there.
+ * Two order commands create a stock level if it is missing: a return with a destination, and a
+ * forced sale. With a wrong warehouse number, they would book units in a warehouse where nobody
+ * looks for them.
  *
- * Warehouses need no registration, and stock levels are not indexed by warehouse. A warehouse is
- * therefore known if it is the default one, a grant of the caller names it, it is registered, or a
- * bounded search finds a stock level in it.
+ * There is no complete list of warehouses, because registration is optional and stock levels are
+ * not indexed by warehouse. A warehouse is taken to exist in any of these cases:
+ * - It is the default warehouse.
+ * - One of the caller's grants names it.
+ * - It is registered.
+ * - A scan finds a stock level in it before the call has read LIMIT_SCOPE_RECORDS records.
  */
 #include "scope.h"
 

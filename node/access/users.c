@@ -10,6 +10,7 @@ static const struct core *core_of(const void *context)
     return context;
 }
 
+/* Returns the log index of the last entry that changed users or permissions. */
 static uint64_t changes(void *context)
 {
     return core_of(context)->applier.facts.users_changed;
@@ -20,6 +21,7 @@ static bool is_busy(void *context)
     return applier_is_busy(&core_of(context)->applier);
 }
 
+/* Returns the permission (enum access_need) that a role grants. */
 static enum access_need role_of(enum ledger_role role)
 {
     switch (role) {
@@ -39,6 +41,8 @@ static enum access_need role_of(enum ledger_role role)
     return NEED_UNSPECIFIED;
 }
 
+/* Adds the grants of the user `name` to the caller `to`. Returns false if the user does not exist
+ * or cannot be read. */
 static bool grant(void *context, struct bytes name, struct caller *to)
 {
     struct user_record user;
@@ -69,6 +73,8 @@ static int64_t token_lifetime_ms(const struct core *core, int64_t expires_ms)
     return expires_ms - now_ms;
 }
 
+/* Looks up a token by its hash, and stores its owner's name and its remaining lifetime. Returns
+ * false if no user has the token, or if the read fails. */
 static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
                  int64_t *remaining_ms)
 {

@@ -2,9 +2,9 @@
  * addresses.c - checks that the client address and the peer address are free, by binding a socket
  * to each and closing it again.
  *
- * The sockets never listen, so no client can mistake the check for a running node. The kernel
- * allows two such sockets to bind the same address, so the addresses are also compared with each
- * other.
+ * The sockets never listen, so no client can mistake the check for a running node. However, the
+ * kernel lets two sockets bind the same address if neither listens. Binding therefore misses a
+ * conflict between the two addresses, so they are also compared directly.
  */
 #include "addresses.h"
 

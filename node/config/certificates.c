@@ -8,6 +8,7 @@
 
 #include "daemon/server_certificate.h"
 
+/* Warns if the client port's certificate is not valid for the advertised host name. */
 static void warn_if_client_host_uncovered(const struct certificates *certificates)
 {
     certificate_warn_wrong_host(certificates->server, certificates->client_host,
@@ -51,8 +52,8 @@ static bool open_peer_port(struct transport_tls *peers, const struct node_option
     if (!open_context(&peers->accept, &config, error)) {
         return false;
     }
-    /* Reuse the configuration for outgoing connections, which use TLS if --tls is dial or
-     * require. */
+    /* Reuse the configuration for outgoing connections, which use TLS with --tls=dial or
+     * --tls=require. */
     config.is_server = false;
     config.other_authorities = NULL;
     return options->tls < TLS_STEP_DIAL || open_context(&peers->dial, &config, error);
@@ -77,7 +78,9 @@ static bool open_client_port(struct certificates *certificates, const struct nod
     return open_context(&certificates->server, &config, error);
 }
 
-/* Followers forward calls to the leader's client port, so they must trust its certificate. */
+/* Opens the TLS context with which a follower forwards calls to the leader's client port. Any node
+ * may become the leader, so this also checks that the context trusts this node's own server
+ * certificate. */
 static bool open_forwarding(struct certificates *certificates, const struct node_options *options,
                             struct error *error)
 {
@@ -159,7 +162,8 @@ void certificates_poll(struct certificates *certificates, uint64_t now_ms)
 
 void certificates_write_metrics(const struct certificates *certificates, struct metrics_text *text)
 {
-    /* server-ca is omitted, because it may be a system bundle that contains unused, expired CAs. */
+    /* The metrics report when each file expires. --server-ca is omitted, because it may be a system
+     * bundle that contains unused, expired CAs. */
     const struct certificate_file files[] = {
         {"node-cert", certificates->peers.accept, TLS_FILE_CERTIFICATE},
         {"tls-ca", certificates->peers.accept, TLS_FILE_AUTHORITIES},

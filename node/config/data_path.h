@@ -1,5 +1,5 @@
 /*
- * data_path.h - resolves a path in an option to a directory.
+ * data_path.h - determines which directory a path option refers to.
  *
  * The path is used as written, with two exceptions:
  * - The first release parsed paths differently (option_value.h). If the node's data is at the path
@@ -20,7 +20,8 @@
  *
  * `legacy_path` is `value` as the first release parsed it. `node_id` is this node's id, or 0 if
  * --id is not set. `warning` receives a warning if `legacy_path` is used, or if the name of a new
- * directory seems to include a comment. Otherwise its text is empty.
+ * directory seems to include a trailing comment from the configuration file. Otherwise its text is
+ * empty.
  */
 char *data_path_find(const char *value, const char *legacy_path, uint64_t node_id,
                      struct error *warning, struct error *why);

@@ -2,8 +2,8 @@
  * identity.c - reads the node id from the data directory's manifest, or checks that the options are
  * sufficient for a new directory.
  *
- * If there is a manifest and --id is also set, the two are compared later, when the directory is
- * opened (node/core/membership/startup_load.c).
+ * If there is a manifest and --id is also set, their node ids are compared later, when the
+ * directory is opened (node/core/membership/startup_load.c).
  */
 #include "identity.h"
 
@@ -16,8 +16,8 @@
 #include "option_table.h"
 #include "storage/data_directory.h"
 
-/* An inaccessible manifest counts as present, so that opening the directory reports the actual
- * error. */
+/* Returns true also if the manifest cannot be accessed. The caller then tries to open the
+ * directory, which reports the actual error. */
 bool identity_has_manifest(const char *data)
 {
     struct buffer path = {0};

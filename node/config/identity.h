@@ -22,6 +22,7 @@ enum identity_outcome {
     IDENTITY_UNREADABLE,
 };
 
+/* Returns true if the data directory at the path `data` contains a manifest. */
 bool identity_has_manifest(const char *data);
 
 /* Sets options->id from the data directory if --id was not given. */

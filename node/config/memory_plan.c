@@ -10,7 +10,8 @@
  * that the allocator cannot release. */
 #define FIXED_RESERVE_BYTES  (UINT64_C(64) << 20)
 #define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_ITERATION_BYTES + LIMIT_PEER_FRAME_BYTES)
-/* Reports and the audit take a quarter of the memory for caches, up to this size. */
+/* Long reads (reports and the audit) get a quarter of the memory that would otherwise go to caches,
+ * up to this size. */
 #define MAX_LONG_READ_BYTES (UINT64_C(512) << 20)
 
 _Static_assert(DISK_RESERVE_BYTES >=
@@ -21,11 +22,11 @@ struct memory_plan memory_plan_of(uint64_t bytes)
 {
     assert(bytes >= MIN_MEMORY_BYTES && bytes <= MAX_MEMORY_BYTES);
     const uint64_t full = FULL_BUFFERS_MEMORY_BYTES;
-    /* Buffers and queues have their largest sizes at a budget of `full` bytes, and together take
-     * half of it. Below that budget they shrink in proportion. `scale` is the budget, in bytes,
-     * that they are sized for. */
+    /* At a budget of `full` bytes, buffers and queues have their full sizes, and together take half
+     * of the budget. With a smaller budget, each size is multiplied by scale / full. */
     uint64_t scale = bytes < full ? bytes : full;
-    /* The caches get what remains after the buffers and queues, and after both reserves. */
+    /* The caches get what remains after the buffers and queues, and after the two reserves
+     * described at FIXED_RESERVE_BYTES. */
     uint64_t caches = bytes - scale / 2 - FIXED_RESERVE_BYTES - bytes / 8;
     size_t peer_queue = LIMIT_PEER_SEND_BYTES * scale / full;
     /* A larger budget implies a larger ledger, so the filter of known ids grows at the expense of

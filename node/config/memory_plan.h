@@ -1,11 +1,11 @@
 /*
  * memory_plan.h - divides --memory among a node's buffers and caches (docs/operating/sizing.md).
  *
- * Buffers and queues get half of the budget. At FULL_BUFFERS_MEMORY_BYTES they reach the sizes in
- * base/limits.h and stop growing, because larger queues would only make requests wait longer. Only
- * the write buffers keep growing, up to MAX_WRITE_BUFFER_BYTES. A reserve covers memory that has no
- * limit of its own, and the caches share the rest with reports and the audit. Nothing is allocated
- * before it is needed.
+ * Buffers and queues get half of the budget. When the budget is FULL_BUFFERS_MEMORY_BYTES, they
+ * reach the sizes in base/limits.h and stop growing, because larger queues would only make requests
+ * wait longer. Only the write buffers keep growing, up to MAX_WRITE_BUFFER_BYTES. Another part of
+ * the budget is a reserve for allocations that have no limit of their own. The caches, reports and
+ * the audit share the rest. Nothing is allocated before it is needed.
  */
 #ifndef NODE_MEMORY_PLAN_H
 #define NODE_MEMORY_PLAN_H
@@ -32,7 +32,7 @@ struct memory_plan {
     size_t audit;        /* the set of stock levels, during a verification */
     size_t report_rows;  /* per running report; there are up to LIMIT_VIEW_READS */
     size_t report_cache; /* results that are kept for later requests */
-    size_t report_work;  /* per running report, from the reserve; see struct report_request */
+    size_t report_work;  /* working memory per running report, taken from the reserve */
 };
 
 /* `bytes` is from MIN_MEMORY_BYTES to MAX_MEMORY_BYTES. */

@@ -156,7 +156,7 @@ static bool parse_choice(const struct raw_options *raw_options, enum option_name
 static bool parse_tls(struct node_options *options, struct raw_options *raw_options,
                       struct error *error)
 {
-    /* The steps are in the order of enum tls_step. */
+    /* The values of --tls, in the order of enum tls_step. */
     static const char *const steps[] = {"off", "accept", "dial", "require", NULL};
     static const char *const needs[] = {"none", "require", NULL};
     int step;

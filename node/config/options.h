@@ -39,21 +39,28 @@ struct node_options {
     /* Defaults to this node's address in initial_cluster, or else to peer_address. If NULL, the
      * address comes from the member list on disk. */
     char *advertise_peer;
-    char *initial_cluster;       /* NULL if not set */
-    uint64_t cluster_id;         /* 0 if not set */
-    uint64_t accepted_loss_term; /* 0 if not set */
-    char *force_new_cluster;     /* if set, create this directory and exit (recovery.h) */
+    char *initial_cluster; /* NULL if not set */
+    uint64_t cluster_id;   /* 0 if not set */
+    /* The Raft term given in --accept-log-loss; 0 if not set. */
+    uint64_t accepted_loss_term;
+    char *force_new_cluster; /* if set, create this directory and exit (recovery.h) */
+    /* The old cluster's id, given in --confirm-data-loss to confirm force_new_cluster. */
     uint64_t confirmed_cluster_id;
+    /* Lets force_new_cluster use a damaged state or log. */
     bool accept_damage;
     char *restore;        /* if set, restore this backup into `data` and exit (restore.h) */
     uint64_t until_index; /* this and the next three are 0 if not set */
     int64_t until_ms;
     uint64_t timeline_id;
     uint64_t above_index;
+    /* Revokes all tokens in the restored ledger. */
     bool drop_tokens;
+    /* The recovered cluster replaces the old one, whose nodes must stop serving. */
     bool fence_predecessor;
+    /* The restore creates a test copy, which stays read-only if is_read_only is set. */
     bool is_rehearsal;
     bool is_read_only;
+    /* This node is a standby at another site. */
     bool remote;
     /* If set, the program only checks this backup (backup_copy.h), and the other options are not
      * parsed. */
@@ -121,8 +128,8 @@ bool options_parse_switch(const struct raw_options *raw_options, int option, boo
 
 /* ---- recovery_options.c, for options.c ---- */
 
-/* Reads the options that qualify a restore. `restore` and `force_new_cluster` must already be
- * set. */
+/* Reads the options that control a restore, such as --until. `restore` and `force_new_cluster` must
+ * already be set. */
 bool options_parse_restore_point(struct node_options *options,
                                  const struct raw_options *raw_options, struct error *error);
 

@@ -36,7 +36,7 @@ static void apply_reloadable(struct node_options *options, struct node_options *
     options->scrub_rate_bytes = fresh->scrub_rate_bytes;
 }
 
-/* Reads and validates the options as a start does. */
+/* Reads and validates the options in the same way as at startup. */
 static bool read_again(struct node_options *fresh, int argc, char **argv, struct error *error)
 {
     if (options_read(fresh, argc, argv, error) != OPTIONS_RUN) {

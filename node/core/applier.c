@@ -18,9 +18,9 @@
 #include "base/limits.h"
 #include "base/planted.h"
 
-/* If an entry turns out to be heavy, the entries after it are likely to be heavy too. This many
- * entries, counting the heavy one, then go to the pool without a further attempt on the event
- * loop. An aborted attempt costs more than a few thread switches. */
+/* The number of entries that go straight to the pool once an entry turns out to be heavy, including
+ * that entry. The entries after a heavy one are likely to be heavy too, and an aborted attempt on
+ * the event loop costs more than a few thread switches. */
 #define ASSUME_HEAVY_ENTRIES 16
 /* Approximate size in bytes of one order line in an entry. */
 #define LINE_BYTES 64
@@ -42,9 +42,9 @@ static void on_node(void *context, uint64_t node_id, uint64_t incarnation)
     applier_add_node(context, node_id, incarnation);
 }
 
-/* Reloads the list of registered nodes. Keeps the old list if the state cannot be read. A node
- * with a damaged state stops applying entries (it is "halted"), but still needs the list to
- * vote. */
+/* Reloads the list of registered nodes. Keeps the old list if the state cannot be read. The list
+ * must survive that failure: a node with a damaged state stops applying entries (it is "halted"),
+ * but still needs the list to vote. */
 static bool load_nodes(struct applier *applier, struct error *error)
 {
     /* Append the new list after the old one, and move it to the front once it is complete. */
@@ -72,6 +72,7 @@ uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id)
     return 0;
 }
 
+/* Refreshes applier->facts, a copy of the ledger's main values as of the last applied entry. */
 static void load_facts(struct applier *applier)
 {
     const struct ledger *ledger = applier->ledger;
@@ -151,8 +152,8 @@ bool applier_close(struct applier *applier, struct error *error)
     assert(applier->entry == NULL);
     ledger_close(applier->ledger);
     if (applier->state.ops != NULL) {
-        /* Ignore a failed flush if the state is halted. That state will be replaced, and the log
-         * still has the unflushed entries. */
+        /* Ignore a failed flush if the applier is halted. The damaged state will be replaced, and
+         * the log still has the unflushed entries. */
         flushed = applier->state.ops->close(applier->state.state, error) || applier->is_halted;
     }
     results_free(&applier->results);
@@ -276,9 +277,9 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
                                         struct error *error)
 {
     /* Reads cannot be answered while the pool applies an entry. If reads are ready, postpone the
-     * entry until they are answered at the end of this event-loop iteration. The entry is not
-     * postponed if an iteration has ended since the last heavy entry started, so a steady stream of
-     * reads cannot starve it. */
+     * entry until they are answered at the end of this event-loop iteration. A steady stream of
+     * reads must not starve the entry, however. If an iteration has ended since the last heavy
+     * entry started, the entry therefore starts now. */
     if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }

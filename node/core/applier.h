@@ -42,11 +42,14 @@ struct ledger_facts {
     int64_t time_ms;
     int64_t rewound_ms;
     bool can_rewind;
+    /* How far ledger time may be ahead of the clients' clocks. */
     int64_t accepted_lead_ms;
+    /* How much longer closed orders are kept than request ids. */
     int64_t order_spare_ms;
     int64_t next_due_ms;
     bool has_holds;
     int64_t oldest_confirmed_ms; /* 0 if no confirmed order is open */
+    /* True if history is kept past its retention period because it has not been exported yet. */
     bool history_waits;
     bool is_read_only;
     uint64_t users_changed; /* index of the last entry that changed users or permissions */
@@ -142,7 +145,8 @@ bool applier_is_busy(const struct applier *applier);
 /* Returns the incarnation that the state has registered for the node, or 0 if there is none. */
 uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id);
 
-/* Adds a registration to the cached list. Also used when the state cannot be read. */
+/* Adds a node to applier->nodes, without changing the state. The list is normally loaded from the
+ * state. If the state cannot be read, the core fills the list through this function. */
 void applier_add_node(struct applier *applier, uint64_t node_id, uint64_t incarnation);
 
 /* Switches to `state`, takes ownership of it, and ends a halt. Stores the previous state in

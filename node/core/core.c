@@ -13,6 +13,9 @@
  *
  * A failed disk, a broken libraft contract or an unusable state database is fatal. The current call
  * returns false, and so does every later call into the replica.
+ *
+ * core_checked(core, ok, error) returns `ok`, or false if a fatal error has been recorded.
+ * PLANTED(...) selects a deliberate bug for tests, and is always false in a normal build.
  */
 #include "core.h"
 
@@ -85,6 +88,7 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
     }
     contacts_note(&core->contacts, peer_id, now);
     if (message->type == PEER_APPEND_ENTRIES_RESULT) {
+        /* The reply's `capacity` field carries the follower's disk status. */
         contacts_note_disk(&core->contacts, peer_id, message->append_entries_result.capacity);
     }
     if (message->type == PEER_CHECKPOINT_ASK || message->type == PEER_CHECKPOINT_PART) {
@@ -131,8 +135,8 @@ void core_set_fenced(struct core *core, bool is_fenced)
     }
 }
 
-/* An audit can wait for a log index that an idle cluster would never reach. If so, this requests
- * an empty entry (a "tick") to advance the log. */
+/* Requests an empty entry (a "tick") if an audit of the state is waiting for a future log index.
+ * Without such entries, an idle cluster would never reach that index. */
 static void want_audited_entry(struct core *core)
 {
     struct replica_status status;
@@ -189,8 +193,8 @@ bool core_upkeep(struct core *core, struct error *error)
     return flush(core, error);
 }
 
-/* Answers ready reads for up to LOOP_ANSWER_BUDGET_MS. Answers at least one, to guarantee progress.
- */
+/* Answers the reads that are ready, for up to LOOP_ANSWER_BUDGET_MS. The time is checked only after
+ * each answer, which guarantees progress. */
 static bool answer_reads(struct core *core, struct error *error)
 {
     uint64_t begun_us = core->env.iteration_us(core->env.context);

@@ -135,19 +135,29 @@ struct core_config {
     struct proposer_limits proposer_limits;
     size_t waiting_read_bytes; /* 0 selects the default */
 
-    /* Snapshot settings. 0 selects the default in base/limits.h. */
+    /* Snapshot settings. 0 selects the default in base/limits.h. A checkpoint is the set of state
+     * files that a snapshot or backup sends. */
     uint64_t snapshot_log_entries;
     uint64_t snapshot_log_bytes;
-    uint64_t held_log_bytes; /* 0 means HELD_LOG_BYTES */
+    /* Snapshots pause while a checkpoint is being sent, until the log reaches this size. 0 means
+     * HELD_LOG_BYTES. */
+    uint64_t held_log_bytes;
+    /* How long to wait for a part of a checkpoint before requesting it again. */
     uint64_t checkpoint_ask_ms;
+    /* How long a checkpoint is kept after the last request for it. */
     uint64_t checkpoint_kept_ms;
+    /* How long the files of an aborted fetch are kept. */
     uint64_t staging_kept_ms;
 
     uint64_t state_open_bytes;   /* free disk space that open_state needs, or 0 */
     uint64_t disk_reserve_bytes; /* see disk_watch.h; 0 for no reserve */
-    uint32_t entry_lines;        /* 0 means LIMIT_ENTRY_LINES; must be equal on all nodes */
-    uint32_t light_lines;        /* 0 means LIMIT_LIGHT_LINES */
-    uint64_t digest_interval;    /* 0 means DIGEST_INTERVAL_ENTRIES; must be equal on all nodes */
+    /* Once an entry has touched this many order lines, its remaining commands are deferred. 0 means
+     * LIMIT_ENTRY_LINES. Must be equal on all nodes. */
+    uint32_t entry_lines;
+    /* An entry with more order lines than this is applied in the thread pool. 0 means
+     * LIMIT_LIGHT_LINES. */
+    uint32_t light_lines;
+    uint64_t digest_interval; /* 0 means DIGEST_INTERVAL_ENTRIES; must be equal on all nodes */
 
     uint64_t accepted_loss_term; /* value of --accept-log-loss, or 0 */
 
@@ -273,7 +283,7 @@ bool core_admits(const struct core *core, uint64_t peer_id, uint64_t incarnation
  * node knows the peer's registration. If the registration then names a different incarnation,
  * the peer is ignored from that point on. */
 bool core_accepts_messages(struct core *core, uint64_t peer_id);
-/* Returns a log index at or before which the node was permanently removed, or 0 if it was not. */
+/* Returns a log index at or before which node `id` was permanently removed, or 0 if it was not. */
 uint64_t core_removed_at(const struct core *core, uint64_t id);
 /* Records that a peer has refused this node because this node was removed from the cluster. */
 void core_report_removed(struct core *core, uint64_t removed_index);
@@ -347,8 +357,8 @@ bool core_is_behind(const struct core *core);
 /* Computes the age of the applied state (raft/replica.h). Returns false if the age is unknown. */
 bool core_state_age(const struct core *core, uint64_t *age_ms);
 /* Queues a proposal (proposer.h). Returns false if this node is not the leader, it is fenced, its
- * state is unusable or the queue is full. While the disk is low (disk_watch.h), only revocations
- * are accepted. */
+ * state is unusable or the queue is full. While the disk is low (disk_watch.h), only commands that
+ * revoke access are accepted. */
 bool core_propose(struct core *core, struct proposal *proposal);
 /* Queues a read (reads.h). Returns false if the state is unusable or the queue is full. A
  * linearizable read is also refused if no leader is known. */

@@ -15,9 +15,9 @@ uint64_t core_now_ms(const struct core *core)
 
 int64_t core_ledger_now_ms(const struct core *core)
 {
-    /* core->clock counts "stored time", which never decreases, and returns 0 if the time is
-     * unknown. Ledger time can be set back. It equals stored time minus the total of those
-     * rewinds. */
+    /* Convert the clock's reading to ledger time. An operator can set ledger time back, but
+     * core->clock never goes back. It counts "stored time": ledger time plus rewound_ms, the total
+     * by which ledger time was set back. A reading of 0 means that the time is unknown. */
     int64_t stored_ms = ledger_clock_now(&core->clock, core_now_ms(core));
     return stored_ms != 0 ? stored_ms - core->applier.facts.rewound_ms : 0;
 }
@@ -92,8 +92,9 @@ bool core_knows_leader(const struct core *core)
     return core_leads(core) || (core->leader_id != 0 && core->removed_index == 0);
 }
 
-/* Checking leader_id is not enough. If the leader falls silent, a voter soon starts an election
- * and clears leader_id. A standby starts no elections, so its leader_id stays set. */
+/* Tests the age of the last contact, because leader_id alone can be stale. If the leader falls
+ * silent, a voter soon starts an election and clears leader_id. A standby (a non-voting member)
+ * starts no elections, so its leader_id stays set. */
 bool core_has_leader_contact(const struct core *core)
 {
     uint64_t age_ms;

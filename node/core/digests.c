@@ -1,9 +1,10 @@
 /*
  * digests.c - records, reports and compares state digests. See digests.h for the invariants.
  *
- * A digest is recorded at each multiple of the interval, and the next digests_upkeep reports it.
- * The leader collects the reports for one index, including its own, in a struct comparison. Once a
- * majority agrees, the comparison is decided. It stays open so that late reports are checked too.
+ * A digest is a hash of a node's state. Each node records one at every log index that is a multiple
+ * of `interval`. The periodic digests_upkeep reports it to the leader. The leader collects the
+ * reports for one index, including its own, in a struct comparison. Once a majority agrees, the
+ * comparison is decided. It stays open so that late reports are checked too.
  *
  * The recorded digests and the comparisons are kept in two ring buffers, which cover the last
  * DIGEST_NOTES multiples of the interval. A member that lags further behind is compared after it
@@ -11,9 +12,9 @@
  *
  * No function here can fail. Invalid messages are ignored.
  *
- * A state that was received as a snapshot is a copy, and shares any error of its source. Its
- * lineage lists those sources. States with a shared lineage are not independent, and count as one
- * vote.
+ * A state that was received as a snapshot is a copy, and shares any error of its source. The
+ * "lineage" of such a state lists the nodes that it was copied from. States with a shared lineage
+ * are not independent, and count as one vote.
  */
 #include "digests.h"
 
@@ -179,8 +180,9 @@ static void send_mismatch(struct digests *digests, const struct comparison *comp
     digests->env.send(digests->env.context, report->id, &message);
 }
 
-/* Notifies a member that its state is confirmed and no longer counts as a copy. If the notice is
- * lost, the member's next report still has a lineage and triggers another one. */
+/* Notifies a member that its digest was accepted ("borne out"). The member then clears its lineage,
+ * so its state no longer counts as a copy. If the notice is lost, the member's next report still
+ * has a lineage, and the leader sends a new notice. */
 static void send_confirmation(struct digests *digests, const struct comparison *comparison,
                               struct report *report)
 {
@@ -195,9 +197,8 @@ static void send_confirmation(struct digests *digests, const struct comparison *
     }
 }
 
-/* Acts on the accepted digest `majority`: confirms the members that match it and stops the
- * others. If the leader's own digest differs, the leader stops last, after it has notified the
- * others. */
+/* Acts on the accepted digest `majority`: confirms the members that match it, and stops those that
+ * do not. If the leader's own digest differs, the leader sends all notices before it stops. */
 static void decide(struct digests *digests, struct comparison *comparison, struct hash128 majority)
 {
     const struct report *own = NULL;

@@ -5,10 +5,10 @@
  * The leader compares the reports. A member that differs from a majority of the voters stops, even
  * if it is the leader (docs/internals/replication.md, "State digests").
  *
- * A state that was received as a snapshot is a copy, and shares any error of its source. Its
- * lineage (base/lineage.h) lists the sender and the sender's own sources. The lineage is stored on
- * disk and is sent with snapshots and reports. Two states are independent if neither is a copy of
- * the other and they have no common source.
+ * A state that was received as a snapshot is a copy, and shares any error of its source. The copy's
+ * "lineage" (base/lineage.h) lists its sources: the node that sent the snapshot, and every node in
+ * that sender's lineage. The lineage is stored on disk and is sent with snapshots and reports. Two
+ * states are independent if neither is a copy of the other and they have no common source.
  *
  * Invariants:
  * - A digest is accepted as correct only if a majority of the voters report it from independent
@@ -23,7 +23,8 @@
  *
  * If the digests differ and none is accepted, the leader raises an alarm (env.warn and
  * digests_status) until a later index has an accepted digest. Lost reports are harmless, because
- * later ones follow. Each new leader receives all digests that are still recorded.
+ * later ones follow. After a change of leader, each member reports all of its recorded digests
+ * again.
  *
  *   digests_applied records a digest, and digests_upkeep reports it to the leader
  *   the leader sends DIGEST_DIFFERS to a member that differs  -> digests_receive -> env.stop
@@ -83,9 +84,11 @@ void digests_role(struct digests *digests, uint64_t leader_id, uint64_t term);
 /* Discards the reports of a peer that has reconnected, because it may have restarted from an older
  * state. */
 void digests_peer_connected(struct digests *digests, uint64_t peer_id);
-/* Handles a DIGEST_REPORT, DIGEST_DIFFERS or DIGEST_BORNE_OUT message. `last_index` is the end of
- * this node's log. The leader ignores reports beyond it, because no member can have applied such an
- * entry. */
+/*
+ * Handles a DIGEST_REPORT, DIGEST_DIFFERS or DIGEST_BORNE_OUT message. `last_index` is the end of
+ * this node's log. The leader ignores a report for a higher index, because no member can have
+ * applied such an entry.
+ */
 void digests_receive(struct digests *digests, uint64_t peer_id, const struct peer_message *message,
                      uint64_t last_index);
 /* Reports new digests to the leader. On the leader, also evaluates earlier reports again. Called by

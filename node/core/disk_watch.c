@@ -19,6 +19,7 @@ struct disk_watch {
     struct pool_work work; /* must be the first member */
     struct core *core;
     bool is_measuring; /* a measurement is running in the pool */
+    /* True once free_bytes has been measured. */
     bool is_known;
     bool is_low;
     uint64_t measured_ms;
@@ -145,9 +146,9 @@ static size_t voters_with_space(const struct core *core, const struct contacts_v
     return count;
 }
 
-/* Lists the candidates for a leadership transfer, and returns their number. A new round (see
- * disk_watch.h) begins if this node has not transferred leadership in the last DISK_HANDOVER_MS.
- * The candidates are:
+/* Lists the candidates for a leadership transfer, and returns their number. Nodes that are low on
+ * space pass leadership on in id order, which is called a round (disk_watch.h). A new round begins
+ * if this node has not transferred leadership in the last DISK_HANDOVER_MS. The candidates are:
  * - in a new round, all reachable voters;
  * - if the last target did not take over or is unreachable, the voters after that target;
  * - if the last target took over and this node leads again, the voters that report enough space. */
@@ -166,8 +167,8 @@ static size_t successors(const struct disk_watch *watch, uint64_t *ids)
     if (has_failed) {
         return voters_after(core, &view, watch->transfer_target, ids);
     }
-    /* Until this leader has applied its first entry, the followers' disk reports may date from its
-     * previous term. */
+    /* The followers' disk reports may date from the last time that this node was the leader. Rely
+     * on them only after it has applied the first entry of the current term. */
     return core_is_caught_up_leader(core) ? voters_with_space(core, &view, ids) : 0;
 }
 
@@ -183,7 +184,7 @@ static void transfer_leadership(struct disk_watch *watch)
     size_t count = successors(watch, ids);
     bool accepted = false;
     for (size_t i = 0; i < count && !accepted; i++) {
-        /* A refusal is ignored. The next candidate is tried, and a later upkeep may retry this
+        /* If the transfer is refused, try the next candidate. A later upkeep may retry the refused
          * one. */
         struct error why;
         struct error error;

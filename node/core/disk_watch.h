@@ -2,9 +2,11 @@
  * disk_watch.h - monitors free disk space and background errors of the state database, so that the
  * node can react before a write fails.
  *
- * A full disk is fatal (Raft rule 2). When free space falls below core_config.disk_reserve_bytes:
- * - The leader refuses all commands except revocations, because commands grow the log. Reads
- *   continue, and so do the cluster's own entries (barriers, expiry and membership changes).
+ * A full disk is fatal (rule 2 in docs/internals/replication.md). When free space falls below
+ * core_config.disk_reserve_bytes:
+ * - The leader refuses commands, because they grow the log. It still accepts commands that revoke a
+ *   user's access. Reads continue, and so do the cluster's own entries (barriers, expiry and
+ *   membership changes).
  * - The leader transfers leadership, because another node may have space.
  * - A follower keeps replicating, because the cluster may need it for a majority.
  * - A snapshot is taken early, because trimming the log frees space (see snapshots.c).

@@ -2,9 +2,11 @@
  * log_queue.c - a ring buffer of log writes and a list of their completions. See log_queue.h. A
  * "run" is a sequence of consecutive writes that share one append and one sync.
  *
- * A completion covers all earlier entries of its generation, so the list keeps only the latest
- * completion of each generation. Each generation in the list had at least one write, so the list
- * needs no more slots than the ring buffer.
+ * Each write has a "generation", a number by which the replica recognizes writes whose entries have
+ * since been overwritten. A completion reports that all entries of one generation are durable up to
+ * some index. The list therefore keeps only the latest completion of each generation. Each
+ * generation in the list had at least one write, so the list needs no more slots than the ring
+ * buffer.
  */
 #include "log_queue.h"
 

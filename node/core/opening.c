@@ -141,7 +141,9 @@ bool core_start(struct core *core, struct error *error)
         return false;
     }
     if (core_is_halted(core)) {
-        /* A halted node may vote only if it knows all registrations (incarnations.h). */
+        /* A halted node is one whose state is damaged and unusable. It may vote only if it still
+         * knows all registered incarnations, the ids of the nodes' data directories
+         * (incarnations.h). */
         replica_halt(core->replica, knows_incarnations || PLANTED(VOTES_WITHOUT_INCARNATIONS));
     }
     const struct replica_disk disk = {

@@ -29,10 +29,10 @@ static void digests_stop(void *context, const struct error *why)
     core_fail(context, why);
 }
 
-/* Called when the majority has confirmed this node's state. The state then no longer counts as an
- * unverified copy, so this clears its lineage on disk: the list of nodes from which it was copied.
- * state_generation tells the data directory which state was confirmed, because the manifest may
- * already name a newer state. */
+/* Called when a majority has confirmed this node's state. Clears the state's lineage on disk. The
+ * lineage lists the nodes from which the state was copied, and is kept only until the copy is
+ * verified. state_generation says which state was confirmed, because the manifest may already name
+ * a newer one. */
 static void digests_confirmed(void *context)
 {
     struct core *core = context;

@@ -46,14 +46,17 @@ struct proposal {
     /* The owner may set this at any time if it no longer wants the answer. */
     bool cancelled;
     struct buffer data; /* the commands, encoded for an entry; freed by the proposer */
-    /* Both counts decrease if an entry executes only some of the commands. */
+    /* The commands that remain to be executed, and their lines. Both numbers decrease if a log
+     * entry executes only some of the commands. */
     uint32_t command_count;
     uint32_t line_count;
-    /* Identifies the caller for fair queuing, and selects the caller's queue (a "lane" in
-     * waiting.h). A caller does not keep the same number permanently. The cluster's own commands
-     * use 0. */
+    /* The number of the client that sent the commands. For fair queuing, each number has its own
+     * queue (a "lane" in waiting.h). A client's number can change over time. The cluster's own
+     * commands use 0. */
     uint32_t caller;
-    bool is_revocation; /* if set, accepted even when free space is below the disk reserve */
+    /* True if the proposal revokes access. It is then accepted even if free space is below the disk
+     * reserve. */
+    bool is_revocation;
 
     /* Private to the proposer. */
     STAILQ_ENTRY(proposal) next;

@@ -1,8 +1,8 @@
 /*
  * proposer.c - batches proposals into log entries and routes the results back. See proposer.h.
  *
- * `waiting` holds the proposals that have not been submitted. `flights` holds one record for each
- * submitted entry, with that entry's proposals.
+ * `waiting` holds the proposals that have not been submitted. A "flight" is an entry that has been
+ * submitted but not yet applied, together with its proposals.
  *
  * Invariants:
  * - The flights are in index order and belong to one term. Losing leadership removes them all.
@@ -30,7 +30,7 @@ struct proposer {
     struct proposer_env env;
     struct proposer_limits limits;
     struct waiting waiting;
-    bool tick_wanted;
+    bool tick_wanted;                              /* submit an entry even if it has no commands */
     struct flight flights[LIMIT_INFLIGHT_ENTRIES]; /* ring buffer */
     size_t flight_head;
     size_t flight_count;
@@ -155,8 +155,10 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     STAILQ_INIT(&flight->proposals);
     flight->is_traced = false;
     uint32_t commands = fill_entry(proposer, flight);
+    /* An entry without commands is needed only as a tick, or to record outage credit: time without
+     * a leader, by which the ledger extends holds. */
     if (commands == 0 && !proposer->tick_wanted && header.outage_credit_ms == 0) {
-        return true; /* all proposals were cancelled, and there is no outage credit to record */
+        return true; /* all proposals were cancelled */
     }
     proposer->tick_wanted = false;
     ledger_entry_finish(&proposer->entry, commands);
@@ -234,8 +236,8 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
 
 /* ---- requeuing commands that were not executed ---- */
 
-/* Reads the entry's next `count` commands and returns their encoded bytes. Stores their total
- * weight in *lines, in the unit of proposal.line_count. */
+/* Reads the entry's next `count` commands and returns their encoded bytes. Stores their total cost
+ * in *lines. Like proposal.line_count, the cost is measured in order lines. */
 static struct bytes read_commands(struct ledger_entry_reader *reader,
                                   struct ledger_command_lines *scratch, uint32_t count,
                                   uint32_t *lines)

@@ -24,7 +24,8 @@ struct proposer_env {
     void *context;
     bool (*can_submit)(void *context);
     /* Sets the ledger version, time and outage credit in the header of a new entry. The outage
-     * credit is the time by which all stock holds are extended (time/ledger_clock.h). */
+     * credit is the time by which all stock holds are extended to make up for an outage
+     * (time/ledger_clock.h). */
     void (*stamp)(void *context, struct ledger_entry_header *header);
     /* Submits the entry, takes ownership of it, and stores its index and term. Returns false on a
      * fatal error. */
@@ -48,13 +49,14 @@ struct proposer *proposer_new(const struct proposer_env *env, const struct propo
 /* Frees the proposer. All proposals must have ended; see proposer_abandon. */
 void proposer_free(struct proposer *proposer);
 
-/* Returns true if a proposal of `bytes` bytes from this caller would be refused. The request can
- * then be rejected without decoding it, which keeps an overloaded node productive. */
+/* Returns true if a proposal of `bytes` bytes from the client `caller` (see proposal.h) would be
+ * refused. The request can then be rejected without decoding it, which keeps an overloaded node
+ * productive. */
 bool proposer_is_full(const struct proposer *proposer, uint32_t caller, size_t bytes);
 /* Returns the number of commands that are waiting to be submitted. */
 size_t proposer_waiting(const struct proposer *proposer);
-/* Queues a proposal. Returns false if the queue is full, in which case the caller keeps the
- * proposal. */
+/* Queues a proposal. Returns false if the queue is full, in which case the proposal stays with its
+ * owner. */
 bool proposer_add(struct proposer *proposer, struct proposal *proposal);
 /* Requests an entry even if no command is waiting, for example so that the ledger can expire holds.
  * Such an empty entry is called a tick. */

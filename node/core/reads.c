@@ -1,9 +1,10 @@
 /*
  * reads.c - keeps waiting reads in a queue and a heap. See reads.h.
  *
- * The queue `unconfirmed` holds linearizable reads whose ReadIndex round has not finished. They are
- * in order of arrival, which is also the order of their rounds. The heap `due` holds reads that
- * wait for an index to be applied, ordered by index and then by arrival.
+ * The queue `unconfirmed` holds linearizable reads whose ReadIndex round has not finished. In such
+ * a round, Raft confirms the log index that a read must wait for. The reads are in order of
+ * arrival, which is also the order of their rounds. The heap `due` holds reads that wait for an
+ * index to be applied, ordered by index and then by arrival.
  *
  * Every accepted read is in exactly one of the two, and is included in `count` and `bytes`.
  */

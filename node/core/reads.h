@@ -9,12 +9,13 @@
  * log index that covers every write acknowledged before the read arrived. The read can be answered
  * once this node has applied that index.
  *
- * The caller answers reads one at a time, within the time budget of an event-loop iteration.
- * Otherwise a round with thousands of reads could block the loop until the peers elect another
- * leader.
+ * reads_answer answers only one read per call, so that the event loop can stop when its time budget
+ * is used up. Answering thousands of reads at once could block the loop so long that the peers
+ * elect another leader.
  *
- * Every read ends exactly once, with `answer` or `failed`. A confirmed index stays valid when
- * leadership is lost, so such a read is still answered. A read whose round fails is not executed.
+ * Every read ends exactly once, with `answer` or `failed`. If leadership is lost after a read's
+ * index was confirmed, the index stays valid and the read is still answered. If a read's round
+ * fails, the read fails too.
  *
  * All functions run on the event loop. The limits are in the Admission section of base/limits.h.
  */
@@ -73,8 +74,8 @@ struct reads;
 
 struct reads_env {
     void *context;
-    /* Joins the next ReadIndex round and stores its number. Round numbers never decrease. Returns
-     * false if no leader is known. */
+    /* Joins the next ReadIndex round and stores the round's number in *round. Round numbers never
+     * decrease. Returns false if no leader is known. */
     bool (*join)(void *context, uint64_t *round);
     size_t max_bytes; /* memory limit for waiting reads; 0 means LIMIT_WAITING_READ_BYTES */
 };
@@ -89,7 +90,7 @@ bool reads_is_full(const struct reads *reads, size_t bytes);
 /* Returns the number of reads that have not ended. */
 size_t reads_waiting(const struct reads *reads);
 /* Queues a read. Returns false if the queue is full, or if the read is linearizable and no leader
- * is known. The caller then keeps the read. */
+ * is known. The read then still belongs to its owner. */
 bool reads_add(struct reads *reads, struct state_read *read);
 
 /* These functions report the outcome of a round. The outcome applies to all reads of that round and

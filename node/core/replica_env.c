@@ -6,8 +6,9 @@
  * committed, replica_apply passes it to the applier (applier.h).
  *
  * A callback with a return value reports an error directly, and the replica fails. Other callbacks
- * use core_fail, and the current event function returns the error (core_checked). After the core
- * has failed, nothing more is written, sent or applied.
+ * use core_fail, which stores the error. The core function that is handling the current event then
+ * returns that error (core_checked). After the core has failed, nothing more is written, sent or
+ * applied.
  */
 #include "replica_env.h"
 
@@ -60,6 +61,8 @@ static size_t replica_read_log(void *context, uint64_t first_index, size_t max_c
     return count;
 }
 
+/* Sends a message. Adds the ledger time to an AppendEntries, and this node's disk status to an
+ * AppendEntries result. */
 static void replica_send_to(void *context, uint64_t peer_id, const struct peer_message *message)
 {
     struct core *core = context;

@@ -4,8 +4,9 @@
  * An audit reads the whole state and checks the ledger's invariants. It reads from a view, which is
  * a frozen image of the state, so entries that are applied during the audit do not affect it.
  *
- * An audit fails with an error message if its index has already passed, is skipped by a snapshot,
- * or is not reached in time. It also fails if the pool refuses the job or the view cannot be read.
+ * The caller may request the audit at a given log index. The audit fails with an error message if
+ * that index has already passed, is skipped by a snapshot, or is not reached in time. It also fails
+ * if the pool refuses the job or the view cannot be read.
  */
 #include "core.h"
 
@@ -87,8 +88,8 @@ void audit_upkeep(struct core *core)
         return;
     }
     uint64_t applied_index = core_applied_index(core);
-    /* Applying at_index would have started the audit (audit_applied). It is still waiting, so a
-     * snapshot must have skipped that entry. */
+    /* Applying at_index would have started the audit (audit_applied). If the index has been reached
+     * and the audit is still waiting, a snapshot must have skipped that entry. */
     if (applied_index >= audit->at_index) {
         error_set(&audit->error,
                   "this node skipped log index %" PRIu64 " by installing a snapshot at %" PRIu64

@@ -2,15 +2,15 @@
  * state_audit.h - reads the whole state and checks every invariant of the ledger
  * (ledger_audit_run).
  *
- * An audit runs in the thread pool on a frozen view, so the event loop keeps running. It is
+ * An audit runs in the thread pool on a frozen view, so the event loop keeps running. Audits are
  * expensive, so only one runs at a time.
  *
  * An audit can request a log index, so that the results of several nodes are comparable. Its view
  * is then opened right after that entry is applied. An idle leader writes empty entries to reach
  * the index.
  *
- * Every started audit ends with exactly one call of `ended`. If it succeeds and at_index was set,
- * its view was at exactly that index.
+ * Every started audit ends with exactly one call of `ended`. If the audit succeeds and at_index was
+ * set, its view was at exactly that index.
  */
 #ifndef NODE_CORE_STATE_AUDIT_H
 #define NODE_CORE_STATE_AUDIT_H

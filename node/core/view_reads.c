@@ -1,6 +1,6 @@
 /*
- * view_reads.c - opens a view and a ledger on it, and runs a read in the thread pool. See
- * view_reads.h.
+ * view_reads.c - runs a read in the thread pool. Each read gets its own ledger, opened on a view (a
+ * frozen, read-only snapshot of the state). See view_reads.h.
  *
  * A read can fail because its arguments are invalid (ERROR_ARGUMENT) or because it was asked to
  * stop. Any other error means that the state is unusable, and goes to damage_or_fail.

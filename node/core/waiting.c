@@ -1,10 +1,11 @@
 /*
  * waiting.c - fair queuing of proposals. See waiting.h.
  *
- * Each caller has a FIFO lane. A lane's `service` counts the order lines that have been taken from
- * it, and the lane with the lowest count goes next. When an empty lane receives a proposal, its
- * count is raised to that of the lane that was served last, so a caller earns no credit by being
- * idle. With a single caller, this is a plain FIFO queue.
+ * Each caller has a FIFO lane. A lane's `service` is the work that has been taken from the lane,
+ * measured in order lines. The lane with the least service goes next. A caller must earn no credit
+ * by being idle. When an empty lane receives a proposal, its service is therefore raised to
+ * waiting->service, the service of the lane that was served last. With a single caller, this is a
+ * plain FIFO queue.
  *
  * A lane is in the `busy` list exactly while it is not empty. The totals in struct waiting are the
  * sums over all lanes.
@@ -76,8 +77,9 @@ bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t max_
                      size_t max_bytes, size_t bytes)
 {
     const struct waiting_lane *lane = &waiting->lanes[caller % WAITING_LANES];
-    /* The first two tests limit the whole queue. The other two keep one lane from filling it: with
-     * a factor of 8, a single caller is refused at 8/9 of the capacity. */
+    /* The first two tests limit the whole queue. The other two keep one lane from filling it: a
+     * lane may hold 8 times as much as is still free. A single caller is thus refused when it holds
+     * 8/9 of the capacity. */
     return waiting->commands >= max_commands || waiting->bytes + bytes > max_bytes ||
            lane->commands > LANE_CAPACITY_FACTOR * (max_commands - waiting->commands) ||
            lane->bytes > LANE_CAPACITY_FACTOR * (max_bytes - waiting->bytes);
@@ -119,9 +121,10 @@ void waiting_take_first(struct waiting *waiting)
     }
 }
 
-/* Inserts each proposal into its lane in the order of `sequence`. The search continues from the
- * lane's previous insertion (last_returned). Proposals cannot simply go to the front of their lane,
- * because older proposals from an earlier entry may already have been put back there. */
+/* Puts back proposals that a log entry did not execute. Inserts each one into its lane in the order
+ * of `sequence`. The search continues from the lane's previous insertion (last_returned). Proposals
+ * cannot simply go to the front of their lane, because older proposals from an earlier entry may
+ * already have been put back there. */
 void waiting_return(struct waiting *waiting, struct proposal_queue *proposals)
 {
     if (STAILQ_EMPTY(proposals)) {

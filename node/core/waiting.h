@@ -1,13 +1,16 @@
 /*
  * waiting.h - a fair queue for proposals that wait to be submitted to the log.
  *
- * Each caller has a FIFO lane. The next proposal comes from the lane that has recently received the
- * least service, measured in order lines. A caller that sends thousands of commands therefore
- * delays only itself, and a single command from another caller gets into the next entry.
+ * A proposal holds one or more commands of a caller. Each caller has a FIFO lane. A lane's
+ * `service` measures the work that has been dequeued from it, in order lines (the items of an
+ * order). The next proposal comes from the lane with the least service. A caller that sends
+ * thousands of commands therefore delays only itself, and a single command from another caller gets
+ * into the next log entry.
  *
  * There can be more callers than lanes. Callers that share a lane wait for each other. The queue's
- * capacity is shared too. A lane accepts no proposals while it holds more than eight times the
- * capacity that is still free. One caller can therefore fill only about 8/9 of the queue.
+ * capacity is shared too. To leave space for other callers, a lane accepts no proposals while it
+ * holds more than eight times the queue's free capacity. With a capacity of 900 commands, a single
+ * caller is thus stopped at about 800.
  *
  * All functions run on the event loop, and none can fail.
  */
@@ -32,8 +35,10 @@ struct waiting_lane {
 struct waiting {
     struct waiting_lane lanes[WAITING_LANES];
     TAILQ_HEAD(waiting_lanes, waiting_lane)
-    busy;             /* non-empty lanes, least service first */
-    uint64_t service; /* service total of the last served lane, before it was served */
+    busy; /* non-empty lanes, least service first */
+    /* The service that the most recently served lane had before its turn. An idle lane is raised to
+     * this value when it gets a proposal, so that a caller earns no credit by being idle. */
+    uint64_t service;
     uint64_t last_sequence;
     size_t commands;
     size_t bytes;

@@ -2,10 +2,11 @@
  * enrollment.c - stores the enrollment plan, and creates the data directory from it.
  *
  * The plan gives an empty node its node id and cluster id. A founder is one of the initial members
- * of a new cluster. Like a restored node, a founder begins with a random cluster id and a snapshot
- * that lists the members. A founder's snapshot contains an empty state. In contrast, a cluster
- * created with --initial-cluster lists its members in log entry 1, and uses the hash of that entry
- * as its id.
+ * of a new cluster. It begins with a snapshot that lists the members and contains an empty state.
+ * The cluster id is random, as after a restore.
+ *
+ * A cluster created with --initial-cluster does not use enrollment. It lists its members in log
+ * entry 1, and uses the hash of that entry as its id.
  */
 #include "enrollment.h"
 
@@ -24,9 +25,10 @@
 #include "storage/empty_directory.h"
 #include "storage/state_db.h"
 
-/* Index of a founder's snapshot. Members that join later must receive this snapshot. If its index
- * were 1, the leader would know the term of entry 1, and libraft would send the new members log
- * entries without the snapshot. */
+/* Index of a founder's snapshot. Members that join later must receive this snapshot. libraft sends
+ * a snapshot only if the leader does not know the term of the entry before those that it must send.
+ * With a snapshot at index 1, the leader would know the term of entry 1, and would send only log
+ * entries. */
 #define FIRST_INDEX 2
 #define FIRST_TERM  1
 

@@ -7,8 +7,10 @@
  * manifest from the plan and then removes the plan.
  *
  * The initial members of a cluster are called founders. `holdfast cluster init` prepares every
- * founder before it commits the first one. So if one founder is EMPTY while another is a MEMBER,
- * the empty one has lost its disk. This cannot be confused with an interrupted init.
+ * founder before it commits the first one. An interrupted init therefore never leaves one founder
+ * EMPTY while another is a MEMBER. If that combination occurs, the empty founder has lost its disk.
+ *
+ * In the functions below, `data` is the path of the data directory.
  */
 #ifndef NODE_JOIN_ENROLLMENT_H
 #define NODE_JOIN_ENROLLMENT_H
@@ -23,7 +25,7 @@ typedef Holdfast__V1__PrepareEnrollmentRequest enrollment_plan;
 uint64_t enrollment_cluster_id(const char *text);
 
 /* Validates a plan for the node at this peer address. Only the first founder's plan may omit the
- * cluster id. */
+ * cluster id, because that founder chooses the id. */
 bool enrollment_check(const enrollment_plan *plan, const char *peer_address, struct error *error);
 
 /* Loads the stored plan, or sets *plan to NULL if there is none. Free it with enrollment_free. */

@@ -1,6 +1,6 @@
 /*
- * rejection.c - stores a rejection as the note "rejected" in the data directory. The note contains
- * the message from the rejecting member.
+ * rejection.c - remembers that another member has rejected this node for having lost its data. The
+ * member's message is stored in the data directory, as a note (a small file) named "rejected".
  */
 #include "rejection.h"
 
@@ -10,10 +10,10 @@
 
 #define NOTE "rejected"
 
-/* Returns true if a rejection from this peer is trusted. Once this node knows its members, it
- * trusts only them. Any other peer may belong to a second cluster with the same id, created by
- * nodes that lost their data. While this node knows no members, it has no data to lose, so it
- * trusts any peer. */
+/* Returns true if a rejection from this peer is trusted. Once this node knows the cluster's
+ * members, it trusts only them. Any other peer may belong to a second cluster with the same id,
+ * created by nodes that lost their data. While this node knows no members, it has no data to lose,
+ * so it trusts any peer. */
 static bool is_trusted(const struct core *core, uint64_t peer_id)
 {
     struct replica_member members[LIMIT_NODES];

@@ -1,12 +1,12 @@
 /*
- * rejection.h - permanently stops a node that a member has rejected because the node's data was
- * wiped.
+ * rejection.h - keeps a node with a wiped data directory from running, once another member of the
+ * cluster has rejected it.
  *
  * With --initial-cluster, a node with an empty directory bootstraps the cluster again under the
  * same ids. A member that still has its data rejects the wiped node. However, two wiped nodes could
- * elect a leader between them and serve an empty ledger. The first rejection therefore ends the
- * process. The rejection is also stored in the data directory, because the member that sent it may
- * be down when this node restarts.
+ * elect a leader between them and serve an empty ledger. To prevent that, a wiped node exits at its
+ * first rejection. The rejection is also stored in the data directory, because the member that sent
+ * it may be down when this node restarts.
  */
 #ifndef NODE_JOIN_REJECTION_H
 #define NODE_JOIN_REJECTION_H

@@ -1,5 +1,9 @@
 /*
- * waiting.c - the RPC server of an empty node. Its handlers write to disk on the event loop, which
+ * waiting.c - the RPC server of an empty node, which has no data and waits to be enrolled in a
+ * cluster. Enrollment has two steps: "prepare" stores a plan with the node's future identity, and
+ * "commit" makes the plan final. This server then shuts down, and the node starts as a member.
+ *
+ * The handlers block the event loop while they write to disk. This is acceptable because the loop
  * has nothing else to do.
  */
 #include "waiting.h"
@@ -151,7 +155,8 @@ static bool same_founders(const enrollment_plan *a, const enrollment_plan *b)
     return same;
 }
 
-/* Sets the plan's cluster id on the first founder. An id that was chosen earlier for the same
+/* Chooses the id of a new cluster, and stores it in the plan. This runs on the first of the
+ * founders, which are the cluster's initial members. An id that was chosen earlier for the same
  * founders is reused, so that repeated and concurrent runs of `holdfast cluster init` all create
  * the same cluster. */
 static bool choose_cluster_id(const struct waiting *waiting, enrollment_plan *plan,
@@ -253,7 +258,7 @@ static void handle_other(void *context, struct rpc_call *call, struct bytes mess
     rpc_call_fail(call, RPC_UNAVAILABLE, NOT_A_MEMBER);
 }
 
-/* Replaces the handlers in a member's method table with those of an empty node. */
+/* Adapts the method table of a normal node, by installing the handlers of an empty node. */
 static void replace_handlers(struct service *service)
 {
     for (size_t i = 0; i < service->method_count; i++) {

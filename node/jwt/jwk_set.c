@@ -272,8 +272,7 @@ static const struct algorithm *algorithm_of(const json_t *key, struct error *err
         error_set(error, "a shared secret needs an alg: HS256, HS384 or HS512");
         return NULL;
     }
-    /* Set the error in advance, for the case that no row fits. The loop may make it more specific.
-     */
+    /* This error applies if no row fits. The loop may replace it with a more specific one. */
     error_set(error, is_named ? "its alg is not supported" : "its kty or crv is not supported");
     for (size_t i = 0; i < sizeof algorithms / sizeof algorithms[0]; i++) {
         const struct algorithm *row = &algorithms[i];
@@ -423,8 +422,8 @@ const struct jwk *jwk_set_find(const struct jwk_set *set, const char *id, const 
 {
     for (size_t i = 0; i < set->count; i++) {
         const struct jwk *key = &set->keys[i];
-        /* Match by id. If the token or the key has none, they match only if the set has exactly one
-         * key. */
+        /* Match by id. If the token or the key has no id, the key matches only if it is the only
+         * key in the set. */
         bool both_have_ids = id != NULL && key->id != NULL;
         bool is_named = both_have_ids ? strcmp(key->id, id) == 0 : set->count == 1;
         if (is_named && strcmp(key->algorithm->name, algorithm) == 0) {

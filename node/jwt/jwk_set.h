@@ -22,15 +22,16 @@ struct jwk_set;
 struct jwk_set *jwk_set_read(struct bytes text, struct error *error);
 void jwk_set_free(struct jwk_set *set); /* accepts NULL */
 size_t jwk_set_count(const struct jwk_set *set);
-/* Returns how many signing keys were skipped as unsupported or invalid, and why the first was. */
+/* Returns how many signing keys were skipped as unsupported or invalid, and sets *first_reason to
+ * the reason for skipping the first one. */
 size_t jwk_set_skipped(const struct jwk_set *set, const char **first_reason);
 
 /* ---- for jwt.c ---- */
 
 struct jwk;
 
-/* Finds the key for a token's `kid` and `alg`. If the token or the key has no id, they match only
- * if the set has exactly one key. Returns NULL if no key matches. */
+/* Finds the key for a token's `kid` and `alg`. If the token or a key has no `kid`, that key can
+ * match only if it is the only key in the set. Returns NULL if no key matches. */
 const struct jwk *jwk_set_find(const struct jwk_set *set, const char *id, const char *algorithm);
 /* Returns true if `signature` is a valid signature of `text`. */
 bool jwk_verify(const struct jwk *key, struct bytes text, struct bytes signature);

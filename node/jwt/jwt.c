@@ -140,8 +140,9 @@ static bool read_user(const json_t *payload, const struct jwt_rules *rules,
     return true;
 }
 
-/* Adds a role to the claims. A role that is not a valid user name must be meant for another
- * application, and is ignored. */
+/* Adds a role to the claims. A role grants the rights of the Holdfast user with the same name. A
+ * role that is not a valid user name is therefore assumed to belong to another application, and is
+ * ignored. */
 static bool add_role(struct bytes name, struct jwt_claims *claims, struct error *error)
 {
     if (!is_name(name)) {

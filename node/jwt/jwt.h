@@ -35,9 +35,9 @@ struct jwt_rules {
 };
 
 struct jwt_claims {
-    char subject[LIMIT_ID_BYTES + 1];
+    char subject[LIMIT_ID_BYTES + 1];   /* the user name, from the user claim */
     char role_names[LIMIT_TOKEN_BYTES]; /* NUL-terminated names; see jwt_role */
-    size_t role_bytes;
+    size_t role_bytes;                  /* bytes used in role_names */
     uint32_t role_offsets[LIMIT_JWT_ROLES];
     size_t role_count;
     int64_t expires_s; /* expiry as Unix time, including JWT_MARGIN_S */
@@ -54,6 +54,8 @@ enum jwt_outcome {
     JWT_REFUSED, /* correctly signed, but its claims are invalid; the client may learn the reason */
 };
 
+/* Verifies the token's signature with `keys`, checks the token against `rules`, and fills in
+ * `claims`. now_s is the current Unix time. Sets `error` unless the result is JWT_VALID. */
 enum jwt_outcome jwt_read(const struct jwk_set *keys, const struct jwt_rules *rules,
                           struct bytes token, int64_t now_s, struct jwt_claims *claims,
                           struct error *error);

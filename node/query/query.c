@@ -22,7 +22,7 @@ struct query {
     size_t min_log_index_offset;
     bool (*check)(const void *request, struct error *error); /* may be NULL */
     bool (*run)(struct query_run *run, const void *request);
-    bool needs_view;
+    bool needs_view; /* a slow read, which runs in the thread pool on a snapshot of the state */
     /* The minimum ledger version for this read. */
     unsigned since;
     const struct query_field *fields;

@@ -23,8 +23,8 @@
 struct query;
 /* Returns the read method with this request type, or NULL if there is none. */
 const struct query *query_of(const ProtobufCMessageDescriptor *request);
-/* Returns true if the read can be slow, and must therefore run in the thread pool on a view of the
- * state (view_query.h). */
+/* Returns true if the read can be slow, and must therefore run in the thread pool on a read-only
+ * view of the state (view_query.h). */
 bool query_needs_view(const struct query *query);
 
 /* How fresh the state must be to answer a request. */
@@ -50,7 +50,8 @@ struct query_state {
     int64_t now_ms;         /* current ledger time; 0 means the time of the last applied entry */
     const uint64_t *age_ms; /* age of the state to report; NULL to omit it */
     const struct ledger_yield_hook *breaks; /* throttles a read that runs on a view */
-    /* Lists return only what this caller may read. NULL if they return everything. */
+    /* Restricts the results of list methods to what this caller may read. NULL for no
+     * restriction. */
     const struct caller *scoped_caller;
     struct report_source *report; /* for GetReport (query_report.h); may be NULL */
 };
@@ -63,8 +64,9 @@ enum query_outcome {
 /*
  * Runs a read and appends the encoded response to `response`.
  *
- * The request is decoded into `arena`, in which query_check has verified that it fits. The response
- * is built in `replies`, so that a large request cannot use up the memory that the response needs.
+ * The request is decoded into `arena`. query_check has already verified that the decoded request
+ * fits. The response is built in `replies`, so that a large request cannot use up the memory that
+ * the response needs.
  */
 enum query_outcome query_run(const struct query *query, struct arena *arena, struct arena *replies,
                              const struct query_state *state, struct bytes request,

@@ -1,8 +1,8 @@
 /*
  * query_history.c - ListHistory, TraceLot, SumHistory and ListPastStock.
  *
- * The last two can read many records, so they run in the thread pool on a frozen view of the state
- * (view_query.h).
+ * SumHistory and ListPastStock can read many records, so they run in the thread pool on a frozen
+ * view of the state (view_query.h).
  */
 #include <stdlib.h>
 #include <time.h>

@@ -55,7 +55,7 @@ bool query_run_batch_get_items(struct query_run *run, const void *decoded)
     return true;
 }
 
-/* Adds an item to the page, unless the caller may not read its SKU in any warehouse. Returns false
+/* Adds an item to the page if the caller may read its SKU in at least one warehouse. Returns false
  * to end the search when the page is full. */
 static bool visit_item(void *context, struct bytes sku, const struct item_record *item,
                        struct bytes cursor)

@@ -2,7 +2,7 @@
  * query_lists.c - the paged lists of stock levels, orders, pending adjustments, warehouses,
  * transfers and counts. A scoped caller is one whose permissions cover only some SKUs or
  * warehouses. It gets only the rows that it could also read one by one. The ledger calls a visit_
- * function for each record, which returns true to continue the list and false to stop it.
+ * function for each record. That function returns true to continue the list and false to stop it.
  */
 #include <string.h>
 
@@ -88,9 +88,10 @@ static bool visit_adjustment(void *context, uint64_t number,
     if (query_shows(page->run, adjustment->sku, adjustment->warehouse)) {
         return page_pack_row(page, &row->base, cursor);
     }
-    /* The caller may not read the adjusted stock level, but may still need the row. Receiving a
-     * transfer can need approval because it changes the stock at the source. The staff of the
-     * destination must see that row to approve it, but must not learn the source's quantity. */
+    /* The caller has no read access to the adjusted stock level, but might still need the row.
+     * Receiving a transfer can need approval because it changes the stock at the source. The staff
+     * of the destination must see that row to approve it, but must not learn the source's
+     * quantity. */
     row->on_hand = 0;
     /* If the adjustment refers to an existing transfer, pause so that check_waiting_transfer can
      * decide. Otherwise skip the row. A pending ShipTransfer has not created its transfer yet,
@@ -277,8 +278,9 @@ static bool visit_count(void *context, struct bytes id, const struct count_recor
         return page_pack_row(page, &reply_count(page->run->arena, id, count)->base, cursor);
     }
     page->records++;
-    /* The caller may not read all SKUs of the warehouse. Skip the count if it covers the whole
-     * warehouse, or if the caller may read nothing there. Otherwise its SKUs must be checked. */
+    /* The caller lacks access to at least some SKUs of the warehouse. Skip the stock count if it
+     * covers the whole warehouse, or if the caller may read nothing there. Otherwise the count's
+     * SKUs must be checked. */
     if (count->whole ||
         !caller_may_touch_some(page->run->scoped_caller, NEED_READ, all_skus, count->warehouse)) {
         return page_skip_record(page, cursor);

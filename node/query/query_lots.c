@@ -12,7 +12,8 @@ static char *date_text(struct arena *arena, int64_t date)
     return text;
 }
 
-/* Restricts the filter to the caller's scope, so that the ledger examines fewer records. */
+/* Restricts the filter to the SKUs and warehouses that the caller may read, so that the ledger
+ * examines fewer records. */
 static void narrow_to_scope(const struct query_run *run, struct lot_filter *filter)
 {
     if (run->scoped_caller != NULL) {
@@ -27,7 +28,8 @@ struct lot_page {
     bool recalled_only;
 };
 
-/* A lot's record has no quantities, so a grant for its SKU in one warehouse is enough. */
+/* Adds a lot to the page if it matches the request and the caller may see it. Read access to the
+ * SKU in any one warehouse is enough, because a lot's record reveals no quantities. */
 static bool visit_lot(void *context, struct bytes sku, struct bytes lot,
                       const struct lot_record *record, struct bytes cursor)
 {
@@ -107,7 +109,8 @@ static void pack_lot(struct query_run *run, const struct lot_stock *level,
     reply_pack_field(run->response, ROWS_FIELD, &row.base);
 }
 
-/* Returns how many lots expire before the time, which may be NULL. They are the first ones. */
+/* Returns how many lots expire earlier than `before`, or the number of all lots if `before` is
+ * NULL. level->lots is sorted by expiry, so the counted lots are at its start. */
 static uint32_t count_expiring(const struct lot_stock *level,
                                const Google__Protobuf__Timestamp *before)
 {
@@ -122,7 +125,9 @@ static uint32_t count_expiring(const struct lot_stock *level,
     return count;
 }
 
-/* Puts all rows of a stock level on one page, so that they add up to its on_hand. */
+/* Adds a stock level to the page: one row for each lot, and one for any units that belong to no lot
+ * (`unassigned`). The rows are never split across pages, so that their quantities add up to the
+ * level's on_hand. */
 static bool visit_level(void *context, const struct lot_stock *level, struct bytes cursor)
 {
     struct lot_stock_page *list = context;

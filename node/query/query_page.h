@@ -12,6 +12,7 @@
 
 struct page {
     struct query_run *run;
+    /* The maximum number of rows. */
     uint32_t size;
     uint32_t rows;
     uint32_t records; /* records examined, including those that were filtered out */

@@ -1,5 +1,6 @@
 /*
- * query_parts.h - the functions that implement the reads of proto/methods.toml. Private to query/.
+ * query_parts.h - the functions that implement the read-only RPC methods listed in
+ * proto/methods.toml. Private to query/.
  */
 #ifndef NODE_QUERY_PARTS_H
 #define NODE_QUERY_PARTS_H
@@ -59,7 +60,7 @@ unsigned query_fields_since(const ProtobufCMessage *request, const struct query_
 CHECKED_QUERIES(X)
 #undef X
 
-/* Converts a timestamp that query_check has validated to milliseconds. Returns 0 if it is NULL. */
+/* Returns `time` in milliseconds, or 0 if it is NULL. query_check must have validated it. */
 int64_t query_time_ms(const Google__Protobuf__Timestamp *time);
 
 #endif

@@ -55,8 +55,8 @@ bool query_check_get_report(const void *decoded, struct error *error)
     const Holdfast__V1__GetReportRequest *request = decoded;
     int kind = (int)request->kind;
     const char *abc_class = request->abc_class;
-    /* True unless the value is 0, so NaN counts as set and is refused below. The test avoids an
-     * equality comparison of doubles. */
+    /* This is `service_level != 0`, written without an equality comparison of doubles. NaN counts
+     * as set, and is refused below. */
     bool has_service_level = !(request->service_level >= 0 && request->service_level <= 0);
     int64_t lead_time_ms;
     if (kind < REPORT_BEST_SELLERS || kind > REPORT_STOCK) {
@@ -284,7 +284,8 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
         request.log_index = run->applied_index;
         request.row_bytes = source->row_bytes;
         request.work_bytes = source->work_bytes;
-        /* Requests for different numbers of rows share one summary. */
+        /* A request with max_age accepts a cached result. Compute the most rows that such a request
+         * may ask for, so that the cached result can serve later requests with any max_rows. */
         struct report_request scan = request;
         if (((const Holdfast__V1__GetReportRequest *)decoded)->max_age != NULL) {
             scan.max_rows = LIMIT_SUMMARY_ROWS;

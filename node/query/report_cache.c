@@ -1,4 +1,7 @@
-/* report_cache.c - see report_cache.h. The cache holds one reference to each of its entries. */
+/*
+ * report_cache.c - an LRU cache of report results. See report_cache.h. entries[0] is the least
+ * recently used entry. The cache holds one reference to each of its entries.
+ */
 #include "report_cache.h"
 
 #include <assert.h>
@@ -12,6 +15,7 @@ void report_cache_release(struct cached_report *entry)
     }
 }
 
+/* Removes the entry at index `at`, and passes the cache's reference to the caller. */
 static struct cached_report *take(struct report_cache *cache, size_t at)
 {
     assert(at < cache->count);

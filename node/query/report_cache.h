@@ -1,8 +1,8 @@
 /*
  * report_cache.h - a cache of report results that evicts the least recently used one.
  *
- * Threads: event loop only. Another thread may read a result while the loop holds a reference for
- * it. All times are on the monotonic clock.
+ * Threads: event loop only. Another thread may read a result while the loop holds a reference on
+ * that thread's behalf. All times are on the monotonic clock.
  */
 #ifndef NODE_REPORT_CACHE_H
 #define NODE_REPORT_CACHE_H
@@ -30,7 +30,7 @@ struct report_cache {
     struct cached_report *entries[REPORT_CACHE_ENTRIES]; /* the most recently used one is last */
 };
 
-/* Takes ownership of report.result. A result that exceeds the whole cache is freed at once. */
+/* Takes ownership of report.result. A result larger than max_bytes is freed at once. */
 void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms);
 /* Returns a reference to the most recently used entry that has the requested page, or NULL. The
  * entry stays valid until it is released, even if it is evicted. */

@@ -1,4 +1,8 @@
-/* report_reuse.c - see report_reuse.h. */
+/*
+ * report_reuse.c - answers GetReport from the result of an earlier scan. There are two caches.
+ * `pages` holds results whose later pages may still be requested. `summaries` holds the results of
+ * requests with max_age, which accept an answer up to that age.
+ */
 #include "report_reuse.h"
 
 #include <assert.h>
@@ -10,8 +14,11 @@ enum {
     PAGES_KEPT_MS = 120000,
     /* Summaries have their own eighth of the memory, so that a large export cannot evict them. */
     SUMMARY_DIVISOR = 8,
-    /* A summary is not refreshed for REST_FACTOR times as long as its scan took. However many
-     * clients poll it, the refreshes then run less than 5 % of the time. */
+    /*
+     * The minimum pause between two refreshes of a summary is MIN_REST_MS plus REST_FACTOR times
+     * the duration of the last scan. Refreshes thus run less than 5 % of the time, however many
+     * clients poll the summary.
+     */
     REST_FACTOR = 20,
     MIN_REST_MS = 1000,
 };
@@ -19,9 +26,11 @@ enum {
 struct report_reuse {
     struct report_cache pages;
     struct report_cache summaries;
+    /* The memory limits of one scan: for the rows of its result, and for its working data. */
     size_t row_bytes;
     size_t work_bytes;
-    uint64_t state_generation; /* of all cached results */
+    /* Identifies the state from which all cached results were computed. */
+    uint64_t state_generation;
 };
 
 struct report_reuse *report_reuse_new(const struct memory_plan *memory)
@@ -69,7 +78,11 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
     }
     if (reuse->state_generation != now.state_generation) {
         reuse->state_generation = now.state_generation;
-        clear(reuse); /* the replaced state may have been damaged */
+        /*
+         * A snapshot or a repair has replaced the state. Drop the cached results, because the old
+         * state may have been damaged.
+         */
+        clear(reuse);
     }
     const Holdfast__V1__GetReportRequest *asked = (const void *)message;
     const struct report_request request = query_report_request(asked, arena);

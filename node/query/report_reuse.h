@@ -1,13 +1,14 @@
 /*
  * report_reuse.h - decides when GetReport is answered from an earlier scan. There are two cases:
  * - A later page comes from the scan that produced its page token.
- * - A summary, which is a request with max_age, comes from the last scan for the same request.
+ * - A request with max_age, called a summary, is answered from the last scan for an identical
+ *   request.
  *
  * If that scan's result is gone, the request scans again, so eviction never fails a call.
  *
  * Scopes: every call is authorized for its SKU prefix and warehouse before it gets here. A result
- * does not depend on the caller, and is reused only for the same prefix and warehouse. A page token
- * therefore gives access to nothing.
+ * does not depend on the caller, and is reused only for the same prefix and warehouse. Another
+ * caller's page token therefore grants no additional access.
  *
  * Threads: event loop only. All times are on the monotonic clock.
  */
@@ -22,13 +23,14 @@ void report_reuse_free(struct report_reuse *reuse);
 /* Frees the results that have not been used recently. */
 void report_reuse_upkeep(struct report_reuse *reuse, uint64_t now_ms);
 
+/* The time of a request, and the age and generation of the state that it reads. */
 struct report_moment {
     uint64_t now_ms;
     uint64_t state_age_ms;     /* 0 for a linearizable read */
     uint64_t state_generation; /* changes when a snapshot or a repair replaces the state */
 };
 
-/* One request's use of the caches. It may be moved. */
+/* One request's use of the caches. The struct may be moved to another address. */
 struct report_use {
     struct report_source source; /* for query_run */
     uint64_t age_ms;             /* of the state that the reply will show */
@@ -46,7 +48,8 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
 /* Call this after answering from a cached summary. If a refresh is due, prepares `use` for a scan
  * and returns true. The caller then runs the request again. */
 bool report_use_begin_refresh(struct report_use *use);
-/* Releases the cached result, and keeps a new one if a later request may need it. */
+/* Releases the cached result that `use` held. If the request ran a new scan, caches its result if a
+ * later request may need it. */
 void report_use_end(struct report_use *use, uint64_t now_ms);
 
 #endif

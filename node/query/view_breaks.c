@@ -11,7 +11,9 @@ enum {
     MIN_PAUSE_NS = 200000, /* a shorter pause is not worth a context switch */
     MAX_PAUSE_NS = 100000000,
     MAX_PAUSE_SLICES = 3, /* the longest pause, as a multiple of the slice's duration */
-    /* The pauses reach their full length when the other threads use three eighths of one CPU. */
+    /* A pause lasts this many times the CPU time that the other threads used during the previous
+     * pause and slice. A full pause and its slice span 4 slice lengths. Pauses therefore stay at
+     * their maximum if the other threads use 3/8 of one CPU: 2 * 3/8 * 4 = 3 slice lengths. */
     PAUSE_FACTOR = 2,
 };
 

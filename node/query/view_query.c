@@ -17,16 +17,16 @@
 
 struct view_query {
     struct view_read read; /* must be the first member */
-    struct rpc_call *call;
+    struct rpc_call *call; /* NULL if the query only refreshes a cached report */
     const struct query *query;
-    struct caller *scoped_caller;
-    struct report_use report;
+    struct caller *scoped_caller; /* if set, limits the reply to what this caller may read */
+    struct report_use report;     /* the query's handle on the report cache */
     struct buffer request;
     struct buffer reply;
-    struct arena arena;
-    struct arena replies;
+    struct arena arena;   /* for the decoded request */
+    struct arena replies; /* for the reply, before it is encoded */
     int64_t ledger_now_ms;
-    bool is_stale;
+    bool is_stale; /* a stale read, whose reply reports age_ms */
     uint64_t age_ms;
     bool is_cancelled;
 };

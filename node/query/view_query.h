@@ -16,7 +16,8 @@ struct rpc_call;
  * `request` empty. `age_ms` is the age of the state to report, or NULL to omit the age. If
  * `scoped_caller` is not NULL, the reply has only the rows that this caller may read.
  *
- * The read takes ownership of `report`. `call` is NULL for the refresh of a summary. */
+ * The read takes ownership of `report`, the request's handle on the report cache (report_reuse.h).
+ * `call` is NULL if the read only refreshes a cached report, and no client waits for it. */
 void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
                       struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller,
                       const struct report_use *report);

@@ -1,6 +1,6 @@
 /*
- * backup_copy.c - see backup_copy.h. The files are checked in place, by opening the state database
- * read-only.
+ * backup_copy.c - reads and verifies a backup directory (see backup_copy.h). The files are checked
+ * in place, by opening the state database read-only.
  */
 #include "backup_copy.h"
 

@@ -3,7 +3,7 @@
  *
  * After backup_open, backup_read_all verifies the checksum of each file. backup_audit then reads
  * every record of the state, and checks the ledger's invariants. `holdfast backup` runs these
- * checks on each copy before it gives the copy its final name.
+ * checks on each new backup before it gives the directory its final name.
  *
  * The backup is never modified. An error is one line that says what is damaged, missing, or from a
  * later release.

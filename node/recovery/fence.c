@@ -2,10 +2,12 @@
  * fence.c - keeps a node from serving once its cluster has been replaced by a recovered one, the
  * successor. Such a node is fenced. See fence.h.
  *
- * A note is a small file in the data directory. The note "replacement" is empty, and exists if this
- * cluster replaces the one that it was recovered from. The note "fence" has these little-endian
- * fields: format u32 (1), the successor's cluster id u64, lifted u8, the time of fencing u64. If
- * the note "fence" is lost, the next handshake fences the node again.
+ * A note is a small file in the data directory. There are two:
+ * - "replacement" is empty. It exists on the nodes of a successor that is meant to replace the old
+ *   cluster.
+ * - "fence" exists on a node that has been fenced. It has these little-endian fields: format u32
+ *   (1), the successor's cluster id u64, lifted u8, the time of fencing u64. If the note "fence" is
+ *   lost, the next handshake fences the node again.
  */
 #include "fence.h"
 

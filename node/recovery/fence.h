@@ -2,15 +2,16 @@
  * fence.h - detects a second running cluster with the same history, and fences a cluster that was
  * replaced.
  *
- * After a recovery, the old cluster (the predecessor) may come back, and its nodes then connect to
- * their members' addresses. If a node of the new cluster (the successor) runs at one of those
- * addresses, the two nodes learn of each other in the handshake. Both report a split brain.
+ * A recovery creates a new cluster from the data of an old one. The old cluster (the predecessor)
+ * may come back afterwards, and its nodes then connect to the addresses in their old member list.
+ * If a node of the new cluster (the successor) runs at one of those addresses, the two nodes learn
+ * of each other in the handshake. Both report a split brain.
  *
  * If the operator declared the recovery a replacement, the old node also fences itself. A fenced
  * node ignores its peers, proposes nothing, and refuses commands, linearizable reads, Watch and
- * membership changes. The fence lasts across restarts until an operator lifts it. After that, the
- * same successor cannot fence the node again. If cluster A was recovered as B, and B as C, then C
- * fences only B, its direct predecessor. Cluster A merely reports the split brain.
+ * membership changes. The fence lasts across restarts until an operator lifts it. Once the fence is
+ * lifted, the same successor cannot fence the node again. If cluster A was recovered as B, and B as
+ * C, then C fences only B, its direct predecessor. Cluster A merely reports the split brain.
  *
  * The fence is stored in small files in the data directory, called notes. A failure to write one
  * terminates the process.
@@ -48,12 +49,12 @@ bool fence_declare_replacement(const struct data_directory *directory, struct er
 
 /* Loads the fence's state from the data directory. Fails only on a disk error. */
 bool fence_open(struct fence *fence, const struct data_directory *directory, struct error *error);
-/* Records that this cluster replaces its predecessor. Used by nodes that joined after the recovery,
- * and learn this from a peer. */
+/* Records that this cluster replaces its predecessor. A node that joined after the recovery calls
+ * this function when a peer reports the replacement. */
 void fence_learn_replacement(struct fence *fence);
 
-/* Records that a node of the predecessor has connected to this node. A fenced node does not count
- * as a split brain. */
+/* Records that a node of the predecessor has connected to this node. `is_fenced` is true if the
+ * predecessor's node is fenced. The contact then does not count as a split brain. */
 void fence_saw_predecessor(struct fence *fence, const struct fence_sighting *node, bool is_fenced);
 /* Records that a node of a successor has answered at a member's address. Fences this node if the
  * successor is a replacement. */

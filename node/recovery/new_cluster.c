@@ -1,4 +1,4 @@
-/* new_cluster.c - see new_cluster.h. */
+/* new_cluster.c - shared steps for creating a new cluster from the data of an old one. */
 #include "new_cluster.h"
 
 #include <inttypes.h>
@@ -54,9 +54,9 @@ bool new_cluster_start_timeline(const struct state_store *state, uint64_t highes
     if (highest_index < timeline->branch_index) {
         highest_index = timeline->branch_index;
     }
-    /* Log indexes must not exceed LIMIT_QUANTITY (2^53 - 1), so that they stay exact as JSON
-     * numbers and fit in the setting history_exported. The new timeline skips RESTORED_LOG_GAP
-     * indexes, and at least as many must remain for its own entries. */
+    /* Leave space for the gap of RESTORED_LOG_GAP indexes, and for at least as many new entries.
+     * The highest allowed index is LIMIT_QUANTITY (2^53 - 1). A higher one would not be exact as a
+     * JSON number, and would not fit in the setting `history_exported`, which holds a log index. */
     if (highest_index > (uint64_t)LIMIT_QUANTITY - 2 * RESTORED_LOG_GAP) {
         return error_set(error, "log index %" PRIu64 " is too high to start a timeline above it",
                          highest_index);

@@ -3,8 +3,8 @@
  * of a new one-node cluster.
  *
  * Such a directory has a random cluster id, and a snapshot that lists the node as the only member.
- * Nodes that join later receive the snapshot, because the log has no entry 1 with an initial
- * membership.
+ * A joining node normally learns the initial membership from log entry 1. This cluster's log has no
+ * such entry, so joining nodes receive the snapshot instead.
  */
 #ifndef NODE_NEW_CLUSTER_H
 #define NODE_NEW_CLUSTER_H
@@ -31,8 +31,8 @@ bool new_cluster_apply(struct ledger *ledger, const struct state_store *state, u
  * timeline's id and predecessor must already be set. Stores the timeline in the state. Then commits
  * the state, including any other pending changes, at the timeline's start index.
  *
- * The start index is RESTORED_LOG_GAP above the larger of the applied index and `highest_index`. A
- * log index that a client saved from the old cluster therefore cannot refer to a new entry.
+ * The start index is max(applied index, highest_index) + RESTORED_LOG_GAP. A log index that a
+ * client saved from the old cluster therefore cannot refer to a new entry.
  */
 bool new_cluster_start_timeline(const struct state_store *state, uint64_t highest_index,
                                 struct ledger_timeline *timeline, struct error *error);

@@ -86,7 +86,8 @@ bool peer_marks_open(struct peer_marks *marks, struct core *core, struct error *
     bool loaded = data_directory_load_note(core->directory, NOTE_NAME, &note, &is_found, error);
     struct reader in = reader_of(note.len > 0 ? buffer_bytes(&note) : BYTES_LITERAL(""));
     bool is_readable = loaded && is_found && read_u32(&in) == FORMAT;
-    /* The file has no count. The loop ends when a read runs past the end of the file. */
+    /* The file does not store the number of peers. The loop ends when a read runs past the end of
+     * the file. */
     for (size_t i = 0; is_readable && i < LIMIT_PEERS_KNOWN; i++) {
         struct peer_mark mark;
         uint64_t id = read_u64(&in);

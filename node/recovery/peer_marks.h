@@ -1,5 +1,6 @@
 /*
- * peer_marks.h - remembers the last log mark (storage/log_mark.h) that each peer has announced.
+ * peer_marks.h - remembers the last log mark (storage/log_mark.h) that each peer has announced. A
+ * log mark records a recent end of the peer's Raft log.
  *
  * This node sends the remembered mark back to the peer in the handshake. The peer can then detect
  * that its data directory was replaced by an older copy (rule 16 in docs/internals/replication.md).
@@ -27,6 +28,7 @@ struct peer_marks {
 
     /* State of the write that is running in the thread pool. */
     bool is_storing;
+    /* The encoded contents of the file. */
     struct buffer note;
     bool ok;
     struct error error;

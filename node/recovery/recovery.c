@@ -7,9 +7,10 @@
  * - Verify the state (survivor_check.h).
  * - Copy the state into the new directory with a checkpoint.
  * - Apply the rest of the old log to the copy, treating every entry as committed.
- * - Write the new manifest. It has a new cluster id, and a snapshot at the start of the new
- *   timeline with this node as the only member. The node keeps its id and incarnation, because they
- *   are registered in the state.
+ * - Write the new manifest. It has a new cluster id and a snapshot. The snapshot is at the log
+ *   index where the new cluster's history (its timeline) starts, and lists this node as the only
+ *   member. The node keeps its id and its incarnation (the random id of its data directory),
+ *   because both are registered in the state.
  *
  * The new log is empty, so nodes that join later receive the snapshot.
  *
@@ -106,8 +107,9 @@ static bool open_old(struct recovery *recovery, struct error *error)
            standby_contact_load(recovery->old.directory, &recovery->contact, error);
 }
 
-/* Prints the last contact with the leader, which only a remote standby records. The record is
- * ignored if the log now ends before the record's index, which means that entries were lost. */
+/* Prints when the node last had contact with the leader. Only a remote standby records this. The
+ * record is ignored if the log now ends before the record's index, which means that entries were
+ * lost. */
 static void describe_contact(const struct recovery *recovery)
 {
     const struct contact_record *contact = &recovery->contact;
@@ -247,8 +249,8 @@ static bool apply_log(struct recovery *recovery, struct error *error)
     return ok;
 }
 
-/* Closes the state, which makes it durable. This must happen before the manifest refers to its
- * index. */
+/* Closes the state, which makes it durable. This must happen before the manifest refers to the
+ * state's log index. */
 static bool close_state(struct recovery *recovery, struct error *error)
 {
     bool closed = true;

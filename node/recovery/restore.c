@@ -1,5 +1,8 @@
 /*
- * restore.c - see restore.h.
+ * restore.c - builds the data directory of a new cluster from a backup or an archive. An archive
+ * holds full copies of the state ("base backups") and the log entries that follow them. A
+ * "timeline" is the history of one cluster. The restored cluster starts a new timeline, whose
+ * "predecessor" is the cluster that was backed up.
  *
  * A restore works like receiving a snapshot (core/snapshot/fetching.h), with a backup in place of
  * the sending node:
@@ -166,8 +169,10 @@ static bool build_state(struct restore *restore, struct backup_findings *finding
     return backup_audit(&restore->source.copy, &restore->state, index, findings, error);
 }
 
-/* Builds the state, and falls back to earlier base backups if one is unusable. An earlier base
- * backup and a longer replay produce the same state. */
+/*
+ * Builds the state, and falls back to earlier base backups if one is unusable. The resulting state
+ * is the same, because more of the log is then replayed.
+ */
 static bool build_state_with_fallback(struct restore *restore, struct backup_findings *findings,
                                       struct error *error)
 {

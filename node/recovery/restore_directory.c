@@ -26,8 +26,9 @@ static const char *join_path(const char *directory, const char *name, char path[
     return path;
 }
 
-/* Stores the first name that makes the directory non-empty, and ends the listing. Ignores
- * lost+found and the files that a failed start may leave behind, because they hold no data. */
+/* A callback for listing a directory. Copies the name of the first entry to `context`, and ends the
+ * listing. Ignores lost+found and the files that a failed start may leave behind, because they hold
+ * no data. */
 static bool record_first_name(void *context, const char *name)
 {
     char *first = context;

@@ -12,7 +12,9 @@
 
 struct restore_directory {
     const char *path; /* NULL if the directory is not claimed */
+    /* True if the directory existed before the claim. An abandoned restore then keeps it. */
     bool has_existed;
+    /* The file descriptor of the locked marker file. */
     int marker;
 };
 

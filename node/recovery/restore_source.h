@@ -15,7 +15,7 @@ struct restore_source {
 
     struct archive_store *store; /* NULL for a plain backup */
     struct archive_catalog catalog;
-    struct archive_point point;
+    struct archive_point point; /* the restore point */
     struct archive_manifest manifest;
     size_t skipped_bases; /* base backups skipped by restore_source_fall_back */
 };

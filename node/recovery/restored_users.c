@@ -1,5 +1,6 @@
 /*
- * restored_users.c - see restored_users.h.
+ * restored_users.c - lists the users and tokens of a restored ledger, for the operator to review.
+ * See restored_users.h.
  */
 #include "restored_users.h"
 

@@ -2,9 +2,9 @@
  * standby_contact.c - records the time up to which a remote standby has every acknowledged write.
  * See standby_contact.h.
  *
- * The record is stored in the data directory as the note "contact", with these little-endian
- * fields: format u32 (1), time i64, index u64. A failure to write a new record is only logged as a
- * warning, because the previous record is still correct.
+ * The record is stored in the data directory in a small file (a "note") named "contact", with these
+ * little-endian fields: format u32 (1), time i64, index u64. A failure to write a new record is
+ * only logged as a warning, because the previous record is still correct.
  */
 #include "standby_contact.h"
 
@@ -61,8 +61,8 @@ static void save(struct standby_contact *contact)
 static void sample(struct standby_contact *contact)
 {
     struct core *core = contact->core;
-    /* Read the wall clock first. A pause between the two readings then makes the recorded time
-     * earlier, which is the safe direction. */
+    /* Read the wall clock first. A pause between the two readings then makes the recorded time too
+     * early. That is safe, because it only understates how current the standby is. */
     int64_t wall_ms = core->env.wall_ms(core->env.context);
     uint64_t now_ms = core_now_ms(core);
     uint64_t age_ms;
@@ -86,8 +86,8 @@ void standby_contact_upkeep(struct standby_contact *contact, struct core *core)
     if (!contact->is_waiting && core_now_ms(core) - contact->sampled_ms >= SAMPLE_MS) {
         sample(contact);
     }
-    /* A follower may apply an entry before it has synced it, so save the record only once its index
-     * is durable. */
+    /* A follower may apply an entry before the entry is on its disk. Save the record only once its
+     * index is durable. */
     struct replica_status status;
     replica_status_get(core->replica, &status);
     if (contact->is_waiting && status.durable_index >= contact->record.index) {

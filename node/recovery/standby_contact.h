@@ -4,9 +4,10 @@
  * Once a second, the standby saves the time up to which its log contains every acknowledged write.
  * --force-new-cluster reports that time after the primary site is lost.
  *
- * The saved time is this node's wall clock minus the age of its state (raft/freshness.c), so it
- * depends on no other node's clock. Neither a delayed message nor a deposed leader can make the
- * standby appear more up to date than it is.
+ * The saved time is this node's wall clock minus the age of its state, which is the time since the
+ * state was last known to be current (raft/freshness.c). The result depends on no other node's
+ * clock. Neither a delayed message nor a deposed leader can make the standby appear more up to date
+ * than it is.
  *
  * Threads: event loop only, except that the record is written in the thread pool.
  */

@@ -50,7 +50,8 @@ bool survivor_check_records(struct survivor_check *check, const struct core *cor
         error_set(&check->problem, "%s (violations in all: %" PRIu64 ")",
                   check->audit.violations[0], check->audit.violation_count);
     }
-    /* An audit that failed because of damage is a finding, and not a failure of the check. */
+    /* If damage stopped the audit, the check has still succeeded: check->problem reports the
+     * damage. */
     return is_read || !survivor_state_is_intact(check);
 }
 

@@ -2,9 +2,9 @@
  * survivor_check.h - verifies the state and the log from which --force-new-cluster creates a
  * cluster.
  *
- * The new cluster's only member has no peer to repair it from, and every later member starts with a
- * copy of its state. A damaged state would therefore prevent the new cluster from adding members,
- * even if the old node never noticed the damage.
+ * The surviving node becomes the new cluster's only member, so no peer can repair its state. Every
+ * later member starts with a copy of that state. A damaged state would therefore prevent the new
+ * cluster from adding members, even if the old node never noticed the damage.
  */
 #ifndef NODE_SURVIVOR_CHECK_H
 #define NODE_SURVIVOR_CHECK_H
@@ -24,8 +24,8 @@ struct survivor_check {
  * an open database replaces its files. */
 bool survivor_check_files(struct survivor_check *check, const char *data, uint64_t node_id,
                           struct error *error);
-/* Step 2: compares the log with its mark (storage/log_mark.h) to detect lost entries, and audits
- * the records of the opened state. */
+/* Step 2: audits the records of the opened state. Also detects lost log entries, by comparing the
+ * end of the log with a separately recorded position (storage/log_mark.h). */
 bool survivor_check_records(struct survivor_check *check, const struct core *core,
                             struct error *error);
 

@@ -98,6 +98,7 @@ static bool refuse_for_version(const struct decoding *decoding, unsigned since, 
                         decoding->request, since, version);
 }
 
+/* Adds an order's SKUs to the statistics of frequently ordered SKUs. */
 static void count_skus(const struct decoding *decoding)
 {
     const struct ledger_command *command = &decoding->command;
@@ -143,9 +144,9 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
     }
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
-    /* When disk space is low, only commands that revoke access are accepted. A LEDGER_BATCH does
-     * not set the flag here, because admit_atomic copies the flag from the commands in the
-     * batch. */
+    /* needs_disk_reserve makes the node refuse the call when disk space is low. Commands that
+     * revoke access are exempt. A LEDGER_BATCH is skipped here, because admit_atomic takes the flag
+     * from the commands in the batch. */
     admitted->needs_disk_reserve |=
         command->kind != LEDGER_BATCH && !command_is_revocation(command);
 }
@@ -169,10 +170,10 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
     if (!is_permitted(command, admitted, error)) {
         return false;
     }
-    /* After the wall clocks have jumped forward, an older ledger version would refuse a correct
-     * requested_at as too far in the future. Replace a requested_at in the affected range (see
-     * core_request_times). Do so only if a retry of the command can be recognized by its order
-     * id. */
+    /* If the wall clocks jump far ahead of ledger time, ledger versions below 5 refuse a correct
+     * requested_at as too far in the future. To avoid that, replace a requested_at in the affected
+     * range (see core_request_times). The replacement can cause the request id to be purged early.
+     * It is therefore made only if the order id is enough to recognize a retry. */
     if (command->requested_at_ms > admitted->times.after_ms &&
         command->requested_at_ms <= admitted->times.until_ms && command->order_id.len != 0 &&
         !ledger_command_needs_request_id(command)) {

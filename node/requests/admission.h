@@ -29,9 +29,10 @@ struct command_hook {
 /* The parameters and the result of admitting one call. The result is `encoded`, which holds the
  * commands back to back in the log's format. */
 struct admitted {
-    /* The caller sets the members from here to `times`. */
-    bool resent;             /* the call is a retry, regardless of the message's flag */
-    uint32_t queue_key;      /* the caller's fair-queuing key, from call_queue_key */
+    /* Inputs: set the members up to and including `times` before admitting the call. */
+    /* If true, the call counts as a retry even if the message's own `resent` field is not set. */
+    bool resent;
+    uint32_t queue_key;      /* the client's fair-queuing key, from call_queue_key */
     unsigned ledger_version; /* the leader's version; commands that need a later one fail */
     /* The authenticated user, which overrides the actor in each command. If it is empty, the
      * commands keep their own actors. */
@@ -40,22 +41,24 @@ struct admitted {
      * reject it. NULL skips authorization. */
     bool (*authorize)(void *authorization, struct ledger_command *command, struct error *error);
     void *authorization;
-    /* Counts one command of an Execute against the caller's rate limits. Returns false, with an
+    /* Counts one command of an Execute against the client's rate limits. Returns false, with an
      * error, to reject it. NULL skips the count. */
     bool (*count)(void *rate_count, enum ledger_command_kind kind, struct error *error);
     void *rate_count;
-    /* NULL unless the ledger is read-only. If it is, this is the error message for a command
-     * that read_only_allows rejects. */
+    /* If the ledger is read-only, the error message for a command that read_only_allows rejects.
+     * Otherwise NULL. */
     const char *read_only;
     const struct command_hook *hook; /* NULL if tracing is off */
-    /* A requested_at in (after_ms, until_ms] is replaced by replacement_ms. See core_request_times.
-     */
+    /* Keeps the ledger from refusing a request whose time is far ahead of ledger time. If a command
+     * is identified by its order id, a requested_at in (after_ms, until_ms] is replaced by
+     * replacement_ms. See core_request_times. */
     struct {
         int64_t after_ms;
         int64_t until_ms;
         int64_t replacement_ms;
     } times;
 
+    /* Outputs: */
     struct buffer encoded;
     uint32_t command_count;
     uint32_t line_count;

@@ -1,5 +1,5 @@
 /*
- * call_limits.c - see call_limits.h.
+ * call_limits.c - limits each caller's rate of calls and number of concurrent calls.
  *
  * Each caller has an account, which holds a token bucket and an in-flight count for each of its
  * limits. The accounts are kept in a set-associative table, keyed by a hash of the user name or
@@ -21,8 +21,8 @@
 #include "services/service.h"
 #include "token_bucket.h"
 
-/* The table has one slot for each possible connection. A slot takes about 400 bytes once it is
- * used. */
+/* The table has one slot for each possible connection. A slot takes about 400 bytes, but occupies
+ * physical memory only once it is used. */
 #define SETS 512
 #define WAYS 8
 
@@ -153,8 +153,8 @@ static size_t method_by_name(const struct call_limits *limits, struct bytes name
     return ALL_METHODS;
 }
 
-/* Builds a limit from its definition. If `before` had a limit for the same method, its usage
- * carries over. */
+/* Builds a limit from its definition. `before` is the account with its old limits. If an old limit
+ * covered the same method, the new limit inherits its calls in flight and its used tokens. */
 static struct limit make_limit(const struct call_limits *limits, const struct account *before,
                                const struct ledger_limit *from)
 {
@@ -302,8 +302,8 @@ bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, s
                             struct rpc_denial *denial)
 {
     const struct service_method *info = &limits->service->info[method];
-    /* Only methods of the Ledger service are limited. They are the ones with
-     * may_defer_authorization. */
+    /* Only methods of the Ledger service are limited. may_defer_authorization serves to recognize
+     * them, because exactly those methods have the flag. */
     struct account *account = info->may_defer_authorization ? account_of(limits, call) : NULL;
     if (account == NULL || account->count == 0) {
         return true;
@@ -345,6 +345,8 @@ void call_limits_end_call(void *context, size_t method)
 
 /* ---- Execute ---- */
 
+/* An Execute call carries a batch of commands. For rate limits, each command counts as one call of
+ * the corresponding method. */
 struct call_batch call_batch_of(const struct call_limits *limits, const struct rpc_call *call)
 {
     return (struct call_batch){.limits = limits, .account = rpc_call_account(call)};

@@ -10,8 +10,9 @@
  *   call_limits_end_call      records that a call has ended
  *
  * Only methods of the Ledger service are limited, so that cluster administration always gets
- * through. The leader counts a user's forwarded calls again, so a user's limits on commands apply
- * across the cluster. Limits by address are not applied to forwarded calls.
+ * through. Followers forward commands to the leader, which counts them against the user's limits
+ * too. Every command reaches the leader, so a user's limits on commands apply across the cluster.
+ * Limits by address are not applied to forwarded calls.
  *
  * A call that exceeds a limit fails with RESOURCE_EXHAUSTED and is not executed.
  *
@@ -38,11 +39,14 @@ bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, s
                             struct rpc_denial *denial);
 void call_limits_end_call(void *account, size_t method);
 
-/* Counts the commands of one Execute. call_batch_charge charges them to the caller once all of them
- * have been admitted. */
+/*
+ * Counts the commands of one Execute call, which carries a batch of commands. call_batch_charge
+ * charges them to the caller once all of them have been admitted.
+ */
 struct call_batch {
     const struct call_limits *limits;
     void *account;
+    /* For each of the caller's limits, the number of commands to which that limit applies. */
     uint32_t counts[LIMIT_CALL_LIMITS];
     uint64_t wait_ms; /* if the batch was rejected, the delay before a retry; otherwise 0 */
 };

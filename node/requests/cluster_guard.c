@@ -2,6 +2,9 @@
  * cluster_guard.c - keeps a client from reaching the wrong cluster (cluster_guard.h). An
  * unauthenticated caller cannot discover a cluster id here. It can only confirm an id that it
  * already knows.
+ *
+ * A cluster's predecessor is the cluster that it replaced, for example in a restore. An incarnation
+ * is a random number that identifies a node's data directory.
  */
 #include "cluster_guard.h"
 

@@ -8,8 +8,9 @@
  * the request with UNAVAILABLE, before authentication. Every request is checked, so the client is
  * also protected if an address leads to another node after a reconnect.
  *
- * A node's identity is "CLUSTER.INCARNATION". The incarnation is random, so identities differ even
- * between two clusters that were bootstrapped with the same member list and share an id.
+ * A node's identity is "CLUSTER.INCARNATION". The incarnation is a random number that identifies
+ * the node's data directory. Two clusters share an id if they were bootstrapped with the same
+ * member list, but their nodes still have different identities.
  */
 #ifndef NODE_CLUSTER_GUARD_H
 #define NODE_CLUSTER_GUARD_H

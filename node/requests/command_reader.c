@@ -49,8 +49,11 @@ static unsigned find_field(ledger_field_set candidates, const char *name)
     return 0;
 }
 
-/* Builds the map for one command kind. `member` is that kind's field in the Command message. Its
- * field number is the kind, and its type is the request message. */
+/*
+ * Builds the map for one command kind. `member` is that kind's field in the Command message. The
+ * protobuf field number of `member` equals the command kind, and the type of `member` is the
+ * request message.
+ */
 static struct field_map make_field_map(const ProtobufCFieldDescriptor *member)
 {
     const struct ledger_command_row *row = ledger_command_row(member->id);
@@ -103,7 +106,11 @@ struct decoding {
     uint32_t lot_count;
 };
 
-/* Reads one field of a Line. Here and below, the cases are the field numbers in ledger.proto. */
+/*
+ * Reads one field of a Line. In this callback and those below, `value` holds a numeric field, and
+ * `part` holds the bytes of a string or a nested message. The case labels are the field numbers in
+ * ledger.proto.
+ */
 static bool read_line_field(void *context, struct message_reading *reading,
                             const ProtobufCFieldDescriptor *field, uint64_t value,
                             struct bytes part)

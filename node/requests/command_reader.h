@@ -26,7 +26,11 @@ bool command_read(struct command_reader *reader, struct message_reading *reading
 /* Returns the name of the request message for `kind`, such as "ReserveRequest". */
 const char *command_request_name(const struct command_reader *reader, unsigned kind);
 
-/* Decodes a Timestamp or a Duration, depending on the type of the field `to`, into milliseconds. */
+/*
+ * Decodes `part`, the bytes of the protobuf field `field`, into milliseconds. `to` describes the
+ * destination field of the command. Its type decides whether `part` is read as a Timestamp or as a
+ * Duration.
+ */
 bool command_read_time(const struct ledger_field *to, struct message_reading *reading,
                        const ProtobufCFieldDescriptor *field, struct bytes part, int64_t *ms);
 

@@ -1,5 +1,5 @@
 /*
- * forwarder.c - see forwarder.h.
+ * forwarder.c - forwards clients' calls to the leader, and relays the replies.
  *
  * The forwarder keeps one HTTP/2 connection to the current leader. When the leader changes, the old
  * connection stays open until each of its calls has been answered or has failed.
@@ -36,6 +36,7 @@ struct forwarder {
     void *closed_context;
 };
 
+/* A client's call that is waiting for the leader's reply. */
 struct forwarded {
     struct target *target;
     struct rpc_call *call;

@@ -1,6 +1,7 @@
 /*
  * json_needs.h - the required fields of JSON requests: numbers that must be present, and lists that
- * must not be empty. They come from `explicit` and `not_empty` in proto/methods.toml.
+ * must not be empty. They are declared with the keys `explicit` (numbers) and `not_empty` (lists)
+ * in proto/methods.toml.
  */
 #ifndef NODE_JSON_NEEDS_H
 #define NODE_JSON_NEEDS_H

@@ -30,13 +30,14 @@ bool message_check(const ProtobufCMessageDescriptor *descriptor, struct bytes me
 
 /* The state that is shared while one request and its nested messages are read. */
 struct message_reading {
-    unsigned parts; /* number of messages read so far */
+    unsigned parts; /* number of messages read so far, including nested ones */
     struct error *error;
 };
 
-/* Called for each occurrence of a field. A varint is passed in `value`, and any other field in
- * `part`. A nested message has not been checked yet, and stays unchecked unless the visitor calls
- * message_read on it. To reject the request, the visitor sets reading->error and returns false. */
+/* Called for each occurrence of a field. A varint is passed in `value`. The bytes of any other
+ * field are passed in `part`. A nested message has not been checked yet, and stays unchecked unless
+ * the visitor calls message_read on it. To reject the request, the visitor sets reading->error and
+ * returns false. */
 typedef bool (*message_visit)(void *context, struct message_reading *reading,
                               const ProtobufCFieldDescriptor *field, uint64_t value,
                               struct bytes part);

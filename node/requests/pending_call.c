@@ -61,8 +61,8 @@ static void pending_command_free(struct pending_command *pending)
 }
 
 /* Returns a smaller copy of a result, for use in an oversized Execute reply. It keeps only the
- * first failed line. It keeps placed or backordered lines only if there is exactly one, because a
- * partial list would be misleading. */
+ * first failed line. The lists of placed and of backordered lines are each kept only if they have
+ * exactly one line. A longer list is omitted, because a partial list would be misleading. */
 static struct ledger_result shorten(const struct ledger_result *result)
 {
     struct ledger_result shortened = *result;
@@ -193,8 +193,8 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
 /* ---- commands that wait for a new leader to catch up ---- */
 
 /* A deferred command waits in the read queue, as if it were a linearizable read. The read becomes
- * ready once the leader has applied all committed entries. `resume` then handles the command from
- * the start. */
+ * ready once the leader has applied all committed entries. `resume` then handles the command as if
+ * it had just arrived. */
 struct deferred_command {
     struct state_read read; /* must be first: the callbacks cast it to this struct */
     struct requests *requests;
@@ -313,10 +313,10 @@ static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
     if (!core->is_fenced) {
         return core_state_age(core, age_ms);
     }
-    /* A fenced node belongs to a cluster that was replaced, and has no contact with a leader.
-     * The age of its state is measured from the last applied entry or from the fencing,
-     * whichever was earlier. The time of the entry alone is not enough: a cluster's only voter
-     * applies a new entry at each start, which would make the state look fresh. */
+    /* A fenced node belongs to a cluster that was replaced, and has no contact with a leader. The
+     * age of its state is measured from the last applied entry or from the fencing, whichever was
+     * earlier. The time of the entry alone is not enough: if the node is its cluster's only voter,
+     * it applies a new entry each time it starts. That entry would make the state look fresh. */
     int64_t applied_ms = core->applier.facts.time_ms;
     int64_t now_ms = core->env.wall_ms(core->env.context);
     int64_t fenced_ms = requests->peers->fence.fenced_ms;
@@ -381,7 +381,8 @@ static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_m
         return true;
     }
     bool ok = answer_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error);
-    /* A refresh never takes the last free slot, because a client may need that one. */
+    /* Refresh the cached summary in the background if that is due. At most LIMIT_VIEW_READS reads
+     * can run in the pool, so leave at least one of those slots free for a client. */
     if (ok && core->view_read_count + 1 < LIMIT_VIEW_READS && report_use_begin_refresh(&use)) {
         view_query_start(core, NULL, pending->query, &pending->request, NULL, NULL, &use);
     } else {
@@ -518,6 +519,8 @@ bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
         peers_refuse_call(requests->peers, call, "");
         return true;
     }
+    /* Commands that revoke access are accepted even if disk space is low. `may_revoke` is true if
+     * this call could be such a command. */
     if (!may_revoke && pending_call_refused_for_disk(requests, call)) {
         return true;
     }

@@ -12,7 +12,10 @@
 #include "query/query.h"
 #include "requests.h"
 
-/* PENDING_SINGLE is a call with one command, and PENDING_BATCH is an Execute. */
+/*
+ * PENDING_SINGLE is a call with one command, and PENDING_BATCH is a call of the Execute method,
+ * which carries a list of commands.
+ */
 enum pending_shape { PENDING_SINGLE, PENDING_BATCH };
 
 /* Proposes the admitted commands, and answers the call when their outcome is known. Takes ownership
@@ -30,12 +33,13 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
                        const struct query_freshness *freshness, struct bytes request);
 /* Fails the call and returns true if free disk space is below the reserve. */
 bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call);
-/* These two functions shed load before a request is decoded, so that rejecting it under overload
- * is cheap. Each fails the call and returns true if its queue has no space for `message_bytes`.
+/* These two functions shed load before a request is decoded, so that rejecting it under overload is
+ * cheap. Each fails the call and returns true if its queue has no space for `message_bytes`.
  *
- * pending_call_shed_command also rejects the call if the node is fenced or low on disk space. If
- * the command might revoke access, set `may_revoke`, which skips the disk space check.
- * `queue_key` is the caller's fair-queuing key. */
+ * pending_call_shed_command also rejects the call if the node is low on disk space, or is fenced
+ * (its cluster was replaced by a recovered one). Set `may_revoke` if the command might revoke a
+ * user's access. The disk space check is then skipped. `queue_key` is the caller's fair-queuing
+ * key. */
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
                                size_t message_bytes, uint32_t queue_key, bool may_revoke);
 bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes);

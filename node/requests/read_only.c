@@ -1,9 +1,9 @@
 /*
  * read_only.c - see read_only.h.
  *
- * The actor and the reason are read from the state for each rejected call. They are not cached,
- * because a read-only node has little other work. node_check_state_read handles a failure of that
- * read.
+ * The error message says who made the ledger read-only (the actor), and why (the reason). Both are
+ * loaded from the state for each rejected call. They need no cache, because a read-only node has
+ * little other work. If loading them fails, node_check_state_read handles the error.
  */
 #include "read_only.h"
 

@@ -1,6 +1,6 @@
 /*
- * reply.c - builds the messages for stock levels, orders, transfers, counts and history. The
- * messages for users are built in reply_users.c.
+ * reply.c - builds the protobuf messages for stock levels, orders, transfers, counts (stocktakes)
+ * and history. The messages that describe user accounts are built in reply_users.c.
  */
 #include "reply.h"
 
@@ -93,7 +93,7 @@ Holdfast__V1__LotUnits **reply_lots(struct arena *arena, struct bytes list, size
     return array;
 }
 
-/* Returns NULL for 0. */
+/* Converts milliseconds to a Duration. Returns NULL for 0, which leaves the field unset. */
 static Google__Protobuf__Duration *duration(struct arena *arena, int64_t ms)
 {
     if (ms == 0) {
@@ -259,7 +259,8 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     return message;
 }
 
-/* Lots of other stock levels are left out, because the caller may not be allowed to read them. */
+/* Adds the lots in `list` that belong to `level` to the message of a pending adjustment. Lots of
+ * other stock levels are left out, because the client might lack permission to read them. */
 static void add_waiting_lots(struct arena *arena, Holdfast__V1__WaitingAdjustment *message,
                              struct stock_key level, struct bytes list)
 {
@@ -279,6 +280,7 @@ static void add_waiting_lots(struct arena *arena, Holdfast__V1__WaitingAdjustmen
     buffer_free(&shown);
 }
 
+/* Fills in the fields that come from the command that awaits approval. */
 static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjustment *message,
                                 const struct adjustment_record *adjustment)
 {
@@ -456,8 +458,9 @@ static struct stock_record stock_after(const struct history_record *row)
 }
 
 /* Returns the available quantity for an alert row, such as a low-stock alert. A row from before
- * ledger version 4 does not store that quantity. No quotas existed then, so it can be computed
- * from the other quantities in the row. */
+ * ledger version 4 does not store that quantity. For such a row, it is computed from the other
+ * quantities. The result is exact, because quotas, which would also reduce it, do not exist in
+ * those versions. */
 static int64_t available_at_alert(const struct history_record *row)
 {
     if (row->has_available) {
@@ -482,7 +485,7 @@ static void add_availability(Holdfast__V1__HistoryRow *message, const struct his
     message->available_before = row->warehouse_disabled ? 0 : row->available_before;
     message->available_after = row->warehouse_disabled ? 0 : row->available_after;
     message->available_if_enabled = row->available_after;
-/* For each quantity that STOCK_MARKS lists, set its fields <name>_change and <name>_after. */
+/* For `damaged` and `inspection` (STOCK_MARKS), set the fields <name>_change and <name>_after. */
 #define X(name, unused)                                                                            \
     message->name##_change = row->name##_after - row->name##_before;                               \
     message->name##_after = row->name##_after;
@@ -569,9 +572,9 @@ Holdfast__V1__WatchEvent *reply_event(struct arena *arena, struct bytes sku, uin
 Holdfast__V1__WatchEvent *reply_crossing(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                          const struct history_record *row)
 {
-    /* Build an extra event for a row in which the available quantity reached zero or rose above it.
-     * The event reports every quantity as unchanged, so that consumers that add up changes do not
-     * count this row twice. */
+    /* Build a SOLD_OUT or BACK_IN_STOCK event, which is sent in addition to the row's own event.
+     * The extra event reports every quantity as unchanged. Otherwise a consumer that adds up
+     * changes would count the row twice. */
     struct history_record alert = {
         .index = row->index,
         .sub = row->sub,
@@ -618,6 +621,8 @@ Holdfast__V1__HistoryRow *reply_change(struct arena *arena, struct bytes sku, ui
     return message;
 }
 
+/* Returns true for a row of an immediate transfer, which has no transfer id in order_id. Such a row
+ * does not store the other warehouse of the transfer. */
 bool reply_lacks_other_end(const Holdfast__V1__HistoryRow *row)
 {
     return (row->op == HOLDFAST__V1__HISTORY_ROW__OP__TRANSFER_OUT ||

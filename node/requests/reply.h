@@ -42,10 +42,10 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
 /* Like reply_history, but also sets the SKU and the warehouse. */
 Holdfast__V1__HistoryRow *reply_change(struct arena *arena, struct bytes sku, uint32_t warehouse,
                                        const struct history_record *row);
-/* The history record of an immediate Transfer does not name the other warehouse.
- * reply_lacks_other_end returns true for such a row, and reply_add_other_end looks up that
- * warehouse and adds it. The lookup must not be made from a callback while the ledger is iterating
- * over records. */
+/* An immediate Transfer moves units between two warehouses, but each of its history rows names only
+ * one of them. reply_lacks_other_end returns true for such a row, and reply_add_other_end looks up
+ * the other warehouse and adds it. The lookup must not be made from a callback while the ledger is
+ * iterating over records. */
 bool reply_lacks_other_end(const Holdfast__V1__HistoryRow *row);
 bool reply_add_other_end(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
                          Holdfast__V1__HistoryRow *row, struct error *error);

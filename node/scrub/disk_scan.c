@@ -1,4 +1,4 @@
-/* disk_scan.c - runs the steps of a scan and reports the damage that they find. */
+/* disk_scan.c - verifies the checksums of a node's files in small steps, and reports any damage. */
 #include "disk_scan.h"
 
 #include <assert.h>
@@ -32,7 +32,7 @@ static void resume(struct disk_scan *scan, const struct scan_position *from)
 {
     move_to(scan, scan_plan_seek(&scan->plan, from->kind, from->number));
     /* Reuse the saved offset only if the scan resumes in the very same file. That never holds for
-     * the state's manifest, because the node writes a new one whenever it starts. */
+     * RocksDB's MANIFEST file, because the node writes a new one whenever it starts. */
     if (!disk_scan_is_finished(scan) && from->kind != FILE_KIND_STATE_MANIFEST &&
         scan->check.kind == from->kind && scan->plan.targets[scan->index].number == from->number) {
         scan->check.offset = from->offset;
@@ -73,8 +73,8 @@ static void run_step(struct pool_work *work)
     scan->check.read_bytes = 0;
     scan->result = file_check_step(&scan->check, STEP_BYTES, &scan->error);
     if (scan->result == CHECK_DAMAGED && scan->check.kind == FILE_KIND_MANIFEST) {
-        /* Try again, because the read may have overlapped a write. The manifest is the only file
-         * that is overwritten in place. */
+        /* Try again, because the read may have overlapped a write. The data directory's manifest is
+         * the only file that is overwritten in place. */
         scan->result = file_check_step(&scan->check, STEP_BYTES, &scan->error);
     }
 }

@@ -14,6 +14,8 @@
 
 #include "scan_plan.h"
 
+/* A point at which a scan can resume. `kind` and `number` identify a file, and `offset` is a
+ * position in that file. */
 struct scan_position {
     uint64_t state_generation;
     enum file_kind kind;
@@ -33,6 +35,7 @@ struct disk_scan {
 
     uint64_t read_bytes;
     uint64_t damaged_files;
+    /* The number of files whose check failed for a reason other than damage. */
     uint64_t unchecked_files;
 
     struct scan_plan plan;

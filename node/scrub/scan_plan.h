@@ -1,6 +1,6 @@
 /*
- * scan_plan.h - a list of the files that a node is using, in the order in which a scan reads them:
- * the node's manifest, the log segments, the state's manifest and the state's tables.
+ * scan_plan.h - a list of the files that a node is using, in the order in which a scan checks them
+ * for damage: the node's manifest, the log segments, the state's manifest and the state's tables.
  *
  * Threads: event loop only. Making a plan does no I/O.
  */
@@ -13,7 +13,9 @@
 struct scan_target {
     enum file_kind kind;
     uint64_t number; /* number of the segment or table; 0 for a manifest */
-    /* These three have the same meaning as in struct file_check. */
+    /* These three are passed on to struct file_check. For a log segment, written_bytes is the
+     * length of its data, and is_growing is true if more may be appended. For a table,
+     * last_sequence is its sequence number in the state database. */
     uint64_t written_bytes;
     bool is_growing;
     uint64_t last_sequence;

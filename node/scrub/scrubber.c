@@ -1,5 +1,6 @@
 /*
- * scrubber.c - schedules the scrubber's passes, limits their rate and saves their progress.
+ * scrubber.c - schedules the scrubber's passes, limits their rate and saves their progress. A pass
+ * reads the node's files in small steps, to detect damage on disk.
  *
  * Progress is stored in a small file in the data directory, the note "scrub". If the note is lost,
  * the next pass merely begins early. The note's fields are little-endian:
@@ -186,8 +187,8 @@ void scrubber_upkeep(struct scrubber *scrubber, uint64_t interval_ms, uint64_t r
         core_is_halted(scrubber->core)) {
         return;
     }
-    /* Limit the read rate by spacing the steps. For example, at 1 MiB per second, a step that read
-     * 4 MiB is followed by the next step 4 s after it began. */
+    /* Limit the read rate by spacing the steps. For example, at 1 MiB per second, if a step reads 4
+     * MiB, the next step starts 4 s after the start of that step. */
     uint64_t step_period_ms = scrubber->last_step_bytes * 1000 / rate_bytes;
     if (now_ms - scrubber->step_begun_ms < step_period_ms) {
         return;

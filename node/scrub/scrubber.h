@@ -2,8 +2,9 @@
  * scrubber.h - scans the node's files in the background (disk_scan.h), so that damage is found
  * before a request or a new member needs the data.
  *
- * A pass begins every --scrub-interval and reads at most --scrub-rate bytes per second. The
- * position is saved in the data directory every few seconds, and a restart resumes from it.
+ * A pass is one scan of all files, done in small steps. --scrub-interval sets how often a pass
+ * begins, and --scrub-rate limits the bytes that it reads per second. The position is saved in the
+ * data directory every few seconds, and a restart resumes from it.
  *
  * Threads: event loop only.
  */
@@ -37,6 +38,7 @@ struct scrubber {
     uint64_t last_step_bytes;
 
     struct buffer encoded; /* the record that is being saved */
+    /* True if the last save succeeded. Otherwise `error` has the reason. */
     bool is_saved;
     struct error error;
 };

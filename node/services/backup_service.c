@@ -2,10 +2,10 @@
  * backup_service.c - BeginBackup, ReadBackup and FinishBackup, with which a client copies this
  * node's state.
  *
- * A backup begins with a linearizable read, and the checkpoint is taken when that read is ready. On
- * any node, the backup therefore contains every write that was acknowledged before the call.
- * Backups share a token bucket with snapshot transfers (bulk_sender.h), so together they stay
- * within --snapshot-rate.
+ * A backup begins with a linearizable read, which waits until this node's state is up to date. The
+ * node then takes a checkpoint, a copy of the state's files. On any node, the backup therefore
+ * contains every write that was acknowledged before the call. Backups share a token bucket with
+ * snapshot transfers (bulk_sender.h), so together they stay within --snapshot-rate.
  *
  * A call can fail with:
  * - UNAVAILABLE if no leader is known or the node is stopping
@@ -243,8 +243,10 @@ void backup_service_read(void *context, struct rpc_call *call, struct bytes mess
 
 /* ---- FinishBackup ---- */
 
-/* Marks the files in request->skipped, which the client did not read, as skipped. Checks every
- * file before marking any, so that a refused request changes nothing. */
+/*
+ * Marks as skipped the files that the client did not read, which request->skipped lists. Checks
+ * every file before marking any, so that a refused request changes nothing.
+ */
 static bool skip_files(struct backups *backups, const Holdfast__V1__FinishBackupRequest *request,
                        struct error *why)
 {

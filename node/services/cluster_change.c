@@ -9,7 +9,7 @@
  * A call can fail with:
  * - UNAVAILABLE, with the leader's address, if this node is not the leader or has only just been
  *   elected
- * - FAILED_PRECONDITION if the core or contacts_allow_change refuses the change, or if the target
+ * - FAILED_PRECONDITION if the core or cluster_allows_change refuses the change, or if the target
  *   of a transfer does not take over in time
  * - UNKNOWN if leadership is lost after the proposal, or if the node stops
  */
@@ -334,8 +334,9 @@ static struct cluster_change *change_new(struct cluster_changes *changes, struct
     return change;
 }
 
-/* Returns true if this node can accept a change. It must be an unfenced leader that has applied the
- * first entry of its term and is not transferring leadership. */
+/* Returns true if this node can accept a change. It must be the leader, and must have applied the
+ * first entry of its term. It must not be transferring leadership or be fenced. A node is fenced if
+ * another cluster has replaced its cluster. */
 static bool can_accept_change(const struct peers *peers)
 {
     struct replica_status status;

@@ -12,7 +12,7 @@
  *   the change.
  *
  * At most one membership change and one leadership transfer are in progress at a time. Requests
- * that wait for confirmation count toward the limit on pending reads.
+ * that wait for the linearizable read count toward the limit on pending reads.
  *
  * Threads: event loop only.
  */

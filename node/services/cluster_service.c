@@ -66,8 +66,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.cluster_id = cluster_id_text(cluster_id, peers->core->cluster_id);
     response.predecessor_cluster_id = (char *)(uintptr_t)service->guard->predecessor;
     const struct ledger_timeline *timeline = &peers->core->applier.timeline;
-    /* If a restore or a recovery created this cluster, the state has a timeline with this
-     * cluster's id. Only then are the timeline's indexes reported. */
+    /* A timeline records where a restored or recovered cluster branched off its predecessor's log.
+     * Report its indexes only if it describes this cluster. */
     if (timeline->id == peers->core->cluster_id) {
         response.branch_index = timeline->branch_index;
         response.timeline_start_index = timeline->start_index;

@@ -1,6 +1,6 @@
 /*
- * handlers.h - the handlers that service.c registers, each group with its context. The backup and
- * Watch handlers have headers of their own.
+ * handlers.h - the RPC handlers that service.c registers. Each struct below is the `context` of the
+ * handlers that follow it. The backup and Watch handlers have headers of their own.
  */
 #ifndef NODE_HANDLERS_H
 #define NODE_HANDLERS_H

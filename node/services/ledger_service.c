@@ -78,13 +78,12 @@ static bool forward_unless_leader(struct requests *requests, struct rpc_call *ca
     return true;
 }
 
-/* Fails a call that admission rejected. The status is INVALID_ARGUMENT, unless the error is
- * ERROR_PRECONDITION, which can mean that the ledger version is too low. For that error the
- * status depends on the leader:
- * - FAILED_PRECONDITION if the leader is serving.
- * - UNAVAILABLE if a new leader is not serving yet, so that the client retries. The version may
- *   still rise, because the leader may have log entries to apply, or may be raising the version
- *   of a new cluster. */
+/* Fails a call that admission rejected. The status is:
+ * - INVALID_ARGUMENT for any error other than ERROR_PRECONDITION.
+ * - FAILED_PRECONDITION for ERROR_PRECONDITION, if the leader is serving.
+ * - UNAVAILABLE for ERROR_PRECONDITION, if a new leader is not serving yet. The error can mean that
+ *   the ledger version is too low, and a retry may find a higher version. The leader may still have
+ *   log entries to apply, or may be raising the version of a new cluster. */
 static void refuse_unadmitted(const struct requests *requests, struct rpc_call *call,
                               const struct error *why)
 {
@@ -111,6 +110,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
 {
     struct requests *requests = service->requests;
     struct access_authorization authorization;
+    /* A fenced node no longer serves, because a recovered cluster has replaced its own. */
     if (fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
         return;
@@ -129,8 +129,8 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
     }
     uint32_t queue_key = call_queue_key(requests->peers, call);
     enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
-    /* Revoking access must work even if disk space is low. A batch is not decoded yet, so it may
-     * contain a revocation. */
+    /* Revoking access must work even if disk space is low. A batch is not decoded yet, so assume
+     * for now that it contains a revocation. */
     bool may_revoke = shape == PENDING_BATCH || command_may_be_revocation(kind);
     if (pending_call_shed_command(requests, call, message.len, queue_key, may_revoke)) {
         return;
@@ -291,7 +291,7 @@ static void reply_with_identity(struct rpc_call *call, const struct caller *call
 }
 
 /* Handles Identify, which replies with the caller's name and roles. The ledger is not read, because
- * the caller was authenticated when the call was admitted. */
+ * the caller was authenticated when the call arrived. */
 void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message)
 {
     struct requests *requests = ((struct ledger_service *)context)->requests;

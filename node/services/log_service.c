@@ -1,10 +1,10 @@
 /*
- * log_service.c - see log_service.h.
+ * log_service.c - the ReadLog handler, through which an archiver copies the Raft log.
  *
  * ReadLog returns only entries that this node has applied, so they are committed and durable. A
  * reply also describes the node's position: its applied index, its digest, the ledger time and the
- * age of its state. These are recorded together before the log is read, so they all refer to the
- * same applied index.
+ * age of its state. These four values are captured together before the log is read, so they all
+ * refer to the same applied index.
  *
  * The entries are read from the log files in the thread pool. An archiver calls about once a
  * second, and the event loop's only work per entry is to encode the reply.
@@ -197,8 +197,8 @@ static void read_done(struct pool_work *work)
         reply(read);
     } else {
         if (read->error.kind == ERROR_DAMAGED && core_is_working(core)) {
-            /* Report the damage, but keep running even if trimming the log cannot repair it. A
-             * failed read for an archive is no reason to stop the node. */
+            /* Report the damage. The result says whether trimming the log can repair it, and is
+             * ignored: a failed read for an archiver is no reason to stop the node. */
             (void)damage_report_log_read(core, &read->error);
         }
         rpc_call_fail(read->call, RPC_FAILED_PRECONDITION, "cannot read the log: %s",

@@ -1,6 +1,7 @@
 /*
- * member_view.c - see member_view.h. `connected` describes this node's own connections. Only the
- * leader knows each member's match index and time of last contact.
+ * member_view.c - describes the cluster's members as this node sees them. A member's `connected`
+ * field says whether this node has a connection to that member. Only the leader knows each member's
+ * match index and time of last contact.
  */
 #include "member_view.h"
 

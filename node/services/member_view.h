@@ -23,12 +23,13 @@ void cluster_members_fill(const struct peers *peers, struct cluster_members *out
  * control returns to the event loop. */
 const char *cluster_client_address(const struct peers *peers, uint64_t id);
 
-/* Checks a change against the current members with contacts_allow_change. Returns false, and sets
- * `why`, if the change is not allowed. */
+/* Checks a membership change against the current members with contacts_allow_change. Returns false,
+ * and sets `why`, if the change is not allowed. */
 bool cluster_allows_change(const struct peers *peers, const struct replica_change *change,
                            struct error *why);
 
 #define DIGEST_TEXT_BYTES 33
+/* Formats `digest` as 32 hexadecimal digits. Returns `text`. */
 char *digest_text(char text[DIGEST_TEXT_BYTES], struct hash128 digest);
 
 #define CLUSTER_ID_TEXT_BYTES 17

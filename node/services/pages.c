@@ -1,6 +1,6 @@
 /*
  * pages.c - see pages.h. A new list of embedded files must be added to `lists`. A new file in an
- * existing list needs no change here, unless its extension is missing from content_types, which
+ * existing list needs no change here if its extension is in content_types. An unlisted extension
  * fails an assertion at startup.
  */
 #include "pages.h"

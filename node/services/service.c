@@ -55,8 +55,8 @@ static void describe_cluster(const char *name, const struct service_contexts *co
     }
 }
 
-/* Returns the command kind for a request type. The kind is the number of the field in the
- * Command message that has this type. Returns 0 if the request is not a command. */
+/* Returns the command kind for a request type. The Command message has one field for each type of
+ * command, and the field number is the kind. Returns 0 if the request is not a command. */
 static enum ledger_command_kind command_of(const ProtobufCMessageDescriptor *request)
 {
     const ProtobufCMessageDescriptor *command = &holdfast__v1__command__descriptor;
@@ -104,8 +104,8 @@ static bool has_verdict(const ProtobufCMessageDescriptor *reply)
            field->label != PROTOBUF_C_LABEL_REPEATED;
 }
 
-/* Returns the verdict in an encoded reply. It need not be the first field on the wire, because list
- * replies write their rows first. */
+/* Returns the verdict in an encoded reply. The verdict need not be the first field on the wire,
+ * because list replies write their rows first. */
 static enum ledger_verdict find_verdict(struct bytes reply)
 {
     struct wire_record record;

@@ -1,10 +1,11 @@
 /*
  * service.h - builds the RPC server's method table for holdfast.v1.Ledger, holdfast.v1.Cluster and
  * gRPC server reflection. The table is derived from the service descriptors of the .proto files.
- * Each handler receives its own service as its context.
+ * Each handler receives the matching member of struct service_contexts as its context.
  *
- * A new Ledger command or read needs no change here. A method is a command if its request type is a
- * member of Command, and a read if query.h has a query for its request type.
+ * A new Ledger command or read needs no change here. A method is a command if the protobuf message
+ * Command has a field of the method's request type. A method is a read if query.h has a query for
+ * that type.
  */
 #ifndef NODE_SERVICE_H
 #define NODE_SERVICE_H
@@ -20,8 +21,8 @@ struct service_method {
     enum ledger_command_kind command; /* 0 if the method is not a command */
     const struct query *query;        /* NULL if the method is not a Ledger read */
     enum access_need need;            /* the permission that the caller needs */
-    /* True if authorization may be deferred, either to the leader or until this node's state is up
-     * to date. */
+    /* True if this node need not authorize the call at once. The node may leave the decision to the
+     * leader, or wait until its own state is up to date. */
     bool may_defer_authorization;
 };
 

@@ -17,8 +17,10 @@ struct snapshot_description {
 
 /* The snapshot status that was last logged. Zero-initialize. */
 struct snapshot_seen {
+    /* The log index of this node's stored snapshot. */
     uint64_t index;
-    uint64_t fetched_index; /* 0 if no snapshot is being received */
+    uint64_t fetched_index; /* the log index of the snapshot being received, or 0 */
+    /* The id of the node that is sending a snapshot, or 0. */
     uint64_t fetched_from;
     uint64_t installed_count;
 };
@@ -26,6 +28,7 @@ struct snapshot_seen {
 /* Logs the snapshot activity since the previous call. Call it periodically. */
 void snapshot_service_log(struct snapshot_seen *seen, const struct core *core);
 
+/* Fills in the snapshot fields of `response`, which then points into `description`. */
 void snapshot_service_describe(const struct core *core, struct snapshot_description *description,
                                Holdfast__V1__StatusResponse *response);
 

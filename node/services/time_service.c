@@ -2,9 +2,9 @@
  * time_service.c - the ConfirmTime handler, with which an operator tells the leader that the
  * voters' clocks are right.
  *
- * The new time goes into the header of the leader's next entry. To learn when that entry is
- * applied, the handler proposes a command that changes nothing: a raise of the ledger version to
- * the current version.
+ * A confirmation can change ledger time. The new ledger time goes into the header of the leader's
+ * next entry. To learn when that entry is applied, the handler proposes a command that changes
+ * nothing: a raise of the ledger version to the current version.
  */
 #include <assert.h>
 #include <stdlib.h>
@@ -59,9 +59,9 @@ static bool propose(struct confirm_call *confirm, int64_t expected_ms)
 {
     struct core *core = confirm->requests->core;
     struct error why;
-    /* Refuse the call if the command cannot be queued. The queue key 0 is reserved for the
-     * cluster's own commands. `may_revoke` is false, so the call is also refused if disk space is
-     * low. */
+    /* Refuse the call if the command cannot be queued. The argument 0 is the fair-queuing key of
+     * the cluster's own commands. The argument `false` (may_revoke) keeps the disk space check
+     * enabled, so the call is also refused if space is low. */
     if (pending_call_shed_command(confirm->requests, confirm->call, confirm->proposal.data.len, 0,
                                   false)) {
         return false;

@@ -82,9 +82,9 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
     raise->requests = requests;
     raise->call = call;
     core_fill_raise_version(&raise->proposal, version);
-    /* Refuse the call if the command cannot be queued. The queue key 0 is reserved for the
-     * cluster's own commands. `may_revoke` is false, so the call is also refused if disk space is
-     * low. */
+    /* Refuse the call if the queue is full or disk space is low. The argument 0 is the fair-queuing
+     * key of the cluster's own commands. The argument `false` says that this command does not
+     * revoke access, which would exempt it from the disk space check. */
     if (pending_call_shed_command(requests, call, raise->proposal.data.len, 0, false)) {
         buffer_free(&raise->proposal.data);
         free(raise);
@@ -95,13 +95,15 @@ static void propose(struct requests *requests, struct rpc_call *call, unsigned v
     requests_flag_on_cancel(call, &raise->proposal.cancelled);
 }
 
-/* Returns the default target version, which is the highest that all members support. If that is
- * unknown, returns the highest that this node supports, so that the refusal lists the members that
- * are not ready. */
+/* Returns the default target version, which is the highest that all members support. If some
+ * member's support is unknown, returns the highest version that this node supports.
+ * core_may_raise_version then refuses that version, with an error that lists the members that are
+ * not ready. */
 static unsigned default_target_version(const struct core *core)
 {
     unsigned known = core_version_supported_by_all(core);
-    /* The cluster already runs at its current version, so a lower result means "unknown". */
+    /* Every member supports the cluster's current version, so a lower result can only mean
+     * "unknown". */
     return known >= core->applier.facts.version ? known : core->config.ledger_version_known;
 }
 

@@ -3,7 +3,7 @@
  *
  * Verify audits the records at one log index (core/state_audit.h), and at the same time scans all
  * files on the disk (scrub/disk_scan.h). The scan is needed because the audit might read only from
- * caches. The call is answered when both have ended.
+ * caches. The call is answered when both the audit and the scan have ended.
  *
  * Damaged files are reported as violations, so that every client treats the node as damaged. If no
  * problem is found, any earlier report of damage to the state is cleared.
@@ -128,8 +128,8 @@ static void finish_call(const struct verify *verify)
  * fault was then temporary, or the file was restored. The report must be older than this
  * verification, and the state must not have been replaced since the scan began.
  *
- * Normally the report is cleared when a healthy member supplies a new state. If no member can do
- * that, the node would otherwise refuse backups and snapshots forever. */
+ * Normally the report is cleared when a healthy member supplies a new state. But there may be no
+ * such member. Without this function, the node would then refuse backups and snapshots forever. */
 static void clear_refuted_damage(const struct verify *verify)
 {
     struct core *core = verify->service->requests->core;

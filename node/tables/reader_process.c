@@ -1,5 +1,6 @@
 /*
- * reader_process.c - see reader_process.h.
+ * reader_process.c - runs `holdfast --read-table` as a child process with limited resources, to
+ * parse an uploaded file. See reader_process.h.
  *
  * The child is started with posix_spawn, because fork would stall the event loop while it copies
  * the node's page tables. posix_spawn cannot set resource limits. The node therefore sets them with
@@ -218,8 +219,8 @@ static bool may_retry(ssize_t result)
 /* Writes as much of the input as the pipe accepts. After the last byte, closes the pipe and
  * frees `input`.
  *
- * A failed write is not reported, and the rest of the input is dropped. The pipe may be closed
- * because a child that refuses a file stops reading it. */
+ * A failed write is not reported, and the rest of the input is dropped. Such a failure is expected:
+ * if the child refuses the file, it stops reading and its end of the pipe is closed. */
 static void write_input(struct child *child, struct buffer *input)
 {
     int *fd = &child->pipes[STDIN_FILENO].fd;

@@ -1,5 +1,6 @@
 /*
- * table_service.c - see table_service.h.
+ * table_service.c - receives an uploaded table file, and replies with its parsed rows. See
+ * table_service.h.
  *
  * The event loop collects the bytes of an upload. A pool thread then owns the upload, and runs the
  * child process that parses it (reader_process.h) until that process has ended. Closing the server

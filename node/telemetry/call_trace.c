@@ -248,8 +248,8 @@ struct command_trace_hook call_trace_command_hook(struct call_traces *traces, st
 
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result)
 {
-    /* Every command has a result, in order, but `commands` holds only the traced ones. `next` is
-     * the first of those that has no result yet. */
+    /* This function is called for every command, in order, but trace->commands holds only the
+     * traced commands. trace->next is the index of the first one without a result. */
     uint32_t command_index = trace->results++;
     if (trace->next == trace->command_count ||
         trace->commands[trace->next].command_index != command_index) {

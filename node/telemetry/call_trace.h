@@ -14,11 +14,12 @@
  *   reply     the response is sent to the client
  *
  * A call is traced if its traceparent header asks for it. A sample of the calls without that header
- * is traced too. A command is also traced if its trace_id contains a traceparent. An Execute can
- * thus batch the commands of many callers, and each command appears in its own caller's trace.
+ * is traced too. A command is also traced if its trace_id contains a traceparent. An Execute (the
+ * batch RPC) can thus carry the commands of many callers, and each command appears in its own
+ * caller's trace.
  *
- * Threads: event loop only. Bounds: beyond LIMIT_TRACED_CALLS, calls are not traced, and are
- * counted as dropped.
+ * Threads: event loop only. Bounds: at most LIMIT_TRACED_CALLS calls are traced at once. Further
+ * calls run untraced, and their traces are counted as dropped.
  */
 #ifndef NODE_CALL_TRACE_H
 #define NODE_CALL_TRACE_H
@@ -35,7 +36,8 @@ struct call_traces {
     size_t count; /* number of calls and commands that are being traced */
 };
 
-/* The hooks of struct rpc_call_tracer. Only call_trace_begin uses its context. */
+/* The hooks of struct rpc_call_tracer. They run before the handler, when the handler returns, when
+ * the call is answered, and when the call ends. The last three ignore `context`. */
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call);
 void call_trace_returned(void *context, void *trace);
 void call_trace_answered(void *context, void *trace_data, const struct rpc_call_outcome *outcome);
@@ -47,8 +49,8 @@ void call_trace_step(struct call_trace *trace, const char *name);
 /* Formats the traceparent header for forwarding the call to another node. */
 void call_trace_parent(const struct call_trace *trace, char out[TRACE_PARENT_BYTES + 1]);
 
-/* The hook that admission calls for each command while tracing is on. In a traced call, a command
- * without a trace_id gets the call's trace id, which the history then records. */
+/* While tracing is on, requests/admission.h calls this hook for each incoming command. In a traced
+ * call, a command without a trace_id gets the call's trace id, which the history then records. */
 struct command_trace_hook {
     struct command_hook hook; /* must be the first member */
     struct call_traces *traces;

@@ -7,9 +7,9 @@
 
 #include "call_trace.h"
 
-/* Maximum number of steps. If the commands of an Execute need several log entries, its steps repeat
- * for each entry. Steps beyond the limit are not recorded, and their time is added to the last
- * recorded step. */
+/* The maximum number of steps, which are the timed phases of a call. An Execute call carries a
+ * batch of commands. If they need several log entries, the steps repeat for each entry. Steps
+ * beyond the limit are not recorded, and their time is added to the last recorded step. */
 #define MAX_TRACE_STEPS 12
 
 struct trace_step {
@@ -42,6 +42,8 @@ struct traced_command {
     enum ledger_verdict verdict;
     uint64_t log_index;
     int64_t rows; /* number of lines changed, or 1 for a change without lines */
+    /* True if the result supplied `available`, from a stock level or from the first refused
+     * line. */
     bool has_stock;
     int64_t available;
     int64_t reserved; /* -1 if the result does not report it */

@@ -1,9 +1,9 @@
 /*
  * call_trace_spans.c - converts the record of a traced call to spans.
  *
- * All times are converted to wall-clock time with the same offset, so that a span never extends
- * beyond its parent. The attribute names are those that shop monitoring tools expect
- * (docs/reference/traces.md).
+ * Times are recorded on the monotonic clock. All spans of a call use the same offset to convert
+ * them to wall-clock time, so that a span never extends beyond its parent. The attribute names are
+ * those that shop monitoring tools expect (docs/reference/traces.md).
  */
 #include <inttypes.h>
 #include <string.h>
@@ -88,8 +88,8 @@ static void export_steps(const struct span_batch *span_batch,
     const struct call_trace *trace = span_batch->trace;
     for (size_t i = 0; i < trace->step_count; i++) {
         const struct trace_step *step = &trace->steps[i];
-        /* is_own is true if the parent is the call's own span. The step then keeps its recorded
-         * span id. Otherwise the step is copied into a command's trace, and needs a new id. */
+        /* Under the call's own span, a step keeps its recorded span id. Under a command that has a
+         * separate trace, the step is a copy, and needs a new id. */
         bool is_own = parent_span == &trace->context;
         bool is_last = i + 1 == trace->step_count;
         struct attributes attributes = {.count = 0};

@@ -202,7 +202,8 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
     metric_gauge(text, "holdfast_clock_wrong",
                  "1 if this node has a clock problem. Status reports the details.",
                  clock_warning[0] != '\0');
-    /* env_open_state opens the state as a state_db. It is NULL if it was too damaged to open. */
+    /* The untyped pointer refers to a state_db (see env_open_state). It is NULL if the database was
+     * too damaged to open. */
     const struct state_db *db = core->applier.state.state;
     metric_gauge(text, "holdfast_state_bytes", "Size of the state database on disk.",
                  db != NULL ? state_db_file_bytes(db) : 0);
@@ -400,7 +401,8 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     write_state(metrics, &text);
     write_damage(metrics, &text);
     write_stock_and_orders(metrics, &text);
-    /* Write the last count of stock levels, and start a new one for a later scrape if it is due. */
+    /* The census counts the stock levels. Write its latest result. If a new census is due, start
+     * it, so that a later scrape can report it. */
     stock_census_write(&metrics->census, &text);
     stock_census_refresh(&metrics->census, metrics->peers->core);
     call_times_write_metrics(metrics->call_times, verdict_name, &text);

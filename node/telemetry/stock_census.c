@@ -9,8 +9,8 @@
  * run at most 2 % of the time. */
 enum { PAUSE_FACTOR = 50, MINIMUM_PAUSE_MS = 1000 };
 
-/* Runs the count. Returns true even on a storage error, because returning false would stop the
- * node. A count for metrics is not worth that. The scrubber, which scans the files in the
+/* Runs the count. Returns true even on a storage error. Returning false would stop the node, which
+ * is too drastic for a read that only feeds metrics. The scrubber, which scans the files in the
  * background, will find the damage and trigger the repair. */
 static bool count_levels(struct view_read *read, struct ledger *ledger)
 {
@@ -38,7 +38,8 @@ static void ended(struct view_read *read)
 void stock_census_refresh(struct stock_census *census, struct core *core)
 {
     struct error busy;
-    /* Slow reads from clients take priority. If one is running, a later scrape starts the count. */
+    /* Slow reads from clients take priority. If one is running, a later metrics scrape starts the
+     * count. */
     if (census->is_running || !core_is_working(core) || !core_can_serve(core) ||
         core->view_read_count > 0 || core_now_ms(core) < census->due_ms) {
         return;

@@ -1,7 +1,7 @@
 /*
- * watch_batch.h - a cache of the consecutive changes that were most recently read from the state.
- * Most watches are at the end of the feed, so they share the events that the first of them has read
- * and encoded.
+ * watch_batch.h - a cache of the consecutive changes that were most recently read from the state. A
+ * watch is a client's subscription to the change feed. Most watches are caught up and need the same
+ * changes, so the cache lets each change be read and encoded only once.
  *
  * Changes are immutable, so a batch never needs to be invalidated. At first, the batch holds only
  * the SKU and the warehouse of each change. The history row is read when a watch wants that stock
@@ -27,8 +27,9 @@ struct watch_change {
     size_t order_len;
     size_t event_at; /* offset in watch_batch.events */
     size_t event_len;
-    /* SOLD_OUT or BACK_IN_STOCK if the change caused one of these events, or else 0. In
-     * watch_batch.events, that event is stored directly after the event of the change itself. */
+    /* SOLD_OUT or BACK_IN_STOCK if the change caused such an extra event, or else 0. The extra
+     * event has crossing_len bytes, and directly follows the change's own event in
+     * watch_batch.events. */
     enum history_op crossing;
     size_t crossing_len;
 };

@@ -1,6 +1,8 @@
 /*
- * watch_feed.c - sends a watch's events. These are the matching changes after its position, the
- * holds that expire soon, and a position update if the stream has been idle.
+ * watch_feed.c - sends the events of a watch, which is a client's subscription to stock changes.
+ * The watch's position records how far the stream has got. There are three kinds of events:
+ * matching changes after that position, holds that expire soon, and a position update if the stream
+ * has been idle.
  *
  * The position advances past an event only if the stream accepts the event, so no event is
  * duplicated or skipped.
@@ -18,9 +20,11 @@
 /* Maximum number of holds that one call of watch_feed examines. */
 #define MAX_HOLDS_PER_CALL 32
 
-/* Sends an encoded event, together with the position from which the client can resume. `next`,
- * `change_sent` and `expiring` make up that position, as in struct watch. Returns false if the
- * stream does not accept it. */
+/* Sends an encoded event, together with the position from which the client can resume. Returns
+ * false if the stream does not accept the event. The position has three parts:
+ * - `next` is the next change to send.
+ * - `change_sent` is true if the first event of that change is already sent (see send_change).
+ * - `expiring` is the cursor in the list of expiring holds. */
 static bool send_event(struct watch *watch, struct ledger_position next, bool change_sent,
                        const char *expiring, struct bytes event)
 {
@@ -46,8 +50,9 @@ static bool send_event(struct watch *watch, struct ledger_position next, bool ch
 /* Sends those events of a change that the client wants and has not received yet. Returns false if
  * the stream does not accept one of them.
  *
- * A change has up to two events: its own, and a "crossing" (SOLD_OUT or BACK_IN_STOCK). Between the
- * two, the position stays at the change, and change_sent is true. */
+ * A change has up to two events: the change itself, and a "crossing" if the change made the stock
+ * level SOLD_OUT or BACK_IN_STOCK. Between the two, the position stays at the change, and
+ * change_sent is true. */
 static bool send_change(struct watch *watch, const struct watch_change *change)
 {
     const struct watch_batch *batch = &watch->watches->batch;
@@ -196,7 +201,8 @@ bool watch_is_due(const struct watch *watch, uint64_t now_ms)
 }
 
 /* Sends an event that contains only the position. If the watch has caught up, the event also has
- * the age of the state, which tells an idle client that it has missed nothing. */
+ * the age of this node's state (how stale it may be). The age tells an idle client that it has
+ * missed nothing. */
 static bool send_position(struct watch *watch, bool is_caught_up)
 {
     uint64_t age_ms;

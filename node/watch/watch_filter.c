@@ -1,6 +1,6 @@
 /*
- * watch_filter.c - matches events against a request. The request's lists are short (LIMIT_WATCHED),
- * so they are searched linearly.
+ * watch_filter.c - matches events against a WatchRequest. The request's lists are short
+ * (LIMIT_WATCHED), so they are searched linearly.
  */
 #include "watch_filter.h"
 
@@ -37,9 +37,9 @@ static bool check_id(const char *field, const char *id, size_t min_len, struct e
                      LIMIT_ID_BYTES);
 }
 
-/* Validates expiring_ahead, which says how long before a hold expires its EXPIRING event is
- * sent. The field is required if `ops` lists EXPIRING, and forbidden if `ops` lists only other
- * operations. If `ops` is empty, the field is optional. */
+/* Validates expiring_ahead, the time between a hold's EXPIRING event and the hold's expiry. The
+ * field is required if `ops` lists EXPIRING, and forbidden if `ops` lists only other operations. If
+ * `ops` is empty, the field is optional. */
 static bool check_expiring_ahead(const Holdfast__V1__WatchRequest *request,
                                  int64_t *expiring_lead_ms, struct error *error)
 {

@@ -1,8 +1,8 @@
 /*
  * watch_filter.h - validates the filter in a WatchRequest, and matches events against it.
  *
- * A change is first matched by its SKU and warehouse, which does not require reading its history
- * row.
+ * A stock change is matched in two steps. watch_wants_stock needs only the SKU and warehouse. The
+ * change's history row has to be read only for the second step, watch_wants_change.
  */
 #ifndef NODE_WATCH_FILTER_H
 #define NODE_WATCH_FILTER_H
@@ -10,9 +10,10 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "ledger/ledger.h"
 
-/* Validates the request. Sets *expiring_lead_ms to the lead time of EXPIRING events, or to 0 if
- * none are wanted. Returns false and sets `error` if the request must fail with INVALID_ARGUMENT.
- */
+/* Validates the request. An EXPIRING event warns that an order's hold (reservation) is about to
+ * expire. *expiring_lead_ms is set to how long in advance the request wants that warning, or to 0
+ * for no warnings. Returns false and sets `error` if the request must fail with
+ * INVALID_ARGUMENT. */
 bool watch_filter_check(const Holdfast__V1__WatchRequest *request, int64_t *expiring_lead_ms,
                         struct error *error);
 

@@ -1,6 +1,6 @@
 /*
- * watch_position.c - parses and formats positions. Parsing is strict, so each position has exactly
- * one string form.
+ * watch_position.c - parses and formats positions in the change feed. Parsing is strict, so each
+ * position has exactly one string form.
  */
 #include "watch_position.h"
 
@@ -56,8 +56,8 @@ static bool read_parts(const char *text, struct watch_position *position)
     if (position->change_sent) {
         text++;
     }
-    /* The text either ends here, which leaves `expiring` empty, or continues with a dot and a
-     * non-empty cursor. */
+    /* The optional CURSOR records how far the watch has scanned the holds that expire soon. If it
+     * is absent, `expiring` is the empty string. A dot must be followed by a non-empty cursor. */
     position->expiring = *text == '.' ? text + 1 : text;
     struct error ignored;
     return *text == '\0' || (*text == '.' && position->expiring[0] != '\0' &&
@@ -85,8 +85,9 @@ void watch_position_write_advice(struct buffer *out, uint64_t cluster_id,
                                  const struct ledger *ledger)
 {
     const struct watch_position oldest = {cluster_id, ledger_oldest_change(ledger), "", false};
-    /* If `is_indexing` is true, older changes exist but are not indexed yet, and from_oldest is
-     * refused until they are. */
+    /* "Unplaced" changes date from ledger version 1, and are still being added to the change feed.
+     * While there are any, `oldest` is not the oldest retained change, and a request with
+     * from_oldest is refused. */
     bool is_indexing = ledger_has_unplaced_changes(ledger);
     buffer_printf(out, "Resume from %sposition ",
                   is_indexing ? "" : "the oldest retained change, ");

@@ -24,6 +24,7 @@ struct watch_position {
     uint64_t cluster_id;
     struct ledger_position next;
     const char *expiring; /* "" if no hold has been examined yet */
+    /* The "+" in the string: the change at `next` was sent, but its follow-up event was not. */
     bool change_sent;
 };
 

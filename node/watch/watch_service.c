@@ -5,6 +5,9 @@
  * any node has reported, so a position beyond the end of the state must be invalid. The caller is
  * authorized against the same state.
  *
+ * A running watch is in one of three lists: `reading` if it may have events to send, `waiting` if
+ * it has caught up, and `full` if its stream's buffer is full.
+ *
  * A call can fail with:
  * - OUT_OF_RANGE if the feed cannot be resumed from the position
  * - INVALID_ARGUMENT if the request is malformed
@@ -64,8 +67,9 @@ static bool refuse_purged(const struct watch *watch)
                                       : "The changes after this position have been purged");
 }
 
-/* Refuses a position from another cluster. Even a position from before the restore point is
- * refused, because the client must learn about the restore. */
+/* Refuses a position from another cluster. This cluster may have been restored from that one. A
+ * position from before the restore point would then still be usable. It is refused anyway, so that
+ * the client learns about the restore. */
 static bool refuse_other_timeline(const struct watch *watch, struct watch_position from,
                                   const struct ledger_position *oldest)
 {
@@ -85,8 +89,8 @@ static bool refuse_other_timeline(const struct watch *watch, struct watch_positi
         buffer_printf(&why, ", for example after a restore");
     }
     /* The restore discarded all changes from first_lost on. The client has received a discarded
-     * change if its position is after first_lost, or if the position is at first_lost and has
-     * change_sent set. */
+     * change if its position is after first_lost, or if the position is at first_lost and the
+     * change there was already sent (change_sent). */
     bool has_lost_changes = ledger_position_is_before(first_lost, from.next) ||
                             (from.next.index == first_lost.index && from.change_sent);
     /* If the client has seen no discarded change and its position is still retained, offer it the
@@ -276,6 +280,8 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
 
 /* ---- scheduling ---- */
 
+/* Sends the watch's next events. Then moves the watch to the appropriate list, or ends it on an
+ * error. */
 static void feed(struct watch *watch)
 {
     struct watches *watches = watch->watches;

@@ -113,8 +113,8 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
             why, "node %" PRIu64 " is unreachable: start it, and promote it when it has caught up",
             change->id);
     }
-    /* A node with an empty log has no member list, so it could not contact any peer after a
-     * restart. */
+    /* A match_index of 0 means that the node's log is empty. Such a node has no member list, so it
+     * could not contact any peer after a restart. */
     if (change->kind == REPLICA_PROMOTE && match_index == 0) {
         return error_set(why,
                          "node %" PRIu64 " has not stored any log entry yet: try again when it has "
@@ -140,7 +140,7 @@ uint64_t contacts_successor(const struct contacts *contacts, const struct contac
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
         bool is_low = contacts_disk(contacts, member->id) == PEER_DISK_LOW;
-        /* Prefer a node whose disk is not low. Among equals, prefer the longer log. */
+        /* Prefer a node that is not low on disk space. Among equals, prefer the longer log. */
         bool is_better =
             (is_best_low && !is_low) || (is_low == is_best_low && matches[i] > best_match);
         if (member->role == REPLICA_VOTER && member->id != view->self_id &&

@@ -14,8 +14,8 @@
 #include "base/limits.h"
 #include "raft/replica.h"
 
-/* The disk status that a follower reports in the `capacity` field of each AppendEntries result.
- * Earlier releases send 0 and ignore the field. */
+/* A follower's disk status. The follower sends it in each AppendEntries result, in a field that is
+ * named `capacity` but holds one of these values. Earlier releases send 0 and ignore the field. */
 enum peer_disk {
     PEER_DISK_UNKNOWN = 0,
     PEER_DISK_LOW = 1, /* free space is below the reserve; a leader would refuse commands */
@@ -41,8 +41,8 @@ enum peer_disk contacts_disk(const struct contacts *contacts, uint64_t peer_id);
 bool contacts_age_ms(const struct contacts *contacts, uint64_t peer_id, uint64_t now_ms,
                      uint64_t *age_ms);
 
-/* A peer counts as unreachable after this many election timeouts of silence. A live peer answers at
- * least four heartbeats per timeout. */
+/* A peer counts as unreachable after this many election timeouts of silence. The leader sends at
+ * least four heartbeats per election timeout, and a live peer answers each one. */
 #define CONTACTS_SILENCE_TIMEOUTS 2
 
 /* The inputs from which the leader decides whether members are reachable. */

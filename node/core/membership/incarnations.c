@@ -1,7 +1,8 @@
 /*
  * incarnations.c - reads and writes the file `incarnations`. An incarnation identifies a node's
- * data directory. The state registers each member's incarnation. The file holds a copy of these
- * registrations, for use if the state is unreadable.
+ * data directory. The replicated state stores a "registration" for each member: its node id and its
+ * incarnation. The file holds a copy of the registrations, for use if the state is unreadable. The
+ * data directory's API calls such a small file a "note".
  *
  * The file holds the applied index (u64), followed by a node id (u64) and an incarnation (u64) for
  * each registration.

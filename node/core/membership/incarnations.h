@@ -1,7 +1,7 @@
 /*
  * incarnations.h - keeps a copy of the registered incarnations outside the state, in the file
- * DIR/incarnations. An incarnation identifies a node's data directory, and a registration binds it
- * to the node's id.
+ * DIR/incarnations. An incarnation identifies a node's data directory, and a registration binds an
+ * incarnation to the node's id.
  *
  * A node admits any peer for which it knows no registration. Without this file, a node with a
  * damaged state could not read the registrations, and would accept the vote of a node that has lost
@@ -23,9 +23,10 @@ bool incarnations_store(const struct core *core, struct bytes encoded, struct er
 /* Calls incarnations_encode and incarnations_store. */
 bool incarnations_store_current(const struct core *core, struct error *error);
 
-/* Checks the file at startup. If the state is open, rewrites the file if it is missing, damaged or
- * outdated. Otherwise loads the registrations from the file, and sets *is_complete to false if some
- * may be missing. */
+/* Checks the file at startup.
+ * - If the state database is open, rewrites a missing, damaged or outdated file.
+ * - If the state database is not open, loads the registrations from the file. Sets *is_complete to
+ *   false if some may be missing. */
 bool incarnations_start(struct core *core, uint64_t snapshot_index, bool *is_complete,
                         struct error *error);
 

@@ -146,9 +146,13 @@ void core_report_removed(struct core *core, uint64_t removed_index)
     }
 }
 
-/* Peers may report that this node was removed at some log index. But a node that was never
- * registered can be added again after its removal. The report therefore counts only while this
- * node's own configuration is older than the reported index. */
+/*
+ * Updates core->removed_index, the log index at which this node was removed, or 0.
+ *
+ * A peer's report of the removal may be outdated, because a node that was never registered can be
+ * added again. The report therefore counts only while this node's own configuration is older than
+ * the reported index.
+ */
 void core_note_removal(struct core *core)
 {
     core->removed_index = core_removed_at(core, core->config.id);
@@ -278,9 +282,11 @@ void core_register_members(struct core *core)
 
 /* ---- checking membership changes ---- */
 
-/* Checks whether a node may be added. Relies on the leader's first entry being applied:
- * registrations of earlier terms are then in the state, and those of this term are in
- * core->registered. */
+/*
+ * Checks whether a node may be added. Its id must never have been registered. The leader must
+ * already have applied the first entry of its term. All registrations of earlier terms are then in
+ * the state, and core->registered lists those proposed in this term.
+ */
 static bool may_be_added(const struct core *core, const struct replica_change *change,
                          struct error *why)
 {

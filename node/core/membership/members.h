@@ -1,13 +1,17 @@
 /*
  * members.h - the membership functions that are internal to the core. members.c also implements
  * some functions of core.h.
+ *
+ * An incarnation is a random number that identifies a node's data directory. A registration is a
+ * command that binds a node id to its incarnation in the replicated state.
  */
 #ifndef NODE_CORE_MEMBERS_H
 #define NODE_CORE_MEMBERS_H
 
 #include "core/core.h"
 
-/* Records the registrations in entries that are about to be written to the log at `first_index`. */
+/* Scans `entries` for registrations, and remembers them. The entries are about to be written to the
+ * log at `first_index`. */
 void core_note_registrations(struct core *core, uint64_t first_index, struct entry *const *entries,
                              size_t count);
 /* Proposes a registration for each member whose incarnation is known but not registered, at most

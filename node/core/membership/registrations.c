@@ -1,7 +1,8 @@
 /*
  * registrations.c - the list of registrations in the log. See registrations.h.
  *
- * A node's first unapplied registration is the one that counts, as in the ledger
+ * A registration binds a node id to an incarnation, the random id of the node's data directory. If
+ * a node has several unapplied registrations, the first one wins, as it does in the ledger
  * (ledger/commands/admin/register_node.c). Later registrations are recorded too, because the first
  * may never be executed: an entry that reaches its work limit skips its remaining commands
  * (ledger_apply). The leader then repeats the skipped commands in a later entry.

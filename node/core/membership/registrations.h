@@ -2,10 +2,13 @@
  * registrations.h - tracks the incarnations that are registered in the log but not yet applied to
  * the state.
  *
+ * An incarnation is a number that identifies a node's data directory. A registration is a command
+ * that binds an incarnation to a node id.
+ *
  * The state lags behind the log after a crash, and until a leader announces the commit index. A
  * node must know who may vote even then. Otherwise it could accept messages from a member that has
- * lost its directory, and the two could elect a leader that lacks acknowledged entries (Raft rule
- * 0).
+ * lost its directory, and the two could elect a leader that lacks acknowledged entries (rule 0 in
+ * docs/internals/replication.md).
  *
  * It is safe to trust a registration that never commits. At worst, a peer is refused until that
  * entry is overwritten.
@@ -13,10 +16,8 @@
  * A registration is tracked from the time its entry is queued for writing, at least until the entry
  * is overwritten or applied.
  *
- * All functions run on the event loop. The size of the log bounds the list. A leader registers each
- * id once, and again only if the entry did not execute the command.
- *
- * An incarnation identifies a node's data directory, and a registration binds it to the node's id.
+ * All functions run on the event loop. The size of the log bounds the list. A leader proposes one
+ * registration for each node id. It proposes another only if the first was not executed.
  */
 #ifndef NODE_REGISTRATIONS_H
 #define NODE_REGISTRATIONS_H

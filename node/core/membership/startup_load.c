@@ -28,7 +28,8 @@ static bool load_record(void *context, const struct log_record *record, struct e
         return error_set(error, "entry %" PRIu64 " follows entry %" PRIu64, record->index,
                          found->entries[found->count - 1]->index);
     }
-    /* Registrations up to the snapshot are already in the state. */
+    /* Collect the registrations, which bind node ids to data directories. Those at or before the
+     * snapshot index are already in the state. */
     if (record->type == ENTRY_COMMAND && record->index > found->snapshot.index) {
         registrations_note(found->logged, record->index, record->data);
     }
@@ -148,6 +149,7 @@ static bool open_state(struct core *core, const struct startup_load *found, stru
                path, applied_index, reached_index);
 }
 
+/* Returns the newest encoded member list, from the log or else from the snapshot. */
 static struct bytes latest_members(const struct startup_load *found)
 {
     struct bytes latest =
@@ -160,7 +162,8 @@ static struct bytes latest_members(const struct startup_load *found)
     return latest;
 }
 
-/* A damaged state does not prevent the start if another member can supply a copy. */
+/* Opens the state and the ledger. If the state is damaged and the cluster has another member that
+ * can supply a copy, this still succeeds. The node then starts halted, and applies no entries. */
 static bool open_ledger(struct core *core, struct startup_load *found, struct error *error)
 {
     core->applier.entry_lines = core->config.entry_lines;

@@ -16,12 +16,14 @@ struct startup_load {
     struct entry **entries;   /* consecutive entries, starting at or before snapshot.index + 1 */
     size_t count;
     size_t capacity;
-    struct registrations *logged; /* receives the registrations found in the log */
-    struct error state_error;     /* why the core is halted, if it is */
+    /* Receives the registrations found in the log. Each binds a node id to a data directory. */
+    struct registrations *logged;
+    /* Set if the state is damaged. The core then starts halted, and applies no entries. */
+    struct error state_error;
 };
 
-/* Opens the data on disk into `core`. After a failure, call core_close to close the parts that were
- * opened. */
+/* Opens the data directory, log, state and ledger, and stores them in `core`. Fills in `found`.
+ * After a failure, call core_close to close the parts that were opened. */
 bool startup_load_open(struct core *core, struct startup_load *found, struct error *error);
 void startup_load_free(struct startup_load *found); /* NULL is allowed */
 

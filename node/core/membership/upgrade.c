@@ -11,9 +11,10 @@
  *
  * Each data directory has a 64-bit identifier, called its incarnation. The low 24 bits hold a
  * marker and the newest version that the creating program supported. The other bits are random. The
- * state stores the incarnation of every node that has ever taken part. A restart, a new leader or
- * an initial member that starts late therefore does not change the decision. The first release
- * wrote no marker, but accepts incarnations that have one.
+ * state stores the incarnation of every node that has ever taken part. Whether the cluster counts
+ * as new is decided from these stored values. The answer is therefore the same after a restart,
+ * under a new leader, or if an initial member starts late. The first release wrote no marker, but
+ * accepts incarnations that have one.
  *
  * Two things can go wrong:
  * - A member is downgraded after reporting its version, but before applying the raise. It stops at
@@ -230,9 +231,9 @@ void core_auto_raise_version(struct core *core)
         return;
     }
     unsigned created_with = min_creator_version(core);
-    /* If some data directory was created by a program that supports no version above the current
-     * one, the cluster is not new, and only an operator may raise the version. That is permanent,
-     * because `created_with` can only decrease. */
+    /* The cluster is not new if any data directory was created by a program that supported at most
+     * the current version. Only an operator may then raise the version. This never changes back,
+     * because `created_with` is a minimum over all nodes ever registered, and can only decrease. */
     raise->needs_operator = created_with <= current_version;
     if (created_with < target_version) {
         target_version = created_with;

@@ -22,8 +22,9 @@ void core_fill_raise_version(struct proposal *proposal, unsigned version);
 
 /* ---- automatic raise in a new cluster ---- */
 
-/* Returns an incarnation for a new data directory. It combines the random bits with the newest
- * ledger version that this program supports, and is never 0. */
+/* Returns an incarnation, the nonzero number that identifies a new data directory. The number
+ * combines bits of `random` with version_known, the newest ledger version that this program
+ * supports. */
 uint64_t core_new_incarnation(uint64_t random, unsigned version_known);
 /* Proposes a raise if the cluster is new and all members are ready. core_upkeep calls this on a
  * leader that has applied the first entry of its term (the barrier). */

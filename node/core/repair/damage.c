@@ -28,8 +28,8 @@ const struct damage *damage_find(const struct core *core, enum damage_kind kind)
 
 const char *damage_repair_status(const struct core *core)
 {
-    /* Report lost log entries first. They can prevent an election, and other repairs may need a
-     * leader. */
+    /* The repair of lost log entries takes precedence. Such a loss can prevent an election, and
+     * thus block other repairs that need a leader. */
     return damage_find(core, DAMAGE_LOG_TAIL) != NULL ? core->log_tail.status.text
                                                       : core->damages.status.text;
 }
@@ -64,8 +64,10 @@ static void read_text(struct reader *in, char *text, size_t size)
     snprintf(text, size, "%.*s", (int)stored.len, stored.len > 0 ? (const char *)stored.data : "");
 }
 
-/* Returns false for damage to a state generation that has been replaced. The replacement may have
- * happened during a scan, or just before a crash. */
+/* Returns false if the damage is in a state database that has since been replaced. For
+ * DAMAGE_STATE, `number` is the database's generation, which changes with each replacement. The
+ * database may have been replaced while a scan was reading it, or just before a crash that left the
+ * record in the file. */
 static bool is_current(const struct core *core, enum damage_kind kind, uint64_t number)
 {
     return kind != DAMAGE_STATE || number == data_directory_generation(core->directory);
@@ -102,8 +104,8 @@ bool damage_load(struct core *core, struct error *error)
 /* Returns true if a new report should replace the known record.
  * - For a log segment, `number` is the segment number. The later segment wins, because trimming it
  *   also removes earlier ones.
- * - For a lost log tail, `number` is the term. The later term wins, because its loss includes
- *   earlier losses.
+ * - For a lost log tail, `number` is the term. The later term wins, because a later loss includes
+ *   the earlier ones.
  * - For other kinds, DAMAGE_BY_USE wins over DAMAGE_BY_SCAN. */
 static bool supersedes(const struct damage *known, enum damage_source source, uint64_t number)
 {
@@ -163,8 +165,9 @@ static void find_file(const char *directory, const char *message, char file[DAMA
     snprintf(file, DAMAGE_FILE_BYTES, "%s", directory);
 }
 
-/* Removes the advice at the end of a storage error, even if the advice is truncated. The advice is
- * meant for a node that has to stop, not for one that repairs itself. */
+/* Removes the advice to the operator from the end of a storage error, even if the advice is
+ * truncated. That advice assumes that the node has to stop, and does not apply if the node repairs
+ * itself. */
 static void strip_advice(char *message)
 {
     static const char *const advices[] = {"; " ADVICE_STATE_LOST, "; " ADVICE_NODE_LOST,
@@ -193,8 +196,9 @@ void damage_or_fail(struct core *core, enum damage_source source, const struct e
     strip_advice(finding.text);
     find_file(data_directory_state_path(core->directory), finding.text, file);
     damage_report(core, DAMAGE_STATE, source, core->state_generation, file, finding.text);
-    /* The node cannot continue with a state that has failed in use. It halts until another member
-     * supplies a copy. If there is no other member, the damage is fatal. */
+    /* DAMAGE_BY_USE means that a read or write that the node needed has failed. The node then halts
+     * (stops applying entries) until another member supplies a copy of the state. If there is no
+     * other member, the damage is fatal. */
     if (source == DAMAGE_BY_USE && replica_members(core->replica, NULL, 0) < 2) {
         core_fail(core, error);
     } else if (source == DAMAGE_BY_USE && !PLANTED(HALTED_APPLIES)) {
@@ -205,7 +209,8 @@ void damage_or_fail(struct core *core, enum damage_source source, const struct e
 bool damage_report_log_read(struct core *core, const struct error *error)
 {
     const struct log_damage damage = log_store_damage(core->log);
-    /* Damaged entries that are not applied yet are still needed, so they cannot be trimmed. */
+    /* A damaged segment is repaired by trimming it from the log. That is not possible while the
+     * node still has to apply the damaged entries. */
     if (damage.last_index > core_applied_index(core)) {
         return false;
     }
@@ -223,7 +228,8 @@ void damage_start(struct core *core, const struct error *state_error)
         /* The state directory was moved away, so the state is rebuilt from the log. */
         damage_clear(core, DAMAGE_STATE);
     }
-    damage_clear(core, DAMAGE_MANIFEST_SLOT); /* opening the directory has rewritten both slots */
+    /* Opening the directory has rewritten both copies (slots) of the manifest. */
+    damage_clear(core, DAMAGE_MANIFEST_SLOT);
     for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
         const struct damage *damage = damage_find(core, kind);
         /* log_tail_start has already logged a loss that it found during this start. */

@@ -4,6 +4,9 @@
  * The records are stored in the file DIR/damage, so they survive restarts until the damage is
  * repaired (docs/internals/repair.md). There is at most one record of each kind.
  *
+ * The "state" is the database to which log entries are applied. It gets a new generation number
+ * each time it is replaced.
+ *
  * All functions run on the event loop. A failure to write the file is fatal (core_fail).
  */
 #ifndef NODE_CORE_DAMAGE_H

@@ -6,6 +6,10 @@
  * which are written in turn. Each write gets the next sequence number. Peers remember the last
  * sequence number and term that this node announced. If this node starts with lower values, its
  * data directory has been replaced by an older copy.
+ *
+ * A loss is recorded as damage of the kind DAMAGE_LOG_TAIL. damage->number is the Raft term in
+ * which the entries were lost. watch->found_sequence and watch->found_term are the values found at
+ * startup.
  */
 #include "log_tail.h"
 
@@ -103,9 +107,9 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
                        data_directory_incarnation(core->directory), &marked, error)) {
         return false;
     }
-    /* An earlier start may already have found the loss, recorded it as damage, and lowered the
-     * mark. So check the damage record too. The record is obsolete if the log has an entry from a
-     * later term than the one in which the loss occurred. */
+    /* Check the damage record too, because the mark may no longer show the loss. An earlier start
+     * may have recorded the loss and then lowered the mark. The record is obsolete once the log has
+     * an entry whose term is later than the term of the loss. */
     if (!shows_loss(core, marked, finding) && damage != NULL &&
         log_store_end(core->log).term <= damage->number) {
         error_set(finding, "%s", damage->message);
@@ -207,7 +211,8 @@ static void update_mark(struct core *core)
     const struct log_end end = log_store_end(core->log);
     struct error refusal;
     /* After each start, store one mark as soon as a leader is known, even if the log has not grown.
-     * Peers can then recognize a copy of the directory that was made before this start. */
+     * The write raises the sequence number, so peers can recognize a copy of the directory that was
+     * made before this start. */
     bool is_first_due =
         watch->stored_sequence == watch->found_sequence && core_has_leader_contact(core);
     if (watch->is_marking || (end.batch == stored.batch && !is_first_due) ||

@@ -15,8 +15,9 @@
 #include "core/pool_work.h"
 #include "storage/log_mark.h"
 
-/* The manual promises that the mark is at most one second old. This interval leaves half of that
- * for the upkeep timer and the write. */
+/* The minimum time between writes of the mark. The manual promises that the mark is at most one
+ * second old. The other half second allows for the delay until log_tail_upkeep runs, and for the
+ * write itself. */
 #define LOG_MARK_INTERVAL_MS 500
 
 struct core;
@@ -27,10 +28,12 @@ struct log_tail_watch {
     struct core *core;
     struct log_mark *mark;
     struct log_end marked; /* log position that is stored, or being stored, in the mark */
+    /* When the latest write of the mark began. */
     uint64_t marked_ms;
     uint64_t found_sequence;  /* sequence number of the mark that was found at startup */
     uint64_t found_term;      /* Raft term that was found at startup */
     uint64_t stored_sequence; /* sequence number of the latest durable mark */
+    /* True while the thread pool writes the mark. */
     bool is_marking;
     bool ok; /* whether the last write of the mark succeeded */
     struct error error;
@@ -46,9 +49,10 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
 /* Records the loss of acknowledged log entries as damage. Implements replica_env.log_lost. */
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
-/* Checks whether the data directory was replaced by an older copy. `sequence` and `term` are those
- * of the last mark that the peer received from an earlier run of this node. If this node started
- * with a lower value of either, it abstains from elections. Returns false on a fatal error. */
+/* Checks whether the data directory was replaced by an older copy. Each node announces its marks to
+ * its peers. `sequence` and `term` come from the last mark that this peer received before this node
+ * restarted. If this node started with a lower value of either, it abstains from elections. Returns
+ * false on a fatal error. */
 bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
                               struct error *error);
 /* Updates the mark, and clears the damage when the replica has caught up. */

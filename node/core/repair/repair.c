@@ -2,9 +2,10 @@
  * repair.c - finds a member whose state can replace this node's damaged one, and rewrites a damaged
  * manifest slot.
  *
- * Creating a checkpoint costs a member a flush and a full read, so members are asked one at a time.
- * The node keeps asking a member that is preparing a checkpoint, or whose copy is ahead of the
- * local log. It moves to the next member after a refusal, a timeout or a failed fetch.
+ * A member offers a copy of its state as a checkpoint. Creating one costs the member a flush and a
+ * full read, so members are asked one at a time. The node keeps asking a member that is preparing a
+ * checkpoint, or whose copy is ahead of the local log. It moves to the next member after a refusal,
+ * a timeout or a failed fetch.
  *
  * Each request keeps the member's checkpoint alive, which postpones that member's snapshots. A node
  * without disk space for the copy therefore stops asking until it has the space.
@@ -19,10 +20,12 @@
 #define MAX_UNANSWERED 3
 /* Interval between requests to a member that answers. */
 #define POLL_MS 100
-/* Pause when the copy does not fit on the disk, as a multiple of checkpoint_kept_ms. The node then
- * asks again, in case the state has shrunk. */
+/* Sets how long to pause if the copy does not fit on the disk. The pause is this factor times
+ * config.checkpoint_kept_ms, the time for which an unused checkpoint is kept. The node then asks
+ * again, in case the state has shrunk. */
 #define FULL_DISK_PAUSE 30
-/* Limits the members' answers in a status message, to leave room for the advice after them. */
+/* Maximum length of the list of members' answers in a status message. The limit leaves space for
+ * the advice that follows the list. */
 #define MAX_REASONS_BYTES 240
 
 #define MIB (UINT64_C(1) << 20)
@@ -124,8 +127,8 @@ static void report_no_source(struct core *core)
     set_status(core, &status);
 }
 
-/* Starts fetching an offered copy, or waits until the log has reached it. Returns false if the
- * offer is unusable. */
+/* Starts fetching an offered copy, or waits until this node has committed the copy's last entry.
+ * Returns false if the offer is unusable. */
 static bool handle_offer(struct core *core, uint64_t peer_id, const struct repair_reply *reply)
 {
     struct error error;
@@ -169,7 +172,7 @@ void repair_handle_reply(struct core *core, uint64_t peer_id, const struct repai
     if (reply->answer == REPAIR_OFFER) {
         is_useful = handle_offer(core, peer_id, reply);
     }
-    /* Give up on this member. The next upkeep asks the next one without delay. */
+    /* Give up on this member. The next call of repair_upkeep asks another member without delay. */
     if (!is_useful) {
         repair->is_asking = false;
         repair->next_ask_ms = 0;

@@ -33,13 +33,14 @@ struct repair_peer {
 
 /* Part of struct core; zero-initialized. */
 struct repair {
-    /* The search for a copy. Members are asked one at a time, in the order of their ids. */
+    /* The search for a copy. Members are asked one at a time, in the order of their ids. A round is
+     * one pass over all members. */
     bool is_active;
-    uint64_t asked_id; /* member asked most recently, or 0 at the start of a round */
-    bool is_asking;
+    uint64_t asked_id;   /* member asked most recently, or 0 at the start of a round */
+    bool is_asking;      /* the exchange with asked_id is still in progress */
     unsigned unanswered; /* consecutive unanswered requests to that member */
     uint64_t next_ask_ms;
-    bool round_had_offer;
+    bool round_had_offer;                  /* some member has offered a copy in this round */
     struct repair_peer peers[LIMIT_NODES]; /* the latest answers */
     uint64_t staged_ms;                    /* when the copy became ready to install, or 0 */
     uint64_t needed_bytes; /* free disk space that a paused repair waits for, or 0 */
@@ -53,7 +54,7 @@ struct repair {
 
     /* Trimming a damaged log segment. */
     bool is_trimming;
-    uint64_t next_entry_request_ms;
+    uint64_t next_entry_request_ms; /* earliest time to ask again for a new log entry */
 };
 
 /* Called by core_upkeep, before snapshots_upkeep. */
@@ -67,8 +68,8 @@ bool repair_may_offer_state(const struct core *core);
 /* Records that a follower needs a snapshot, which this leader cannot send because its state is
  * damaged. */
 void repair_note_refused_snapshot(struct core *core);
-/* Pauses the repair because the copy does not fit on the disk. It needs `missing_bytes` in addition
- * to `free_bytes`. */
+/* Pauses the repair because the copy does not fit on the disk. The disk has `free_bytes` free, and
+ * the copy needs `missing_bytes` more than that. */
 void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t missing_bytes);
 /* Returns true if a fetched copy must not be installed yet, because this node is the leader and is
  * still trying to transfer leadership. */

@@ -3,20 +3,21 @@
  *
  * The leader transfers leadership in three cases:
  * - It is halted and cannot apply entries.
- * - It is about to install a fetched (staged) copy. Clients would wait while it catches up.
+ * - It is about to install a "staged copy", which is an intact state fetched from another node. If
+ *   it stayed the leader, clients would wait while the copy catches up with the log.
  * - A follower needs a snapshot, which a damaged leader must not send, and no copy is being
  *   fetched.
  *
- * Otherwise it remains the leader, so damage that only a scan has found does not reduce
- * availability.
+ * Otherwise it remains the leader. Damage that a background scan has found, but that has not halted
+ * the node, therefore does not reduce availability.
  */
 #include "base/planted.h"
 #include "repair_internal.h"
 
 /* The next three durations are counted in election timeouts. */
-#define SWITCH_TIMEOUT 4 /* maximum time that a staged copy waits for the transfer */
-/* How long a refused snapshot counts as a reason to transfer leadership. If the follower still
- * needs the snapshot, the replica asks for it again within this time. */
+#define SWITCH_TIMEOUT 4 /* maximum time that a staged copy waits for a new leader */
+/* After this leader has refused to send a snapshot, it tries for this long to transfer leadership.
+ * If the follower still needs the snapshot, Raft requests it again within this time. */
 #define SNAPSHOT_REQUEST_LIFETIME 8
 /* Minimum gap between leadership transfers made for a follower that needs a snapshot. Each transfer
  * delays commands. */

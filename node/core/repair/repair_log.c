@@ -1,16 +1,16 @@
 /*
  * repair_log.c - removes a damaged log segment by taking a snapshot that covers it.
  *
- * Nothing is removed before the state has applied and flushed every entry of the segment. The
- * segment that holds the last entry cannot be removed. If that segment is the damaged one, it is
- * sealed, so that new entries go to a new segment. On an idle cluster, the leader is asked to
- * append empty entries, so that a new segment begins and a snapshot becomes possible.
+ * Nothing is removed before the state has applied and flushed every entry of the segment. The log's
+ * newest segment can never be removed. If that segment is the damaged one, it is sealed, so that
+ * new entries go to a new segment. On an idle cluster, the leader is asked to append empty entries,
+ * so that a new segment begins and a snapshot becomes possible.
  */
 #include "base/planted.h"
 #include "repair_internal.h"
 
-/* Updates is_trimming and the repair status. The status of an active state repair takes
- * precedence. */
+/* Updates is_trimming and the repair status. If the state is being repaired too, the status
+ * describes that repair and is left unchanged. */
 static void set_trimming(struct core *core, bool is_trimming)
 {
     core->repair.is_trimming = is_trimming;

@@ -1,9 +1,10 @@
 /*
  * repair_protocol.c - the requests of a damaged node, and the answers of the other members.
  *
- * Repair has no messages of its own, because peer protocol 3 closes the connection on an unknown
- * message or field. Instead, a repair request is a CheckpointAsk for a reserved checkpoint name. An
- * earlier release treats that name like any unknown checkpoint, and answers "gone".
+ * Repair has no messages of its own, because version 3 of the peer protocol closes the connection
+ * on an unknown message or field. Instead, a repair request is a CheckpointAsk for a reserved
+ * checkpoint name. An earlier release treats that name like any unknown checkpoint, and answers
+ * "gone".
  *
  * A name is a 128-bit value with a low and a high half. Two names are reserved:
  * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
@@ -33,6 +34,7 @@ void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index
     send_request(core, peer_id, copy_name, min_index);
 }
 
+/* Proposes a "tick", an empty log entry, if this node is the leader and has caught up. */
 static void append_entry(struct core *core)
 {
     if (core_is_caught_up_leader(core)) {

@@ -1,7 +1,8 @@
 /*
- * backups.c - the state machine of backups.h.
+ * backups.c - creates a checkpoint of the state database, serves its files to a backup client in
+ * parts, and then removes it. See backups.h.
  *
- * Checksums are computed while the client reads the files, so the state is read only once, at the
+ * Checksums are computed while the client reads the files, so each file is read only once, at the
  * client's pace. A part that is requested again after a lost reply is not added to the checksum
  * twice.
  *
@@ -17,9 +18,10 @@
 #include "base/codec.h"
 #include "core/core.h"
 
-/* A RocksDB table file can be identified by its last bytes. The file never changes, and it ends
- * with a unique pair of values: the random id of the session that wrote the file, and the file's
- * number in that session. */
+/* Each RocksDB table file gets an identity, so that a client can skip a file that it already has.
+ * The file's last bytes are enough to identify it. The file never changes, and it ends with a
+ * unique pair of values: the random id of the session that wrote the file, and the file's number in
+ * that session. */
 #define TABLE_SUFFIX     ".sst"
 #define TABLE_TAIL_BYTES (64u << 10)
 #define IDENTITY_BYTES   16
@@ -27,6 +29,7 @@
 enum backups_phase {
     BACKUPS_IDLE,
     BACKUPS_TAKING,
+    /* The checkpoint is kept for the client, and no job is running. */
     BACKUPS_HELD,
     BACKUPS_READING,
     BACKUPS_REMOVING,
@@ -48,6 +51,7 @@ struct backups {
     bool has_leftovers; /* files may exist at `path` */
 
     struct backup_description description;
+    /* The id by which requests refer to this backup: the hash of its initial description. */
     struct hash128 name;
     struct progress *progress; /* one element per file */
     struct checkpoint_reader *reader;

@@ -2,7 +2,8 @@
  * backups.h - provides a checkpoint of this node's state to a backup client.
  *
  * The checkpoint is created on request and read in parts. It is removed when the client has
- * finished, after checkpoint_kept_ms without a request, or when the disk is low.
+ * finished, when no request has arrived for the configured time (checkpoint_kept_ms), or when disk
+ * space is low.
  *
  *   idle -> taking (pool) -> held <-> reading (pool)
  *                              \-> removing (pool) -> idle

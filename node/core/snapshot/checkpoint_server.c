@@ -63,8 +63,8 @@ char *checkpoint_server_withdraw(struct checkpoint_server *server)
     return path;
 }
 
-/* Sends a part, and takes ownership of the bytes in `data`. If `data` is NULL, the reply means
- * "gone". */
+/* Sends a part, and takes ownership of the bytes in `data`. If `data` is NULL, the reply tells the
+ * peer that the checkpoint is no longer offered. */
 static void send_part(const struct checkpoint_server *server, uint64_t peer_id,
                       const struct peer_message *ask, uint64_t size, struct buffer *data)
 {

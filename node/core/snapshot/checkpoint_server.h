@@ -5,16 +5,17 @@
  * each file. A peer that requests a name therefore gets exactly that state, or the reply "gone".
  *
  * The server reads one part at a time for each peer, and at most LIMIT_CHECKPOINT_READERS parts at
- * once. It drops further requests, and the peers retry them. The core's owner limits the transfer
- * rate (core_env.send_bulk).
+ * once. It drops further requests, and the peers retry them. The transfer rate is limited
+ * elsewhere, behind the callback core_env.send_bulk.
  *
- * A request for zero bytes is a receiver's notice that the checkpoint is damaged. Earlier releases
- * ignore it. The server then verifies the files itself, and records only damage that it can
- * confirm.
+ * A peer reports that the checkpoint is damaged by requesting zero bytes. (Servers of earlier
+ * releases ignore such a request.) On this damage notice, the server verifies the files itself, and
+ * records only damage that it can confirm.
  *
  * All functions run on the event loop, and files are read in the thread pool. Requests from peers
- * are validated. The checkpoint shares its files with the state, so a file that has changed is
- * recorded as damage (repair/damage.h). A failed read is fatal.
+ * are validated. A checkpoint's files must never change, and they are shared with the live state. A
+ * file that has changed is therefore recorded as damage to the state (repair/damage.h). A failed
+ * read is fatal.
  */
 #ifndef NODE_CORE_CHECKPOINT_SERVER_H
 #define NODE_CORE_CHECKPOINT_SERVER_H
@@ -35,9 +36,14 @@ struct checkpoint_slot {
     uint64_t peer_id; /* 0 if the slot is free */
     uint64_t asked_ms;
     struct checkpoint_reader *reader;
-    uint32_t sum_file; /* `sum` is the checksum of the first sum_offset bytes of this file */
+    /*
+     * A running checksum of the data read: `sum` covers the first sum_offset bytes of the file with
+     * the number sum_file.
+     */
+    uint32_t sum_file;
     uint64_t sum_offset;
     uint32_t sum;
+    /* True while `work` runs in the pool. The members below hold its arguments and results. */
     bool is_busy;
     uint32_t file; /* position in the file list, counted from 1 as in the message */
     uint64_t offset;

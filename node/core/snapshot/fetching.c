@@ -1,6 +1,7 @@
 /*
- * fetching.c - the state machine of fetching.h, except for the installation, which is in
- * fetching_install.c.
+ * fetching.c - fetches a copy of another node's state (its ledger database). The other node offers
+ * a checkpoint, which is the set of files that make up the copy. fetching.h describes the phases,
+ * and fetching_install.c installs the fetched state.
  *
  * Invariants:
  * - At most one job runs in the thread pool, and only in the phases `opening`, `writing`,
@@ -40,7 +41,8 @@ void fetching_free_transfer(struct fetching *fetching)
     fetching->part = NULL;
 }
 
-/* Closes a state that was replaced or never used, so a failed flush does not matter. */
+/* Closes a state that was replaced or never used. Errors are ignored, because its data is no longer
+ * needed. */
 static void close_state(struct state_store *state)
 {
     struct error ignored;
@@ -204,7 +206,8 @@ static void request_part(struct fetching *fetching, enum fetching_phase phase, u
     send_request(fetching);
 }
 
-/* A request for no bytes tells the sender that its checkpoint is damaged (checkpoint_server.h). */
+/* Tells the sender that its checkpoint is damaged. The notice has the form of a request for 0 bytes
+ * (checkpoint_server.h). */
 static void notify_sender(const struct fetching *fetching)
 {
     const struct core *core = fetching->core;
@@ -580,8 +583,9 @@ static void start_removing_leftovers(struct fetching *fetching)
     }
 }
 
-/* Cancels the fetch and returns true if it is no longer needed, because the node has caught up from
- * the log or the damage is gone. */
+/* Cancels the fetch and returns true if the fetch is no longer needed. A repair is not needed once
+ * the local state is no longer damaged. Any other fetch is not needed once the node has caught up
+ * from the log. */
 static bool cancel_if_obsolete(struct fetching *fetching)
 {
     struct core *core = fetching->core;

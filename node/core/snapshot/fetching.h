@@ -41,14 +41,15 @@ struct fetching *fetching_new(struct core *core);
 /* Closes any staged state and frees the module. None of its jobs may be running in the pool. */
 void fetching_free(struct fetching *fetching); /* NULL is allowed */
 
-/* Starts fetching the snapshot that the leader offers, replacing any earlier offer. Implements
- * fetch_snapshot of struct replica_env. */
+/* Starts fetching the snapshot that the leader offers, replacing any earlier offer. `checkpoint` is
+ * the name of the offered state, which is the hash of its file list. Implements fetch_snapshot of
+ * struct replica_env. */
 void fetching_offer(struct fetching *fetching, uint64_t peer_id,
                     const struct replica_snapshot *snapshot, struct hash128 checkpoint);
 /* Returns true if nothing is being fetched, installed or removed. */
 bool fetching_is_idle(const struct fetching *fetching);
-/* Starts fetching a copy for a repair (repair.h), which replaces the state but not the log.
- * Requires fetching_is_idle. A snapshot offer from the leader supersedes this fetch. */
+/* Starts fetching a copy of a peer's state, to repair the local state (repair.h). The local log is
+ * kept. Requires fetching_is_idle. A snapshot offer from the leader supersedes this fetch. */
 void fetching_repair(struct fetching *fetching, uint64_t peer_id, const struct replica_copy *copy,
                      struct hash128 checkpoint);
 /* Handles a PEER_CHECKPOINT_PART message. The caller keeps ownership of the message. */

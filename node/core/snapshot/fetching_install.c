@@ -1,14 +1,16 @@
 /*
- * fetching_install.c - replaces the local state with a staged one.
+ * fetching_install.c - replaces the local state with a staged one, which is a copy that has been
+ * received from another node but is not in use yet.
  *
  * The steps are:
  * 1. Wait until nothing is reading the old state.
- * 2. Tell the replica, which calls fetching_install if it still needs the snapshot.
+ * 2. Notify the replica (the Raft module), which calls fetching_install if it still needs the
+ *    snapshot.
  * 3. In the thread pool, record the new state in the manifest and reset the log.
  * 4. Switch the core to the new state, and remove the old one.
  *
- * A repair takes similar steps, but leaves the log and the snapshot unchanged. Any local disk error
- * is fatal.
+ * A repair replaces a damaged state with a staged copy. It takes similar steps, but leaves the log
+ * and the manifest's snapshot unchanged. Any local disk error is fatal.
  */
 #include <assert.h>
 
@@ -59,16 +61,16 @@ static bool resume(struct fetching *fetching, struct error *error)
 {
     struct core *core = fetching->core;
     if (!fetching->offer.is_repair) {
-        /* The snapshot has replaced the log, so drop the registrations that the old log
+        /* The snapshot has replaced the log, so drop the node registrations that the old log
          * contained. */
         registrations_free(&core->logged);
         return replica_snapshot_installed(core->replica, core_now_ms(core), error);
     }
     core_fail_pending(core);
     if (core_leads(core)) {
-        /* The ledger clock starts when an entry of this term is applied. The copy may already
-         * include the term's first entry, which would then not be applied here. Request an empty
-         * entry, so that the clock starts in any case. */
+        /* Request an empty entry to make sure that the ledger clock starts. The clock starts only
+         * when this node applies an entry of its current term. If the copy already includes the
+         * term's first entry, this node will never apply that entry itself. */
         proposer_want_tick(core->proposer);
     }
     return replica_resume(core->replica, &fetching->offer.copy, core_now_ms(core), error);
@@ -113,7 +115,8 @@ void fetching_install(struct fetching *fetching)
     fetching_run_step(fetching, FETCHING_INSTALLING, persist_install, finish_install);
 }
 
-/* Suspends snapshots. Returns true once no snapshot, backup, audit or view reads the state. */
+/* Suspends snapshots. Returns true once no snapshot, backup, audit or background query reads the
+ * state. */
 static bool quiesce_state(const struct core *core)
 {
     bool snapshots_are_idle = snapshots_suspend(core->snapshots);
@@ -129,8 +132,8 @@ static void try_repair(struct fetching *fetching)
     if (repair_postpones_switch(core) || !quiesce_state(core)) {
         return;
     }
-    /* No snapshot is taken from here on, so a copy that fits the log now will still fit when it is
-     * installed. */
+    /* Check that the copy fits, which means that the local log can be applied on top of it. Only a
+     * new snapshot could invalidate a fit, and quiesce_state has suspended snapshots. */
     if (!replica_check_copy(core->replica, &fetching->offer.copy, &fit, &error)) {
         core_fail(core, &error);
         return;
@@ -139,7 +142,8 @@ static void try_repair(struct fetching *fetching)
         fetching_drop_staged(fetching);
         return;
     }
-    /* Stop applying entries. If one is still being applied, a later upkeep gets here again. */
+    /* Stop applying entries. If one is still being applied, the switch is left to a later call of
+     * this function. */
     core_halt(core);
     if (!applier_is_applying(&core->applier)) {
         fetching_free_transfer(fetching);

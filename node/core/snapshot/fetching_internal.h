@@ -1,6 +1,7 @@
 /*
- * fetching_internal.h - declarations shared by fetching.c and fetching_install.c. See fetching.h
- * for an overview.
+ * fetching_internal.h - declarations shared by fetching.c and fetching_install.c. These files fetch
+ * a state database from another node into a staging directory, and install it in place of the local
+ * state. fetching.h describes the phases.
  */
 #ifndef NODE_CORE_FETCHING_INTERNAL_H
 #define NODE_CORE_FETCHING_INTERNAL_H
@@ -22,6 +23,7 @@ enum fetching_phase {
     FETCHING_CLEANING,
 };
 
+/* A state that a peer has offered to send. `checkpoint` is the hash that names its set of files. */
 struct offer {
     uint64_t peer_id; /* 0 if there is no offer */
     struct snapshot snapshot;
@@ -35,15 +37,17 @@ struct fetching {
     struct core *core;
     enum fetching_phase phase;
     struct offer offer; /* offer being fetched */
-    struct offer next;  /* newer offer that replaces it after the running job */
+    struct offer next;  /* newer offer that replaces `offer` after the running job */
     uint64_t begun_ms;
     struct fetching_installed installed;
 
-    /* The request that is waiting for a reply. */
+    /* The request that is waiting for a reply. `file` is 0 for the list of files, or else the
+     * file's index plus 1. */
     uint32_t file;
     uint64_t offset;
     uint64_t asked_ms;
     unsigned attempts;
+    /* The number of files in this fetch that arrived with a wrong checksum. */
     unsigned bad_file_count;
 
     struct buffer list_bytes;
@@ -84,7 +88,8 @@ void fetching_run_step(struct fetching *fetching, enum fetching_phase phase,
                        void (*run)(struct pool_work *work), void (*done)(struct pool_work *work));
 /* Frees the memory of the current fetch. The staged files stay on disk. */
 void fetching_free_transfer(struct fetching *fetching);
-/* Removes the replaced state after an installation, or else the staged state. */
+/* Removes the state that is not in use: the old one if the staged state was installed, and the
+ * staged one otherwise. */
 void fetching_clean(struct fetching *fetching);
 /* Discards the staged state, and allows snapshots again. */
 void fetching_drop_staged(struct fetching *fetching);

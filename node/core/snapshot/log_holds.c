@@ -1,7 +1,7 @@
 /*
  * log_holds.c - a hold keeps log entries from being trimmed until an archiver has stored them
  * (log_holds.h). The limits on holds are checked only when a snapshot trims the log, so the log can
- * exceed them by one snapshot interval.
+ * exceed those limits by the entries written between two snapshots.
  */
 #include "log_holds.h"
 

@@ -1,9 +1,10 @@
 /*
  * log_holds.h - keeps snapshots from trimming log entries that an archiver has not stored yet.
  *
- * A hold is best effort. It exists only in memory, and is dropped if it would endanger the node:
- * when it retains more than core_config.held_log_bytes or LIMIT_HELD_LOG_ENTRIES, when the disk is
- * low, or when a damaged segment must be removed. All functions run on the event loop.
+ * A "hold" is an archiver's request to keep the entries from a given index on. A hold is best
+ * effort. It exists only in memory, and is dropped if it would endanger the node: when it retains
+ * more than core_config.held_log_bytes or LIMIT_HELD_LOG_ENTRIES, when the disk is low, or when a
+ * damaged segment must be removed. All functions run on the event loop.
  */
 #ifndef NODE_CORE_LOG_HOLDS_H
 #define NODE_CORE_LOG_HOLDS_H

@@ -2,6 +2,9 @@
  * snapshots.c - the state machine of snapshots.h. It takes one snapshot or removes one checkpoint
  * at a time.
  *
+ * A snapshot is the manifest's record that the state is durable up to a log index. A checkpoint is
+ * a copy of the state's files at that index, which can be offered to peers.
+ *
  * The steps of a snapshot are ordered so that the node can restart after a crash at any point
  * (storage/data_directory.h, raft/snapshot.c):
  * 1. Flush the state up to some index, by creating a checkpoint.
@@ -47,6 +50,7 @@ struct snapshots {
     struct checkpoint_server server;
 
     bool is_wanted; /* a peer needs a checkpoint that does not exist yet */
+    /* When a peer last asked for that checkpoint. */
     uint64_t wanted_ms;
     uint64_t applied_bytes; /* bytes applied since the last snapshot, or since startup */
     uint64_t stored_index;  /* index of the manifest's snapshot, which limits log trimming */
@@ -64,6 +68,7 @@ struct snapshots {
     char *old_path; /* checkpoint to remove first, or NULL */
     char *path;
     bool will_offer; /* the checkpoint will be offered, so it needs a file list */
+    /* The value of applied_bytes when the operation began. */
     uint64_t bytes_before;
     uint64_t index; /* applied index of the checkpoint */
     struct checkpoint_list list;
@@ -121,8 +126,8 @@ uint64_t snapshots_stored_index(const struct snapshots *snapshots)
     return snapshots->stored_index;
 }
 
-/* Returns the index after which libraft's log starts. This is the manifest's snapshot, or the
- * applied index at startup. */
+/* Returns the index after which libraft's log starts. This is the index of the manifest's snapshot,
+ * or the applied index at startup. */
 static uint64_t last_snapshot_index(const struct snapshots *snapshots)
 {
     struct replica_status status;
@@ -357,7 +362,8 @@ static bool is_due(const struct snapshots *snapshots)
     if (is_being_fetched(snapshots) && !is_log_too_large(core)) {
         return false;
     }
-    /* A damaged log segment must be trimmed (repair_log.c), and the state has applied it. */
+    /* repair_log.c wants a damaged log segment trimmed. That is possible once all entries of the
+     * segment have been applied. */
     if (snapshots->must_trim_to != 0 && core_applied_index(core) > snapshots->must_trim_to) {
         return true;
     }
@@ -369,8 +375,8 @@ static bool is_due(const struct snapshots *snapshots)
             2 * (uint64_t)replica_limits_complete(&core->config.replica_limits).trailing_entries) {
         return true;
     }
-    /* Postpone snapshots during a repair, because the fetched copy of the state is unusable if it
-     * is older than this node's snapshot. */
+    /* Postpone snapshots during a repair. The repair fetches a copy of the state from a peer, and
+     * that copy is unusable if it is older than this node's snapshot. */
     if (damage_find(core, DAMAGE_STATE) != NULL && !is_log_too_large(core)) {
         return false;
     }

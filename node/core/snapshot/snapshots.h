@@ -1,5 +1,6 @@
 /*
- * snapshots.h - takes snapshots of the local state (Raft rule 12; docs/internals/storage.md).
+ * snapshots.h - takes snapshots of the local state (see docs/internals/storage.md, and rule 12 in
+ * docs/internals/replication.md).
  *
  * A snapshot is taken when the log has grown enough, or when a peer or an operator needs one. It
  * has three steps, each of which runs in the thread pool:
@@ -8,10 +9,10 @@
  *   storing    record the snapshot in the manifest
  *   trimming   delete the log segments that the snapshot covers
  *
- * The checkpoint is kept only if a peer needs it, because it pins files that the database would
- * otherwise delete. It is then offered (checkpoint_server.h) until no peer has requested it for a
- * while. That time is CHECKPOINT_KEPT_MS, but at least twice the interval at which a leader repeats
- * its snapshot offer.
+ * A checkpoint is a point-in-time copy of the database. It pins files that the database would
+ * otherwise delete, so it is kept only if a peer needs it. Peers can then fetch it
+ * (checkpoint_server.h) until an idle timeout passes. The timeout is CHECKPOINT_KEPT_MS, or twice
+ * the interval at which a leader repeats its snapshot offer, whichever is longer.
  *
  * While a checkpoint is being fetched, no new snapshot is taken, so that the log keeps the entries
  * that follow it. This restriction ends if the log exceeds core_config.held_log_bytes or
@@ -42,6 +43,7 @@ struct snapshot_call {
     uint64_t index;     /* index of the snapshot, if `ok` is true */
     struct error error; /* set if `ok` is false */
 
+    /* Private: the applied index and the time at which the request was queued. */
     uint64_t min_index;
     uint64_t begun_ms;
     STAILQ_ENTRY(snapshot_call) next;
@@ -66,15 +68,16 @@ bool snapshots_request(struct snapshots *snapshots, struct snapshot_call *call, 
  * never has. */
 int64_t snapshots_taken_ms(const struct snapshots *snapshots);
 
-/* Gets the name of the checkpoint for the snapshot at `index`, which a follower needs (see struct
- * replica_env). If there is none, returns false and schedules one, unless the state is damaged. */
+/* Gets the hash that identifies the checkpoint of the snapshot at `index`, for sending to a
+ * follower (see struct replica_env). If there is no such checkpoint, returns false. It then also
+ * schedules a checkpoint, unless the state is damaged. */
 bool snapshots_describe(struct snapshots *snapshots, uint64_t index, struct hash128 *checkpoint);
-/* Gets the name of a checkpoint at `min_index` or later, for a peer that is repairing its state.
- * If there is none, returns false and schedules one. */
+/* Gets the hash that identifies a checkpoint at `min_index` or later, for a peer that is repairing
+ * its state. If there is none, returns false and schedules one. */
 bool snapshots_describe_since(struct snapshots *snapshots, uint64_t min_index,
                               struct hash128 *checkpoint);
-/* Requests a snapshot as soon as one can trim the log up to `up_to`. Pass 0 to withdraw the
- * request. */
+/* Requests that the log be trimmed up to the index `up_to`. A snapshot is taken as soon as it would
+ * allow that. Pass 0 to withdraw the request. */
 void snapshots_must_trim(struct snapshots *snapshots, uint64_t up_to);
 /* Handles a peer's request for a part of a checkpoint. */
 void snapshots_answer(struct snapshots *snapshots, uint64_t peer_id,

@@ -53,9 +53,9 @@ struct wall_time clock_steps_filter(const struct clock_steps *steps, uint64_t mo
         return wall;
     }
     int64_t ledger_ms = clock_steps_time(steps, monotonic_ms);
-    /* Ignore a backward step in two cases. If `can_rewind` is set, an operator can correct the step
-     * by setting ledger time back. If the clocks disagree, the step may come from a single slow
-     * clock. */
+    /* Keep ignoring a backward step, even after the wait, in two cases:
+     * - `can_rewind` is set. It is then left to an operator to set ledger time back.
+     * - The nodes' clocks disagree. The step may then come from a single slow clock. */
     bool is_ignored = wall.ms < ledger_ms && (can_rewind || !wall.is_agreed);
     if (is_ignored || clock_steps_wait_ms(steps, monotonic_ms) > 0) {
         wall.ms = ledger_ms;

@@ -2,11 +2,14 @@
  * clock_steps.h - detects a step (a sudden jump) of the wall clocks, and delays its effect on
  * ledger time.
  *
+ * Ledger time is the cluster's replicated clock. It normally follows the "majority's time", which
+ * is derived from the voters' wall clocks (wall_clocks.h).
+ *
  * Every node extrapolates the last known ledger time with its monotonic clock. If the majority's
- * time (wall_clocks.h) differs from this extrapolated time by more than LIMIT_CLOCK_STEP_MS, the
- * wall clocks have been set. A leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an
- * operator confirms it. Followers also measure how long the step has lasted, so an election neither
- * ends the wait nor restarts it.
+ * time differs from the result by more than LIMIT_CLOCK_STEP_MS, the wall clocks have stepped. A
+ * leader ignores the step until it has lasted CLOCK_STEP_WAIT_MS or an operator confirms it.
+ * Followers also measure how long the step has lasted, so an election neither ends the wait nor
+ * restarts it.
  *
  * A starting node takes the ledger time of the first peer that knows it. If no peer does, the node
  * cannot distinguish a step from an outage, and accepts the majority's time.
@@ -20,9 +23,12 @@
 
 /* Zero-initialize. */
 struct clock_steps {
+    /* True once a ledger time has been recorded. */
     bool knows_time;
     int64_t ledger_offset_ms; /* ledger time minus the monotonic clock */
+    /* True if the wall clocks have stepped, and ledger time has not followed yet. */
     bool is_pending;
+    /* True if an operator has confirmed the pending step. */
     bool is_confirmed;
     uint64_t since_ms;      /* monotonic time at which the pending step was first seen */
     int64_t wall_offset_ms; /* the majority's time minus the monotonic clock */

@@ -49,9 +49,11 @@ int64_t ledger_clock_now(const struct ledger_clock *clock, uint64_t monotonic_ms
 
 void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms)
 {
-    /* If this node is elected again, it measures the outage from heard_ms, so keep heard_ms current
-     * while it leads. Advance it only to the time of the previous call (leading_ms). The process
-     * may have been paused since then, and may have lost leadership without knowing it. */
+    /* Keep heard_ms, the last time announced by any leader, current while this node leads. If the
+     * node is elected again later, it measures the time without a leader from heard_ms.
+     *
+     * Advance heard_ms only to the moment of the previous call (leading_ms). The process may have
+     * been paused since then, and may have lost leadership without knowing it. */
     if (clock->leading_ms > clock->heard_monotonic_ms) {
         ledger_clock_received(clock, clock->leading_ms, clock->heard_wall_ms,
                               ledger_clock_announced(clock, clock->leading_ms));
@@ -112,8 +114,8 @@ struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t
     clock->stepped_ms = 0;
     clock->leading_ms = monotonic_ms;
     /* The credit is the time that the cluster was without a leader. If no time was received,
-     * heard_ms is 0 and the credit is huge. The ledger caps it at the time since the previous
-     * entry. */
+     * heard_ms is 0 and the credit is huge. That is harmless, because the ledger caps a credit at
+     * the time since the previous entry. */
     int64_t credit_ms = clock->base_ms - heard_ms;
     if (PLANTED(CREDIT_BY_WALL_CLOCK) && clock->heard_wall_ms != 0) {
         credit_ms = wall->own_ms - clock->heard_wall_ms;
@@ -131,8 +133,9 @@ void ledger_clock_barrier_applied(struct ledger_clock *clock)
 
 void ledger_clock_applied(struct ledger_clock *clock, int64_t applied_ms)
 {
-    /* Followers must not learn of a step before the entry with its credit is applied. Once that has
-     * happened for the last step, the announced time may include all steps. */
+    /* Followers must not learn of a step before the entry with the step's credit is applied. Until
+     * then, stepped_ms is subtracted from the announced time. Clear stepped_ms once the entry for
+     * the last step has been applied. */
     if (clock->owed_ms == 0 && applied_ms >= clock->last_step_stamp_ms) {
         clock->stepped_ms = 0;
     }

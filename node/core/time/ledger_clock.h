@@ -1,11 +1,11 @@
 /*
  * ledger_clock.h - the clock from which a leader timestamps log entries.
  *
- * This clock never goes back. It advances with the monotonic clock from a base value. It is slewed
- * (gradually adjusted) toward the trusted time (wall_clocks.h) by at most 10% of the elapsed time.
- * A jump of the leader's wall clock therefore does not become a jump of ledger time. If ledger time
- * is ahead of all wall clocks, it runs at 90% speed until they catch up.
- * docs/internals/replication.md explains the design.
+ * Its value is called ledger time, and never goes back. It advances with the monotonic clock from a
+ * base value. It is slewed (gradually adjusted) toward the trusted time (wall_clocks.h) by at most
+ * 10% of the elapsed time. A jump of the leader's wall clock therefore does not become a jump of
+ * ledger time. If ledger time is ahead of all wall clocks, it runs at 90% speed until they catch
+ * up. docs/internals/replication.md explains the design.
  *
  * In two cases the clock jumps, which is called a step. Its base is then set to the trusted time,
  * or to the last timestamp if that is later:
@@ -14,11 +14,12 @@
  * - The trusted time is more than LIMIT_CLOCK_STEP_MS ahead. The caller delays such a step for a
  *   while (clock_steps.h).
  *
- * A hold is a stock reservation that expires. Time without a leader must not count toward its
- * expiry. An entry can therefore carry a credit, which extends all holds by that amount. The credit
- * in a new leader's first entry is that entry's timestamp minus the last ledger time received from
- * a leader. It does not matter whether an outage or a clock difference caused this gap. Each later
- * step is credited in full. Credits are differences of ledger time, never of a node's wall clock.
+ * A hold is a stock reservation that expires. Time without a leader must not count toward a hold's
+ * expiry. An entry can therefore carry a credit, a duration by which all holds are extended. The
+ * credit in a new leader's first entry is that entry's timestamp minus the last ledger time
+ * received from a leader. It does not matter whether an outage or a clock difference caused this
+ * gap. Each later step is credited in full. Credits are differences of ledger time, never of a
+ * node's wall clock.
  *
  * The functions read no clock, and run on the event loop. Times are in milliseconds.
  */
@@ -34,11 +35,12 @@ struct ledger_clock {
     uint64_t base_monotonic_ms;
     uint64_t stamped_ms; /* monotonic time of the last timestamp */
     bool is_leading;
-    bool may_announce;          /* the first entry of this term has been applied */
-    bool is_continued;          /* the term began with a ledger time received from a leader */
-    bool is_settled;            /* the base has been compared with the trusted time in this term */
-    int64_t owed_ms;            /* credit for the next entry to carry */
-    int64_t stepped_ms;         /* sum of this term's steps that may not be applied yet */
+    bool may_announce; /* the first entry of this term has been applied */
+    bool is_continued; /* the term began with a ledger time received from a leader */
+    bool is_settled;   /* the base has been compared with the trusted time in this term */
+    int64_t owed_ms;   /* credit for the next entry to carry */
+    /* The sum of this term's steps whose log entries are not yet known to be applied. */
+    int64_t stepped_ms;
     int64_t last_step_stamp_ms; /* timestamp of the entry that credited the last step */
     uint64_t leading_ms;        /* monotonic time of the last call of ledger_clock_still_leading */
     int64_t heard_ms; /* last ledger time announced by a leader (possibly this node), or 0 */
@@ -59,8 +61,8 @@ void ledger_clock_received(struct ledger_clock *clock, uint64_t monotonic_ms, in
                            int64_t announced_ms);
 
 /* Records that this node is still the leader. Call it periodically, so that an idle period is not
- * mistaken for an outage. Only the time up to the previous call is counted, because the process may
- * have been paused since then and lost leadership without knowing it. */
+ * mistaken for an outage. Each call confirms the leadership only up to the previous call. Since
+ * then, the process may have been paused and lost leadership without knowing it. */
 void ledger_clock_still_leading(struct ledger_clock *clock, uint64_t monotonic_ms);
 /* Records that this node's term as leader has ended. A new term starts with
  * ledger_clock_begin_term. */
@@ -74,14 +76,16 @@ void ledger_clock_end_term(struct ledger_clock *clock);
  * lets its time go back, and caps the credit at the time since the previous entry.
  *
  * A node that has received no ledger time since it started credits the whole time since the
- * previous entry. The error is small, because a leader writes an entry every LEDGER_IDLE_STAMP_MS
- * while holds exist.
+ * previous entry. This credit can be too large, because a leader may have been active for part of
+ * that time. The excess is small, because a leader writes an entry every LEDGER_IDLE_STAMP_MS while
+ * holds exist.
  */
 struct ledger_stamp ledger_clock_begin_term(struct ledger_clock *clock, uint64_t monotonic_ms,
                                             const struct wall_time *wall, int64_t applied_ms);
 
-/* Records that the term's first entry has been applied. The applied time alone cannot show this: if
- * the wall clocks are behind or unknown, that entry may have the same timestamp as earlier ones. */
+/* Records that the term's first entry has been applied. That entry is called the barrier. The
+ * timestamp passed to ledger_clock_applied cannot identify it: if the wall clocks are behind or
+ * unknown, that entry may have the same timestamp as earlier ones. */
 void ledger_clock_barrier_applied(struct ledger_clock *clock);
 
 /* Records the timestamp of an applied entry. If that entry carried the last step, the step can no

@@ -2,19 +2,23 @@
  * timekeeping.c - exchanges clock readings with the other nodes, timestamps entries, and warns
  * about clock problems.
  *
- * Every second, a node sends a PING to each member, which replies with a PONG. The leader's
- * timestamps follow these readings. Followers receive the leader's ledger time with each
- * AppendEntries message.
+ * Every second, a node sends a PING to each member, which replies with a PONG. The PONG carries a
+ * reading of the member's wall clock. The leader derives ledger time, the time in log entries, from
+ * the voters' readings. A jump of the wall clocks away from ledger time is called a step, and
+ * core->clock_steps detects it. Followers receive the leader's ledger time with each AppendEntries
+ * message.
  *
  * If replies are missing, the worst case is a newly started leader that has no readings and must
- * delay commands. A leader can reach a majority, so this normally lasts one round trip.
+ * delay commands. A leader can reach a majority, so the delay normally lasts one round trip.
  *
  * An operator can set ledger time back, which is called a rewind. A second time scale, "stored
  * time", is ledger time plus the total of all rewinds (ledger/records/time_record.h). A rewind of
  * one hour lowers ledger time by an hour and raises the total by an hour, so stored time never
- * decreases. The ledger clock and the times that nodes exchange use stored time. An entry therefore
- * stays valid if it is in flight during a rewind, or is timestamped before the leader has applied
- * the rewind.
+ * decreases.
+ *
+ * core->clock counts stored time, and nodes exchange ledger times in that form. A rewind therefore
+ * does not invalidate the timestamp of an entry that is in flight, or of one that the leader
+ * creates before it has applied the rewind.
  */
 #include "timekeeping.h"
 
@@ -64,6 +68,7 @@ static int64_t rewound_ms(const struct core *core)
                                                                           : applied_ms;
 }
 
+/* Returns the time of the last applied entry, in stored time. */
 static int64_t applied_time_ms(const struct core *core)
 {
     return core->applier.facts.time_ms + core->applier.facts.rewound_ms;
@@ -108,6 +113,7 @@ static void note_ledger_time(struct core *core)
     }
 }
 
+/* Updates the step detector, and returns the voters' wall time. */
 static struct wall_time observe_clocks(struct core *core)
 {
     struct wall_time wall = wall_time(core);
@@ -116,8 +122,8 @@ static struct wall_time observe_clocks(struct core *core)
     return wall;
 }
 
-/* Returns the wall time to compare with ledger time. This is the trusted time if a majority of the
- * clocks agree. Otherwise any clock may be the correct one, so the clock that is furthest ahead is
+/* Returns the wall time to compare with ledger time. If a majority of the clocks agree, this is
+ * their time. Otherwise any clock may be the correct one, so the clock that is furthest ahead is
  * used. The comparison then shows the largest amount by which ledger time may be behind. */
 static int64_t candidate_ms(const struct wall_time *wall)
 {
@@ -180,11 +186,12 @@ void core_clocks_applied(struct core *core)
 {
     ledger_clock_barrier_applied(&core->clock);
     ledger_clock_applied(&core->clock, applied_time_ms(core));
-    /* A new leader adds the total of all rewinds to the wall clocks to get stored time. That total
-     * was too low if the log contained a rewind that had not been applied yet. In that case, reset
-     * the step detector, and let the ledger clock set its base from the wall clocks again.
-     * Otherwise the outage before this leader started would be mistaken for a jump of the wall
-     * clocks. */
+    /* Correct a wrong start of the term. A leader that began without knowing the time computed
+     * stored time as wall time plus the total of all rewinds. If the log still held an unapplied
+     * rewind, that total was too low.
+     *
+     * In that case, reset the step detector, and let the ledger clock take its time from the wall
+     * clocks again. Otherwise the outage before this term would be mistaken for a step. */
     if (core->began_term_without_time && core->applier.facts.rewound_ms > core->leader_rewound_ms) {
         core->clock.is_settled = false;
         core->clock_steps = (struct clock_steps){0};
@@ -222,8 +229,11 @@ static bool is_step_due(const struct core *core)
 bool core_wants_tick(const struct core *core)
 {
     uint64_t now_ms = core_now_ms(core);
-    /* An entry is needed if the ledger has work due, if holds exist and the last timestamp is old,
-     * if the wall time has become known for the first time in this term, or if a step is due. */
+    /* An entry is needed in any of these cases:
+     * - The ledger has scheduled work that is due.
+     * - Holds exist, and the last timestamp is old.
+     * - The wall time has become known for the first time in this term.
+     * - A step is due. */
     return core->applier.facts.next_due_ms <=
                ledger_clock_peek(&core->clock, now_ms) - core->applier.facts.rewound_ms ||
            (core->applier.facts.has_holds && ledger_clock_is_idle(&core->clock, now_ms)) ||
@@ -232,6 +242,7 @@ bool core_wants_tick(const struct core *core)
 
 /* ---- steps ---- */
 
+/* Returns how far the wall clocks are ahead of ledger time, or 0 if either is unknown. */
 static int64_t offset_of(const struct core *core, const struct wall_time *wall)
 {
     int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
@@ -365,10 +376,10 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
             clock_steps_set_time(&core->clock_steps, core_now_ms(core),
                                  message->pong.ledger_time_ms);
         }
-        /* If this is the peer's first report that it accepts ledger time, send the time now in an
+        /* If this node has just learned that the peer accepts ledger time, send the time now in an
          * unsolicited PONG. The peer may have just started, and needs the time before it becomes
-         * the leader. An echo_ms of UINT64_MAX lies in the future, so the peer does not use this
-         * PONG as a wall clock reading. */
+         * the leader. echo_ms normally repeats the time at which the PING was sent. UINT64_MAX lies
+         * in the future, so the peer does not use this PONG as a wall clock reading. */
         if (!accepted_time_before && accepts_ledger_time(core, peer_id) &&
             core->clock_steps.knows_time) {
             pong(core, peer_id, UINT64_MAX);

@@ -1,15 +1,18 @@
 /*
  * timekeeping.h - the core's time functions. They connect the leader's clock (ledger_clock.h) with
  * the nodes' wall clocks (wall_clocks.h).
+ *
+ * Ledger time is the time that the leader writes into log entries. It normally tracks the voters'
+ * wall clocks, but does not follow at once if those clocks jump.
  */
 #ifndef NODE_CORE_TIMEKEEPING_H
 #define NODE_CORE_TIMEKEEPING_H
 
 #include "core/core.h"
 
-/* These functions set the time, the outage credit (ledger_clock.h) and the clock fields of an
- * entry's header. core_stamp_first_entry is for the first entry of a term, and core_stamp for later
- * ones. */
+/* These functions set the time, the clock fields and the outage credit in an entry's header. The
+ * credit extends all stock reservations by the time spent without a leader (ledger_clock.h).
+ * core_stamp_first_entry is for the first entry of a term, and core_stamp for later ones. */
 void core_stamp_first_entry(struct core *core, struct ledger_entry_header *header);
 void core_stamp(struct core *core, struct ledger_entry_header *header);
 /* Updates the clock after the leader has applied an entry of its own term. */
@@ -18,8 +21,8 @@ void core_clocks_applied(struct core *core);
 bool core_knows_time(const struct core *core);
 /* Returns the approximate current ledger time. Works on any node. */
 int64_t core_ledger_time_ms(const struct core *core);
-/* Returns true if the leader should write an entry even without commands, because the ledger has
- * work due or its time needs an update. */
+/* Returns true if the leader should write an entry even without commands, because scheduled work is
+ * due or ledger time needs an update. */
 bool core_wants_tick(const struct core *core);
 
 /* Returns how far the voters' wall clocks are ahead of ledger time, or 0 if either is unknown. If
@@ -27,15 +30,17 @@ bool core_wants_tick(const struct core *core);
 int64_t core_wall_offset_ms(const struct core *core);
 
 /*
- * Below ledger version 5, the ledger refuses a client timestamp (requested_at) that is far ahead of
- * ledger time, even if the client's clock is correct. The leader therefore replaces any
- * requested_at in the range (after_ms, until_ms] with replacement_ms. This is safe because
- * requested_at is not part of a request's hash.
+ * A workaround for ledger versions below 5, which refuse a client timestamp (requested_at) that is
+ * far ahead of ledger time. If ledger time lags behind the wall clocks, they would refuse even a
+ * correct timestamp. The leader therefore replaces any requested_at in the range (after_ms,
+ * until_ms] with replacement_ms, the current ledger time. A retry still matches the original
+ * request, because requested_at is not part of a request's hash.
  *
- * The replaced time has a drawback. When ledger time later jumps forward to match the clocks, the
- * request looks old, and its id is purged early. A retry can then be recognized only by its order
- * id. So the leader replaces the time only in commands that an order id identifies, and only if the
- * jump is too small to purge the order as well.
+ * The replacement has a drawback. When ledger time later jumps forward to match the clocks, the
+ * request looks old, and its request id is purged early. A retry can then be recognized only by its
+ * order id. The leader therefore replaces the time only if both of these hold:
+ * - The command is identified by an order id.
+ * - The coming jump is so small that the order will not be purged too.
  */
 struct request_times {
     int64_t after_ms;
@@ -44,12 +49,14 @@ struct request_times {
 };
 struct request_times core_request_times(const struct core *core);
 
+/* Ledger time before and after core_confirm_time. */
 struct time_change {
     int64_t from_ms;
-    int64_t to_ms; /* equal to from_ms if there is no step to follow */
+    int64_t to_ms; /* equal to from_ms if the wall clocks have not jumped */
 };
-/* Makes the leader's next entry follow the voters' clocks. If `expected_ms` is not 0, those clocks
- * must be close to it. On failure, returns false, sets `why` and changes nothing. */
+/* Accepts a jump of the voters' wall clocks: the leader's next entry sets ledger time to their
+ * time. If `expected_ms` is not 0, the clocks must be within LIMIT_CLOCK_STEP_MS of that time. On
+ * failure, returns false, sets `why` and changes nothing. */
 bool core_confirm_time(struct core *core, int64_t expected_ms, struct time_change *change,
                        struct error *why);
 

@@ -1,11 +1,12 @@
 /*
- * wall_clocks.c - collects clock readings and computes the majority's time. See wall_clocks.h.
+ * wall_clocks.c - collects readings of the peers' wall clocks, and computes the latest time that a
+ * majority of the voters' clocks has reached. See wall_clocks.h.
  *
  * A peer is pinged every second, and more often while its clock is unknown.
  *
  * Replies can be lost, delayed or reordered. Each reply echoes the time at which its ping was sent,
  * so the round trip is always known. The round trip is the maximum error of the reading. A reading
- * expires after LIMIT_CLOCK_AGE_MS, because the peer's clock may have been set since.
+ * expires after LIMIT_CLOCK_AGE_MS, because the peer's clock may have been changed in the meantime.
  */
 #include "wall_clocks.h"
 
@@ -33,9 +34,9 @@ static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
     return free_slot;
 }
 
-/* Like `slot`, but evicts the least recently pinged peer if the table is full. There are more slots
- * than members, and members are pinged every second. So the evicted peer either is not a member or
- * has no reading yet. */
+/* Like `slot`, but evicts the least recently pinged peer if the table is full. The table has more
+ * slots than the cluster has members, and members are pinged every second. The evicted peer is
+ * therefore either a non-member, or a member that was never pinged and has no reading to lose. */
 static struct wall_clock *slot_or_evict(struct wall_clocks *clocks, uint64_t id)
 {
     struct wall_clock *peer = slot(clocks, id);
@@ -165,8 +166,8 @@ struct wall_time wall_clocks_time(const struct wall_clocks *clocks, uint64_t own
     }
     time.is_known = true;
     /* Count the clocks whose range is within LIMIT_CLOCK_SKEW_MS of the majority's range.
-     * reached_by_majority has sorted both arrays, so `i` no longer identifies a particular
-     * voter. */
+     * reached_by_majority has sorted the two arrays separately, so the loop pairs the i-th latest
+     * lower bound with the i-th latest upper bound. These may come from different voters. */
     size_t agreeing = 0;
     for (size_t i = 0; i < voter_count; i++) {
         if (min_ms[i] <= majority_max_ms + LIMIT_CLOCK_SKEW_MS &&

@@ -3,17 +3,20 @@
  * supports.
  *
  * Every second, each node asks its peers for their wall clocks (PEER_PING, PEER_PONG). A peer reads
- * its clock at some point between the request and the reply. Both moments are measured on the local
- * monotonic clock, so the reading's error is at most one round trip, even if no clocks are
- * synchronized. Each reading is stored as a lower bound and an error.
+ * its clock at some point between the request and the reply. The times of the request and the reply
+ * are measured on the local monotonic clock, so the reading's error is at most one round trip, even
+ * if no clocks are synchronized. Each reading is stored as a lower bound and an error margin.
  *
  * The majority's time is the latest time that the clocks of a majority of the voters have reached.
- * This is analogous to Raft's commit index. If only a minority of the clocks is wrong, the
- * majority's time is never later than the latest correct clock. If all clocks are known, it is also
- * never earlier than the earliest correct clock. A single voter is its own majority.
+ * This is analogous to Raft's commit index. For example, if three clocks show 10:00, 10:01 and
+ * 15:00, the majority's time is 10:01. If only a minority of the clocks is wrong, the majority's
+ * time is never later than the latest correct clock. If all clocks are known as well, the
+ * majority's time is never earlier than the earliest correct clock. A single voter is its own
+ * majority.
  *
  * The trusted time is the node's own clock, unless that differs from the majority's time by more
- * than LIMIT_CLOCK_SKEW_MS plus the measurement error. In that case it is the majority's time.
+ * than LIMIT_CLOCK_SKEW_MS plus the measurement error. In that case, the majority's time is trusted
+ * instead.
  *
  * The functions read no clock, and run on the event loop. Times are in milliseconds. The table
  * holds LIMIT_PEERS_KNOWN peers, and evicts the one that was pinged least recently.
@@ -36,7 +39,8 @@ struct wall_clock {
     int64_t offset_ms;   /* lower bound of the peer's clock, minus the local monotonic clock */
     uint32_t error_ms;   /* how far the peer's clock may be above that bound */
     uint64_t replied_ms; /* monotonic time of the last reply, usable as a reading or not */
-    uint32_t ledger_version_known; /* 0 if not reported on this connection */
+    /* The newest ledger version that the peer supports; 0 if not reported on this connection. */
+    uint32_t ledger_version_known;
 };
 
 /* A zero-initialized table is empty. */
