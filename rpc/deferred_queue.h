@@ -1,11 +1,11 @@
 /*
- * deferred_queue.h - defers work to the end of the event-loop iteration, so that all output that an
- * iteration produces for a connection is sent with one write.
+ * deferred_queue.h - defers work to the end of the event-loop iteration. A connection can thus
+ * collect its output during the iteration, and send it all with one write.
  *
  * An item added in any phase of the loop runs before the loop blocks again: after this iteration's
- * I/O events (uv_check), or before polling (uv_prepare). One run through the queue is
- * called a pass. An item added by a running item runs in the next pass. A uv_idle handle keeps the
- * loop from blocking while items are queued.
+ * I/O events (uv_check), or before polling (uv_prepare). One run through the queue is called a
+ * pass. An item added by a running item runs in the next pass. A uv_idle handle keeps the loop from
+ * blocking while items are queued.
  */
 #ifndef RPC_DEFERRED_QUEUE_H
 #define RPC_DEFERRED_QUEUE_H

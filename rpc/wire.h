@@ -1,7 +1,7 @@
 /*
- * wire.h - buffered output to a socket. Gathered bytes are sent with one write. If the socket does
- * not accept them all at once, the rest is written asynchronously, and the writer is busy until
- * then.
+ * wire.h - buffered output to a socket. The owner collects bytes in `gathered`, and wire_write
+ * sends them with one write. If the socket does not accept them all at once, the rest is written
+ * asynchronously. `busy` is true until that write completes.
  */
 #ifndef RPC_WIRE_H
 #define RPC_WIRE_H
@@ -14,8 +14,8 @@
 
 struct wire {
     uv_stream_t *stream;
-    struct buffer gathered; /* the owner appends here, then calls wire_write */
-    struct buffer in_flight;
+    struct buffer gathered;  /* the owner appends here, then calls wire_write */
+    struct buffer in_flight; /* the buffer of the asynchronous write */
     uv_write_t request;
     bool busy;
     uint64_t submitted_bytes; /* total bytes passed to libuv */

@@ -7,8 +7,8 @@
  *
  * Invariants:
  * - `current` is the connection that new requests use or wait for. It is NULL when disconnected.
- * - Until it ends, a request is in exactly one list: its session's, `waiting`, `refused` or
- *   `answered`.
+ * - Until it ends, a request is in exactly one list: the list of its HTTP/2 session, `waiting`,
+ *   `refused` or `answered`.
  * - Requests are in `waiting` only while `current` is connecting.
  * - The client's held_bytes is the sum of the held_bytes of all requests.
  */
@@ -31,11 +31,12 @@
  * and a buffer larger than MAX_RETAINED_BUFFER_BYTES is freed rather than kept. */
 #define MAX_FREE_REQUESTS         1024
 #define MAX_RETAINED_BUFFER_BYTES 4096
-/* The fixed memory charge of a request, so that empty requests count too. */
+/* Added to the held_bytes of every request, so that empty requests also count against the memory
+ * limit. */
 #define REQUEST_OVERHEAD_BYTES 1024
 
 struct rpc_client {
-    struct client_connection_host host;
+    struct client_connection_host host; /* state and callbacks that the connections share */
     struct rpc_client_config config;
     struct client_connection *current;
     bool current_ready;
@@ -51,7 +52,7 @@ struct rpc_client {
     uv_timer_t timer;
     uint64_t timer_armed_ms; /* UINT64_MAX if the timer is stopped */
     size_t call_count;
-    size_t held_bytes;
+    size_t held_bytes; /* memory charged against LIMIT_CLIENT_CALL_BYTES */
     struct rpc_request *free_requests;
     size_t free_count;
     /* Counts down from 2 as the timer and the deferred-work queue finish closing. */

@@ -6,9 +6,10 @@
  *           |             +-+ next    |             +-> RETIRED-+ last request ended
  *           +-------------+-----------+---- error or timeout ---> CLOSING
  *
- * A name's addresses are tried in order, all within one connect timeout. HANDSHAKING ends when the
- * server's SETTINGS frame arrives. Requests are therefore sent only to a peer that speaks HTTP/2
- * and, with TLS, only after the server is verified and has accepted this client.
+ * The addresses that the server's name resolves to are tried in order, all within one connect
+ * timeout. HANDSHAKING ends when the server's SETTINGS frame arrives. Requests are therefore sent
+ * only to a peer that speaks HTTP/2. With TLS, the frame also shows that the server is verified and
+ * has accepted this client.
  *
  * Every failure goes through `fail_connection`, which notifies the client, ends the requests and
  * closes the handle, in that order.
@@ -41,6 +42,7 @@ enum connection_state {
 };
 
 struct client_connection {
+    /* The client that owns this connection. This is not the remote host. */
     struct client_connection_host *host;
     struct client_connection *next;
     struct client_connection *previous;

@@ -25,16 +25,17 @@ struct client_connection_host {
     uint64_t keepalive_ms;
     char *read_buffer;
     size_t read_buffer_bytes;
-    struct tls_target *tls;  /* NULL without TLS */
-    struct buffer plain_in;  /* decrypted input; used by one connection at a time */
-    struct buffer plain_out; /* output before encryption; likewise shared */
-    struct client_connection *connections;
+    struct tls_target *tls;                /* NULL without TLS */
+    struct buffer plain_in;                /* decrypted input; used by one connection at a time */
+    struct buffer plain_out;               /* output before encryption; likewise shared */
+    struct client_connection *connections; /* head of the list of all connections */
     /* Called when the HTTP/2 handshake is complete and requests may be submitted. */
     void (*on_ready)(struct client_connection_host *host, struct client_connection *connection);
     /* Called on GOAWAY. The connection accepts no new requests, but submitted ones may still
      * succeed. */
     void (*on_goaway)(struct client_connection_host *host, struct client_connection *connection);
-    /* Called when connecting fails or the connection is lost. Its requests end right afterwards. */
+    /* Called when connecting fails or the connection is lost. The connection's requests end right
+     * after this callback. */
     void (*on_lost)(struct client_connection_host *host, struct client_connection *connection,
                     const char *reason);
     /* Called after a connection has been freed. */
@@ -51,10 +52,11 @@ bool client_connection_submit(struct client_connection *connection, struct rpc_r
                               uint64_t timeout_ms);
 /* Stops accepting requests, and closes the connection when the last one has ended. */
 void client_connection_retire(struct client_connection *connection);
-/* Returns when client_connection_check_timeouts should next be called, or UINT64_MAX if it is not
- * needed. */
+/* Returns the time at which client_connection_check_timeouts should next be called, or UINT64_MAX
+ * if it is not needed. */
 uint64_t client_connection_due_ms(const struct client_connection *connection);
 void client_connection_check_timeouts(struct client_connection *connection);
+/* Returns the next connection in host->connections, or NULL. */
 struct client_connection *client_connection_next(struct client_connection *connection);
 
 #endif

@@ -4,9 +4,9 @@
  *      WAITING ---- connection ready ----> SUBMITTED ---- outcome ----> ENDED
  *         +---- deadline, cancellation, connection failure ---------------^
  *
- * A request counts as sent once nghttp2 has framed the last byte of its message, because no server
- * executes a unary call before it has the whole message. A request that ends earlier is reported as
- * `never_sent`.
+ * No server executes a unary call before it has the whole message. A request therefore counts as
+ * sent only once nghttp2 has framed the last byte of its message. A request that ends earlier is
+ * reported as `never_sent`.
  */
 #ifndef RPC_REQUEST_H
 #define RPC_REQUEST_H

@@ -29,15 +29,15 @@ static enum rpc_status status_of_http(int http_status)
     }
 }
 
-/* The phrase by which an old server's error message guarantees that the request had no effect. A
- * current server identifies its own errors with the RPC_SERVER_MARK header, but releases up to 0.1
- * do not send that header. No proxy uses this phrase, so it shows that the error came from the
- * server. */
+/* Identifies an error from an old server. A current server marks its errors with the
+ * RPC_SERVER_MARK header, but releases up to 0.1 do not. Their error messages contain this phrase
+ * if the request had no effect. No proxy uses the phrase. */
 #define UNMARKED_PROMISE "nothing was executed"
 
-/* Returns whether the status counts as the server's own, rather than a proxy's. UNAVAILABLE and
- * RESOURCE_EXHAUSTED guarantee that nothing was executed, so these two need proof of their
- * origin. Any other status counts as the server's without proof. */
+/* Returns whether the status counts as the server's own, rather than a proxy's. From the server,
+ * UNAVAILABLE and RESOURCE_EXHAUSTED guarantee that nothing was executed. From a proxy they do not,
+ * so these two need proof of their origin. Any other status counts as the server's without
+ * proof. */
 static bool is_from_server(const struct rpc_request *request, enum rpc_status status,
                            const char *message)
 {

@@ -1,12 +1,14 @@
 /*
- * request_stream.c - splits a response stream into messages, at the pace that the receiver
- * requests.
+ * request_stream.c - splits a response stream into messages, and delivers them to the receiver (the
+ * on_message callback). The receiver sets the pace: it asks for a number of messages with
+ * rpc_client_want.
  *
  * Invariants:
  * - Input is buffered only while the receiver wants no message. Once the receiver asks for one,
- *   delivery resumes at the end of that loop iteration.
- * - The reader (request->reply) holds a partial message only while the receiver wants a message.
- * - The server gets flow-control credit for exactly the bytes that were fed to the reader.
+ *   delivery resumes at the end of that event-loop iteration.
+ * - The message parser (request->reply) holds a partial message only while the receiver wants a
+ *   message.
+ * - The server gets flow-control credit for exactly the bytes that were fed to the parser.
  *
  * A framing error, or exceeding the client's memory limit, ends the call.
  */
@@ -91,8 +93,8 @@ static bool deliver(struct rpc_request *request, struct bytes data, size_t *used
     return true;
 }
 
-/* Gives the server flow-control credit for `bytes`, unless the stream has already left its
- * session. */
+/* Gives the server flow-control credit for `bytes`, unless the request is no longer attached to an
+ * HTTP/2 session. */
 static void consume(struct rpc_request *request, size_t bytes)
 {
     if (request->session != NULL && bytes != 0) {

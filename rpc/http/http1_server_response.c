@@ -1,8 +1,9 @@
 /*
  * http1_server_response.c - writes HTTP/1.1 responses. A unary response has a Content-Length. A
  * stream uses chunked encoding, or in HTTP/1.0 ends when the connection closes (RFC 9112, sections
- * 6 and 7). A stream is always the last response on its connection, because unread pipelined
- * requests would keep the server from noticing a disconnect.
+ * 6 and 7). A stream is always the last response on its connection. Pipelined requests would
+ * otherwise wait unread in the socket, and the server could not read past them to notice a
+ * disconnect.
  *
  * If the client stops reading, the stall timeout closes the connection. The response is left
  * unterminated, so that the client does not mistake it for a complete one.
@@ -203,9 +204,9 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
     return len;
 }
 
-/* Returns whether to keep an incomplete response open while it has no data to send. The server
- * cannot tell whether a client that has half-closed the connection still reads, so an idle
- * stream to that client is ended. The response stays open if any of these holds:
+/* Returns whether to keep an incomplete response open while it has no data to send. An idle stream
+ * is ended if the client has half-closed the connection, because the server cannot tell whether
+ * that client is still reading. The response stays open if any of these holds:
  * - The response is not a stream.
  * - The client has not half-closed the connection.
  * - The stream's task is queued, so the handler is about to resume.

@@ -175,9 +175,9 @@ static int on_header_value_complete(llhttp_t *parser)
     while (value.len > 0 && strchr(" \t", value.data[value.len - 1]) != NULL) {
         value.len--;
     }
-    /* Count the Host and Transfer-Encoding headers. on_headers_complete refuses a count of 2 or
-     * more, so counting stops there. An encoding other than chunked adds 2, so that it is
-     * refused too. */
+    /* Count the Host and Transfer-Encoding headers for on_headers_complete, which refuses the
+     * request if either counter reaches 2. Counting further is unnecessary. An encoding other than
+     * chunked must be refused too, so it counts as 2. */
     if (bytes_equal(name, BYTES_LITERAL("host")) && session->host_headers < 2) {
         session->host_headers++;
     } else if (bytes_equal(name, BYTES_LITERAL("transfer-encoding")) &&

@@ -17,6 +17,7 @@
 #include "http1_server_session.h"
 #include "server/call.h"
 
+/* How the current response is framed. */
 enum http1_answer {
     HTTP1_NO_ANSWER, /* no response has started */
     HTTP1_HEAD_ONLY, /* the entire response is in `header_out` */
@@ -40,11 +41,12 @@ struct http1_server_session {
     /* The number of Transfer-Encoding headers. An unsupported encoding counts as two, so that
      * one check refuses both unsupported and duplicate encodings. */
     unsigned transfer_encodings;
-    size_t head_bytes;        /* size of the request's URL, headers and chunk extensions */
-    size_t name_len;          /* length of the header name at the start of `text` */
-    struct buffer text;       /* the header being parsed: its name, then its value */
-    struct buffer pending;    /* pipelined input that is not parsed yet */
-    struct buffer header_out; /* response headers waiting to be gathered */
+    size_t head_bytes;     /* size of the request's URL, headers and chunk extensions */
+    size_t name_len;       /* length of the header name at the start of `text` */
+    struct buffer text;    /* the header being parsed: its name, then its value */
+    struct buffer pending; /* pipelined input that is not parsed yet */
+    /* Response headers that http1_server_gather has not yet collected for sending. */
+    struct buffer header_out;
 };
 
 static inline struct http1_server_session *http1_server_of(struct server_session *session)

@@ -10,8 +10,8 @@
  * - The server returns an error in grpc-status.
  * - The response is malformed.
  * - RST_STREAM or GOAWAY closes the stream (on_stream_close).
- * - The connection fails. Receiving or gathering returns the error, and the owner disconnects the
- *   session.
+ * - The connection fails. http2_client_session_receive or http2_client_session_gather returns the
+ *   error, and the owner disconnects the session.
  *
  * The first failure ends the request and detaches it from its stream, so later events for that
  * stream are ignored.
@@ -189,9 +189,9 @@ static long parse_number(struct bytes text, size_t digits)
     return value;
 }
 
-/* The RPC_SERVER_MARK header shows that a status comes from the server and not from a proxy. It
- * counts only for the status in the same header block, so the flag is reset for each block. A
- * proxy may forward the server's headers and then generate its own trailers. */
+/* Resets has_server_mark at the start of each header block. The RPC_SERVER_MARK header shows that a
+ * status comes from the server and not from a proxy. A proxy may forward the server's headers and
+ * then generate its own trailers, so the mark applies only to a status in the same block. */
 static int on_begin_headers(nghttp2_session *h2, const nghttp2_frame *frame, void *user_data)
 {
     (void)user_data;
@@ -268,9 +268,9 @@ static void receive_reply_bytes(struct rpc_request *request, struct bytes data)
     }
 }
 
-/* Consumes data of a response stream. The connection's window is replenished at once, so that a
- * slow receiver does not block other calls. The stream's window is replenished as messages are
- * delivered. */
+/* Consumes response data of a streaming call. The connection's flow-control window is replenished
+ * at once, so that a slow receiver does not block other calls. The stream's window is replenished
+ * as messages are delivered. */
 static int receive_stream_bytes(struct http2_client_session *session, struct rpc_request *request,
                                 struct bytes data)
 {
@@ -410,8 +410,8 @@ static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, in
     if (frame->hd.type != NGHTTP2_HEADERS) {
         return 0;
     }
-    /* The request was still queued in nghttp2 when GOAWAY arrived. It has no stream, so search the
-     * list. */
+    /* The request was still queued in nghttp2 when GOAWAY arrived. The request has no stream to
+     * look it up by, so search session->requests. */
     for (struct rpc_request *at = session->requests.first; at != NULL; at = at->next) {
         if (at->stream_id == frame->hd.stream_id) {
             char text[sizeof session->goaway_text + 40];

@@ -35,13 +35,16 @@ bool http2_client_session_submit(struct http2_client_session *session, struct rp
                                  uint64_t timeout_ms);
 /* Removes a request from its session, and cancels its stream with RST_STREAM. */
 void http2_client_session_drop(struct rpc_request *request);
-/* Returns flow-control credit for `bytes` consumed bytes of a response stream. */
+/* Reports that `bytes` bytes of a response stream have been consumed, so that flow control lets the
+ * server send more. */
 void http2_client_session_consume(struct rpc_request *request, size_t bytes);
 /* Pings the server. */
 void http2_client_session_ping(struct http2_client_session *session);
 
+/* Processes bytes that were read from the socket. */
 bool http2_client_session_receive(struct http2_client_session *session, struct bytes data,
                                   struct error *error);
+/* Appends pending output to `out`, until none is left or `out` has at least target_bytes. */
 bool http2_client_session_gather(struct http2_client_session *session, struct buffer *out,
                                  size_t target_bytes, struct error *error);
 /* Returns whether the session has nothing left to read or send. */

@@ -2,7 +2,7 @@
  * http2_server_response.c - sends HTTP/2 responses: headers, body and trailers.
  *
  * nghttp2 pulls the body when the socket and the client's flow-control windows have space. The call
- * may have ended by then, so it is always looked up through its stream.
+ * may have ended by then, so the callback always looks the call up by its stream id.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -81,7 +81,8 @@ static ssize_t read_answer(nghttp2_session *h2, int32_t stream_id, uint8_t *out,
             call->protocol->send_trailers(call);
         }
     } else if (used == 0) {
-        /* A stream has no data yet. nghttp2 stops asking until http2_server_resume is called. */
+        /* A streaming call has no data to send yet. nghttp2 stops asking until http2_server_resume
+         * is called. */
         call->stream->deferred = true;
         return NGHTTP2_ERR_DEFERRED;
     }

@@ -32,8 +32,8 @@
 #define QUEUED_FRAME_BYTES 256
 static const uint8_t shutdown_ping[8] = {'g', 'o', 'o', 'd', 'b', 'y', 'e', 0};
 
-/* Returns the stream's call, or NULL. Checks `latest` first, because consecutive frames usually
- * belong to the same stream. */
+/* Returns the stream's call, or NULL. Checks the most recently used call (`latest`) first, because
+ * consecutive frames usually belong to the same stream. */
 static struct rpc_call *call_of_stream(const struct http2_server_session *session,
                                        int32_t stream_id)
 {

@@ -4,6 +4,7 @@
 
 #include "server/server_session.h"
 
+/* Creates a session, which calls wake(owner) whenever it may have output or may have finished. */
 struct server_session *http2_server_session_new(struct call_registry *registry,
                                                 void (*wake)(void *owner), void *owner);
 

@@ -15,8 +15,11 @@ struct http2_server_session {
     bool is_shutting_down;
     bool sent_shutdown_ping; /* the shutdown PING has been submitted */
     bool sent_final_goaway;
-    /* If the server's limits leave no call for an incoming request, these two flags record what
-     * kind of request it is. They select the format of the error response. */
+    /*
+     * A request that arrives when the call limit is reached gets no struct rpc_call. These flags
+     * record whether that request is gRPC and whether its method is HEAD. They select the format of
+     * the error response.
+     */
     bool refused_is_grpc;
     bool refused_is_head;
 };

@@ -22,7 +22,8 @@ static void skip_whitespace(struct json_input *input)
     skip(input, len);
 }
 
-/* Records a syntax error, unless one is already recorded. Always returns false. */
+/* Records a syntax error, unless one is already recorded. `what` describes the expected input.
+ * Always returns false. */
 static bool set_syntax_error(struct json_input *input, const char *what)
 {
     if (input->expected == NULL) {

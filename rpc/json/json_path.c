@@ -11,7 +11,8 @@
 
 #define PATH_BYTES 200
 #define KEY_BYTES  64
-/* The limit of json_error_list_begin_item. It leaves space for a path in an error. */
+/* The maximum length of a list that json_error_list_begin_item builds. The rest of the error
+ * message is left for the path. */
 #define LIST_BYTES 240
 
 /* Writes one step, such as ".key" or "[2]", and returns its length. */

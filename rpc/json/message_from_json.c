@@ -40,6 +40,7 @@ bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
     return read_text((struct decoder){.out = out, .error = error, .needs = needs}, type, json);
 }
 
+/* "Common JSON" is the lenient dialect of services that do not use protobuf (message_json.h). */
 bool message_from_common_json(const ProtobufCMessageDescriptor *type,
                               const struct json_requirement *needs, struct bytes json,
                               struct buffer *out, struct error *error)

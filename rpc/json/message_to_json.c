@@ -3,7 +3,8 @@
  * second pass writes them in field-number order, which lets it include the absent ones.
  *
  * The conversion fails if the bytes are not a valid message of the type, or if the output exceeds
- * LIMIT_JSON_BYTES. That limit is needed because a two-byte message can expand to twenty keys.
+ * LIMIT_JSON_BYTES. That limit is needed because absent fields are written too, so a two-byte
+ * message can expand to twenty keys.
  */
 #include <assert.h>
 
@@ -21,7 +22,7 @@ struct encoder {
     struct error *error;
     size_t max_len; /* maximum for out->len */
     unsigned depth;
-    bool is_common_json; /* common JSON (see message_json.h) */
+    bool is_common_json; /* use the dialect of non-protobuf services (message_json.h) */
 };
 
 static void put(struct buffer *out, char c)

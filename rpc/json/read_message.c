@@ -1,6 +1,9 @@
 /*
  * read_message.c - converts a JSON object to protobuf. Members are encoded in input order, and then
  * sorted by field number if necessary. Every error includes the path of the offending value.
+ *
+ * decoder->input->expected is NULL unless the JSON parser has found a syntax error. decoder->needs
+ * lists the fields that the caller requires (struct json_requirement).
  */
 #include "read_message.h"
 
@@ -181,11 +184,11 @@ static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescript
     return NULL;
 }
 
-/* Returns whether `needs` lists `field` of the message `type`. A requirement identifies that
- * message in one of two ways:
- * - Without `list`, by the message's own type.
- * - With `list`, by the parent message's type and the repeated field that holds the message.
- *   `enclosing` is the parent's decoder, which has both. */
+/* Returns whether a requirement applies to `field` of the message `type`. `enclosing` is the
+ * decoder of the parent message. A requirement identifies its message in one of two ways:
+ * - If its member `list` is NULL, by the message's own type.
+ * - Otherwise, by the parent's type and by `list`, which names the parent's repeated field that
+ *   holds the message. */
 static bool is_required(const struct decoder *enclosing, const ProtobufCMessageDescriptor *type,
                         const ProtobufCFieldDescriptor *field)
 {
@@ -220,8 +223,8 @@ static bool refuse_missing(const struct decoder *decoder, const struct json_path
     return false;
 }
 
-/* Returns whether the field would fail a check from `needs`: a number is absent, or a list is
- * present but empty. */
+/* Returns whether the field would be rejected if it were required. A singular field is rejected if
+ * it is absent. A list is rejected if it is present but empty. */
 static bool is_missing_or_empty(const ProtobufCFieldDescriptor *field,
                                 const struct supplied *supplied)
 {

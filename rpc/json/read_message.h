@@ -16,16 +16,18 @@ struct supplied {
     size_t end;
 };
 
-/* Returns the field that `key` names, and records the key in `supplied`. `next` is as in
- * field_by_name. Returns NULL and sets the error if the key is unknown or a duplicate. */
+/* Returns the field that `key` names, and records the key in `supplied`. The search starts at the
+ * field index `*next`, which is then advanced past the match. Returns NULL and sets the error if
+ * the key is unknown or a duplicate. */
 const ProtobufCFieldDescriptor *read_key(const struct decoder *decoder,
                                          const ProtobufCMessageDescriptor *type,
                                          const struct json_path *location,
                                          struct supplied *supplied, struct bytes key,
                                          unsigned *next);
 
-/* Returns whether to skip `key`, because it is unknown and the input is common JSON. The search
- * starts at index `next`. */
+/* Returns true if `key` is unknown and must be ignored. Only the lenient dialect "common JSON"
+ * (message_json.h) ignores unknown keys. The search for the key starts at the field index
+ * `next`. */
 static inline bool read_skips_key(const struct decoder *decoder,
                                   const ProtobufCMessageDescriptor *type, struct bytes key,
                                   unsigned next)
@@ -33,11 +35,13 @@ static inline bool read_skips_key(const struct decoder *decoder,
     return decoder->is_common_json && field_by_name(type, key, &next) == NULL;
 }
 
-/* Appends a field, given the result of json_take_value. `location` is the path of the value. */
+/* Encodes `value` as `field`, and appends it to the decoder's output. `value` comes from
+ * json_take_value, and `location` is its path in the JSON document. */
 bool read_field(const struct decoder *decoder, const ProtobufCFieldDescriptor *field,
                 const struct json_path *location, const struct json_value *value);
 
-/* Appends a message, given the result of json_take_value, which must be the start of an object. */
+/* Encodes a JSON object as a message, and appends it to the decoder's output. `value` comes from
+ * json_take_value, and must be the start of the object. */
 bool read_message(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
                   const struct json_path *location, const struct json_value *value);
 

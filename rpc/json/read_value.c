@@ -97,7 +97,7 @@ static bool read_well_known(const struct decoder *decoder, enum well_known type,
     if (value->kind != VALUE_TEXT || !well_known_parse(type, value->text, &instant)) {
         return read_type_error(decoder, location, well_known_expected_format(type), value);
     }
-    /* In both types, field 1 is `seconds` and field 2 is `nanos`. */
+    /* In both Timestamp and Duration, field 1 is `seconds` and field 2 is `nanos`. */
     if (instant.seconds != 0) {
         wire_put_tag(decoder->out, 1, WIRE_VARINT);
         wire_put_varint(decoder->out, (uint64_t)instant.seconds);
@@ -126,9 +126,10 @@ static bool read_nested_message(const struct decoder *decoder,
 
 #define INTEGER_TEXT_BYTES sizeof "-9223372036854775808"
 
-/* Returns the text for a string field. In common JSON the value may be a number, and an integer
- * is then normalized to plain digits. Some programs store all numbers as doubles, and send the
- * order id 1001 as 1001.0 or 1.001E3. All three forms must identify the same order. */
+/* Returns the text for a string field. In "common JSON", the dialect of the REST routes, the value
+ * may be a number, and an integer is then normalized to plain digits. Some programs store all
+ * numbers as doubles, and send the order id 1001 as 1001.0 or 1.001E3. All three forms must
+ * identify the same order. */
 static struct bytes text_of(const struct json_value *value, char digits[INTEGER_TEXT_BYTES])
 {
     uint64_t bits;

@@ -10,12 +10,12 @@ struct decoder {
     struct json_input *input;
     struct buffer *out;
     struct error *error;
-    const struct json_requirement *needs; /* see message_json.h; may be NULL */
+    const struct json_requirement *needs; /* required fields (message_json.h); may be NULL */
     /* The message type and the field that are being read. Both are NULL at the top level. */
     const ProtobufCMessageDescriptor *type;
     const ProtobufCFieldDescriptor *field;
     unsigned depth;
-    bool is_common_json; /* common JSON (see message_json.h) */
+    bool is_common_json; /* use the dialect of non-protobuf services (message_json.h) */
 };
 
 /* Appends the encoded value, without the field's tag. `value` comes from json_take_value; for an

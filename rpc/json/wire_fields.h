@@ -19,8 +19,9 @@ bool wire_take_record(struct bytes *in, struct wire_record *record);
 bool wire_take_value(struct bytes *in, enum wire_type type, struct wire_record *record);
 
 struct wire_field {
-    /* The rest of the message, starting at the field's first record. For a singular scalar field,
-     * it starts at the last record, because the last value wins. */
+    /* The bytes from the field's first record to the end of the message. For a singular scalar
+     * field, they start at the field's last record instead, because in protobuf the last value
+     * wins. */
     struct bytes from;
     size_t count; /* number of records; 0 if the field is absent */
 };

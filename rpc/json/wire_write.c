@@ -1,7 +1,9 @@
 /*
- * wire_write.c - writes the protobuf wire format. One byte is reserved for the length of a
- * length-delimited value, which is usually enough. A longer value is moved to make space for its
- * length.
+ * wire_write.c - writes the protobuf wire format.
+ *
+ * The length of a length-delimited value precedes the value, but is known only after the value is
+ * written. One byte is reserved for the length, which is enough for up to 127 bytes. A longer value
+ * is moved to make space.
  */
 #include "wire_write.h"
 

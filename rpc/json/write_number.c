@@ -71,8 +71,8 @@ static void write_real(struct buffer *out, double value, bool is_float)
         return;
     }
     /* Try more and more digits until the text parses back exactly. max_digits is always enough.
-     * Starting at min_digits, the type's guaranteed precision, still gives short text for a
-     * value such as 0.5, because %g drops trailing zeros. */
+     * There is no need to try fewer than min_digits, the type's guaranteed precision: %g drops
+     * trailing zeros, so 0.5 is still written as "0.5". */
     int min_digits = is_float ? 6 : 15;
     int max_digits = is_float ? 9 : 17;
     for (int digits = min_digits; digits <= max_digits; digits++) {
@@ -123,6 +123,8 @@ void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uin
         write_real(out, (double)value, true);
     } else {
         struct integer integer = decode_integer(field->type, bits);
+        /* Quote an integer that a JSON parser might round to a double. The "common JSON" dialect
+         * (message_json.h) never quotes integers. */
         if (integer.magnitude > (uint64_t)JSON_MAX_EXACT_INTEGER && !is_common_json) {
             write_quoted(out, integer);
         } else {

@@ -9,8 +9,9 @@
 
 #include "base/bytes.h"
 
-/* Appends the value. Integers that a JSON parser might round are quoted, except in common JSON,
- * whose clients expect plain numbers. */
+/* Appends the value whose wire representation is `bits`. Integers that a JSON parser might round
+ * are quoted, unless `is_common_json` is set. "Common JSON" is the dialect of services that do not
+ * use protobuf, and its clients expect plain numbers (message_json.h). */
 void write_number(struct buffer *out, const ProtobufCFieldDescriptor *field, uint64_t bits,
                   bool is_common_json);
 

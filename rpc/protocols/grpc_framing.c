@@ -12,8 +12,8 @@
 #include <stdio.h>
 #include <strings.h>
 
-/* The maximum memory reserved for a message before its data arrives. The announced length is not
- * trusted beyond this. */
+/* The maximum memory reserved for a message before its data arrives. A peer could announce a large
+ * message and never send it. */
 #define FIRST_RESERVE_BYTES (16u << 10)
 /* A timeout has at most eight digits. */
 #define MAX_TIMEOUT_VALUE 99999999
@@ -73,8 +73,8 @@ void grpc_message_reader_reset(struct grpc_message_reader *reader)
 
 bool grpc_begins_with_message(struct bytes data)
 {
-    /* A nonzero flag byte counts as a message too, because the reader needs no more input to
-     * reject it. */
+    /* Also return true if the compression flag (the first byte) is nonzero. The reader rejects such
+     * a message without waiting for its body. */
     return data.len >= GRPC_PREFIX_BYTES &&
            (data.data[0] != 0 || data.len - GRPC_PREFIX_BYTES >= prefix_length(data.data));
 }

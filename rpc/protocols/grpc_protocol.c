@@ -102,8 +102,8 @@ static bool append(const struct rpc_call *call, struct buffer *out, struct bytes
     return true;
 }
 
-/* Adds grpc-status. For an error, also adds grpc-message and RPC_SERVER_MARK. The header values
- * point into `storage`. */
+/* Adds grpc-status. For an error, also adds grpc-message and the header RPC_SERVER_MARK, which
+ * names this server. The header values point into `storage`. */
 static void add_status(struct answer_fields *fields, const struct call_registry *registry,
                        enum rpc_status status, const char *status_message, struct buffer *storage)
 {
@@ -175,8 +175,8 @@ static void fail(struct rpc_call *call, enum rpc_status status, int http_status,
     struct buffer storage = {0};
     struct buffer details = {0};
     struct header_list all = {0};
-    /* The call has trailers or error details. This response is a single header block, so the
-     * trailers are sent among the headers. */
+    /* `ending` is set if the call has trailers or error details. A failure response is a single
+     * header block, so the trailers are sent among the headers. */
     if (call->ending != NULL) {
         call_ending_merge_headers(call, metadata, "", &all);
         metadata = &all;

@@ -22,8 +22,8 @@ static inline void grpc_add_accept_encoding(struct call_refusal *why)
 }
 
 /* Fills `head` with a "trailers-only" error response. It also works for a stream that has no call.
- * `storage` stores the header values: zero-initialize it, and free it after passing `head` to the
- * session. */
+ * The header values are kept in `storage`. Zero-initialize that buffer, and free it after passing
+ * `head` to the session. */
 void grpc_fill_failure(struct answer_fields *head, const struct call_registry *registry,
                        enum rpc_status status, const char *status_message,
                        const struct header_list *metadata, struct buffer *storage);

@@ -1,7 +1,7 @@
 /*
- * route.h - REST-style routes. For example, GET /stocks/{sku} selects a method and sets the `sku`
- * field of its request. Routes let a server replace an existing service whose clients use such
- * paths and common JSON (json/message_json.h).
+ * route.h - REST-style routes. For example, GET /stocks/{sku} selects an RPC method and sets the
+ * `sku` field of its request. Routes let a server replace an existing service whose clients use
+ * such paths and common JSON (json/message_json.h).
  *
  * If several routes match, the first path segment in which they differ decides: a literal wins over
  * a field.
@@ -15,6 +15,7 @@
 struct call_target;
 
 struct route {
+    /* The HTTP method, such as "GET". */
     const char *verb;
     const char *path; /* pattern with field names in braces */
     const struct call_target *target;
@@ -33,8 +34,8 @@ struct route_table {
     char allowed[ROUTE_ALLOW_BYTES]; /* storage for the result of route_allowed_methods */
 };
 
-/* Adds a route. Its method must be unary, and each field in its path must be a singular scalar
- * field of the request (both asserted). */
+/* Adds a route. The target's RPC method must be unary, and each field in the path must be a
+ * singular scalar field of the request (both asserted). */
 void route_table_add(struct route_table *table, const struct rpc_route *route,
                      const struct call_target *target);
 void route_table_free(struct route_table *table);

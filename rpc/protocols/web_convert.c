@@ -25,8 +25,10 @@
  * thread. */
 struct conversion {
     const ProtobufCMessageDescriptor *type;
-    const struct json_requirement *needs; /* required fields; NULL for Connect */
+    /* The fields that a request must have. NULL for the Connect protocol. */
+    const struct json_requirement *needs;
     bool to_json;
+    /* True for the JSON dialect of the REST routes (message_json.h). */
     bool is_common_json;
     bool ends_line;
     struct bytes from;
@@ -73,8 +75,9 @@ static struct conversion conversion_of(const struct rpc_call *call, bool is_repl
 
 /* ---- applying the result ---- */
 
-/* Swaps the converted message into the call, and charges it to the memory limit in place of the
- * JSON. Returns false if the message exceeds a limit. */
+/* Replaces the call's request body with the converted `message`, and leaves the old body in
+ * `message`. The new body counts toward the server's memory limit (is "charged") instead of the old
+ * one. Returns false if the new body exceeds a limit. */
 static bool store_message(struct rpc_call *call, struct buffer *message, struct call_refusal *why)
 {
     struct buffer *body = &call->message.body;

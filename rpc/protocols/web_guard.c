@@ -163,9 +163,11 @@ static bool calls_method(const struct rpc_call *call)
     return call->target != NULL && call->target->method.handler != NULL;
 }
 
-/* Returns whether a page of another origin made the request. Following a link to one of our pages
- * is allowed, because that is the user's action. A link to a method is not allowed: it is of no use
- * to a reader, and the method may be expensive. */
+/*
+ * Returns whether a page of another origin made the request. Following a link to one of our pages
+ * is allowed, because that is the user's action. Following a link to an RPC method is not allowed:
+ * the reply is of no use to a person, and the method may be expensive.
+ */
 static bool is_foreign_fetch(const struct rpc_call *call, const char *site)
 {
     const char *mode = header_of(call, "sec-fetch-mode");

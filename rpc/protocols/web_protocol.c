@@ -1,6 +1,7 @@
 /*
- * web_protocol.c - reads and writes the bodies of Connect and JSON calls. A body is JSON or
- * protobuf, and holds a single message, lines or envelopes. Errors are written as Connect error
+ * web_protocol.c - reads and writes the bodies of Connect and JSON calls. Messages are JSON or
+ * protobuf. A body holds a single message, one message per line, or a series of envelopes. An
+ * envelope is a message with a prefix of flags and length. Errors are written as Connect error
  * objects. web_convert.c converts the messages.
  */
 #include "web_protocol.h"
@@ -18,6 +19,7 @@
 
 const struct web_form web_plain = {
     .type = "application/json", .is_json = true, .framing = WEB_SINGLE_MESSAGE};
+/* The form of REST-style routes. json/message_json.h defines "common JSON". */
 const struct web_form web_common = {.type = "application/json",
                                     .is_json = true,
                                     .framing = WEB_SINGLE_MESSAGE,
@@ -211,8 +213,11 @@ static void append_error(const struct rpc_call *call, struct buffer *out, enum r
     buffer_append(out, "}", 1);
 }
 
-/* Routes map FAILED_PRECONDITION to 409, which existing clients expect for errors such as
- * insufficient stock. */
+/*
+ * Returns the HTTP status of an error. REST-style routes, which use the form web_common, map
+ * FAILED_PRECONDITION to 409. Their clients expect that status for errors such as insufficient
+ * stock.
+ */
 static int http_status_of_failure(const struct rpc_call *call, enum rpc_status status)
 {
     return call->form->is_common_json && status == RPC_FAILED_PRECONDITION

@@ -45,8 +45,9 @@ void web_add_standard_headers(struct answer_fields *head, struct call_registry *
 void web_add_challenge(struct answer_fields *head);
 void web_add_length(struct answer_fields *head, size_t bytes);
 
-/* Returns the HTTP status for an oversized request: 413, because 429 would invite a retry. For
- * Connect it returns 0, because that protocol derives the HTTP status from the error code. */
+/* Returns the HTTP status for an oversized request. The error code is RESOURCE_EXHAUSTED, which
+ * normally maps to 429. That status would invite a retry, so this returns 413. Connect requires the
+ * normal mapping, so for Connect this returns 0, which means no override. */
 static inline int web_too_large_status(const struct rpc_call *call)
 {
     return call->form->is_connect ? 0 : 413;

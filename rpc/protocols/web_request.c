@@ -3,6 +3,9 @@
  * connectrpc.com's "Connect Protocol Reference". A request that does not identify itself as Connect
  * is plain JSON.
  *
+ * The target of a request is an RPC method or a page (a resource without an RPC handler). A route
+ * is a REST path that leads to an RPC method.
+ *
  * Each error has its own HTTP status, and a message that explains the fix, because it is often read
  * by a person using curl.
  */
@@ -56,7 +59,7 @@ static const char *verb_of(const struct rpc_call *call)
     return call->headers.is_get ? "GET" : header_of(call, ":method");
 }
 
-/* Looks for a REST route if the path is not that of a method or page. */
+/* Looks for a REST route if the path is not that of an RPC method or a page. */
 static void find_route(struct rpc_call *call)
 {
     const char *verb = verb_of(call);
@@ -91,8 +94,8 @@ static bool check_target(const struct rpc_call *call, struct call_refusal *why)
     bool is_page = target->method.handler == NULL;
     bool may_get = is_page || (target->method.reads && target->method.input != NULL &&
                                !target->method.client_streaming);
-    /* POST is allowed for methods but not for pages. GET is allowed for pages, and for read-only
-     * methods whose request can be given in the query string. */
+    /* POST is allowed for RPC methods but not for pages. GET is allowed for pages, and for
+     * read-only methods whose request can be given in the query string. */
     bool is_allowed = call->headers.is_post ? !is_page : call->headers.is_get && may_get;
     if (is_allowed) {
         return true;
@@ -161,8 +164,9 @@ static bool refuse_type(const struct rpc_call *call, const char *type, struct ca
                                               : "application/json, application/proto");
 }
 
-/* Selects common JSON for a route. A program may omit the content type. A browser must send one,
- * because a web page could otherwise omit it to avoid the CORS preflight. */
+/* Selects the format for a REST route. It is always "common JSON", the dialect of services that do
+ * not use protobuf (message_json.h). A client other than a browser may omit the content type. A
+ * browser must send one, because a web page could otherwise omit it to avoid the CORS preflight. */
 static bool choose_route_format(struct rpc_call *call, struct call_refusal *why)
 {
     const char *type = header_of(call, "content-type");

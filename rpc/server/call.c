@@ -410,8 +410,9 @@ void call_abandon(struct rpc_call *call)
 
 /* ---- timeouts ---- */
 
-/* This function only ever moves a queued entry to an earlier time. If progress has postponed the
- * timeout, the entry fires early, and call_registry_expire reschedules it. */
+/* Schedules the call's next timeout: its deadline, or a stall timeout if that is earlier. An entry
+ * that is already in the deadline queue is only ever moved to an earlier time. If progress has
+ * postponed the timeout, the entry fires early, and call_registry_expire reschedules it. */
 void call_update_timeout(struct rpc_call *call)
 {
     struct deadline_queue *deadlines = &call->registry->deadlines;

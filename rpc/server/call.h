@@ -9,8 +9,9 @@
  *          v                            v                 | (call_take_over)
  *       released                     released             +
  *
- * A call in HANDLED belongs to its handler. The client, the deadline or a shutdown can end the
- * stream before the handler answers. The call is then detached from its session and its `cancelled`
+ * HANDLED means that the handler has received the call and has not answered yet. In that state, the
+ * call belongs to the handler. The client, the deadline or a shutdown can end the HTTP stream
+ * before the handler answers. The call is then detached from its session and its `cancelled`
  * callback runs. The handler's later answer only releases the call.
  *
  * A server stream (server_stream.h) stays in HANDLED while the handler sends messages, and in
@@ -128,10 +129,11 @@ void call_handle(struct rpc_call *call);
 /* Discards the request message after the handler has returned. Returns false if the call was
  * freed. */
 bool call_leave_handler(struct rpc_call *call);
-/* Counts the call as a stream from now on. Returns false if the stream limit is reached or the
- * server is shutting down. */
+/* Counts the call as a streaming call from now on. Returns false if the stream limit is reached or
+ * the server is shutting down. */
 bool call_become_stream(struct rpc_call *call, struct call_refusal *why);
-/* Updates a stream's entry in the deadline queue from its deadline and its stall timeouts. */
+/* Updates a streaming call's entry in the deadline queue from its deadline and its stall
+ * timeouts. */
 void call_update_timeout(struct rpc_call *call);
 /* Reports the outcome to on_outcome and the tracing hooks, at most once per call. */
 void call_report_outcome(struct rpc_call *call, enum rpc_status status, struct bytes reply);
@@ -170,9 +172,11 @@ static inline size_t call_body_left(const struct rpc_call *call)
 void call_set_state(struct rpc_call *call, enum call_state next);
 /* Removes the call from its session and releases it. */
 void call_end(struct rpc_call *call);
+/* Frees the call's memory. Releasing a call, by contrast, can keep it on the free list for
+ * reuse. */
 void call_destroy(struct rpc_call *call);
 /* Creates a second call, in SENDING, to carry a response that bypasses the handler. The new call
- * takes over the stream and the protocol of `call`, whose session becomes NULL. */
+ * takes over the HTTP stream and the protocol of `call`, whose session becomes NULL. */
 struct rpc_call *call_take_over(struct rpc_call *call);
 /* Cancels a JSON conversion whose result is no longer needed (web_convert.c). */
 void call_work_cancel(struct call_work *work);

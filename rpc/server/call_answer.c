@@ -253,7 +253,8 @@ void call_add_field(struct header_list *list, const char *name, const char *valu
 
 void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *value)
 {
-    /* The admission hooks call this in RECEIVING. */
+    /* CALL_RECEIVING is allowed because the admission hooks set metadata before the handler
+     * runs. */
     assert(call->state == CALL_HANDLED || call->state == CALL_RECEIVING);
     call_add_field(&call->reply_headers, name, value);
 }

@@ -1,6 +1,6 @@
 /*
- * call_ending.c - stores and encodes trailers and error details. Handlers must keep both within
- * their limits.
+ * call_ending.c - stores and encodes the trailers and error details that end a call. Handlers must
+ * keep both within the size limits.
  */
 #include "call_ending.h"
 

@@ -38,7 +38,7 @@ static bool deliver_message(struct rpc_call *call)
 }
 
 /* Feeds part of a message to the protocol, and delivers the message once it is complete. Returns
- * false like deliver_message. */
+ * false if delivery must stop; the call may then have been freed. */
 static bool feed(struct rpc_call *call, struct bytes part)
 {
     struct call_refusal why;
@@ -62,7 +62,7 @@ static bool feed(struct rpc_call *call, struct bytes part)
 }
 
 /* Delivers messages from `data` while the handler wants more, and stores the number of bytes
- * consumed in `used`. Returns false like deliver_message. */
+ * consumed in `used`. Returns false if delivery must stop; the call may then have been freed. */
 static bool deliver(struct rpc_call *call, struct bytes data, bool was_buffered, size_t *used)
 {
     struct call_intake *intake = call->intake;
@@ -230,8 +230,8 @@ void call_intake_close(struct rpc_call *call)
     }
     size_t left = intake->waiting.len - intake->consumed;
     call->intake = NULL;
-    /* Cancel any JSON conversion. It must be for a request message, because there is no reply
-     * yet. */
+    /* Cancel any JSON conversion. Only a request message can be in conversion, because there is no
+     * reply yet. */
     if (call->work != NULL) {
         call_work_cancel(call->work);
         call->work = NULL;

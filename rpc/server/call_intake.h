@@ -48,9 +48,10 @@ bool call_intake_is_full(const struct rpc_call *call);
 void call_intake_resume(struct rpc_call *call);
 /* Stops receiving and discards buffered input. Does nothing if the call has no client stream. */
 void call_intake_close(struct rpc_call *call);
-/* Returns when a client that has stalled in the middle of a message times out, or UINT64_MAX if no
- * message is partly received. */
+/* Returns the deadline by which the client must send more of a partly received message. Returns
+ * UINT64_MAX if there is no such message. */
 uint64_t call_intake_stall_deadline_ms(const struct rpc_call *call);
+/* Fails the call with RPC_ABORTED. Call it when that deadline has passed. */
 void call_intake_time_out(struct rpc_call *call);
 /* Schedules the end of an unfinished client stream at shutdown. If the response is a stream too,
  * server_stream.c ends the call instead. */

@@ -1,6 +1,7 @@
 /*
- * call_registry.c - the table of methods and pages, the default limits, and notices for the
- * operator. The registry lives until its last call is released.
+ * call_registry.c - the server's hash table of RPC methods and web pages, keyed by path. This file
+ * also applies the default limits, and passes on notices for the operator. The registry is
+ * reference-counted, and lives until its last call is released.
  */
 #include "call_registry.h"
 
@@ -72,6 +73,7 @@ static struct call_target *add_method(struct call_registry *registry,
     struct call_target *target = add_target(registry, method->path);
     target->method = *method;
     target->context = context;
+    /* `number` is the index in config->methods. A built-in method has none, and keeps SIZE_MAX. */
     target->number = SIZE_MAX;
     return target;
 }

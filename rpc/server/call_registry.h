@@ -28,7 +28,8 @@ struct call_registry {
     struct call_target *targets;     /* hash table keyed by path, with open addressing */
     size_t target_slots;
     struct route_table routes;
-    char *name; /* value of RPC_SERVER_MARK, or NULL */
+    char *name; /* the server's name, sent in the RPC_SERVER_MARK header; may be NULL */
+    /* The fields that a JSON request must not omit or leave empty. May be NULL. */
     const struct json_requirement *needs;
     char *host_names; /* as in rpc_server_config */
     const char *host_names_option;

@@ -5,6 +5,10 @@
  * A valid unary request goes through call_take_header, call_end_headers, call_take_body,
  * call_end_request and call_handle. The error statuses follow the gRPC project's PROTOCOL-HTTP2.md,
  * statuscodes.md and compression.md.
+ *
+ * Admission decides whether the caller may make the call. A refusal is any error that is sent
+ * instead of running the handler. A denial is a refusal that comes from a hook. A page is a path
+ * that is served without a handler.
  */
 #include "call_request.h"
 
@@ -28,10 +32,10 @@ bool call_refuse(struct call_refusal *why, enum rpc_status status, const char *f
     return false;
 }
 
-/* Returns the error to send, which is normally `why`. A caller that is not authenticated yet
- * must not learn why its message is invalid. If the `admit` hook has set a denial for that case
- * (rpc_call_set_fallback_denial), an INVALID_ARGUMENT error is replaced: this function fills
- * `replacement` from the denial and returns it. */
+/* Hides validation errors from a caller that is not authenticated yet. For such a caller, the
+ * `admit` hook has stored a denial with rpc_call_set_fallback_denial. If that denial is set and
+ * `why` is INVALID_ARGUMENT, copies the denial to `replacement` and returns `replacement`.
+ * Otherwise returns `why`. */
 static const struct call_refusal *mask_refusal(const struct rpc_call *call,
                                                const struct call_refusal *why,
                                                struct call_refusal *replacement)
@@ -208,6 +212,8 @@ static bool check_headers(struct rpc_call *call, struct call_refusal *why)
 
 /* ---- admission ---- */
 
+/* Describes the call's target for the hooks. A built-in method, such as the health check, has the
+ * number SIZE_MAX. */
 static struct rpc_request_target request_target_of(const struct rpc_call *call)
 {
     const struct call_target *target = call->target;
@@ -232,7 +238,8 @@ static void deny(struct rpc_call *call, const struct rpc_denial *denial)
     call_refuse_request(call, &why);
 }
 
-/* Defers the call. The `admit` hook now owns it, as a handler would. */
+/* Suspends the call until the `admit` hook has decided. Meanwhile the hook owns the call, as a
+ * handler would. */
 static void defer_admission(struct rpc_call *call, const struct rpc_request_target *request_target)
 {
     /* Only a request that will not reach a handler can be deferred: a page, an unknown path or
@@ -254,9 +261,9 @@ void rpc_call_admit(struct rpc_call *call)
     assert(call->state == CALL_HANDLED && !call->in_handler);
     call->cancelled = NULL; /* the hook is done with the call */
     if (call->session != NULL && !call->session->disconnected) {
-        /* A deferred call never reaches a handler. If it has a saved validation error, send
-         * that. Otherwise check its headers again: a valid request is for a page, and an invalid
-         * one gets an error. */
+        /* Send the saved validation error, if there is one. Otherwise check the headers again. If
+         * they are valid, the request must be for a page, because valid method calls are never
+         * deferred. */
         if (call->refusal != NULL) {
             call_refuse_request(call, call->refusal);
         } else if (check_headers(call, &why)) {
@@ -276,8 +283,8 @@ static bool run_admission(struct rpc_call *call)
     struct call_registry *registry = call->registry;
     struct rpc_denial denial = {.status = RPC_OK};
     struct rpc_request_target request_target = request_target_of(call);
-    /* Skip the hooks, because the credentials may be among the dropped headers. The caller
-     * refuses this request anyway. */
+    /* Headers beyond the size limit were dropped, and may have included the credentials. Skip the
+     * hooks in that case. call_end_headers refuses such a request anyway. */
     if (call->headers.too_large) {
         return true;
     }

@@ -25,9 +25,9 @@ bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why);
 /* Answers a request with an error, without the handler. The call may be freed on return. */
 void call_refuse_request(struct rpc_call *call, const struct call_refusal *why);
 
-/* Like call_refuse_request, but does not reveal `why` to a client that has yet to be authenticated.
- * If the server's `admit` hook postponed authentication (see rpc_call_set_fallback_denial), the
- * hook runs a second time. It can admit the call, which is then refused with `why`, or it can deny
+/* Like call_refuse_request, but does not reveal `why` to an unauthenticated client. If the server's
+ * `admit` hook postponed authentication (see rpc_call_set_fallback_denial), the hook runs a second
+ * time. The client receives `why` only if the hook now accepts the call. The hook may instead deny
  * or defer the call. */
 void call_readmit_and_refuse(struct rpc_call *call, const struct call_refusal *why);
 

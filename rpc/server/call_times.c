@@ -1,14 +1,15 @@
 /*
  * call_times.c - a table of latency histograms, with a row for each method and a column for each
- * status and each verdict.
+ * status and each verdict. A status is a gRPC status code, and a verdict is the application's own
+ * result code.
  */
 #include "rpc/call_times.h"
 
 #include <stdlib.h>
 
-/* This enum exists only to count the statuses. Its last member, STATUSES, is the number of
- * status columns. The verdict columns follow the status columns. A verdict is the application's
- * own result code. An OK call with a verdict is recorded under its verdict only. */
+/* This enum exists only to count the statuses. Its last member, STATUSES, is the number of status
+ * columns. The verdict columns follow the status columns. An OK call with a verdict is recorded
+ * under its verdict only. */
 enum {
 #define X(name, number, http, text) PLACE_OF_##name,
     RPC_STATUSES(X)

@@ -26,7 +26,8 @@ struct health {
 /* Registers "" (the whole server) and the health service itself. Every service starts as
  * SERVING. */
 void health_open(struct health *health);
-void health_add_service_of(struct health *health, const char *path); /* `path` is a method's path */
+/* Registers the service to which a method belongs. `path` is "/package.Service/Method". */
+void health_add_service_of(struct health *health, const char *path);
 void health_set_all(struct health *health, bool serving);
 /* Sets the status of a service, and registers the service if it is new. New services must be
  * registered before the first request arrives, up to LIMIT_HEALTH_SERVICES in total. */

@@ -1,6 +1,6 @@
 /*
- * pool_work.c - a FIFO queue in front of libuv's thread pool, which runs at most LIMIT_POOL_JOBS
- * jobs at once. Submitting cannot fail while the loop is alive.
+ * pool_work.c - a FIFO queue in front of libuv's thread pool. The queue lets at most
+ * LIMIT_POOL_JOBS jobs run at once. Submitting cannot fail while the loop is alive.
  */
 #include "pool_work.h"
 

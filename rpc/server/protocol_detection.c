@@ -1,7 +1,7 @@
 /*
  * protocol_detection.c - detects a client's protocol from its first bytes (base/first_bytes.h), and
  * creates the session. The server sends nothing until then. With TLS, detection is repeated on the
- * plaintext after the handshake, which may be queued first (server_tls.c).
+ * plaintext after the handshake. The handshake may have to wait in a queue (server_tls.c).
  *
  * A client that uses an unsupported protocol, or plaintext when TLS is required, is disconnected.
  * If possible, it first gets an error in its own protocol.

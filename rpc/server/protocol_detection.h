@@ -1,6 +1,6 @@
 /*
- * protocol_detection.h - protocol detection for a NEW connection: HTTP/2 or HTTP/1.1, with or
- * without TLS.
+ * protocol_detection.h - detects the protocol of a connection in the state NEW (just accepted):
+ * HTTP/2 or HTTP/1.1, with or without TLS.
  */
 #ifndef RPC_PROTOCOL_DETECTION_H
 #define RPC_PROTOCOL_DETECTION_H

@@ -141,8 +141,8 @@ static void on_received(struct server_shared *shared)
 static void on_sweep(uv_timer_t *timer)
 {
     struct rpc_server *server = timer->data;
-    /* A stream's stall timeout starts when output is buffered, which does not re-arm the deadline
-     * timer. So check the deadlines here too. */
+    /* Catch the stall timeouts of streams. Such a timeout starts when a stream buffers output, and
+     * the deadline timer is not re-armed at that point. */
     check_deadlines(server);
     struct server_connection *at = server->shared.connections;
     while (at != NULL) {

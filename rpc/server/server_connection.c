@@ -1,6 +1,7 @@
 /*
  * server_connection.c - the socket I/O of a server connection. It passes input to the session, and
- * writes the session's output once per loop iteration.
+ * writes the session's output once per loop iteration. The session implements the protocol, HTTP/2
+ * or HTTP/1.1.
  *
  *      NEW -- HTTP --> OPEN -- session finished --> LINGERING -- end of input, timeout --> CLOSING
  *       |                                               ^
@@ -23,8 +24,8 @@
  * - The session has buffered too much input.
  *
  * Output can also pile up because the client's flow-control windows are closed. Reading must then
- * continue, so that the window updates get through. The server applies back-pressure by refusing
- * new calls (call_request.c).
+ * continue, so that the window updates get through. In that case, the server applies back-pressure
+ * by refusing new calls (call_request.c).
  *
  * A connection that makes no progress for the stall timeout is closed (server_timeouts.c).
  */
@@ -173,9 +174,10 @@ void server_connection_linger(struct server_connection *connection)
 
 /* ---- sending ---- */
 
-/* Returns whether this loop iteration has used up its time for reading. uv_now identifies the
- * iteration, because it does not advance while events are handled. The first read of an iteration
- * is always allowed, so that clients make progress even if other work keeps the loop busy. */
+/* Returns whether this loop iteration has used up its time for reading. The value of uv_now
+ * identifies the iteration, because libuv's cached time does not advance while events are handled.
+ * The first read of an iteration is always allowed, so that clients make progress even if other
+ * work keeps the loop busy. */
 static bool read_budget_spent(struct server_shared *shared, uv_loop_t *loop)
 {
     uint64_t iteration_ms = uv_now(loop);
@@ -245,7 +247,8 @@ static void flush(struct server_connection *connection)
     }
 }
 
-/* Processes input that the session buffered earlier. This uses the iteration's time for reading. */
+/* Processes input that the session buffered earlier. The time spent counts against the loop
+ * iteration's read budget. */
 static void process_buffered_input(struct server_connection *connection)
 {
     struct server_shared *shared = connection->shared;

@@ -14,8 +14,8 @@ struct server_connection;
 struct tls_shared {
     struct buffer plain_in;  /* decrypted input; used by one connection at a time */
     struct buffer plain_out; /* output before encryption; likewise shared */
-    /* Handshakes have a time budget for each pass, which is one run through deferred_work.
-     * spent_ns is the time that they have used in pass number `pass`. */
+    /* These limit the time spent on handshakes in one pass over server_shared.deferred_work. `pass`
+     * is the number of a pass, and spent_ns is the handshake time used in that pass. */
     uint64_t pass;
     uint64_t spent_ns;
     size_t pending_handshakes; /* number of half-finished handshakes with input pending */
@@ -44,6 +44,7 @@ void server_connection_accept(struct server_shared *shared, uv_stream_t *listene
 /* Writes as much pending output as the socket accepts without blocking, then closes the
  * connection. */
 void server_connection_finish(struct server_connection *connection);
+/* Starts a graceful shutdown. A connection that has sent no request yet is closed at once. */
 void server_connection_begin_shutdown(struct server_connection *connection);
 /* Schedules the end of the connection's streams. See server_streams_stop. */
 void server_connection_stop_streams(struct server_connection *connection);

@@ -34,15 +34,18 @@ struct server_connection {
     bool reading;
     bool is_half_closed; /* the client has half-closed, and waits for responses */
     bool is_shutting_down;
-    uint64_t opened_ms;   /* when the preface timeout started */
+    /* The start of the timeout for receiving the client's opening bytes (the preface). */
+    uint64_t opened_ms;
     uint64_t shutdown_ms; /* when the graceful shutdown started */
     uint64_t linger_ms;   /* when the connection entered LINGERING */
-    /* For detecting a stall. `progress` is the count of output bytes at the last check.
-     * progress_ms is the last check at which that count had changed or no output was waiting. */
+    /* These two detect stalled output. `progress` is the count of output bytes at the last check.
+     * progress_ms is the time of the last check that found no stall: the count had changed, or no
+     * output was waiting. */
     uint64_t progress;
     uint64_t progress_ms;
-    /* The start of the silence or idle timeout. It is the time of the last input, but is also
-     * moved forward while the timeout does not apply (server_timeouts.c). */
+    /* The time from which the silence and idle timeouts are measured. It is normally the time of
+     * the last input. While the timeout does not apply, each check resets it to the current time
+     * (server_timeouts.c). */
     uint64_t last_input_ms;
     uint64_t ping_sent_ms; /* when the unanswered PING was sent; 0 if there is none */
 };

@@ -1,11 +1,12 @@
 /*
  * server_session.h - the HTTP layer of one server connection, without the socket. A session turns
- * input bytes into calls, and responses into output bytes. Its type implements the HTTP version
- * (http1_server_session.h, http2_server_session.h). Each call's protocol (call_protocol.h)
+ * input bytes into calls, and responses into output bytes. The session's type implements the HTTP
+ * version (http1_server_session.h, http2_server_session.h). Each call's protocol (call_protocol.h)
  * determines the content.
  *
- * A session is never freed inside its own callbacks. A fatal error there only marks it
- * (server_session_fail) and wakes the owner, which disconnects and frees it later.
+ * A session is never freed inside its own callbacks. A fatal error in a callback only marks the
+ * session as failed (server_session_fail) and wakes its owner, the connection. The owner
+ * disconnects and frees the session later.
  */
 #ifndef RPC_SERVER_SESSION_H
 #define RPC_SERVER_SESSION_H

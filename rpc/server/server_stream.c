@@ -9,9 +9,9 @@
  * - While a stream has buffered data, its entry in the deadline queue is due no later than its
  *   stall timeout.
  *
- * A client that stops reading, resets the stream or disconnects does not affect other calls. Up to
- * limits.stream_bytes, a stream's buffer counts neither against the memory limit for calls nor
- * against the connection's back-pressure limit.
+ * A client that stops reading, resets the stream or disconnects does not affect other calls. The
+ * first limits.stream_bytes bytes in a stream's buffer count neither against the memory limit for
+ * calls nor against the connection's back-pressure limit.
  */
 #include "server_stream.h"
 
@@ -114,8 +114,10 @@ void server_stream_abort(struct rpc_call *call, enum rpc_status status, const ch
     stream_task_add(call->registry, &call->stream->task);
 }
 
-/* Ends the stream at once and discards its buffered data. Because data is lost, `status` replaces a
- * pending OK. */
+/*
+ * Ends the stream at once and discards its buffered data. If a final status of OK is waiting to be
+ * sent, `status` replaces it, because the client will not get all messages.
+ */
 static void abort_now(struct rpc_call *call, enum rpc_status status, const char *status_message)
 {
     struct server_stream *stream = call->stream;
@@ -195,6 +197,10 @@ void server_streams_stop(struct call_registry *registry, struct rpc_call *calls)
     }
 }
 
+/*
+ * Runs the handler's `ready` or `cancelled` callback from the event loop. Also aborts the stream if
+ * the server is stopping.
+ */
 static void run_task(struct stream_task *task)
 {
     struct server_stream *stream =

@@ -54,10 +54,11 @@ void server_stream_end(struct rpc_call *call, enum rpc_status status, const char
 /* Ends the stream on behalf of the server. The status follows the buffered messages, and the
  * handler's `cancelled` callback is scheduled. */
 void server_stream_abort(struct rpc_call *call, enum rpc_status status, const char *status_message);
-/* Returns when a client that has stopped reading times out, or UINT64_MAX if nothing is
- * buffered. */
+/* Returns the time at which a client that has stopped reading times out, or UINT64_MAX if nothing
+ * is buffered. */
 uint64_t server_stream_stall_deadline_ms(const struct rpc_call *call);
-/* Handles the stream's due entry in the deadline queue, by ending the stream or rescheduling it. */
+/* Called when the stream's entry in the deadline queue is due. Ends the stream, or reschedules the
+ * entry. */
 void server_stream_expire(struct rpc_call *call);
 void server_stream_free(struct server_stream *stream); /* may be NULL */
 

@@ -34,7 +34,10 @@ static void check_liveness(struct server_connection *connection, uint64_t now)
  * (protocol_detection.c), but cannot tell whether a live client will send another request. */
 static void check_idle(struct server_connection *connection, uint64_t now)
 {
-    /* Repeating the half-close makes the session probe whether the client is still there. */
+    /*
+     * A client that has closed its sending side may since have disconnected completely. Each call
+     * of server_session_half_close checks for that.
+     */
     if (connection->is_half_closed) {
         server_session_half_close(connection->session);
     }
@@ -48,9 +51,11 @@ static void check_idle(struct server_connection *connection, uint64_t now)
 static void check_open_connection(struct server_connection *connection, uint64_t now)
 {
     struct server_session *session = connection->session;
-    /* `progress` grows whenever the socket accepts bytes or the session frames more of a response.
-     * The value itself has no meaning. The connection is stalled if output is waiting and
-     * `progress` has not changed. */
+    /*
+     * `progress` grows whenever the socket accepts bytes or the session encodes more of a response
+     * for sending. The value itself has no meaning. The connection is stalled if output is waiting
+     * and `progress` has not changed.
+     */
     uint64_t progress = wire_progress(&connection->wire) + session->framed_bytes;
     bool waiting = connection->wire.busy || server_session_waiting_bytes(session) > 0;
     if (!waiting || progress != connection->progress) {
@@ -83,7 +88,10 @@ void server_connection_check_timeouts(struct server_connection *connection)
     uint64_t now = server_connection_now_ms(connection);
     switch (connection->state) {
     case CONNECTION_NEW:
-        /* Browsers open connections speculatively, so a silent one is closed without a notice. */
+        /*
+         * Browsers open connections speculatively, and may never use them. If no byte has arrived,
+         * pass NULL as the reason, so that nothing is logged.
+         */
         if (preface_timed_out(connection, now) && !server_tls_is_waiting(connection)) {
             server_connection_close(connection,
                                     connection->initial_input.len != 0 ? PREFACE_TIMED_OUT : NULL);

@@ -15,7 +15,7 @@
 
 struct server_tls {
     struct tls_session *session;
-    struct buffer handshake_input; /* handshake input that waits for its time budget */
+    struct buffer handshake_input; /* input buffered until the handshake's next step may run */
     bool handshake_started;        /* the server has processed the first handshake step */
     bool has_next_step;            /* input for a later handshake step is waiting */
 };
@@ -39,8 +39,8 @@ void server_tls_free(struct server_connection *connection)
     }
 }
 
-/* Decrypts `input` into `plain`, which is valid until any connection next receives. Returns false
- * after a TLS error, which ends the connection. */
+/* Decrypts `input` into `plain`. All connections share the buffer behind `plain`, so it is valid
+ * only until the next call. Returns false after a TLS error, which ends the connection. */
 static bool receive(struct server_connection *connection, struct bytes input, struct bytes *plain)
 {
     struct error error;
@@ -83,8 +83,9 @@ static bool has_handshake_budget(struct server_shared *shared)
     return budget->spent_ns < LOOP_HANDSHAKE_BUDGET_MS * UINT64_C(1000000);
 }
 
-/* Returns whether the client disconnected while it waited for its handshake. It may already have
- * reconnected. The socket is not being read during the wait, so this function polls it. */
+/* Returns whether the client disconnected while it waited for its handshake, perhaps to retry on a
+ * new connection. The server does not read the socket during that wait, so this function polls the
+ * socket. */
 static bool client_disconnected(const struct server_connection *connection)
 {
     uv_os_fd_t fd;
@@ -115,7 +116,8 @@ static bool may_run_step(struct server_connection *connection)
         return false;
     }
     if (!tls->handshake_started) {
-        /* Restart the preface timeout, because the delay so far was the server's. */
+        /* Restart the timeout for the client's opening bytes (the preface). The time spent waiting
+         * for the server must not count against the client. */
         connection->opened_ms = server_connection_now_ms(connection);
     }
     if (tls->has_next_step) {

@@ -1,5 +1,5 @@
 /*
- * server_tls.h - the TLS layer between a server connection's socket and its session.
+ * server_tls.h - the TLS layer between a server connection's socket and its HTTP session.
  *
  * A handshake costs about a hundred times as much as a call, and after a failover all clients
  * reconnect at once. Handshake steps are therefore queued, and get LOOP_HANDSHAKE_BUDGET_MS per

@@ -46,13 +46,14 @@ enum rpc_client_state {
 struct rpc_client_config {
     const char *address; /* host:port; copied. A name is resolved on every attempt */
     /* Enables TLS if not NULL. The server's certificate must match the host in `address`. The
-     * context must outlive the client, which checks its files for changes before each new
-     * connection. */
+     * context must outlive the client. Before each new connection, the client checks the context's
+     * certificate files for changes. */
     struct tls_context *tls;
     /* Time allowed for name resolution, connecting and the server's SETTINGS. 0 selects 3,000. */
     uint64_t connect_timeout_ms;
-    /* If calls are in flight and the server is silent for this long, the client sends a PING. It
-     * drops the connection if the silence lasts for the same time again. 0 selects 5,000. */
+    /* If calls are in flight and the server is silent for this long, the client sends a PING. If
+     * the server stays silent for another keepalive_ms, the client drops the connection. 0 selects
+     * 5,000. */
     uint64_t keepalive_ms;
     /* Optional. Reports a state change. If the change ends calls, their callbacks run afterwards.
      * `reason` explains a disconnect, and is NULL otherwise. This callback must not close the
@@ -82,7 +83,8 @@ struct rpc_outcome {
      *
      * A server's UNAVAILABLE or RESOURCE_EXHAUSTED guarantees that nothing was executed. A proxy
      * returns these statuses too, when it loses its upstream connection or cannot accept the reply.
-     * They therefore count as the server's own only if they come with RPC_SERVER_MARK.
+     * With these two statuses, `answered` is therefore true only if the response has the metadata
+     * RPC_SERVER_MARK.
      */
     bool answered;
     const void *headers; /* for rpc_outcome_metadata */

@@ -1,8 +1,8 @@
 /*
  * server.h - an RPC server on a libuv loop. One port serves gRPC over HTTP/2, and JSON and the
- * Connect protocol over HTTP/1.1 and HTTP/2 (web_protocol.h). The owner supplies a table of
- * methods; only grpc.health.v1.Health is built in. Handlers always see protobuf, whichever protocol
- * the client uses.
+ * Connect protocol over HTTP/1.1 and HTTP/2 (web_protocol.h). The owner (the program that opens the
+ * server) supplies a table of methods; only grpc.health.v1.Health is built in. Handlers always see
+ * protobuf, whichever protocol the client uses.
  *
  * When a request message is complete, the server calls the method's handler. The handler answers,
  * at once or later, with exactly one of rpc_call_reply, rpc_call_reply_take and rpc_call_fail. For
@@ -51,7 +51,10 @@ struct rpc_method {
     bool streams;          /* server streaming: the handler calls rpc_call_stream */
     bool client_streaming; /* client streaming: the handler calls rpc_call_receive */
     bool reads;            /* read-only, so it may be called with GET and from any browser */
-    /* Returns the HTTP status of a reply for plain JSON clients. If NULL, the status is 200. */
+    /*
+     * Returns the HTTP status of a reply for clients that use "plain JSON", which is JSON without
+     * the Connect protocol. If NULL, the status is 200.
+     */
     int (*http_status)(struct bytes reply);
     void *context; /* passed to the handler; NULL selects the server's context */
 };
@@ -76,8 +79,10 @@ struct rpc_page {
     void (*make)(void *context, struct buffer *out);
 };
 
-/* The target of a request, as passed to the `admit` hook: a method, a page or the health service.
- * If none of these is set, the path is unknown. */
+/*
+ * The target of a request, as passed to the `admit` hook: a method, a page or the health service.
+ * If the members name none of the three, the path is unknown.
+ */
 struct rpc_request_target {
     size_t method;               /* index in the method table, or SIZE_MAX */
     const struct rpc_page *page; /* NULL if the target is not a page */
@@ -160,8 +165,10 @@ struct rpc_server_config {
     size_t route_count;
     const struct rpc_page *pages; /* must outlive the server, along with their contents */
     size_t page_count;
-    /* Fields that plain or common JSON must not omit or leave empty (json/message_json.h). May be
-     * NULL. */
+    /*
+     * Required fields, which a request in plain or common JSON must not omit or leave empty
+     * (json/message_json.h). May be NULL.
+     */
     const struct json_requirement *needs;
     /* host_names is a comma-separated list of names that HTTP clients may use for this server, in
      * addition to localhost and IP addresses. It is copied, and may be NULL. host_names_option
@@ -206,8 +213,10 @@ struct rpc_server_config {
     /* Returns whether a client's certificate belongs to a cluster node. If this hook is NULL, no
      * client counts as a node. */
     bool (*is_node)(void *context, struct tls_session *session);
-    /* Releases a caller that was set with rpc_call_set_caller, when its call is freed. It can run
-     * after the server has closed. */
+    /*
+     * Releases the caller's identity (rpc_call_set_caller) when the call is freed. It can run after
+     * the server has closed.
+     */
     void (*release_caller)(void *caller);
     /* Optional per-caller concurrency limit. acquire_call_slot runs for an admitted call with
      * valid headers, and returns false if the caller may not start another call. It may attach
@@ -278,9 +287,9 @@ void rpc_server_write_metrics(const struct rpc_server *server, struct metrics_te
 void rpc_server_drain(struct rpc_server *server, void (*drained)(void *context), void *context);
 
 /*
- * Closes all connections. Responses that were already produced, even in this loop iteration, and
- * the ends of streams are written first. Unanswered calls are cancelled, and their callbacks run
- * before this function returns.
+ * Closes all connections. It first writes the final status of each stream and all finished
+ * responses, including those of this loop iteration. Unanswered calls are cancelled, and their
+ * callbacks run before this function returns.
  *
  * `closed` (may be NULL) is called in a later loop iteration, when all handles are closed.
  * `drained` is no longer called. Cancelled calls must still be answered, even after `closed`; the
@@ -303,7 +312,10 @@ struct bytes rpc_call_cookie(const struct rpc_call *call, const char *name);
  * the client presented none. A handler that needs the string later must copy it before
  * returning. */
 const char *rpc_call_subject(const struct rpc_call *call);
-/* Returns whether the client's certificate belongs to a node now (rpc_server_config.is_node). */
+/*
+ * Returns whether the client's certificate currently belongs to a cluster node
+ * (rpc_server_config.is_node).
+ */
 bool rpc_call_is_from_node(const struct rpc_call *call);
 /* Returns the client's IP address, or "" if the connection is gone. */
 const char *rpc_call_origin(const struct rpc_call *call);
@@ -322,8 +334,9 @@ void *rpc_call_account(const struct rpc_call *call); /* NULL if no account is se
  * the client gets `denial` instead of the validation error, and so learns nothing about the
  * message. The denial is copied, and its page is ignored.
  *
- * A denial with the status RPC_OK is never sent. If the request message is invalid, the server runs
- * the `admit` hook a second time, and the hook can then admit, deny or defer the call.
+ * A hook that has not identified the client yet can pass a denial with the status RPC_OK. That
+ * denial is never sent. Instead, an invalid request message makes the server run the `admit` hook a
+ * second time, with is_refused set. The hook can then admit, deny or defer the call.
  */
 void rpc_call_set_fallback_denial(struct rpc_call *call, const struct rpc_denial *denial);
 /* Admits a call that the `admit` hook deferred, and sends its response. */
@@ -363,8 +376,10 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
  * RESOURCE_EXHAUSTED. The delay is sent as RPC_RETRY_PUSHBACK or Retry-After, depending on the
  * protocol. 0 means a short delay of unknown length. */
 void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t delay_ms);
-/* Declares that a RESOURCE_EXHAUSTED for this call does not mean that this server is overloaded:
- * the caller exceeded a limit of its own, or another server refused. */
+/*
+ * Keeps this call's RESOURCE_EXHAUSTED error from counting as an overload of this server. Use it if
+ * the caller exceeded a limit of its own, or if another server refused the call.
+ */
 void rpc_call_set_not_overload(struct rpc_call *call);
 
 /* Like rpc_call_set_metadata, but adds a trailer, which is sent with the final status. */
