@@ -2,7 +2,8 @@
 #include "base/hash.h"
 
 #include <isa-l/crc.h>
-/* Inline xxHash. Every put hashes a short key, and a library call would cost more than the hash. */
+/* Inline xxHash. Every write of a record hashes a short key, and a library call would cost more
+ * than the hash. */
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
@@ -23,7 +24,8 @@ struct hash128 hash128_of(struct bytes data)
 
 struct hash128 hash128_of_pair(struct bytes a, struct bytes b)
 {
-    /* Seeding the second hash with the first avoids a copy and makes the boundary significant. */
+    /* Use the hash of `a` as the seed for hashing `b`. Unlike concatenation, this needs no copy,
+     * and ("ab", "c") hashes differently from ("a", "bc"). */
     XXH128_hash_t first = XXH3_128bits(a.data, a.len);
     XXH128_hash_t second = XXH3_128bits_withSeed(b.data, b.len, first.low64);
     /* The seed holds only half of the first hash, so mix the whole of it into the result. */

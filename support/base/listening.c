@@ -224,7 +224,8 @@ bool listening_open(struct listening *listening, const char *text, struct error 
         return false;
     }
     for (size_t i = 0; i < listening->count; i++) {
-        /* If two sockets were bound to the same port, the conflict is detected only here. */
+        /* SO_REUSEADDR lets two sockets bind the same port while neither is listening. Such a
+         * conflict is detected only here. */
         if (listen(listening->sockets[i], LISTENING_BACKLOG) != 0) {
             int reason = errno;
             struct endpoint endpoint = {.len = sizeof endpoint.address};

@@ -79,6 +79,8 @@ uint64_t machine_cgroup_limit(const char *root)
 
 uint64_t machine_memory_share(uint64_t machine_bytes, uint64_t cgroup_bytes, unsigned nodes)
 {
+    /* The nodes share a quarter of the machine's memory or half of the cgroup limit, whichever is
+     * less. The result is rounded down to whole MiB. */
     uint64_t share = lower(lower(machine_bytes / 4, cgroup_bytes / 2) / nodes, MAX_MEMORY_BYTES);
     const uint64_t mib = UINT64_C(1) << 20;
     return share > MIN_MEMORY_BYTES ? share - share % mib : MIN_MEMORY_BYTES;

@@ -1,5 +1,6 @@
 /*
- * shown_path.c - decides whether a value is a path or may be a secret. A slash alone does not
+ * shown_path.c - decides whether a file name may be shown in a message. A user may have passed a
+ * secret by mistake, so a value is shown only if it looks like a path. A slash alone does not
  * indicate a path, because base64 contains slashes.
  */
 #include "base/shown_path.h"

@@ -22,9 +22,11 @@ struct text_reader {
     iconv_t converter;    /* NO_ICONV if bytes pass through unchanged */
     bool is_encoding_detected;
     uint64_t raw_offset; /* offset of raw[0] in the source */
+    /* Input from the source. The bytes from raw_at to raw_len have not been consumed yet. */
     char raw[BLOCK_BYTES];
     size_t raw_at;
     size_t raw_len;
+    /* Converted UTF-8. The bytes from text_at to text_len have not been returned yet. */
     char text[BLOCK_BYTES];
     size_t text_at;
     size_t text_len;
@@ -109,7 +111,10 @@ static bool detect_encoding(struct text_reader *reader, struct error *error)
             return set_encoding(reader, marks[i].encoding, error);
         }
     }
-    /* In UTF-16, an ASCII character has exactly one zero byte. Ordinary text has none. */
+    /*
+     * There is no byte order mark, so look at the first two bytes. If exactly one is zero, they are
+     * probably an ASCII character in UTF-16, because 8-bit text has no zero bytes.
+     */
     if (reader->raw_len >= 2 && (raw[0] == '\0') != (raw[1] == '\0')) {
         return set_encoding(reader, raw[0] == '\0' ? "UTF-16BE" : "UTF-16LE", error);
     }

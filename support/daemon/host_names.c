@@ -1,6 +1,6 @@
 /*
- * host_names.c - collects the accepted host names. IP addresses are left out, because they do not
- * need to be listed.
+ * host_names.c - builds the comma-separated list of host names that a server accepts in requests.
+ * IP addresses are left out, because they are accepted without being listed.
  */
 #include "daemon/host_names.h"
 

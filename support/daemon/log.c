@@ -16,8 +16,8 @@
 
 #define LINE_BYTES 2048
 #define TAIL_BYTES 2 /* reserved for the closing brace and the newline */
-/* The space that a field needs besides its name: enough for its punctuation and any number. A field
- * with less space is omitted. */
+/* The space that a field needs besides its name: enough for its punctuation and any number. If the
+ * line has less space left, the field is omitted. */
 #define MIN_FIELD_BYTES 32
 
 static _Atomic enum log_level configured_level = LOG_INFO;

@@ -54,7 +54,7 @@ static uint64_t count_lines(struct bytes text)
     return count;
 }
 
-/* Writes the lines, and returns the number that could not be written. *is_torn tracks whether the
+/* Writes the lines, and returns the number that could not be written. *is_torn records whether the
  * file ends with a partial line. */
 static uint64_t write_lines(int fd, struct bytes text, bool *is_torn)
 {
@@ -84,9 +84,9 @@ static void log_lost_count(uint64_t lost)
                  "log lines were dropped because the disk of --log-file was full or too slow"));
 }
 
-/* Takes the next lines to write, by swapping their buffer with the empty buffer `lines`, and
- * returns their file descriptor. Lines for the previous file come first, and *should_close is
- * then set. The caller holds the mutex. */
+/* Moves the next lines to write into the empty buffer `lines`, and returns the descriptor to write
+ * them to. Lines for the previous file are taken first. In that case *should_close is set to true.
+ * The caller holds the mutex. */
 static int take_queued(struct buffer *lines, bool *should_close)
 {
     *should_close = file.old_fd >= 0;
@@ -126,8 +126,8 @@ static void *writer_main(void *argument)
 
         pthread_mutex_lock(&file.mutex);
         file.lost += lost;
-        /* Lost lines are reported only after a successful write, or the report would be lost too.
-         */
+        /* Report lost lines only after a successful write. While writes fail, the report would be
+         * lost too. */
         uint64_t unreported = has_written ? file.lost : 0;
         file.lost -= unreported;
         if (unreported > 0) {

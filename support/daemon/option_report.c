@@ -65,8 +65,10 @@ static void print_source(const struct raw_options *raw_options, int option)
     printf("  # %.*s\n", (int)len, where);
 }
 
-/* Returns true if a value must not be shown. Besides secret options, this covers file options whose
- * value may be the file's content rather than its name. */
+/*
+ * Returns true if a value must not be shown. Besides secret options, this covers options that
+ * expect a file name, if the user may have passed the file's content instead.
+ */
 static bool is_hidden(const struct option_row *row, const char *value)
 {
     return row->secret || (row->kind == OPTION_PATH && strcmp(row->value, "FILE") == 0 &&
@@ -79,8 +81,10 @@ void raw_options_print(const struct raw_options *raw_options)
         const struct option_row *row = &raw_options->list->rows[i];
         char number[NUMBER_BYTES];
         const char *value = effective_value(raw_options, i, number);
-        /* Print hidden values and --config as comments. The output must work as a configuration
-         * file, and it cannot set those options. */
+        /*
+         * Print hidden values and --config as comments. The output must work as a configuration
+         * file. Such a file cannot set --config, and hidden values must not appear in the output.
+         */
         if (raw_options->value[i] != NULL &&
             (is_hidden(row, value) || i == raw_options->list->config)) {
             printf("# %s: %s", row->name, is_hidden(row, value) ? "set (hidden)" : value);

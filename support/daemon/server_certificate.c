@@ -12,7 +12,7 @@
 #include "daemon/log.h"
 
 #define DAY_S INT64_C(86400)
-/* A warning is logged daily from this many days before expiry. */
+/* A warning is logged once a day if the certificate expires within this many days. */
 #define WARNING_DAYS 30
 
 void certificate_warn_key_readable(const char *path)
@@ -41,6 +41,7 @@ void certificate_warn_wrong_host(const struct tls_context *context, const char *
     }
 }
 
+/* Warns if this server's certificate would also be accepted as that of a cluster node. */
 void certificate_warn_if_node(const struct tls_context *context, const char *authorities)
 {
     if (authorities != NULL && tls_context_passes_for_node(context, authorities)) {

@@ -193,9 +193,9 @@ static int choose_protocol(SSL *ssl, const unsigned char **chosen, unsigned char
     return SSL_TLSEXT_ERR_OK;
 }
 
-/* Ignores a session ticket if the client's certificate has expired. Each resumption issues a new
- * ticket, so without this check a client that reconnects at least hourly (TICKET_S) would never
- * be verified again. */
+/* Ignores a session ticket if the client's certificate has expired. A client that resumes a session
+ * presents no certificate, and gets a new ticket. Without this check, a client that always
+ * reconnects within TICKET_S seconds would never be verified again. */
 static SSL_TICKET_RETURN validate_ticket(SSL *ssl, SSL_SESSION *ticket,
                                          const unsigned char *key_name, size_t key_name_len,
                                          SSL_TICKET_STATUS status, void *unused)
@@ -325,8 +325,8 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
         /* Treat missing files like any other change, so that the problem is reported once. */
         now = (struct file_stamps){0};
     }
-    /* A server waits until two polls see the same files, because a certificate and its key are
-     * replaced one after the other. */
+    /* A server reloads only after two consecutive polls have seen the same files. A certificate and
+     * its key are replaced one after the other, so a single poll could see a mismatched pair. */
     bool is_stable = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;
     if (!is_stable || stamps_equal(&now, &context->used)) {

@@ -22,7 +22,8 @@ struct file_stamps {
     struct file_stamp other_authorities;
 };
 
-/* The certificates from the two CA files. Each list is NULL if its file is not configured. */
+/* The certificates from the two CA files. The CAs in other_authorities cannot issue node
+ * certificates. Each list is NULL if its file is not configured. */
 struct trust {
     STACK_OF(X509) * authorities;
     STACK_OF(X509) * other_authorities;
@@ -32,6 +33,7 @@ struct tls_context {
     SSL_CTX *ssl; /* never NULL in an open context */
     bool is_server;
     bool is_between_nodes;
+    /* The next four members are file paths. */
     char *certificate;
     char *key;
     char *authorities;
@@ -41,7 +43,7 @@ struct tls_context {
     struct file_stamps used; /* the files as last loaded or rejected */
     struct file_stamps seen; /* the files at the last check */
     uint64_t checked_ms;
-    uint32_t generation; /* incremented by each reload, which invalidates older tickets */
+    uint32_t generation; /* incremented by each reload, to invalidate older session tickets */
 };
 
 /* OpenSSL's callback for a client that has received a session ticket. Defined in session.c. */

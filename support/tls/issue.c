@@ -100,7 +100,8 @@ static bool add_extensions(X509 *certificate, X509 *issuer, const struct tls_cer
            (spec->host_count == 0 || add_hosts(certificate, spec));
 }
 
-/* Sets a serial number with 126 random bits, which is unique without a record of earlier ones. */
+/* Sets a random serial number. With 126 random bits, collisions are so unlikely that no record of
+ * earlier serial numbers is needed. */
 static bool set_serial(X509 *certificate)
 {
     uint8_t random[16];

@@ -1,8 +1,8 @@
 /*
  * session.c - runs an OpenSSL connection over memory buffers.
  *
- * The custom BIO has no buffer of its own. It reads from the input, and writes to the output, of
- * the call that is in progress. OpenSSL buffers any incomplete record itself.
+ * The custom BIO has no buffer of its own. Each tls_session_* call lends it the caller's input and
+ * output buffers for the duration of that call. OpenSSL buffers any incomplete record itself.
  *
  * Errors come from the peer, during the handshake or later. Running out of memory aborts the
  * process.
@@ -32,7 +32,7 @@ struct tls_target {
     struct tls_context *context;
     char *host;
     SSL_SESSION *ticket; /* NULL until the server has sent one */
-    uint32_t generation; /* the context's generation that the ticket belongs to */
+    uint32_t generation; /* `generation` of the session that received the ticket */
 };
 
 struct tls_session {
@@ -42,15 +42,15 @@ struct tls_session {
     struct bytes input;        /* `input` and `out` belong to the call in progress */
     struct buffer *out;
     unsigned control_writes; /* protocol responses sent since data was last received */
-    bool is_reading;
-    bool has_received; /* at least one byte has been received */
-    bool is_open;
+    bool is_reading;         /* true during SSL_read_ex */
+    bool has_received;       /* at least one byte has been received */
+    bool is_open;            /* the handshake has completed */
     bool has_failed;
-    uint32_t generation;
-    char *subject;
-    bool is_node;
-    struct buffer matched_host;
-    struct error refusal; /* why the peer was rejected; empty otherwise */
+    uint32_t generation; /* how often the context had been reloaded when the session began */
+    char *subject;       /* from the peer's certificate; NULL unless it may identify a client */
+    bool is_node;        /* the peer has a node certificate */
+    struct buffer matched_host; /* caches the last host that matched the peer's certificate */
+    struct error refusal;       /* why the peer was rejected; empty otherwise */
 };
 
 /* ---- the BIO ---- */
@@ -232,8 +232,9 @@ static bool has_separate_client_ca(const struct tls_session *session)
     return session->context->is_server && session->context->other_authorities != NULL;
 }
 
-/* `authority` is the CA that the certificate chains to. With a single CA file, the issuer does not
- * restrict the uses, so nothing is recorded. */
+/* Stores the certificate's permitted uses in the session's ticket, and returns false if it has
+ * none. `authority` is the CA that the certificate chains to. With a single CA file, the issuer
+ * does not restrict the uses, so nothing is stored. */
 bool session_record_certificate_uses(struct tls_session *session, X509 *certificate,
                                      const X509 *authority)
 {

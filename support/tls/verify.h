@@ -16,15 +16,16 @@ int verify_certificate(int preverify_ok, X509_STORE_CTX *store);
  * OpenSSL's error queue. */
 void describe_failure(struct error *error);
 
-/* Returns true if the certificate has expired, and false if it is NULL. This is needed for session
- * tickets, which OpenSSL accepts without rechecking the certificate. */
+/* Returns whether the certificate has expired. NULL counts as not expired. This check is needed for
+ * session tickets, which OpenSSL accepts without rechecking the certificate. */
 bool certificate_has_expired(const X509 *certificate);
 
 /* Returns true if the certificate has the form of a node certificate (see tls_session_is_node). It
  * does not verify the signature. */
 bool certificate_is_of_node(X509 *certificate);
 
-/* Returns true if the certificate has the subject that `holdfast cert node` issues. */
+/* Returns true if the certificate was issued specifically for a node. Such a certificate is
+ * recognized by the subject that `holdfast cert node` gives it. */
 bool certificate_is_dedicated(const X509 *certificate);
 /* Writes the names and addresses that the certificate is valid for into an empty buffer. */
 void append_certificate_hosts(struct buffer *out, const X509 *certificate);

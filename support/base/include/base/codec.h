@@ -2,8 +2,9 @@
  * codec.h - writes and reads fixed-width integers and length-prefixed bytes, with bounds checks.
  * All records, log entries and frames are built from these.
  *
- * Values are little-endian. Numbers in keys are big-endian, so that byte order matches numeric
- * order. ledger/records/key.c writes those, and the _be functions read them.
+ * Values are little-endian. Numbers in keys are big-endian, so that comparing keys byte by byte
+ * sorts them numerically. ledger/records/key.c writes the big-endian numbers, and the _be functions
+ * read them.
  *
  * Errors: a read past the end of the input sets the reader's `failed` flag, and all later reads
  * return zeros. Check the flag once at the end, or call reader_finished, which also rejects

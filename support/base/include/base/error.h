@@ -26,10 +26,11 @@ struct error {
     enum error_kind kind;
 };
 
-/* Standard advice for damaged data. A node without its log or manifest does not know what it has
- * acknowledged or voted for, so the node must be replaced. A lost state database can be rebuilt
- * from the log, provided that the log has never been trimmed. If the log has been trimmed, the node
- * reports the problem when it starts. */
+/* Standard advice for damaged data:
+ * - ADVICE_NODE_LOST is for a lost log or manifest. The node no longer knows what it has
+ *   acknowledged or voted for, so it must be replaced.
+ * - ADVICE_STATE_LOST is for a lost state database, which can be rebuilt from the log. If the log
+ *   has ever been trimmed, rebuilding is impossible, and the node reports that at startup. */
 #define ADVICE_NODE_LOST                                                                           \
     "leave this node stopped, keep its directory, and replace it (holdfast cluster remove, then "  \
     "add); the other nodes keep serving (see DAMAGE in holdfastd(8))"

@@ -26,7 +26,7 @@ static inline struct hash128 hash128_add(struct hash128 a, struct hash128 b)
     return (struct hash128){low, a.high + b.high + (low < a.low)};
 }
 
-/* The last term is the borrow from the low half. */
+/* Returns a - b. The comparison yields the borrow from the low half. */
 static inline struct hash128 hash128_subtract(struct hash128 a, struct hash128 b)
 {
     return (struct hash128){a.low - b.low, a.high - b.high - (a.low < b.low)};

@@ -39,19 +39,23 @@
 #define LIMIT_PURCHASE_LIMITS_PER_SKU 2
 #define LIMIT_PURCHASE_KEY_BYTES      128
 #define LIMIT_PURCHASE_LIMIT_YEARS    10
-/* The length of a lot's id, and the lots that have units or pins in one stock level. */
+/* Maximum length of a lot's id, and maximum lots in one stock level. A lot counts if it has units,
+ * or if orders that asked for this lot hold units of it. */
 #define LIMIT_LOT_BYTES  64
 #define LIMIT_LEVEL_LOTS 128
-/* The lots in one history row or line. An observation may replace all lots of a stock level. */
+/* Maximum lots in one history row or line. This is twice LIMIT_LEVEL_LOTS, because a SetStock or a
+ * stocktake may replace all lots of a stock level with other lots. */
 #define LIMIT_LISTED_LOTS 256
-/* The lots that one command names. */
+/* Maximum lots that one command names. */
 #define LIMIT_COMMAND_LOTS 1000
-/* The encoded lots of an order or a transfer, and those that a command's result lists. */
+/* Maximum encoded size of the lots in one order or transfer, and of the lots in a command's
+ * result. */
 #define LIMIT_DOCUMENT_LOT_BYTES (320u << 10)
 #define LIMIT_RESULT_LOT_BYTES   (256u << 10)
-/* The work, in lines, that one log entry spends on updating stock levels for dates and recalls. */
+/* Maximum work that one log entry spends on updating stock levels after their lots have reached a
+ * date limit or were recalled. Work is measured in lines (see LIMIT_LIGHT_LINES). */
 #define LIMIT_LOT_SWEEP_LINES 600
-/* The longest min_shelf_life and shipping_window. */
+/* Maximum value of the lot policies min_shelf_life and shipping_window. */
 #define LIMIT_SHELF_LIFE_DAYS 3660
 #define LIMIT_SHELF_LIFE_MS   (LIMIT_SHELF_LIFE_DAYS * INT64_C(86400000))
 /* Maximum number of users, and of grants and tokens per user. With four tokens, two kinds of
@@ -93,10 +97,10 @@
 /* Once an event-loop iteration has taken this long, the remaining entries wait for the next
  * iteration. */
 #define LOOP_APPLY_BUDGET_MS 10
-/* Until an Execute's reply reaches this size, each result lists all of its failed and placed
- * lines. Later results are shortened, to keep the reply within the size that clients accept. A
- * shortened result lists only its first failed line. It lists its placed line if it has exactly
- * one, and no placed lines otherwise. */
+/* Until an Execute's reply reaches this size, each result lists all of its failed lines and all of
+ * its placed lines (lines with their assigned warehouses). Later results are shortened, to keep the
+ * reply within the size that clients accept. A shortened result lists only its first failed line.
+ * It lists its placed line if it has exactly one, and no placed lines otherwise. */
 #define LIMIT_BATCH_REPLY_LINES_BYTES (2u << 20)
 /* Maximum failed lines in all results of one entry. Beyond that, each command lists only one. */
 #define LIMIT_ENTRY_FAILED_LINES 20000
@@ -109,8 +113,8 @@
 /* A page of users ends as soon as it has reached this size. Without the limit, a page of a thousand
  * users could take 5 MB. */
 #define LIMIT_USERS_PAGE_BYTES (1u << 20)
-/* Maximum SKUs in a SumStock. Each takes two searches in the state. The stock levels and arrivals
- * that are found count against LIMIT_PAGE_RECORDS. */
+/* Maximum SKUs in a SumStock. Each takes two searches in the state. The stock levels and expected
+ * deliveries that are found count against LIMIT_PAGE_RECORDS. */
 #define LIMIT_SUMMED_SKUS 1000
 /* Maximum lines examined for one page of ListOrders, including those of orders that do not match.
  * Each order counts as one more line. This takes about 10 ms. */
@@ -131,16 +135,16 @@
  * That is cheaper, because the clock record is rewritten anyway. */
 #define LIMIT_CHANGES_PER_RECORD 256
 #define MIN_CHANGES_PER_RECORD   16
-/* Maximum lines of a stock count that one entry trims. A count can have 100,000 lines, and the
- * entry must stay within LIMIT_LIGHT_LINES. Each line counts as COUNT_LINE_BYTES toward the bytes
- * that an entry may trim. */
+/* Maximum lines of a stocktake that one entry trims (purges). A stocktake can have 100,000 lines,
+ * and the entry must stay within LIMIT_LIGHT_LINES. Each line counts as COUNT_LINE_BYTES toward the
+ * bytes that an entry may trim. */
 #define LIMIT_TRIMMED_COUNT_LINES 500
 #define COUNT_LINE_BYTES          400
 /* Maximum pending adjustments. The number is small enough for a person to review each one. */
 #define LIMIT_WAITING_ADJUSTMENTS 1000
 /* Maximum encoded size of a command that waits for approval. */
 #define LIMIT_WAITING_COMMAND_BYTES (64u << 10)
-/* Maximum people who add to one line of a count. None of them may approve that line. */
+/* Maximum people who add to one line of a stocktake. None of them may approve that line. */
 #define LIMIT_COUNT_CONTRIBUTORS 16
 /* A complete feed is an import that lists all stock levels of a warehouse, or of a SKU prefix in
  * it. Any SKU that the feed omits is set to 0. For each complete feed, the ledger stores a
@@ -148,21 +152,23 @@
  * warehouse, and for one SKU prefix in a warehouse. */
 #define LIMIT_CUTOFFS            256
 #define LIMIT_CUTOFFS_PER_PREFIX 4
-/* Some movements have two steps, such as the departure and the arrival of a transfer. If only one
- * of the steps changes the recorded stock, units are created or destroyed. Those units are called
+/* Some movements have two steps, such as the shipment and the receipt of a transfer. If only one of
+ * the steps changes the recorded stock, units are created or destroyed. Those units are called
  * unmatched (docs/guides/adjustments.md). Each stock level has an allowance for unmatched units.
  * While approvals are turned off, the allowance is at least this large. */
 #define LIMIT_SMALLEST_ALLOWANCE 100
-/* An as_of or occurred_at up to this far ahead of ledger time is treated as the current time. */
+/* If a command's as_of or occurred_at time is at most this far ahead of ledger time, it is treated
+ * as the current time. */
 #define LIMIT_TIME_AHEAD_MS 10000
 /* Maximum history rows of one stock level, such as backdated movements and corrections, that the
- * ledger examines to evaluate a count or another report about a past time. */
+ * ledger examines to evaluate a stocktake or another report about a past time. */
 #define LIMIT_DATED_ROWS 10000
-/* A stock count is compared with the quantity that the ledger expects for the time of the count.
- * This is the maximum absolute value of that expected quantity. */
+/* The result of a stocktake is compared with the quantity that the ledger expects for the time of
+ * counting. This is the maximum absolute value of that expected quantity. */
 #define LIMIT_EXPECTED (INT64_C(1) << 60)
-/* Maximum records that a node reads to check the documents and warehouses of one call against the
- * caller's scope. It bounds the size of an import that a scoped user can undo. */
+/* Maximum records that a node reads to check that one call stays within the caller's scope (the
+ * SKUs and warehouses that the caller may access). The limit bounds the size of an import that a
+ * user with a restricted scope can undo. */
 #define LIMIT_SCOPE_RECORDS 50000
 /* Maximum stock levels that one UndoImport handles, and maximum stock levels of an import that one
  * entry purges. Each counts as IMPORTED_LEVEL_BYTES toward the bytes that an entry may trim. */
@@ -171,8 +177,8 @@
 #define IMPORTED_LEVEL_BYTES       400
 /* Maximum consecutive imports that set a policy to the same value and can still be undone. */
 #define LIMIT_POLICY_IMPORTS 8
-/* Maximum concurrent reads of a frozen view. They share the thread pool with large entries and
- * snapshots. */
+/* Maximum concurrent reads of a frozen (point-in-time) view of the state. They share the thread
+ * pool with large entries and snapshots. */
 #define LIMIT_VIEW_READS 2
 /* Once a page of sums has covered this many history rows, it finishes the current stock level
  * and ends. This takes some seconds in the thread pool. */
@@ -182,7 +188,8 @@
 /* Maximum period of a report, and maximum lead time in the reorder report. */
 #define LIMIT_REPORT_DAYS    3660
 #define LIMIT_LEAD_TIME_DAYS 366
-/* Maximum rows and maximum max_age of a report request that accepts an earlier result. */
+/* A report request can accept a cached result by setting max_age. These are the maximum rows of
+ * such a request, and the maximum value of max_age. */
 #define LIMIT_SUMMARY_ROWS   100
 #define LIMIT_SUMMARY_AGE_MS 86400000
 /* An order's record stores the times at which the order changed, so that its history rows can be
@@ -201,8 +208,8 @@
 #define LIMIT_EXPIRED_LINES_PER_ENTRY   10000
 #define LIMIT_TRIMMED_RECORDS_PER_ENTRY 200
 #define LIMIT_TRIMMED_BYTES_PER_ENTRY   (4u << 20)
-/* Maximum history rows that one entry trims. It may exceed this by the rows of one CHANGES record,
- * and still stays within LIMIT_LIGHT_LINES. */
+/* Maximum history rows that one entry trims. The entry may exceed this by the rows of one CHANGES
+ * record, and still stays within LIMIT_LIGHT_LINES. */
 #define LIMIT_TRIMMED_ROWS_PER_ENTRY 500
 /* History rows from ledger version 1 are added to the change feed in steps, at about 25 us per row.
  * These are the rows per step and the pause between steps. The migration uses at most a tenth of a
@@ -325,7 +332,8 @@
 
 /* Maximum number and total size of commands waiting to enter the log, and of unanswered reads.
  * While a limit is reached, new requests of that kind fail with RESOURCE_EXHAUSTED before they are
- * decoded. The last admitted request may exceed the number of commands. */
+ * decoded. One request can carry many commands, so the last admitted request may take the total
+ * above LIMIT_WAITING_COMMANDS. */
 #define LIMIT_WAITING_COMMANDS   16384
 #define LIMIT_WAITING_BYTES      (32u << 20)
 #define LIMIT_WAITING_READS      16384
@@ -365,8 +373,8 @@
 /* Maximum entries that a standby may be behind when it is promoted to voter. The number is small,
  * because the quorum may then have to wait for that node. */
 #define LIMIT_PROMOTION_LAG 1000
-/* Maximum entries that the target of a leadership transfer may be behind. Nothing is submitted
- * until it has caught up. */
+/* Maximum entries that the target of a leadership transfer may be behind. The leader submits no
+ * entries until the target has caught up. */
 #define LIMIT_TRANSFER_LAG 1000
 /* A follower starts an election after this time without a message from the leader. The timeout must
  * span several heartbeats, because a leader may delay a heartbeat to align the followers' timers,
@@ -397,12 +405,12 @@
  * remaining entries are treated as lost and are sent again later. This bounds the work that a
  * lagging follower can cause in one iteration. */
 #define LIMIT_APPEND_ITERATION_BYTES (4u << 20)
-/* Maximum entries that a follower has received but not yet synced. Beyond this, it accepts only
- * heartbeats, so that a slow disk cannot exhaust its memory. */
+/* Maximum size and number of the entries that a follower has received but not yet synced. Beyond
+ * this, it accepts only heartbeats, so that a slow disk cannot exhaust its memory. */
 #define LIMIT_UNSYNCED_BYTES   (32u << 20)
 #define LIMIT_UNSYNCED_ENTRIES 8192
 /* Maximum entries and bytes applied in one event-loop iteration, unless LOOP_APPLY_BUDGET_MS ends
- * it sooner. At least one entry is always applied. */
+ * the work sooner. At least one entry is always applied. */
 #define LIMIT_APPLY_ITERATION_ENTRIES 256
 #define LIMIT_APPLY_ITERATION_BYTES   (64u << 10)
 /* Larger terms and indexes are invalid, because arithmetic on them could overflow. */
@@ -525,8 +533,8 @@
 /* Maximum stock levels prefetched for one entry, and maximum threads that read them. */
 #define LIMIT_PREFETCH_KEYS  10000
 #define LIMIT_PREFETCH_PARTS 4
-/* Default memory limit of the id filter. At ten bits per id, it holds 25 million ids. The filter
- * starts with a capacity of ID_FILTER_FIRST_KEYS. */
+/* Default memory limit of the id filter, a Bloom filter of order ids and request ids. At ten bits
+ * per id, it holds 25 million ids. The filter starts with a capacity of ID_FILTER_FIRST_KEYS. */
 #define LIMIT_ID_FILTER_BYTES (32u << 20)
 #define ID_FILTER_FIRST_KEYS  (1u << 22)
 /* Maximum open table files. Each uses a file descriptor, and keeps its index and filter in

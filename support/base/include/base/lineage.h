@@ -1,10 +1,12 @@
 /*
- * lineage.h - records which nodes a state was copied from, until that state has been verified. A
- * lineage consists of the node that sent the snapshot, plus that node's own lineage.
+ * lineage.h - records the nodes from which a node's state was copied by snapshot. The record is
+ * kept until the state has been verified. A lineage consists of the node that sent the snapshot,
+ * plus that node's own lineage.
  *
- * A copy inherits any error in the original, and has the same digest. When digests are compared,
- * two states therefore count as one vote if one was copied from the other, or if both were copied
- * from a third state (node/core/digests.h; docs/internals/decisions.md, 11).
+ * A copy inherits any error in the original, and has the same digest. The nodes compare their
+ * digests by majority vote, and a copy is no independent evidence. Two states therefore count as
+ * one vote if one was copied from the other, or if both were copied from a third state
+ * (node/core/digests.h; docs/internals/decisions.md, 11).
  *
  * A lineage is a plain value, with distinct ids in insertion order. If it overflows, it becomes
  * LINEAGE_ANYBODY, and the state is treated as a copy of every other state.

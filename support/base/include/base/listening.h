@@ -18,8 +18,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 
-/* The listen backlog, as in nginx and Redis. Pass the same value to uv_listen, which sets it
- * again. */
+/* The listen backlog, as in nginx and Redis. Pass the same value to uv_listen, which sets the
+ * backlog again. */
 #define LISTENING_BACKLOG 511
 
 struct listening {

@@ -18,7 +18,16 @@
 #include "base/bytes.h"
 
 /* Each row has the bug's identifier, the name that selects it, the guarantee that it breaks, and
- * the faulty behavior. Rule numbers refer to docs/internals/replication.md. */
+ * the faulty behavior. Rule numbers refer to docs/internals/replication.md. The rows use these
+ * terms:
+ * - incarnation: the random id of a node's data directory
+ * - barrier: the first entry that a new leader writes in its term
+ * - halted: unable to apply entries, because the node's state is damaged
+ * - age: how far out of date a stale read may be
+ * - digest: a hash of the state, which the nodes compare
+ * - hold: a reservation of stock for an order
+ * - observation: a report of the units on hand, such as a stocktake
+ * - late (of stock): booked after it occurred */
 #define PLANTED_BUGS(X)                                                                            \
     /* ---- log durability ---- */                                                                 \
     X(ACK_BEFORE_QUORUM, "ack-before-quorum", "rule 9",                                            \
@@ -277,8 +286,9 @@ extern enum planted_bug planted_chosen;
  * bug, or if this build has no planted bugs. */
 bool planted_choose(const char *name);
 
-/* Fills the stack below the caller's frame with values that look like log indexes (rule 5).
- * Otherwise libraft's uninitialized variables would usually be 0, which would hide the bug. */
+/* Fills the stack below the caller's frame with values that look like log indexes. This exposes
+ * STALE_APPEND_FED, in which libraft replies with uninitialized variables. Those variables would
+ * otherwise usually be 0, which hides the bug. */
 void planted_poison_stack(void);
 
 /* Returns a copy of a log entry with a different time in its header. The copy is valid until the

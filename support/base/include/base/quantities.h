@@ -1,10 +1,10 @@
 /*
  * quantities.h - the table of the quantities of a stock level.
  *
- * The ledger's records, its postings and the API's messages use these names for their members. Code
- * that treats all quantities alike is generated from the table (an X macro). To add a quantity, add
- * its row here, give it a place in the stored formats and the API, and write the rules that change
- * it.
+ * The ledger's records, its postings and the API's messages use the quantities' names for their
+ * members. Code that treats all quantities alike is generated from the table (an X macro). To add a
+ * quantity, add its row here, give it a place in the stored formats and the API, and write the
+ * rules that change it.
  *
  * Each table calls X(name, argument).
  */

@@ -37,8 +37,8 @@ struct audit_event {
     const char *who;
     const char *from;   /* the address of the connection */
     const char *behalf; /* the original caller, as reported by a forwarder; or NULL */
-    /* Set only if the call was forwarded twice: first by a client that acts for `behalf`, and
-     * then by a follower. `via` then names the forwarding client. NULL otherwise. */
+    /* The intermediate client, if the call was forwarded twice: from the original caller through
+     * that client, and then through a follower. NULL otherwise. */
     const char *via;
     const char *what;    /* the request's path */
     const char *outcome; /* a status or verdict, and a message */

@@ -4,8 +4,8 @@
  *
  * It also accepts a colon instead of the equals sign (as in YAML), a section header with the
  * program's name, and a leading `export` (as in a shell script). The file may have any encoding
- * that text_reader.h detects, and up to CONFIG_FILE_BYTES. Empty lines and lines that begin with #
- * or ; are skipped.
+ * that text_reader.h detects, and its maximum size is CONFIG_FILE_BYTES. Empty lines and lines that
+ * begin with # or ; are skipped.
  *
  * Ownership: returned strings are valid until config_file_close.
  *

@@ -3,8 +3,9 @@
  * file.
  *
  * Surrounding white space and quotes are removed. In a file, # starts a comment. A # is literal in
- * two cases: inside quotes, and in a path if it has non-blank characters on both sides, as in
- * /data/node#1.
+ * two cases:
+ * - It is inside quotes.
+ * - The option is a path, and the # is between two non-blank characters, as in /data/node#1.
  *
  * The first release kept quotes as part of a path, and always treated # in a file as a comment.
  * An existing node may therefore have its data under a path that was parsed the old way.

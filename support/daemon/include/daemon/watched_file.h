@@ -1,7 +1,7 @@
 /*
  * watched_file.h - polls a small file and rereads it when it has changed.
  *
- * Threads: one at a time.
+ * Threads: only one thread at a time may use a struct watched_file.
  */
 #ifndef DAEMON_WATCHED_FILE_H
 #define DAEMON_WATCHED_FILE_H
@@ -12,10 +12,10 @@
 #include "base/error.h"
 
 struct watched_file {
-    const char *path; /* set by the caller; NULL disables polling */
-    struct stat last_checked;
-    struct stat last_read;
-    uint64_t checked_ms;
+    const char *path;         /* set by the caller; NULL disables polling */
+    struct stat last_checked; /* the file's status at the last check */
+    struct stat last_read;    /* the file's status at the last attempt to read it */
+    uint64_t checked_ms;      /* time of the last check */
 };
 
 /* Reads the file into `text`. Call it at startup. Fails if the file is unreadable or has more than
@@ -29,8 +29,8 @@ enum watched_file_status {
     WATCHED_FILE_UNREADABLE, /* the changed file cannot be read; reported once per change */
 };
 
-/* Checks the file, at most once per second. A changed file is read only when two consecutive checks
- * find it the same, so that it is not read while it is being written. */
+/* Checks the file, at most once per second. To avoid reading a half-written file, a changed file is
+ * read only after it has stayed the same between two consecutive checks. */
 enum watched_file_status watched_file_poll(struct watched_file *file, uint64_t now_ms,
                                            size_t max_bytes, struct buffer *text,
                                            struct error *error);

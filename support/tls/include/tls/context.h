@@ -35,9 +35,10 @@ struct tls_config {
     /* A PEM file with the CAs that may sign the peer's certificate. If it is NULL, a client uses
      * the system's trust store, and a server does not request client certificates. */
     const char *authorities;
-    /* An optional PEM file with further CAs, which do not issue node certificates. On a server,
-     * this file separates the two roles: a certificate from other_authorities identifies a
-     * client, and a certificate from `authorities` is accepted only as a node certificate. */
+    /* An optional PEM file with further CAs, which do not issue node certificates. A server that
+     * has this file tells clients from nodes by the signer of their certificate. A certificate
+     * signed by other_authorities identifies a client. A certificate signed by `authorities` is
+     * accepted only as a node certificate. */
     const char *other_authorities;
     /* Makes client certificates optional on a server. An invalid certificate is still rejected. */
     bool is_client_cert_optional;

@@ -40,8 +40,9 @@ struct tls_certificate_spec {
 /* Maximum length of a common name in characters, according to X.520. */
 #define LIMIT_COMMON_NAME 64
 
-/* Creates a key and a certificate that is signed by `authority`. Pass NULL as the authority for a
- * TLS_AUTHORITY. Fails if a name is invalid, or if `authority` is not a usable CA. */
+/* Creates a key and a certificate that is signed by `authority`. Stores both in `made`. To create a
+ * self-signed CA (TLS_AUTHORITY), pass NULL as `authority`. Fails if a name is invalid, or if
+ * `authority` is not a usable CA. */
 bool tls_issue(const struct tls_certificate_spec *spec, const struct tls_pair *authority,
                struct tls_pair *made, struct error *error);
 

@@ -52,8 +52,8 @@ const char *tls_session_subject(const struct tls_session *session);
  * ordinary clients too, so this alone does not prove that the peer is a node. See
  * tls_session_is_node_at (tls/hosts.h). */
 bool tls_session_is_node(const struct tls_session *session);
-/* Returns true if the peer has a node certificate with the subject that only `holdfast cert node`
- * and `cluster prepare` issue. */
+/* Returns true if the peer has a node certificate whose subject is "CN=node,O=Holdfast". Only
+ * `holdfast cert node` and `cluster prepare` issue certificates with that subject. */
 bool tls_session_is_dedicated_node(const struct tls_session *session);
 /* Writes the hosts in the peer's certificate into an empty buffer, for use in messages. The peer
  * must have presented a certificate. */
