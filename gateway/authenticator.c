@@ -345,10 +345,12 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
     }
     if (cached_caller != NULL && !cached_caller->has_result) {
         /* The lookup is still in flight. A valid method call is admitted now, and waits for the
-         * lookup in authenticator_dispatch. The request message has not arrived yet, and may turn
-         * out to be invalid. Only an authenticated caller may see that validation error. So set a
-         * fallback denial with the status RPC_OK, which makes the server call this function again
-         * before it reports such an error. */
+         * lookup in authenticator_dispatch.
+         *
+         * The request message has not arrived yet, and may turn out to be invalid. Only an
+         * authenticated caller may see that validation error. The server must therefore call this
+         * function again before it reports the error. A fallback denial with the status RPC_OK asks
+         * the server to do so. */
         if (target->method != SIZE_MAX && !target->is_refused) {
             rpc_call_set_fallback_denial(call, &(struct rpc_denial){.status = RPC_OK});
             return true;

@@ -76,12 +76,18 @@ const hf_call_options *job_options(struct job *job);
  * - Otherwise no request id is set, and a second call counts as a new request. */
 void job_set_request_id(struct job *job, hf_command *command, const char *operation);
 
-/* Applies the call's occurred-at header, if any, to the request. job_send does this itself. Fails
- * the job and returns false if the header is invalid or does not apply to the command. */
+/*
+ * Applies the call's occurred-at header, if any, to the request. A handler that uses job_send need
+ * not call this. Fails the job and returns false if the header is invalid or does not apply to the
+ * command.
+ */
 bool job_apply_occurred_at(struct job *job, hf_request *request);
 
-/* Logs the lines of successful returns and cancellations that were not restocked in full, because
- * the shops' APIs have no field for a warning. job_send does this itself. */
+/*
+ * Logs a warning for each line of a successful return or cancellation whose units did not all go
+ * back into stock. The reply cannot carry the warning, because the shops' APIs have no field for
+ * it. A handler that uses job_send need not call this.
+ */
 void job_log_warnings(const struct job *job, const hf_results *results);
 
 /* ---- completing the job ---- */

@@ -1,9 +1,11 @@
 /*
- * jobs.c - implements job.h and jobs.h.
+ * jobs.c - runs jobs (job.h, jobs.h). A job is one call to a gateway service, from the decoded
+ * request to the reply.
  *
- * jobs_begin decodes the request and runs the handler, either directly or in the thread pool. The
- * thread that completes the job also encodes the reply. The event-loop thread then passes the reply
- * to the server, in on_wake for a non-blocking job and in end_blocking for a blocking job.
+ * jobs_begin decodes the request and runs the handler, directly for a non-blocking job, or in the
+ * thread pool for a blocking job. The thread that completes the job also encodes the reply. The
+ * event-loop thread then passes the reply to the server, in on_wake for a non-blocking job and in
+ * end_blocking for a blocking job.
  *
  * jobs_begin rejects a call if its request is malformed, or if there are too many blocking jobs.
  */
@@ -22,6 +24,7 @@
 #include "message_strings.h"
 #include "traces.h"
 
+/* One allocation of job_alloc. All of them are freed with the job. */
 struct memory {
     struct memory *next;
     max_align_t data[];
@@ -31,15 +34,15 @@ struct job {
     struct jobs *jobs;
     struct job *next; /* next in the list of completed jobs */
     struct rpc_call *call;
-    hf_client *client; /* acts as the caller if access control is on */
+    hf_client *client; /* has the caller's identity if access control is on */
     const struct job_method *method;
     ProtobufCMessage *input;
     struct memory *memory;
     hf_call_options options;
     char trace_parent[TRACE_PARENT_BYTES + 1]; /* traceparent for the job's commands, or "" */
     uint64_t deadline_at_ms;                   /* deadline of the call, on uv_hrtime's clock */
-    job_answer answer;
-    job_stocks stocks;
+    job_answer answer;                         /* the callback that was passed to job_send */
+    job_stocks stocks;                         /* the callback that was passed to job_read */
     uv_work_t blocking;
     /* The outcome */
     bool is_answered;
@@ -97,7 +100,8 @@ static uint64_t clock_ms(void)
     return uv_hrtime() / 1000000;
 }
 
-/* Recomputes the timeout each time, because a job may have waited for a thread and may make several
+/* Returns the options for the job's next call to the ledger. The timeout is the time left until the
+ * deadline. It is recomputed each time, because a job may wait for a thread and make several
  * calls. */
 const hf_call_options *job_options(struct job *job)
 {
@@ -145,6 +149,7 @@ void job_set_request_id(struct job *job, hf_command *command, const char *operat
 
 /* ---- completing jobs ---- */
 
+/* Passes the job's reply or error to the RPC server, and frees the job. Runs on the event loop. */
 static void deliver(struct job *job)
 {
     struct jobs *jobs = job->jobs;

@@ -3,7 +3,8 @@
  * handlers, and passes the replies back to the event-loop thread.
  *
  * The server's call limit bounds the number of jobs, and LIMIT_GATEWAY_POOL_CALLS bounds the number
- * of blocking jobs. Every job eventually completes, because each call to the ledger has a deadline.
+ * of blocking jobs, which run in the thread pool. Every job eventually completes, because each call
+ * to the ledger has a deadline.
  */
 #ifndef GATEWAY_JOBS_H
 #define GATEWAY_JOBS_H
@@ -26,13 +27,13 @@ struct jobs_owner {
 
 struct jobs {
     struct jobs_owner owner;
-    uv_async_t wake;
-    uv_mutex_t lock; /* protects first_answered and last_answered */
-    struct job *first_answered;
+    uv_async_t wake;            /* wakes the event loop when a job is answered */
+    uv_mutex_t lock;            /* protects first_answered and last_answered */
+    struct job *first_answered; /* queue of jobs whose replies the event loop must still send */
     struct job *last_answered;
     /* Used only on the event-loop thread */
-    size_t count;
-    size_t blocking;
+    size_t count;    /* number of jobs in progress */
+    size_t blocking; /* how many of them are blocking jobs */
 };
 
 /* A service method with its RPC path and its request type. */

@@ -1,6 +1,7 @@
 /*
- * json_needs.c - the numeric fields that are mandatory in JSON requests. Each of them sets a stock
- * level. If a request misspelled the field, the default value of 0 would wipe out the stock.
+ * json_needs.c - the numeric fields that are mandatory in JSON requests. Each of them sets the
+ * quantity of a stock level. If such a field were optional, a request that misspelled its name
+ * would get the default value of 0, and wipe out the stock.
  */
 #include "json_needs.h"
 

@@ -4,9 +4,9 @@
 
 #include "jobs.h"
 
-/* Returns the table of all methods, each with `handler` as its RPC handler. Also allocates a
- * parallel array and stores it through `job_methods`. That array holds the method paths, so it must
- * outlive the server. The caller frees both arrays. */
+/* Returns the table of all methods, each with `handler` as its RPC handler. Sets *job_methods to a
+ * second array, with one element for each method. The returned table points to path strings in that
+ * second array, so *job_methods must outlive the server. The caller frees both arrays. */
 struct rpc_method *methods_make(rpc_handler handler, struct job_method **job_methods,
                                 size_t *count);
 /* Returns the additional HTTP routes of all services. The caller frees the array. */

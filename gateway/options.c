@@ -16,10 +16,13 @@
 
 #define SECOND_MS UINT64_C(1000)
 #define MINUTE_MS (60 * SECOND_MS)
-/* The maximum total time by which the gateway automatically extends an order's hold. The gateway
- * counts an order's extensions by their request ids (expiry/check.c). The ledger must therefore
- * still remember the first extension's id when the last extension is made. For that reason, this
- * limit must not exceed the lowest allowed value of the setting request_retention. */
+/* The maximum total time by which the gateway automatically extends an order's hold. It must not
+ * exceed the lowest allowed value of the setting request_retention, which determines how long the
+ * ledger remembers a request id.
+ *
+ * The reason is that the gateway counts an order's extensions by their request ids
+ * (expiry/check.c). When the last extension is made, the ledger must still remember the id of the
+ * first. */
 #define MAX_AUTOMATIC_EXTENSION_MS (120 * MINUTE_MS)
 
 enum option_name {

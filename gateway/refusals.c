@@ -6,6 +6,7 @@
  */
 #include "job.h"
 
+/* Returns the gRPC status for a verdict other than HF_OK. */
 static enum rpc_status status_of(hf_verdict verdict)
 {
     switch (verdict) {

@@ -1,7 +1,8 @@
 /*
- * shop_history.c - reads a page of history by its number. It counts the matching changes, then
- * scans from the newest change to the requested page. The cost grows with the page number, so pages
- * beyond LIMIT_SHOP_HISTORY_ROWS rows are refused.
+ * shop_history.c - reads page N of a SKU's history, for shop APIs that use page numbers. The
+ * ledger's own pages are reached only by token. This module therefore counts the matching changes,
+ * then scans from the newest change to the requested page. The cost grows with the page number, so
+ * pages beyond LIMIT_SHOP_HISTORY_ROWS rows are refused.
  */
 #include "shop_history.h"
 
@@ -9,9 +10,11 @@
 
 #define IDS_PER_LOG_ENTRY 100000 /* greater than the number of changes in any log entry */
 
-/* Returns false for history rows that change neither on_hand nor reserved: alerts, order
- * confirmations and changes of condition (marks). HF_OP_LOW_STOCK and all higher values are
- * alerts or other notices that change no quantity. */
+/*
+ * Returns false for history rows that change neither on_hand nor reserved: alerts, order
+ * confirmations and changes of condition, such as to damaged (HF_OP_MARK). HF_OP_LOW_STOCK and all
+ * higher values are alerts or other notices that change no quantity.
+ */
 static bool is_change(hf_history_op op)
 {
     return op != HF_OP_CONFIRM && op != HF_OP_MARK && op < HF_OP_LOW_STOCK;

@@ -51,7 +51,8 @@ bool shop_line_check(struct job *job, const struct shop_line *line)
  * retries a replayed refusal under a new request id. */
 #define MAX_ATTEMPTS 16
 
-/* A refusal is any verdict of the ledger except HF_OK. Negative values are client errors. */
+/* A refusal is any verdict of the ledger except HF_OK. Negative values are errors of the client
+ * library. */
 static bool is_replayed_refusal(const hf_result *result)
 {
     return result->verdict > 0 && result->verdict != HF_OK && result->replayed;
@@ -113,8 +114,8 @@ static const hf_order_line *find_line(const hf_order *order, const char *sku)
     return NULL;
 }
 
-/* Returns true if the line was already deducted or released, so that the call is a retry. A line
- * does not count as deducted if any of its units expired, nor as released if any were sold. */
+/* Returns true if the line was already deducted or released, so that the call is a retry. For a
+ * deduction, none of the line's units may have expired. For a release, none may have been sold. */
 static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
 {
     if (line->open != 0) {

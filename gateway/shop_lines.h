@@ -1,6 +1,9 @@
 /*
  * shop_lines.h - helpers for APIs that reserve, sell and release an order with one call per
  * product. In the ledger, those products are lines of a single order.
+ *
+ * A job is one gateway call in progress. A blocking handler is one that runs in the thread pool
+ * (job.h).
  */
 #ifndef GATEWAY_SHOP_LINES_H
 #define GATEWAY_SHOP_LINES_H

@@ -8,7 +8,8 @@
 bool shop_check_stocks(struct job *job, const hf_stock_list *stocks);
 
 /* Returns the actor to record for a stock change: `operator_name`, or "gateway" if that is NULL or
- * empty. A change needs an actor in case it has to wait for approval by a second person. */
+ * empty. The actor is never left empty, because a change that has to wait for approval must name
+ * its requester. */
 const char *shop_actor(const char *operator_name);
 
 /* Sets on_hand of a stock level. `operator_name` may be NULL. */

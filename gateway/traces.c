@@ -46,6 +46,7 @@ void traces_end(struct tracer *tracer, void *trace)
 {
     static const uint8_t no_parent[TRACE_SPAN_BYTES];
     struct traced_call *traced = trace;
+    /* Adding this offset converts a uv_hrtime value to Unix time. */
     uint64_t offset_ns = trace_wall_offset_ns();
     const struct trace_attribute attributes[] = {{"rpc.system", "grpc", 0},
                                                  {"rpc.grpc.status_code", NULL, traced->status}};

@@ -15,8 +15,9 @@ void *traces_begin(struct tracer *tracer, const struct rpc_call *call);
 void traces_answered(void *trace, enum rpc_status status);
 void traces_end(struct tracer *tracer, void *trace);
 
-/* Writes the traceparent to send to the cluster. It names the gateway's span if the call has one,
- * and otherwise the caller's span if that is sampled. Returns false if there is neither. */
+/* Writes the W3C traceparent header to send to the cluster. The header names the gateway's span for
+ * this call. If the gateway has no such span, it names the caller's span, provided that the
+ * caller's trace is sampled. Otherwise the function returns false. */
 bool traces_parent(const struct rpc_call *call, char out[TRACE_PARENT_BYTES + 1]);
 
 #endif

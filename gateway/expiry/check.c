@@ -1,11 +1,12 @@
 /*
- * check.c - implements check.h.
+ * check.c - asks the order service what to do with a hold that is about to expire, and applies the
+ * answer. See check.h.
  *
  * A check sends the order service a question, which describes the order (messages.h). The answer is
  * valid only for the order as described. The order is therefore read again before each command, and
  * the answer is discarded if the order has changed. If the hold is still due, a later scan asks
- * again. The order can still be confirmed between that read and the command, so a Release has
- * unless_confirmed. The other commands do no harm to a confirmed order.
+ * again. The order can still be confirmed between that read and the command, so a Release is sent
+ * with the flag unless_confirmed. The other commands do no harm to a confirmed order.
  *
  * If no answer can be applied, the gateway extends the hold automatically, up to
  * --expiry-check-extensions times per order. That limit must apply across restarts and gateways, so
@@ -176,9 +177,9 @@ static bool ask(struct check *check, struct expiry_answer *answer)
     return ok;
 }
 
-/* Returns the TTL for an "extend" answer. `requested_ms` is 0 if the answer has no TTL. A requested
- * TTL is raised to at least twice ahead_ms, because a shorter hold would be due for another check
- * almost immediately. */
+/* Returns the TTL for an "extend" answer. `requested_ms` is 0 if the answer has no TTL. Holds are
+ * checked up to options->ahead_ms before they expire. A requested TTL is raised to at least twice
+ * that time, because a shorter hold would be due for another check almost immediately. */
 static int64_t extension_ttl_ms(const struct expiry_options *options, int64_t requested_ms)
 {
     int64_t shortest_ms = 2 * (int64_t)options->ahead_ms;
@@ -210,8 +211,9 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
     if (verdict == HF_OK) {
         return actions[answer->action].outcome;
     }
-    /* Below ledger version 5, only the expiry ends a hold on condition that it is unconfirmed.
-     * A node of an earlier release rejects the field as unknown. */
+    /* The cluster may not support unless_confirmed. The flag needs ledger version 5, and a node of
+     * an earlier release rejects it as unknown. Let the hold expire instead: an expiry also ends a
+     * hold only if the order is unconfirmed. */
     if ((verdict == HF_REFUSED || verdict == HF_INVALID_ARGUMENT) && request.unless_confirmed) {
         return OUTCOME_LEFT_TO_EXPIRE;
     }

@@ -1,4 +1,7 @@
-/* check.h - checks one hold: asks the order service, and does what the answer says. */
+/*
+ * check.h - checks one hold that is about to expire. The gateway asks the shop's order service what
+ * to do with the order, and applies the answer to the ledger.
+ */
 #ifndef GATEWAY_EXPIRY_CHECK_H
 #define GATEWAY_EXPIRY_CHECK_H
 
@@ -7,7 +10,7 @@
 #include "expiry/order_service.h"
 #include "expiry/schedule.h"
 
-/* Timeout of each call to the cluster. It covers a failover. */
+/* Timeout of each call to the cluster. It is long enough to outlast a leader failover. */
 #define EXPIRY_LEDGER_TIMEOUT_MS 5000
 
 enum expiry_outcome {
@@ -17,14 +20,15 @@ enum expiry_outcome {
     OUTCOME_EXTENDED,
     OUTCOME_RELEASED,
     OUTCOME_LEFT_TO_EXPIRE,
-    /* There was no valid answer, or the ledger refused its action. */
+    /* There was no valid answer, or the ledger refused the action that the answer asked for. */
     OUTCOME_AUTO_EXTENDED,
     OUTCOME_GIVEN_UP, /* no automatic extension is possible */
     /* The check did not finish. */
     OUTCOME_CHANGED,     /* the order was changed meanwhile */
     OUTCOME_MISSED,      /* the hold expired meanwhile */
     OUTCOME_INTERRUPTED, /* the cluster did not respond, or the gateway is stopping */
-    /* No check began, because the order had changed since it was listed. This is not counted. */
+    /* No check began, because the order had changed since the scan for expiring holds. The metrics
+     * omit this outcome. */
     OUTCOME_SKIPPED,
     OUTCOME_COUNT
 };

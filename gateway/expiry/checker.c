@@ -1,10 +1,10 @@
 /*
- * checker.c - implements checker.h.
+ * checker.c - asks the shop's order service about each hold before it expires. See checker.h.
  *
- * There is no queue in the gateway. The scanner reads the holds in order of expiry. It hands
- * each due hold to a worker, and waits if all workers are busy. Once a scan has waited for
- * SCAN_INTERVAL_MS in total, it starts again from the first hold, so the most urgent holds always
- * come first.
+ * The gateway keeps no queue of holds. A scanner thread lists them from the ledger in order of
+ * expiry. It hands each hold that is due for a check to a worker thread, and waits if all workers
+ * are busy. Once a scan has waited for SCAN_INTERVAL_MS in total, it starts again from the first
+ * hold, so the most urgent holds always come first.
  */
 #include "expiry/checker.h"
 
@@ -180,7 +180,7 @@ static bool should_check(const struct expiry_checker *checker, const hf_order *o
            expiry_is_due(&checker->schedule, order, expiry_now_ms());
 }
 
-/* Records whether the holds could be listed, and logs each change. */
+/* Records whether the holds could be listed, and logs when listing starts to fail or recovers. */
 static void report_listing(struct expiry_checker *checker, const hf_order_list *page)
 {
     bool has_failed = page->verdict != HF_OK;

@@ -1,4 +1,7 @@
-/* messages.c - implements messages.h. */
+/*
+ * messages.c - writes the JSON question that asks the order service what to do with an expiring
+ * hold, and parses the answer. See messages.h.
+ */
 #include "expiry/messages.h"
 
 #include <inttypes.h>

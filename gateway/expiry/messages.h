@@ -1,4 +1,6 @@
-/* messages.h - the JSON question to the order service, and its answer. */
+/* messages.h - the JSON messages of the expiry check. Before an order's hold on stock expires, the
+ * gateway asks the shop's order service what to do with the hold. The "question" is the body of
+ * that HTTP request, and the "answer" is the body of the response. */
 #ifndef GATEWAY_EXPIRY_MESSAGES_H
 #define GATEWAY_EXPIRY_MESSAGES_H
 

@@ -1,4 +1,8 @@
-/* options.h - the validated options of the expiry check (--expiry-check-*). */
+/*
+ * options.h - the validated options of the expiry check (--expiry-check-*). Shortly before an
+ * order's hold expires, the gateway asks the shop's order service at `url` what to do with the
+ * order.
+ */
 #ifndef GATEWAY_EXPIRY_OPTIONS_H
 #define GATEWAY_EXPIRY_OPTIONS_H
 
@@ -9,10 +13,13 @@ struct expiry_options {
     char *ca;         /* NULL for the system trust store */
     char *token_file; /* NULL to send no credential */
     char *prefix;     /* only orders whose id has this prefix are checked; NULL for all */
+    /* How long before its expiry a hold becomes due for a check. */
     uint64_t ahead_ms;
     uint64_t timeout_ms;
+    /* The TTL of an extended hold, unless the order service specifies one. */
     uint64_t extension_ms;
     uint64_t extensions; /* maximum automatic extensions of one order */
+    /* The number of worker threads. */
     uint64_t concurrency;
 };
 

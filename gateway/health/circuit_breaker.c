@@ -1,4 +1,11 @@
-/* circuit_breaker.c - implements circuit_breaker.h. */
+/*
+ * circuit_breaker.c - refuses calls during a long outage of the cluster. The breaker is "open"
+ * while it refuses calls.
+ *
+ * There are two kinds of probe. The gateway's health probe supplies the verdict for
+ * circuit_breaker_update. Its timeout is short, so it also fails if the cluster is only slow. While
+ * it fails, the breaker sends its own probe (start_probe), with a longer timeout.
+ */
 #include "health/circuit_breaker.h"
 
 #include <inttypes.h>

@@ -5,7 +5,8 @@
  * The breaker opens once the health probes have failed for long enough, and closes at the first
  * response. A health probe has a short timeout, so it also fails if the cluster is only slow. To
  * tell a slow cluster from an unreachable one, the breaker sends a probe of its own while health
- * probes fail. That probe has the longer timeout of a normal call, and a response to it counts too.
+ * probes fail. That probe has the longer timeout of a normal call, and a response to it also closes
+ * the breaker.
  *
  * The breaker applies only to RPC calls. Broker events are not refused: they wait for the cluster.
  *
@@ -28,7 +29,8 @@ struct circuit_breaker {
     struct outage outage;
     bool is_open;
     uint64_t refused_calls;
-    /* The breaker's own probe, which ends on libholdfast's thread */
+    /* The state of the breaker's own probe. Atomic, because the probe's callback runs on
+     * libholdfast's thread. */
     _Atomic bool is_probing;
     _Atomic bool has_response;
 };

@@ -1,9 +1,10 @@
 /*
  * amqp.c - implements broker.h for RabbitMQ (AMQP 0-9-1), using librabbitmq.
  *
- * Consuming and publishing share a single channel, which the broker processes in order. If the
- * broker drops a connection, it redelivers that connection's messages to another consumer. Because
- * of the shared channel, the dropped connection can no longer publish anything by then.
+ * Consuming and publishing share a single channel, which the broker processes in order. This keeps
+ * a dropped connection from publishing after another consumer has taken over. The broker redelivers
+ * the connection's messages to another consumer only when the channel has closed, and a closed
+ * channel cannot publish.
  *
  * handle_next_frame handles every incoming frame, no matter which operation is waiting. It queues
  * deliveries, counts publisher confirms, and treats any other unsolicited frame as a lost
@@ -39,7 +40,7 @@ struct amqp {
     struct broker broker;
     amqp_connection_state_t connection;
     bool is_connected;
-    bool was_idle;
+    bool was_idle;       /* the result for broker_queue_was_idle */
     time_t heartbeat_at; /* time of the last heartbeat, on the monotonic clock */
     /* Deliveries that have arrived but that broker_receive has not returned yet */
     struct broker_message *first;

@@ -59,7 +59,7 @@ struct broker_binding {
 struct broker_topology {
     const char *exchange; /* the gateway's exchange to publish to, or NULL */
     /* The gateway's exchange carries two streams of messages, BROKER_ANSWERS and BROKER_CHANGES.
-     * This names the stream that the connection publishes, or is NULL if it needs both. */
+     * `stream` names the one that this connection publishes. NULL means both. */
     const char *stream;
     /* The gateway's queue to consume from, or NULL. One connection consumes at a time, and the
      * others wait until that connection ends. Kafka applies this rule to each partition. */

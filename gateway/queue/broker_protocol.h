@@ -9,6 +9,7 @@
 
 struct broker_protocol {
     const char *scheme; /* URL scheme, without the "s" for TLS */
+    /* True if the broker revokes a delivery that stays unacknowledged for too long. */
     bool expires_deliveries;
     bool (*parse)(struct broker_address *address, const char *url, struct error *error);
     struct broker *(*open)(const struct broker_address *address,
@@ -16,7 +17,8 @@ struct broker_protocol {
     bool (*queue_was_idle)(const struct broker *broker);
     bool (*has_published)(struct broker *broker, const struct broker_topology *topology,
                           bool *has_published, struct error *error);
-    /* NULL if the protocol needs no separate marker. */
+    /* Creates the marker that has_published looks for. NULL if the published messages themselves
+     * serve as the marker. */
     bool (*mark_published)(struct broker *broker, const struct broker_topology *topology,
                            struct error *error);
     void (*close)(struct broker *broker);
@@ -40,8 +42,8 @@ struct broker {
 #define DEAD_LETTER_REASON "x-holdfast-reason"
 #define DEAD_LETTER_KEY    "x-holdfast-routing-key"
 
-/* Error format for a user that may read none of the shop's topics. Its argument is one topic's
- * name. */
+/* The error message if the broker lets the gateway read none of the shop's topics. %s is the name
+ * of one of those topics. */
 #define ALL_TOPICS_DENIED                                                                          \
     "the broker denies access to topic %s, and there is no other event topic to read. Grant the "  \
     "gateway's user read access, or check --events-from"

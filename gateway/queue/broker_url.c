@@ -106,8 +106,8 @@ bool broker_url_parse(struct broker_address *address, const char *url, const cha
     address->password = broker_url_decode(password);
     address->settings = settings.len > 0 ? memory_strdup((const char *)settings.data) : NULL;
     /* Reject an @ after the ?, which suggests an unescaped ? in the password. In user:abc?def@host,
-     * "abc" would be parsed as a port and "def@host" as a setting, and an error message would then
-     * reveal them. */
+     * "abc" would be parsed as a port and "def@host" as a setting, and an error message could then
+     * reveal these parts of the password. */
     bool has_stray_at_sign = address->settings != NULL && strchr(address->settings, '@') != NULL;
     if (path.len > 0 || address->user == NULL || address->password == NULL || hosts.len == 0 ||
         has_stray_at_sign) {

@@ -6,6 +6,9 @@
  * is created, canceled or closed only once, so for those events the id consists of the event name
  * and the order id. For an event that can occur several times, the request id also includes the
  * event's own id. If the event has no id, its lines and its time are used.
+ *
+ * event->row is the event's row in the table of known events (see the --events file). The row
+ * selects the action, and can override the JSON key of each field.
  */
 #include "event_reader.h"
 
@@ -106,6 +109,8 @@ static bool fail_unknown_event(const struct event_source *source, const json_t *
                      *name != '\0' ? name : source->key);
 }
 
+/* Returns the object that holds the event's fields. If `root` has a "data" or "payload" object,
+ * that object is the event and `root` is its envelope. Otherwise `root` itself is the event. */
 static const json_t *unwrap_envelope(const json_t *root)
 {
     const json_t *data = find_member(root, data_names, sizeof data_names / sizeof *data_names);
@@ -211,7 +216,8 @@ static bool parse_lot(struct event *event, const json_t *object, hf_named_lot *n
                      name_of(event, EVENT_LOT));
 }
 
-/* Reads the units that belong to the lot. The lot of `adjust` and `mark` has all units. */
+/* Reads how many units belong to the lot. For the actions `adjust` and `mark` there is nothing to
+ * read, because all of the event's units belong to its one lot. */
 static bool parse_lot_units(struct event *event, const json_t *object, hf_named_lot *named,
                             struct error *error)
 {
@@ -227,8 +233,9 @@ static bool parse_lot_units(struct event *event, const json_t *object, hf_named_
     }
     named->sku = line.sku;
     named->quantity = line.quantity;
-    /* In a line, warehouse 0 means 1. In a lot it means any, as a shipment of a whole order needs.
-     */
+    /* Warehouse 0 has two meanings. In a line it means the default warehouse, 1. In a lot it means
+     * any warehouse. If the action has lines, use 1 so that the lot matches its line. Otherwise
+     * keep 0, because the shipment of a whole order may draw on any warehouse. */
     named->warehouse = line.warehouse == 0 && action->has_lines ? 1 : line.warehouse;
     return true;
 }

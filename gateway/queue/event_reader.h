@@ -1,9 +1,9 @@
 /*
  * event_reader.h - converts a shop's event message to a ledger request.
  *
- * A message is a JSON object. It is either the event itself or an envelope, as in CloudEvents. An
- * envelope carries the event's name, and holds the event in its `data` member. Keys are matched
- * regardless of case, underscores and hyphens.
+ * A message is a JSON object. It holds the event either directly or inside a CloudEvents-style
+ * envelope. An envelope carries the event's name, and holds the event in its `data` member. JSON
+ * keys are matched regardless of case, underscores and hyphens.
  */
 #ifndef GATEWAY_QUEUE_EVENT_READER_H
 #define GATEWAY_QUEUE_EVENT_READER_H
@@ -20,10 +20,10 @@ struct event_source {
 };
 
 struct event {
-    const struct event_row *row;
-    hf_request request;  /* not set if the event's action is "ignore" */
-    const char *subject; /* the order id, the SKU of a stock event, or the import id */
-    json_t *owned_json;  /* private: owns the strings that `request` points to */
+    const struct event_row *row; /* the configuration that maps this event to an action */
+    hf_request request;          /* not set if the event's action is "ignore" */
+    const char *subject;         /* the order id, the SKU of a stock event, or the import id */
+    json_t *owned_json;          /* private: owns the strings that `request` points to */
     hf_line *lines;
     hf_named_lot *lots;
     char *request_id;

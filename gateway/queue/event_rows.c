@@ -1,6 +1,8 @@
 /*
- * event_rows.c - the actions, the default event mappings, and the parser for the --events file. An
- * error names the invalid line and the values that are allowed there.
+ * event_rows.c - maps the events from a message queue to ledger actions. A "row" is one such
+ * mapping, such as `OrderPaid = deduct`. Rows come from the defaults below and from the --events
+ * file, which is parsed here. An error names the invalid line and the values that are allowed
+ * there.
  */
 #include "event_rows.h"
 
@@ -15,7 +17,8 @@
 
 #define PROGRAM "holdfast-gateway"
 
-/* The columns are name, kind, has_lines, may_repeat, done, failed and time. */
+/* The positional members are name, kind, has_lines, may_repeat, done, failed and time (see struct
+ * event_action). `done` and `failed` name the events to publish on success and on refusal. */
 static const struct event_action actions[] = {
     {"sell", HF_DEDUCT_NOW, true, false, "StockDeducted", "StockDeductFailed",
      .time = TIME_IF_MAPPED},
@@ -182,6 +185,8 @@ static bool fail_unknown_action(const char *name, struct error *error)
     return false;
 }
 
+/* Parses net-of=, which names a kind of units that the sender has already subtracted from the
+ * quantity that it reports. */
 static bool parse_net_of(struct event_row *row, const char *value, struct error *error)
 {
     bool *flag = NULL;
@@ -268,7 +273,8 @@ static bool check_lot_options(const struct event_row *row, struct error *error)
            error_set(error, "expires= applies only to the actions set and adjust");
 }
 
-/* Rejects any option that the row's action would ignore, and an invalid `as` condition. */
+/* Rejects any option that the row's action would ignore, and an as= option that does not name a
+ * valid condition of goods, such as "damaged". */
 static bool check_options(const struct event_row *row, struct error *error)
 {
     hf_request request = HF_REQUEST(row->action->kind);

@@ -21,13 +21,16 @@ struct event_action {
     bool may_repeat;      /* an order may have several such events, each with its own lines */
     const char *done;     /* name of the event to publish on success */
     const char *failed;   /* name of the event to publish on refusal; NULL to publish none */
-    /* Whether the event's time is ignored (TIME_IF_MAPPED), optional or required. This applies
-     * only to a row without a `time=` mapping. With such a mapping, the time is always required. */
+    /* How the event's time is treated if the row has no `time=` mapping: it is ignored
+     * (TIME_IF_MAPPED), optional or required. If the row has that mapping, the time is always
+     * required. */
     enum event_time { TIME_IF_MAPPED, TIME_OPTIONAL, TIME_REQUIRED } time;
     bool is_on_stock; /* the event applies to one stock level rather than to an order */
     bool confirms;    /* the command also confirms the hold that it creates */
 };
 
+/* The values that are read from an event. A row can map each field to a JSON key, as in
+ * `order=reference`. An unmapped field is looked up under its default JSON keys. */
 enum event_field {
     EVENT_ORDER,
     EVENT_LINES,
@@ -58,10 +61,12 @@ struct event_row {
     char *key;                  /* routing key; NULL to use `name` */
     char *queue;                /* the shop's queue to consume from; NULL to bind to the exchange */
     char *fields[EVENT_FIELDS]; /* JSON key of each field; NULL for the default keys */
-    char *as;                   /* default condition for events that have none, or NULL */
-    char *actor;                /* the actor of the commands, or NULL */
-    char *feed;                 /* action `complete`: the name of the `set` events that it ends */
-    char *sku_prefix;           /* action `complete`: prefix of the imported SKUs, or NULL */
+    /* The condition of the goods, such as "damaged", if the event gives none. May be NULL. */
+    char *as;
+    char *actor; /* the actor of the commands, or NULL */
+    /* For the action `complete`, which ends a series of `set` events: the name of those events. */
+    char *feed;
+    char *sku_prefix; /* action `complete`: prefix of the imported SKUs, or NULL */
     bool force;
     /* Action `set`: the kinds of units that the event's quantity does not include */
     bool net_of_confirmed;

@@ -236,6 +236,7 @@ static bool become_publisher(struct feed *feed, struct error *error)
     if (*feed->position == '\0') {
         return true;
     }
+    /* Publish the fresh copy, and learn its message number. */
     if (!read_to_end(feed, &number, error)) {
         return false;
     }
@@ -295,8 +296,9 @@ static bool open_watch(struct feed *feed, struct error *error)
 
 static bool handle_watch_event(struct feed *feed, const hf_event *event, struct error *error)
 {
-    /* A watch event that is not a change only reports the watch's position. Record that position
-     * only if the feed has neither a usable confirmed position nor a pending one. */
+    /* A watch event that is not a change only reports the watch's position. That position is needed
+     * only as a starting point, so it is ignored if the feed already has a usable position, whether
+     * confirmed or pending. */
     bool is_first =
         (*feed->position == '\0' || feed->is_after_gap) && feed->pending_position.len == 0;
     if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {

@@ -5,19 +5,20 @@
  * Kafka assigns each partition to one member of the group, so several gateways share the shop's
  * events.
  *
- * The position queue must have a single consumer, so it is a topic with one partition. The `range`
- * strategy assigns that partition to the member whose client id sorts first. Client ids contain the
- * connection time, so the oldest member keeps the partition. Sticky assignment would have the same
- * effect, but librdkafka before 2.3 aborts the process if a member leaves between joining and
- * receiving its assignment.
+ * The position queue stores how far the change feed has been published (feed.c). It must have a
+ * single consumer, so it is a topic with one partition. The `range` strategy assigns that partition
+ * to the member whose client id sorts first. Client ids contain the connection time, so the oldest
+ * member keeps the partition. Sticky assignment would have the same effect, but librdkafka before
+ * 2.3 aborts the process if a member leaves between joining and receiving its assignment.
  *
  * Kafka orders messages only within a partition. A message that is sent directly to a queue, such
  * as the feed position, therefore waits until all earlier messages are confirmed.
  *
  * If a message fails, no later message may be stored. Otherwise the failed message would be
- * republished after a newer one, and consumers would skip it as a duplicate. So messages never time
- * out in librdkafka, and the first failure is fatal to the producer. Messages are also held back
- * until broker_confirm, so that those of one partition are sent together.
+ * republished after a newer one, and consumers would skip it as a duplicate. To prevent that,
+ * librdkafka is configured never to time out a message, and to stop the producer at the first
+ * failure. Messages are also held back until broker_confirm, so that those of one partition are
+ * sent together.
  *
  * librdkafka reconnects automatically. Even so, the connection is reported as lost when no broker
  * is reachable, so that the outage is logged.
@@ -63,10 +64,10 @@ struct kafka {
     rd_kafka_topic_partition_list_t *topics; /* the subscribed topics */
     struct buffer pending_offsets; /* array of struct pending_offset, in order of receipt */
     uint64_t received_count;
-    size_t unconfirmed;
+    size_t unconfirmed;       /* published messages that have no delivery report yet */
     uint64_t wait_started_ms; /* start of the current wait for a delivery report, or 0 */
     bool is_exclusive;        /* the queue must have only one consumer */
-    bool was_idle;
+    bool was_idle;            /* the result for broker_queue_was_idle */
     bool is_lost;
     bool is_login_refused;
     void (*on_denied)(void *context, const char *topic);
@@ -131,10 +132,11 @@ static void on_delivery_report(rd_kafka_t *handle, const rd_kafka_message_t *mes
     }
 }
 
-/* Makes each newly assigned partition resume after the last message that this connection has
- * received but not yet acknowledged. Otherwise those messages would be delivered again.
- * Acknowledging the first delivery would then commit an offset past the second delivery, while that
- * one is still unacknowledged. */
+/* Prevents a second delivery of unacknowledged messages after a rebalance. Each newly assigned
+ * partition resumes after the last such message that this connection has received.
+ *
+ * Two deliveries of a message would have the same offset. Acknowledging the first would therefore
+ * also commit the second, which may not have been processed yet. */
 static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partition_list_t *assigned)
 {
     const struct pending_offset *pending_offsets =

@@ -1,7 +1,10 @@
 /*
- * kafka_login.c - diagnoses a refused Kafka login. It performs a SCRAM exchange (RFC 5802) with
- * Kafka's SaslHandshake and SaslAuthenticate requests, on a connection that is used for nothing
- * else.
+ * kafka_login.c - diagnoses a refused Kafka login.
+ *
+ * librdkafka before 2.6.1 has a SCRAM bug, to which Kafka 4 replies as it does to a wrong password.
+ * To tell the two apart, this file logs in without librdkafka. It performs a SCRAM exchange (RFC
+ * 5802) with Kafka's SaslHandshake and SaslAuthenticate requests, on a connection that is used for
+ * nothing else.
  */
 #include "kafka_login.h"
 
@@ -148,7 +151,7 @@ static int send_request(BIO *bio, size_t api, struct bytes field, char text[REPL
     const size_t length_bytes = api == SASL_HANDSHAKE ? 2 : 4;
     const size_t version = api == SASL_HANDSHAKE ? 1 : 0;
     struct buffer request = {0};
-    /* The request's size. The next three lines write its header of 10 bytes. */
+    /* A request consists of its size, a 10-byte header, and the length-prefixed field. */
     put_number(&request, 10 + length_bytes + field.len, 4);
     put_number(&request, api, 2);
     put_number(&request, version, 2);

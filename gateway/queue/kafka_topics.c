@@ -304,8 +304,9 @@ static rd_kafka_resp_err_t fetch_watermarks(rd_kafka_t *consumer, const char *to
     }
 }
 
-/* Sets each partition's offset to its end. For the position topic (`is_position_topic`), uses the
- * offset of the last message instead, because that message must still be consumed. */
+/* Sets each partition's offset to its end. The exception is the position topic, whose last message
+ * stores the gateway's position in the change feed. That message must still be consumed, so its
+ * offset is used instead. */
 static bool fetch_start_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all,
                                 bool is_position_topic, struct error *error)
 {
@@ -321,7 +322,7 @@ static bool fetch_start_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_l
 }
 
 /* Commits the initial offsets. The group's own topic is committed last, because its offset marks
- * the group as initialized. So if the commit for the shop's topics is denied, the group stays
+ * the group as initialized. So if the commit for the other topics is denied, the group stays
  * uninitialized. */
 static bool commit_start_offsets(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *all,
                                  const char *group_topic, struct error *error)

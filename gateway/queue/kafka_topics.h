@@ -12,9 +12,9 @@
 /* Writes the name of the topic for one stream of an exchange, such as "holdfast.changes". */
 void kafka_stream_name(struct buffer *name, const char *exchange, const char *stream);
 
-/* Returns true if the `queue` of `topology` has no bindings and no additional queues. Such a queue
- * is a compacted topic with one partition. Any other queue is a consumer group that reads several
- * topics. */
+/* Returns true if topology->queue is implemented as a compacted topic with one partition. That is
+ * the case if the topology has no bindings and no additional queues. Otherwise the queue is
+ * implemented as a consumer group that reads several topics. */
 bool kafka_queue_is_topic(const struct broker_topology *topology);
 
 /* Creates those of the gateway's own topics that are missing. */
@@ -38,7 +38,7 @@ rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
 
 /* Initializes the offsets of a new consumer group to the current end of each topic, so that the
  * shop's old orders are not executed again. Topics that appear later are read from their beginning.
- * If kafka_queue_is_topic is true, also sets *is_empty to whether that topic is empty. */
+ * If kafka_queue_is_topic is true, also sets *is_empty to whether the queue's topic is empty. */
 bool kafka_group_init(rd_kafka_t *consumer, const struct broker_topology *topology, bool *is_empty,
                       struct error *error);
 

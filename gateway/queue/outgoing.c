@@ -199,8 +199,8 @@ static void put_details(json_t *data, hf_history_op op, const hf_history_details
     }
 }
 
-/* Adds the fields that were introduced by ledger version 4. Quantities such as damaged units are
- * included only if they are, or just were, nonzero. */
+/* Adds the fields that were introduced by ledger version 4. A quantity such as the damaged units is
+ * included only if it is nonzero before or after the change. */
 static void put_version4_fields(json_t *data, const hf_v1_history_row *row)
 {
     if (row->has_available_after) {
@@ -257,7 +257,7 @@ static void put_lots(json_t *data, const hf_v1_history_row *row)
 }
 
 /* Adds the fields that were introduced by ledger version 5. `metadata` stays a string, as in the
- * API, because parsing it could change its numbers. */
+ * API, because parsing and re-encoding that JSON could alter the numbers in it. */
 static void put_version5_fields(json_t *data, const hf_v1_history_row *row)
 {
     if (row->forced) {
@@ -299,9 +299,9 @@ static void outgoing_from_warehouse(struct outgoing *outgoing, const hf_event *e
     write_body(outgoing, subject, change->time_ms, data, cloud_events);
 }
 
-/* A gap message includes the standard keys of a stock change, for consumers that read those keys
- * without checking the type. Its log_index is 0, so consumers that skip old log indexes ignore
- * it. */
+/* Builds the message that tells consumers that the feed has skipped changes. It includes the
+ * standard keys of a stock change, for consumers that read those keys without checking the type.
+ * Its log_index is 0, so a consumer that skips old log indexes ignores the message. */
 void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud_events)
 {
     struct timespec now;
@@ -311,7 +311,8 @@ void outgoing_from_gap(struct outgoing *outgoing, const char *reason, bool cloud
     json_t *data = json_pack("{s:s, s:i, s:s, s:i, s:i, s:i, s:i, s:i, s:i}", "sku", "",
                              "warehouse", 0, "op", "GAP", "on_hand_change", 0, "on_hand_after", 0,
                              "reserved_change", 0, "reserved_after", 0, "log_index", 0, "sub", 0);
-    /* The reason may quote an invalid position, which need not be UTF-8. */
+    /* The reason may quote an invalid feed position, which need not be UTF-8. json_string then
+     * returns NULL. */
     json_t *message = json_string(reason);
     json_object_set_new(data, "message",
                         message != NULL ? message : json_string("invalid position"));

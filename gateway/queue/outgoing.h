@@ -1,7 +1,7 @@
 /*
- * outgoing.h - builds the messages that the gateway publishes: the results of events, and the
- * ledger's changes. Each is JSON, either in the envelope {"event", "id", "time", "data"} or in
- * CloudEvents 1.0 format.
+ * outgoing.h - builds the messages that the gateway publishes: the results of the shop's events
+ * (struct event), and the ledger's changes (hf_event). Each message is JSON, either in the envelope
+ * {"event", "id", "time", "data"} or in CloudEvents 1.0 format.
  *
  * A result or change that is published more than once has the same id each time.
  */
@@ -14,17 +14,20 @@
 #define OUTGOING_STOCK_CHANGED "StockChanged"
 
 struct outgoing {
-    struct buffer key; /* NUL-terminated, as are `subject` and `id` */
+    /* `key` is the routing key, and `subject` is the partition key. These two and `id` are
+     * NUL-terminated. */
+    struct buffer key;
     struct buffer subject;
     struct buffer id;
     struct buffer body;
+    /* Selects the topic on brokers that have no routing keys. */
     const char *stream;
     const char *type;
     const char *content_type;
 };
 
 /* Builds the message for an event's result, which is results->items[at]. Returns false if the
- * action publishes nothing for this result. */
+ * action configured for the event publishes nothing for this result. */
 bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
                           const hf_results *results, size_t at, bool cloud_events);
 /* Returns true if the watch event is a change to a stock level or a warehouse. Only such events may

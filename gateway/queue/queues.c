@@ -1,7 +1,10 @@
 /*
- * queues.c - runs the intake and feed threads. A thread that loses its broker connection reconnects
- * indefinitely, with exponential backoff. The start of an outage is logged, followed by periodic
- * reminders and a message when the broker is back.
+ * queues.c - runs the two threads that talk to the message broker. The intake thread consumes the
+ * shop's events, and the feed thread publishes the ledger's changes.
+ *
+ * A thread that loses its broker connection reconnects indefinitely, with exponential backoff. The
+ * start of an outage is logged, followed by periodic reminders and a message when the broker is
+ * back.
  */
 #include "queues.h"
 
@@ -22,7 +25,7 @@ struct queues {
     uv_mutex_t lock;
     uv_cond_t stop_requested;
     bool is_stopping;
-    int running;
+    int running; /* the number of threads that have not finished */
     bool logged_outage;
     uv_async_t done; /* signaled when both threads have finished */
     void (*stopped)(void *context);
@@ -53,6 +56,7 @@ static bool is_stable(const struct worker *worker)
            (!worker->is_recovering || worker_now_ms() - worker->connected_ms >= BROKER_TIMEOUT_MS);
 }
 
+/* Returns true if the worker has reported progress within the last BROKER_TIMEOUT_MS. */
 static bool is_working(const struct worker *worker)
 {
     return worker->progress_ms != 0 && worker_now_ms() - worker->progress_ms < BROKER_TIMEOUT_MS;

@@ -20,7 +20,7 @@ struct queue_options {
     /* The gateway's own queues, whose names start with `exchange` */
     char *events_queue;
     char *dead_letter_queue; /* dead-letter queue for unreadable events */
-    char *position_queue;    /* stores the feed position */
+    char *position_queue;    /* stores how far the ledger's changes have been published */
     struct event_rows events;
     bool cloud_events;
 };

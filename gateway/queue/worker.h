@@ -1,4 +1,9 @@
-/* worker.h - the interface between queues.c and its two worker threads, the intake and the feed. */
+/*
+ * worker.h - the interface between queues.c and its two worker threads, the intake and the feed.
+ *
+ * The intake consumes a shop's events from a message broker, and executes them. The feed publishes
+ * the ledger's changes to the broker.
+ */
 #ifndef GATEWAY_QUEUE_WORKER_H
 #define GATEWAY_QUEUE_WORKER_H
 
@@ -27,9 +32,13 @@ struct worker {
     uint64_t pause_ms;        /* delay before the next reconnection attempt */
     uint64_t last_gap_unix_s; /* when worker_gap was last called; 0 if never */
     struct worker_counts counts;
-    /* State that `serve` keeps across connections */
-    struct buffer position;      /* last confirmed feed position, NUL-terminated; may be empty */
-    struct buffer denied_topics; /* denied topics already logged, each NUL-terminated */
+
+    /* The remaining members are state that `serve` keeps across connections. */
+
+    /* The feed position up to which the broker has confirmed all changes. NUL-terminated, or
+     * empty. */
+    struct buffer position;
+    struct buffer denied_topics; /* topics whose denial was logged, each NUL-terminated */
 };
 
 /* Reports that `serve` has opened its connections. */

@@ -75,8 +75,8 @@ static void send_change(struct job *job, const struct change *change, job_answer
     job_send(job, &request, 1, answer);
 }
 
-/* Fails the job and returns false unless `units` is positive. This is for methods whose name gives
- * the direction of the change, which a negative quantity would reverse. */
+/* Fails the job and returns false unless `units` is positive. Methods such as AddStock need this
+ * check, because a negative quantity would make them do the opposite of what their name says. */
 static bool check_units(struct job *job, const char *field, int32_t units)
 {
     if (units > 0) {

@@ -37,13 +37,14 @@ static Inventory__LockFailItem **failed_items(struct job *job, const hf_result *
 static char *lock_message(struct job *job, const hf_result *result, hf_verdict *verdict)
 {
     *verdict = shop_order_verdict(result, HF_STATE_ACTIVE);
-    /* Negative values are client errors, such as HF_UNREACHABLE. */
+    /* Negative values are errors of the client library, such as HF_UNREACHABLE. */
     if (*verdict < 0) {
         job_refuse_result(job, result);
         return NULL;
     }
     job_set_http_status(job, *verdict == HF_OK ? 200 : 409);
-    /* If shop_order_verdict changed the verdict, the ledger's message no longer applies. */
+    /* shop_order_verdict turns a success into a refusal if the order is no longer active. The
+     * ledger's message does not apply in that case. */
     return job_text(job, "%s",
                     *verdict == result->verdict ? result->message : hf_verdict_text(*verdict));
 }

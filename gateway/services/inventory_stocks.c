@@ -17,6 +17,7 @@ static void fill_stock(const hf_stock *stock, Inventory__InventoryResponse *out,
     out->updated_at = shop_time(updated_at, stock->updated_at_ms);
 }
 
+/* Replies with the stock level as an InventoryResponse. */
 void inventory_reply_stock(struct job *job, const hf_stock *stock)
 {
     Inventory__InventoryResponse out;
@@ -25,6 +26,7 @@ void inventory_reply_stock(struct job *job, const hf_stock *stock)
     job_reply(job, &out);
 }
 
+/* Replies with the stock level as a StockResponse, which has the quantities but no update time. */
 void inventory_reply_count(struct job *job, const hf_stock *stock)
 {
     Inventory__StockResponse out = INVENTORY__STOCK_RESPONSE__INIT;

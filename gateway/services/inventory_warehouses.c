@@ -31,8 +31,9 @@
 static hf_request make_put_request(struct job *job, const Inventory__WarehouseInfo *in,
                                    uint32_t number, bool enabled)
 {
-    /* fill_warehouse splits the field at its last separator. A name that contains the separator
-     * therefore needs another one appended, even if there is no phone number. */
+    /* fill_warehouse splits the field at its last separator. If the contact's name contains the
+     * separator, a second separator must therefore follow the name, even if there is no phone
+     * number. */
     bool is_contact_alone = *in->phone == '\0' && strstr(in->contact, PHONE_SEPARATOR) == NULL;
     hf_request request = HF_REQUEST(HF_PUT_WAREHOUSE);
     request.command.warehouse = number;
@@ -149,7 +150,7 @@ static hf_verdict try_create(struct job *job, const Inventory__WarehouseInfo *in
 /* Checks whether an earlier call with the same idempotency key created the existing warehouse
  * `number`, by sending the batch again. Returns HF_OK if so, and HF_ALREADY_EXISTS if not. After
  * any other error, fails the job. The batch is sent only if the warehouse has a placeholder,
- * because it would otherwise succeed and overwrite the warehouse. */
+ * because without a placeholder the batch would succeed and overwrite the warehouse. */
 static hf_verdict try_replay(struct job *job, const Inventory__WarehouseInfo *in, uint32_t number)
 {
     const hf_stock_key placeholder = {PLACEHOLDER_SKU, number};

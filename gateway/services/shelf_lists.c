@@ -1,7 +1,7 @@
 /*
  * shelf_lists.c - the list methods of shelf.Inventory.
  *
- * This API numbers its pages, whereas the ledger paginates with continuation tokens. A list
+ * This API numbers its pages, whereas the ledger paginates with continuation tokens. A list method
  * therefore scans all rows before the requested page. It also scans the rows after the page, to
  * compute the total.
  */
@@ -56,6 +56,8 @@ struct listing {
     Shelf__ListResponse out;
 };
 
+/* Processes one page from the ledger. Counts all its stock levels in the total, and adds those that
+ * fall on the client's requested page to the response. */
 static void add_stocks_on_page(struct job *job, const hf_stock_list *ledger_page,
                                struct listing *listing)
 {
@@ -157,6 +159,8 @@ struct shelf_log {
     Google__Protobuf__Timestamp created_at;
 };
 
+/* Converts a history row to this API's log entry. `message` is the same row in its full form, which
+ * also has the available quantities. */
 static Shelf__Log *make_log(struct job *job, const hf_history_row *row,
                             const hf_v1_history_row *message)
 {

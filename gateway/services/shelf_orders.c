@@ -1,6 +1,6 @@
 /*
- * shelf_orders.c - the order methods of shelf.Inventory, which reserves each product in a separate
- * call.
+ * shelf_orders.c - the order methods of the service shelf.Inventory. Its clients reserve each
+ * product of an order in a separate call.
  */
 #include <time.h>
 
@@ -45,6 +45,8 @@ static void reply_closed(struct job *job)
     job_reply(job, &out);
 }
 
+/* Ends the reservation that the request names. `kind` is HF_RELEASE to free the units, or HF_DEDUCT
+ * to sell them. */
 static void close_line(struct job *job, hf_command_kind kind)
 {
     const Shelf__CloseRequest *in = job_input(job);
@@ -82,8 +84,8 @@ void shelf_mark_paid(struct job *job, const void *input)
 
 /* ---- expired holds ---- */
 
-/* Adds the number of expiry rows in this page of history to *count. Sets *since_ms to the time of
- * the page's last row, which is its oldest. */
+/* Increments *count for each row in this page of history that records an expired reservation. Sets
+ * *since_ms to the time of the page's last row, which is its oldest. */
 static void count_expired(const hf_history *page, int64_t *count, int64_t *since_ms)
 {
     for (size_t i = 0; i < page->count; i++) {

@@ -1,7 +1,7 @@
 /*
  * stock_rollback.c - RollbackStock of inventory.StockService, which returns an order's items to
- * stock. Without an idempotency key, each SKU of an order can be returned only once. With keys, it
- * can be returned once per key.
+ * stock. Without an idempotency key, each SKU of an order can be returned only once. If the caller
+ * sends keys, a SKU can be returned once per key.
  *
  * The handler closes the order, reads how much of it was sold, and then returns each item under a
  * separate request id.

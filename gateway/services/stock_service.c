@@ -1,6 +1,6 @@
 /*
- * stock_service.c - inventory.StockService. DeductStock sells an order's items immediately, without
- * a hold. RollbackStock is in stock_rollback.c.
+ * stock_service.c - implements inventory.StockService. DeductStock sells an order's items
+ * immediately, without a hold. RollbackStock is in stock_rollback.c.
  */
 #include "stock_service.h"
 

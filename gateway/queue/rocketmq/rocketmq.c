@@ -1,8 +1,8 @@
 /*
  * rocketmq.c - implements broker.h for RocketMQ, using its remoting protocol.
  *
- * A queue in broker.h is a consumer group here. In RocketMQ's own terms, a queue is a partition
- * of a topic, and a broker is one of the servers that store the queues.
+ * This file uses RocketMQ's terms. A queue is a partition of a topic, and a broker is one of the
+ * servers that store the queues. What broker.h calls a queue is implemented as a consumer group.
  *
  * The oldest member of the group consumes all messages. A broker removes a member as soon as its
  * connection ends, and the next member resumes from the committed offsets.
@@ -12,9 +12,9 @@
  * same subject go to the same queue.
  *
  * There are two connections to each broker. `control_link` carries synchronous requests, and
- * `data_link` carries pulls and published batches. A broker closes a connection that is idle for
- * two minutes, and a crash of its machine is otherwise undetectable. So the gateway sends pings on
- * `data_link` and requires a response.
+ * `data_link` carries pulls and published batches. The gateway sends pings on `data_link` and
+ * requires a response, for two reasons. A broker closes a connection that is idle for two minutes.
+ * And without pings, a crash of the broker's machine would go unnoticed.
  */
 #include <poll.h>
 #include <stdio.h>
@@ -173,9 +173,9 @@ static bool open_producer(struct rocketmq *mq, const struct broker_topology *top
     return rocketmq_ensure_topic(mq, topic, error);
 }
 
-/* Publishes a message tagged ROCKETMQ_INIT_MARKER to every queue of the topic that is named after
- * the group. Every queue needs one, because any of the topic's brokers may later be the only one
- * running. */
+/* Records that the group is initialized, by publishing a message tagged ROCKETMQ_INIT_MARKER to
+ * every queue of the topic that is named after the group. Every queue needs one, because any of the
+ * topic's brokers may later be the only one running. */
 static bool publish_init_marker(struct rocketmq *mq, size_t own_topic, struct error *error)
 {
     struct buffer properties = {0};
@@ -194,10 +194,10 @@ static bool publish_init_marker(struct rocketmq *mq, size_t own_topic, struct er
 /* Initializes a new consumer group at the current end of its topics, because the shop has
  * already processed the older events.
  *
- * Meanwhile, another gateway may initialize the group and start accepting events. The end
- * offsets fetched here could then lie beyond events that are not processed yet. So this commits
- * the offsets only if `own_topic`, the topic named after the group, still has no marker after
- * they were fetched. */
+ * Meanwhile, another gateway may initialize the group and start accepting events. The end offsets
+ * fetched here could then lie beyond events that are not processed yet. To detect that case, this
+ * function first fetches the offsets, and then looks for an init marker in the topic named after
+ * the group. It commits the offsets only if there is no marker. */
 static bool init_group(struct rocketmq *mq, size_t own_topic, struct error *error)
 {
     int64_t markers = 0;
@@ -248,8 +248,8 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
     mq->was_idle = count == 0;
     mq->routes_refreshed_at = rocketmq_now_s();
     /* Initialize the group if it is new. A group is new if the topic named after it is empty,
-     * because init_group publishes a marker to that topic. An exclusive group, which reads only the
-     * feed position, needs no initialization. */
+     * because init_group publishes a marker to that topic. An exclusive group needs no
+     * initialization, because it reads only the saved position of the change feed. */
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
            (mq->is_exclusive || count > 0 || init_group(mq, own_topic, error));
 }

@@ -1,6 +1,9 @@
 /*
  * rocketmq_group.c - pulls messages from RocketMQ, maintains membership in the consumer group, and
  * determines which gateway is the active consumer.
+ *
+ * A "source" is one queue of a topic on one broker. The "position queue" stores, as a message, how
+ * far the gateway has published the ledger's change feed.
  */
 #include <stdlib.h>
 
@@ -46,8 +49,8 @@ static char *copy_text(struct bytes text)
 }
 
 /* Queues a pulled message for rocketmq_receive, and takes ownership of its body. An initialization
- * marker is not delivered. It shares the number of the previous message, so its offset is committed
- * along with that message. */
+ * marker is not delivered. The marker gets the same sequence number as the previous message, so
+ * acknowledging that message commits the marker's offset too. */
 static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_stored *stored)
 {
     const struct source *from = &mq->sources[source];
@@ -199,8 +202,8 @@ static bool init_source_offset(struct rocketmq *mq, struct source *source, struc
     return true;
 }
 
-/* Starts consuming the position queue. After its first message, that queue should always hold an
- * unacknowledged position. But brokers delete old messages, so the position may be gone. In that
+/* Starts consuming the position queue. Once it has been written to, that queue should always hold
+ * an unacknowledged position. But brokers delete old messages, so the position may be gone. In that
  * case this publishes the invalid position LOST, which makes the feed report a gap. */
 static bool begin_position_queue(struct rocketmq *mq, struct error *error)
 {

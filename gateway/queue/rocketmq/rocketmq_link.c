@@ -35,7 +35,7 @@
 
 struct rocketmq_link {
     int fd;
-    int32_t last_number;
+    int32_t last_number; /* the number of the last request, sent in the header field "opaque" */
     char *server;
     const struct broker_address *address;
     struct buffer in;

@@ -46,8 +46,8 @@ static uint64_t take_number(struct reader *reader, size_t len)
     return value;
 }
 
-/* Decompresses a zlib body. Any other body is copied unchanged, so one that uses a different
- * compression is later treated as unreadable. */
+/* Appends the body to `body`, and decompresses it if it uses zlib. Any other body is copied
+ * unchanged. A body with another kind of compression is therefore rejected later as unreadable. */
 static void decompress_body(struct bytes packed, uint32_t flags, struct buffer *body)
 {
     uint32_t kind = flags & COMPRESSION_KIND;
@@ -67,8 +67,8 @@ bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
 {
     struct reader outer = {.rest = *rest};
     uint64_t size = take_number(&outer, 4);
-    /* The size includes its own 4 bytes. A smaller size is invalid, so SIZE_MAX makes `take`
-     * fail. */
+    /* `size` includes the 4 bytes of the size field, so a value below 4 is invalid. In that case,
+     * request SIZE_MAX bytes to make `take` fail. */
     struct reader reader = {.rest = take(&outer, size >= 4 ? size - 4 : SIZE_MAX)};
     take(&reader, 4 + 4 + 4 + 4); /* magic, checksum, queue id, flag */
     int64_t offset = (int64_t)take_number(&reader, 8);

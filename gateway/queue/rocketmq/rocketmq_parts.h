@@ -50,8 +50,8 @@ struct topic {
     char *key; /* the name used in broker.h, before rocketmq_name is applied */
     bool is_consumed;
     bool is_readable; /* the user is known to have read access */
-    /* This topic carries the ledger's changes. Any message in it shows that the feed has published
-     * before. */
+    /* This topic carries the ledger's changes. Any message in it shows that the gateway's change
+     * feed has published before. */
     bool is_changes_topic;
 };
 
@@ -82,6 +82,7 @@ struct rocketmq {
     size_t send_queue_count;
     char *group;        /* consumer group; NULL if the connection does not consume */
     size_t group_topic; /* index in `topics` of the topic named after the group */
+    /* Called with `context` for a topic that the user may not read. May be NULL. */
     void (*on_denied)(void *context, const char *topic);
     void *context;
     char client[40];   /* client id in the consumer group */
@@ -159,7 +160,7 @@ bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *me
 
 /* ---- rocketmq.c ---- */
 
-/* Waits up to timeout_ms for frames on the `data_link` links, and passes all responses that have
+/* Waits up to timeout_ms for frames on each server's data_link, and passes all responses that have
  * arrived to rocketmq_handle_pull_response or rocketmq_handle_send_response. Also sends any pings
  * that are due. */
 bool rocketmq_poll(struct rocketmq *mq, int timeout_ms, struct error *error);

@@ -43,6 +43,7 @@ bool rocketmq_handle_send_response(struct rocketmq *mq, size_t server,
         if (send_queue->server == server && send_queue->in_flight > 0 &&
             send_queue->sent == frame->number) {
             send_queue->in_flight = 0;
+            /* NO_REPLICA means that the broker has stored the messages, but has no replica. */
             return frame->code == ROCKETMQ_DONE || frame->code == ROCKETMQ_NO_REPLICA ||
                    error_set(error, "RocketMQ could not store messages in topic %s: %s",
                              mq->topics[send_queue->topic].name, frame->remark);
@@ -87,8 +88,9 @@ bool rocketmq_confirm_all(struct broker *broker, struct error *error)
     return outcome == BROKER_DONE;
 }
 
-/* Picks one of the topic's queues by the hash of the subject, or returns NULL if it has none. The
- * queues of a topic are adjacent in mq->send_queues. */
+/* Picks one of the topic's queues by the hash of `subject`, so that messages with the same subject
+ * stay in order. Returns NULL if the topic has no queue. The queues of a topic are adjacent in
+ * mq->send_queues. */
 static struct send_queue *choose_send_queue(const struct rocketmq *mq, const char *topic,
                                             const char *subject)
 {
@@ -161,8 +163,9 @@ bool rocketmq_publish(struct broker *broker, const struct broker_outgoing_messag
 }
 
 /* Dead-letters a message, with its body truncated to DEAD_LETTER_BYTES. The gateway's properties
- * are appended after the original ones, because the last property of a given name wins. Brokers
- * overwrite the properties that they set themselves. */
+ * are appended after the original ones, because the last property of a given name wins. The
+ * original properties include some that a broker has set. Copying those is harmless, because the
+ * broker overwrites them. */
 bool rocketmq_dead_letter(struct broker *broker, const struct broker_message *message,
                           const char *queue, const char *why, struct error *error)
 {

@@ -1,6 +1,9 @@
 /*
  * rocketmq_topics.c - tracks the brokers, topics and queues that a RocketMQ connection uses, and
  * fetches and commits offsets.
+ *
+ * In the code, a "server" is a broker, and a "source" is a queue that is consumed. A topic's route
+ * lists its brokers and the number of its queues on each.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -177,10 +180,12 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
     return true;
 }
 
-/* Checks that the position topic, which the name server does not list, may be created. That is
- * safe only if no changes were ever published. Otherwise the topic probably still exists on a
- * broker that is down, since the name server omits such topics. Creating the topic on another
- * broker would hide the stored position, as if nothing had ever been published. */
+/* Checks that it is safe to create the position topic, in which the gateway stores how far it has
+ * published the ledger's changes. Called if the name server does not list that topic.
+ *
+ * Creating it is safe only if no changes were ever published. Otherwise the topic probably still
+ * exists on a broker that is down, because the name server omits the topics of such brokers. A new
+ * topic on another broker would hide the stored position, as if nothing had ever been published. */
 static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
 {
     bool has_published = false;
