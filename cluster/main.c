@@ -47,7 +47,9 @@ static void print_overview(FILE *out, const char *noun)
         }
         if (noun == NULL || subcommand_has_noun(entry->subcommand, noun)) {
             fprintf(out, "  %-24s  %s\n", entry->subcommand->name, entry->subcommand->title);
-            stdout_flush(); /* the list exceeds the stdio buffer, so catch write errors here */
+            /* Flush each line, so that the errno of a failed write is recorded. Otherwise stdio
+             * would write on its own when this long list fills its buffer. */
+            stdout_flush();
         }
     }
     fputs("\n"
@@ -98,7 +100,7 @@ static int help(int argc, char **argv)
         char *const arguments[] = {option, NULL};
         return subcommand_run(entry, 1, (char **)arguments, NULL);
     }
-    /* The overview answers `help`, `help NOUN` and `help --help`. Anything else is an unknown
+    /* Print the overview for `help`, `help NOUN` and `help --help`. Anything else is an unknown
      * command. */
     if (argc > 0 && !(argc == 1 && subcommands_have_noun(argv[0])) && !asks_for_help(argv[0])) {
         return fail_unknown_subcommand(argc, argv);

@@ -30,8 +30,8 @@ enum option_kind {
     /* uint32_t *: a warehouse, given as a number of at least `min` or as a name. The caller
      * resolves it (see struct arguments). */
     OPTION_WAREHOUSE,
-    /* size_t *: how often the option is given. Each value is a text as for OPTION_TEXT, and is
-     * appended to `values`. */
+    /* size_t *: the number of times that the option is given. Each value is a text as for
+     * OPTION_TEXT, and is appended to `values`. */
     OPTION_LIST,
 };
 
@@ -51,8 +51,10 @@ struct command_option {
     const char *const *choices;
     const char **values; /* for OPTION_LIST: an array with values_max elements */
     size_t values_max;
-    bool *given;     /* set to true if the option is on the command line; may be NULL */
-    bool needs_unit; /* for OPTION_TIME: rejects a bare number, because the user may mean days */
+    bool *given; /* set to true if the option is on the command line; may be NULL */
+    /* For OPTION_TIME: rejects a bare number, which would be read as seconds although the user may
+     * mean days. */
+    bool needs_unit;
     /* Rules between options. An option counts as set if *given is true. If `given` is NULL, the
      * option counts as set if its value is not 0. */
     bool required;

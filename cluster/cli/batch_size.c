@@ -19,8 +19,8 @@ bool batch_size_add(struct batch_size *size, const hf_command *command, size_t m
         .commands = size->commands + 1,
         /* A command without lines counts as one line. */
         .lines = size->lines + (command->line_count > 0 ? command->line_count : 1),
-        /* If the command has neither an order id nor a SKU, its id is stored outside hf_command, as
-         * a count's id is. Assume the maximum length for such an id. */
+        /* If the command has neither an order id nor a SKU, it has another kind of id, such as that
+         * of a stock count. hf_command does not contain that id, so assume the maximum length. */
         .bytes = size->bytes + COMMAND_OVERHEAD_BYTES + (id != NULL ? strlen(id) : LIMIT_ID_BYTES),
     };
     for (size_t i = 0; i < command->line_count; i++) {

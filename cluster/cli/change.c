@@ -65,8 +65,9 @@ static void print_new_stocks(struct cli *cli, const hf_request *request, const h
     free(keys);
 }
 
-/* Appends the number of SKUs to count, which the result omits for a count of a whole warehouse.
- * This is only a hint, so errors are ignored. */
+/* Looks up and appends the number of SKUs that a stock count still has to cover. The command's
+ * result omits this number if the count covers a whole warehouse. This is only a hint, so errors
+ * are ignored. */
 static void append_skus_to_count(struct buffer *line, struct cli *cli, const char *count_id)
 {
     char number[READABLE_BYTES];
@@ -105,8 +106,8 @@ static void append_order_state(struct buffer *line, const hf_command *command,
     }
 }
 
-/* Describes the quota that was put. Its start and end are printed with their dates, so that the
- * user sees which day a value such as "18:00" was read as. */
+/* Describes the quota that a PutQuota created or updated. Its start and end are printed with their
+ * dates, so that the user sees which day a value such as "18:00" was read as. */
 static void append_quota(struct buffer *line, const hf_request *request)
 {
     char text[READABLE_BYTES];
@@ -121,7 +122,8 @@ static void append_quota(struct buffer *line, const hf_request *request)
     }
 }
 
-/* Describes the lot that was put. The instant of expiry shows which time zone was used. */
+/* Describes the lot that a PutLot created or updated. The exact time of expiry is printed, so that
+ * the user sees which time zone was used. */
 static void append_lot(struct buffer *line, const hf_request *request, const hf_result *result)
 {
     char time[READABLE_BYTES];
@@ -431,7 +433,7 @@ static void append_undo(struct buffer *line, const hf_v1_command_result *message
     }
 }
 
-/* Explains the warnings of a successful command that the ledger's message leaves out. */
+/* Appends the details of a successful command's warnings, if the ledger's message omits them. */
 static void append_warnings(struct buffer *line, const hf_command *command,
                             const hf_v1_command_result *message)
 {

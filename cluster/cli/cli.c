@@ -43,6 +43,8 @@ bool cli_is_interactive(const struct cli *cli)
            isatty(STDOUT_FILENO) == 1 && isatty(STDERR_FILENO) == 1;
 }
 
+/* Prints a message to stderr, or appends it to cli->messages if that is set. On stderr, the prefix
+ * is the subcommand's name, or the position in the batch file if the subcommand runs in a batch. */
 static void print_message(const struct cli *cli, const char *format, va_list arguments)
 {
     struct buffer line = {0};
@@ -145,8 +147,8 @@ static int write_failure;
 
 void stdout_flush(void)
 {
-    /* ferror also catches an earlier write that failed when stdio flushed its full buffer. errno is
-     * assumed to still hold that write's error. */
+    /* stdio also writes on its own whenever its buffer is full. ferror detects a failure of such an
+     * earlier write. In that case, errno is assumed to be unchanged since the failure. */
     if ((fflush(stdout) != 0 || ferror(stdout) != 0) && write_failure == 0) {
         write_failure = errno;
     }

@@ -40,7 +40,7 @@ struct reading {
 struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
-    const char *where; /* identifies the batch line; the prefix of its messages */
+    const char *where; /* identifies the input line; printed before each message about it */
     struct cli *cli;   /* the batch subcommand, which owns the connection */
 };
 

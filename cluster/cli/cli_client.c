@@ -160,6 +160,8 @@ bool cli_open(struct cli *cli)
     return cli_load_token(cli);
 }
 
+/* Reports that no node could be reached, and appends `more` to the message. `is_listening` means
+ * that some endpoint accepts connections. If none does, the message suggests starting a cluster. */
 static void fail_no_node_reached(struct cli *cli, const char *reason, bool is_listening,
                                  const char *more)
 {
@@ -216,7 +218,7 @@ static void on_interrupt(int signal_number)
 }
 
 /* Closes the client after Ctrl-C, which makes the call in flight return HF_CLOSED. Runs on the
- * ticker's thread. */
+ * thread of the ticker, which shows the elapsed time during a call. */
 static void end_if_interrupted(void *user)
 {
     struct cli *cli = user;

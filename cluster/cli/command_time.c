@@ -4,7 +4,14 @@
  * An observation is a quantity that was set or counted at a known time. It already includes all
  * movements of units up to that time, and later movements are applied on top of it. If the user
  * gives a date without a time of day, the order of a movement and an observation on that day is
- * unknown. This file then chooses the time that cannot oversell, or refuses the command.
+ * unknown. This file then chooses the time that cannot oversell:
+ * - Units that leave are dated at the end of the day, so they are subtracted from that day's
+ *   observations.
+ * - Units that arrive are dated at the start of the day, so they are not added to that day's
+ *   observations.
+ * - An observation is dated at the start of the day, so that day's sales are subtracted from it.
+ *
+ * If no time is safe, the command is refused.
  */
 #include "command_time.h"
 
@@ -75,10 +82,10 @@ static bool refuse_observed_destination(struct cli *cli, const hf_v1_stock *stoc
     return false;
 }
 
-/* Refuses an immediate transfer if one of its destinations was observed on `day`. The transfer has
- * a single time for its source and its destination. The end of the day is chosen, which is safe for
- * the source. But at the destination, the units would then be added to an observation that may
- * already include them. */
+/* Refuses an immediate transfer if the stock at its destination was set or counted on `day`. The
+ * transfer has a single time for its source and its destination. The end of the day is chosen,
+ * which is safe for the source. But at the destination, the units would then be added to an
+ * observation that may already include them. */
 static bool check_destinations(struct cli *cli, const hf_request *transfer, struct day day)
 {
     const hf_command *command = &transfer->command;
@@ -122,17 +129,17 @@ bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement)
         return true;
     }
     hf_command_kind kind = movement->command.kind;
-    /* A condition up to SELLABLE, which includes an unset one, means sellable units. */
+    /* The values up to SELLABLE are "unset" and SELLABLE itself. Both mean sellable units. */
     bool arrives_sellable =
         kind == HF_TRANSFER && movement->from_condition <= HF_V1_CONDITION_SELLABLE;
     if (arrives_sellable && !check_destinations(cli, movement, day)) {
         return false;
     }
     moment_report_date(cli, "--occurred-at", text, movement->occurred_at_ms);
-    /* For units that leave today, the chosen time is now. Send 0, which makes the ledger use its
-     * own clock, because this machine's clock may be behind the newest observation. A MarkStock
-     * with --force is the exception: it means something different if it has no time, so its time is
-     * kept. */
+    /* For units that leave today, the chosen time is now. But this machine's clock may be slow, and
+     * would then date the movement before the newest observation. Send 0 instead, which makes the
+     * ledger use its own clock. A MarkStock with --force keeps its time, because omitting the time
+     * changes that command's meaning. */
     bool is_now = leaves && movement->occurred_at_ms < day.end_ms;
     if (is_now && !(kind == HF_MARK_STOCK && movement->force)) {
         movement->occurred_at_ms = 0;

@@ -5,7 +5,8 @@
  * observation: a quantity that was counted or reported, and that includes all earlier movements.
  *
  * A date without a time of day does not say whether a movement came before or after an observation
- * on the same day. The time that cannot oversell is therefore chosen, and printed:
+ * on the same day. These functions therefore choose the time of day that cannot overstate the
+ * stock, and print their choice:
  *
  * - Units that leave, or stop being sellable, do so at the end of the day, or now if it is today.
  * - Units that arrive, become sellable or are released do so at the start of the day.
@@ -13,7 +14,7 @@
  *
  * In two cases no choice is safe, so the command is refused until it has a time of day:
  *
- * - an immediate transfer to a stock level that was observed on that day;
+ * - an immediate transfer to a stock level that has an observation on that day;
  * - an observation of a stock level that received units on that day.
  *
  * Call these functions when the rest of the request is complete. `text` is NULL if the option was
@@ -28,8 +29,8 @@ bool command_has_occurred_at(hf_command_kind kind);
 bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement);
 bool parse_as_of(struct cli *cli, const char *text, hf_request *set_stock);
 
-/* If the option's text is a day without a time, prints the time that it was read as to stderr.
- * `text` may be NULL. */
+/* Prints time_ms to stderr if `text` is a date without a time of day, so that the user sees which
+ * time was chosen. `text` may be NULL. */
 void moment_report_date(const struct cli *cli, const char *option, const char *text,
                         int64_t time_ms);
 

@@ -17,7 +17,9 @@ void help_usage(const struct command_syntax *syntax, struct buffer *out)
                   *syntax->operands != '\0' ? " " : "", syntax->operands);
 }
 
-/* The option's target holds its default. NULL, 0 and a negative choice mean that there is none. */
+/* Appends the option's default value, if it has one. The default is read from the variable that
+ * option->target points to. A NULL text, a number or time of 0, and a negative choice all mean "no
+ * default". */
 void help_default(const struct command_option *option, struct buffer *out)
 {
     char text[32] = "";

@@ -1,4 +1,4 @@
-/* kept_text.c - see kept_text.h. */
+/* kept_text.c - copies of strings that stay valid until kept_texts_free frees them all. */
 #include "kept_text.h"
 
 #include <stdlib.h>

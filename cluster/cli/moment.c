@@ -1,4 +1,7 @@
-/* moment.c - see moment.h. The short forms are parsed here, and full timestamps by cell_time.h. */
+/*
+ * moment.c - parses the times given on the command line. Short forms such as "18:00", "yesterday"
+ * and "2h" are parsed here, and full timestamps by cell_time.h.
+ */
 #include "moment.h"
 
 #include <ctype.h>
@@ -69,9 +72,11 @@ static bool is_time_of_day(const char *text)
     return digits >= 1 && digits <= 2 && text[digits] == ':';
 }
 
-/* If the text is only a time of day, adds a date and returns true. The date is today, unless that
- * contradicts `kind`: a past time that is still ahead means yesterday, and a future time that has
- * passed means tomorrow. */
+/*
+ * If the text is only a time of day, adds a date and returns true. The date is normally today. It
+ * is yesterday if `kind` requires a past time and that time of day has not come yet. It is tomorrow
+ * if `kind` requires a future time and that time of day has passed.
+ */
 static bool add_date(const char *text, enum moment_kind kind, int64_t now_ms,
                      char timestamp[TIMESTAMP_BYTES])
 {
@@ -107,6 +112,7 @@ bool moment_is_absolute(const char *text)
            parse_date_at(text, DAY_BEGINS, &readings);
 }
 
+/* Like parse_date_at, but `day` may also be "yesterday", "today" or "tomorrow". */
 static bool parse_day_at(const char *day, const char *time, int64_t now_ms,
                          struct time_readings *readings)
 {
@@ -129,9 +135,11 @@ bool moment_parse_day(const char *text, int64_t now_ms, int64_t *start_ms, int64
         !parse_day_at(text, DAY_ENDS, now_ms, &end)) {
         return false;
     }
-    /* Some zones change their clocks at midnight. If the day's first or last time occurs twice,
-     * take the instant that makes the day longer. If it is skipped, take the instant that is still
-     * within the day. */
+    /*
+     * Some zones change their clocks at midnight. If the day's first or last time occurs twice,
+     * take the instant that makes the day longer. If the clocks skip that time, take the instant
+     * that is still within the day.
+     */
     *start_ms = start.is_skipped ? start.later_ms : start.earlier_ms;
     *end_ms = end.is_skipped ? end.earlier_ms : end.later_ms;
     return true;
@@ -146,9 +154,11 @@ static bool parse_day(const char *text, enum moment_kind kind, int64_t now_ms, i
         return false;
     }
     *time_ms = kind == MOMENT_FUTURE ? end_ms : start_ms;
-    /* A departure is dated at the end of its day, but not later than now. If the day has not begun,
-     * *time_ms stays at the start of the day, and moment_parse checks whether that is too far
-     * ahead. */
+    /*
+     * MOMENT_DEPARTURE is the time at which units left a warehouse. For this kind, a date means the
+     * end of that day, or now if the day has not ended. If the day has not begun, *time_ms stays at
+     * the start of the day, and moment_parse checks whether that is too far ahead.
+     */
     if (kind == MOMENT_DEPARTURE && start_ms <= now_ms) {
         *time_ms = end_ms < now_ms ? end_ms : now_ms;
     }

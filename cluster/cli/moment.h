@@ -1,8 +1,8 @@
 /*
  * moment.h - parses a time on the command line: 18:00, 2h, today, 2026-11-20, "2026-11-20 07:35",
  * or any other format that cell_time.h accepts. A time without a zone is local time. The meaning of
- * the short forms depends on enum moment_kind. When the clocks change, a local time can occur twice
- * or not at all. Such a time is rejected.
+ * the short forms depends on enum moment_kind. When daylight saving time begins or ends, a local
+ * time can occur twice or not at all. Such a time is rejected.
  */
 #ifndef CLUSTER_MOMENT_H
 #define CLUSTER_MOMENT_H
@@ -63,7 +63,8 @@ struct period {
                     "End of the period, exclusive, in the same formats (default: now)")
 
 /* Parses a period. A bound that was not given becomes 0. If both bounds are times of day, they mean
- * the most recent such period. For example, at noon, 17:00 and 18:00 are both yesterday's. */
+ * the most recent such period. For example, if it is noon now, --since 17:00 --until 18:00 means
+ * that hour yesterday. */
 bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms, int64_t *until_ms,
                   struct error *error);
 bool parse_period_options(struct cli *cli, const struct period *period, int64_t *since_ms,

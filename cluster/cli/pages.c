@@ -3,9 +3,11 @@
  */
 #include "pages.h"
 
-/* Reads the common members of a reply of any type. All replies begin like hf_warehouse_list, so
- * that struct serves as the template. Every reply has the members before `count`. A page also has
- * those up to next_page_token. */
+/*
+ * Reads the common members of a reply of any type. All replies begin like hf_warehouse_list, so
+ * that struct serves as the template. Every reply has the members that are declared before `count`.
+ * A page of a list also has the members from `count` through next_page_token.
+ */
 static hf_warehouse_list head_of(const void *reply, bool is_page)
 {
     hf_warehouse_list head = {0};

@@ -14,8 +14,8 @@
  * A page is freed when the next page arrives or the iteration ends.
  *
  * These functions accept any type of reply, because all replies to reads begin with the same
- * members: verdict, message, attempts, log_index and age_ms. A page continues with count, items and
- * next_page_token. hf_warehouse_list is an example.
+ * members: verdict, message, attempts, log_index and age_ms. In a page, the next members are count,
+ * items and next_page_token. hf_warehouse_list is an example.
  */
 #ifndef CLUSTER_PAGES_H
 #define CLUSTER_PAGES_H
@@ -26,13 +26,13 @@
 #include "output/table.h"
 
 /* Handles the reply to a single read, and sets the exit code. If the call failed, reports the error
- * and returns false. A refusal by the ledger is not a failure. The reply's age is recorded only for
- * table output, because JSON output already includes it. */
+ * and returns false. A refusal by the ledger is not a failure. The reply's age_ms (how stale its
+ * data may be) is saved in `cli` only for table output, because JSON output already includes that
+ * field. */
 bool reply_accept(struct cli *cli, hf_verdict verdict, const void *reply);
 
 struct pages {
-    /* The subcommand that reports errors and records each page's age. If NULL, the caller does
-     * both. */
+    /* Used to report errors and to save each page's age_ms. If NULL, the caller does both. */
     struct cli *cli;
     FILE *out;               /* the iteration stops if writing to this stream fails; may be NULL */
     const char *token;       /* the token of the next page */

@@ -2,7 +2,8 @@
  * reach.c - probes endpoints with plain TCP connections, without sending any data.
  *
  * An unknown host or a refused connection counts as unreachable. A local failure, such as running
- * out of sockets, counts as reachable, so that the client library reports it later.
+ * out of sockets, says nothing about the endpoint. The endpoint then counts as reachable, and any
+ * error is left for the client library to report.
  */
 #include "reach.h"
 

@@ -23,13 +23,13 @@
 
 /* The options of the running subcommand write directly into these variables. */
 hf_request request;
-uint32_t lines_warehouse;
+uint32_t lines_warehouse; /* the warehouse of order or transfer lines that name none */
 
 struct invocation {
     struct cli cli;
     struct command_syntax syntax;
-    struct command_option options[MAX_OPTIONS + 1];
-    struct command_option common[MAX_OPTIONS + 1];
+    struct command_option options[MAX_OPTIONS + 1]; /* specific to this subcommand */
+    struct command_option common[MAX_OPTIONS + 1];  /* accepted by every subcommand */
     int64_t min_index;
     const char *occurred_at; /* the text of --occurred-at */
 };
@@ -239,7 +239,8 @@ static bool read_environment(struct cli *cli)
     return true;
 }
 
-/* Rejects global options on a line of a batch, because they apply to the whole batch. */
+/* Rejects the common options in a line of a batch file. They must be passed to `holdfast batch`
+ * itself, and apply to all lines. */
 static bool check_batch_line(struct cli *cli)
 {
     if (cli->arguments.help || cli->arguments.version || cli->endpoints_given ||
@@ -261,6 +262,7 @@ static bool parse(struct cli *cli, int argc, char **argv)
     if (!arguments_parse(cli->syntax, argc, argv, &cli->arguments, &error)) {
         return cli_usage_error(cli, error.text);
     }
+    /* A subcommand has a collector only if it runs as a line of a batch file. */
     if (cli->collector != NULL) {
         return check_batch_line(cli);
     }
@@ -281,6 +283,8 @@ static bool parse(struct cli *cli, int argc, char **argv)
     return read_environment(cli);
 }
 
+/* Parses the operands from index `first` on. Each has a SKU, a quantity and optionally a warehouse,
+ * and becomes an element of request.command.lines. */
 static bool parse_line_operands(struct cli *cli, int first)
 {
     int count = cli->arguments.operand_count - first;
@@ -346,6 +350,7 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
 
 /* ---- running ---- */
 
+/* After a read with --stale, prints how old the data may be. */
 static void report_age(const struct cli *cli)
 {
     const struct reading *reading = &cli->reading;
@@ -379,9 +384,9 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
         report_age(cli);
     }
     free((void *)request.command.lines);
-    /* `request` is global. This function runs once for `holdfast batch` itself, and within that
-     * call once for each line of the batch. Clear the pointer, so that the outer call does not free
-     * the last line's array a second time. */
+    /* Clear the pointer to prevent a double free. `holdfast batch` runs within this function, and
+     * calls it again for each command of the batch. The inner and outer calls share the global
+     * `request`. */
     request.command.lines = NULL;
 }
 

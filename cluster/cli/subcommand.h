@@ -37,8 +37,9 @@ struct subcommand {
     const char *details;
     const char *examples;
     const struct command_option *options; /* may be NULL */
-    /* The default of --timeout; 0 means DEFAULT_DEADLINE_MS. A default above LIMIT_DEADLINE_MS is
-     * also the maximum, and the subcommand must spread that time over several calls. */
+    /* The default of --timeout; 0 means DEFAULT_DEADLINE_MS. One call may take at most
+     * LIMIT_DEADLINE_MS, so a subcommand with a longer default must spread that time over several
+     * calls. Such a default is also the maximum of --timeout. */
     int64_t timeout_ms;
 
     /* The remaining members are optional, and take effect in this order. */
@@ -85,7 +86,7 @@ extern uint32_t lines_warehouse;
                 "JSON object of at most 255 bytes to record, such as '{\"till\": 7}'")
 
 /* Runs a subcommand. argv holds the arguments that follow its name. If `collector` is not NULL, the
- * subcommand is a line of a batch, and its request goes to the collector. */
+ * subcommand runs as part of a batch, and its request goes to the collector. */
 enum exit_code subcommand_run(const struct subcommand *subcommand, int argc, char **argv,
                               const struct collector *collector);
 

@@ -15,6 +15,7 @@ extern const struct subcommand_entry subcommand_table[];
 /* Returns true if the subcommand's name has several words and the first is `noun`, such as "stock"
  * in "stock set". */
 bool subcommand_has_noun(const struct subcommand *subcommand, const char *noun);
+/* Returns true if `word` is the noun of any subcommand. */
 bool subcommands_have_noun(const char *word);
 
 /* Returns the subcommand whose name argv begins with, or NULL if there is none. Sets *words to the
@@ -23,8 +24,8 @@ const struct subcommand *subcommand_find(int argc, char *const *argv, int *words
 
 #define SUBCOMMAND_NAME_BYTES 64
 
-/* Finds the subcommand or noun that is closest to a name that subcommand_find did not find, and
- * copies it to `name`. Returns false if none is close enough. */
+/* Suggests a correction after subcommand_find has failed. Copies to `name` the subcommand or noun
+ * that is most similar to the first words of argv. Returns false if none is close enough. */
 bool subcommand_find_closest(int argc, char *const *argv, char name[SUBCOMMAND_NAME_BYTES]);
 
 #endif

@@ -57,16 +57,21 @@ static bool read_names(struct cli *cli)
             }
         }
     }
-    /* Forget this lookup, so that --stale reports only the age of the subcommand's own reads. */
+    /*
+     * With --stale, the CLI reports the age of the data that the subcommand read. Keep this lookup
+     * of names out of that report.
+     */
     cli->reading.log_index = 0;
     return registered.is_read;
 }
 
 typedef int (*name_comparison)(const char *a, const char *b);
 
-/* Returns the number of warehouses that match `name`, or of all named warehouses if `compare` is
- * NULL. Stores the last match in *number, and formats the matches in `list` for an error
- * message. */
+/*
+ * Returns how many warehouses match `name`. If `compare` is NULL, every named warehouse matches.
+ * Stores the warehouse number of the last match in *number. Lists the matches in `list`, for use in
+ * an error message.
+ */
 static size_t find_matches(const char *name, name_comparison compare, uint32_t *number,
                            struct buffer *list)
 {
@@ -222,7 +227,10 @@ bool resolve_warehouse_list(struct cli *cli, const char *what, const char *text,
 
 const char *sources_option;
 
-/* Returns an option that was given and that needs candidate warehouses, or NULL. */
+/*
+ * Some options are valid only with --sources or --pool. Returns the name of such an option if the
+ * user gave one, or else NULL.
+ */
 static const char *option_that_needs_sources(void)
 {
     if (request.split) {

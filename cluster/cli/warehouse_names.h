@@ -26,9 +26,9 @@ bool warehouse_name_matches_other(const char *name, uint32_t warehouse);
 /* Returns true if the list of warehouses has been read, and no warehouse has a name. */
 bool warehouse_names_are_unused(void);
 
-/* Returns true, and sets *warehouse, if `text` is the name of exactly one warehouse. Any other text
- * is not an error. Also returns false if the user lacks permission to list the warehouses. Reports
- * an error only if the cluster does not answer. */
+/* Returns true, and sets *warehouse, if `text` is the name of exactly one warehouse. Returns false,
+ * without an error, for any other text or if the user lacks permission to list the warehouses.
+ * Reports an error only if the cluster does not answer. */
 bool warehouse_name_is_registered(struct cli *cli, const char *text, uint32_t *warehouse);
 /* Returns the registered name with this index, and sets *warehouse. Returns NULL after the last
  * name, or if the names cannot be read (see warehouse_name_is_registered). */

@@ -266,7 +266,8 @@ static void warn_about_forced_transfer(struct cli *cli, const hf_command *comman
     free(keys);
 }
 
-/* Reads the order, because the command's lines may be missing, or may not name their warehouses. */
+/* Warns about the order's stock levels that are short. The levels are taken from the stored order,
+ * because the command may have no lines, or lines without a warehouse. */
 static void warn_about_forced_order(struct cli *cli, const char *order_id)
 {
     hf_order *order;

@@ -2,8 +2,9 @@
  * warnings.h - explains results that are correct, but often not what the user meant. Each warning
  * says what happened, and names the command that was probably intended.
  *
- * Warnings go to stderr, and never change the exit code. Some need a read after the command, so
- * they are printed only with table output, and are left out if that read fails.
+ * Warnings go to stderr, and never change the exit code. They are printed only with table output,
+ * because some of them need an extra read from the cluster. If that read fails, the warning is left
+ * out.
  */
 #ifndef CLUSTER_WARNINGS_H
 #define CLUSTER_WARNINGS_H
@@ -14,7 +15,8 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
                        const hf_v1_command_result *message);
 
 /* Warns that a transfer id is being reused. `earlier` is the closed transfer with the same id.
- * Prints nothing if none of its units were received. `consequence` is appended to the warning. */
+ * Prints nothing if no units of `earlier` were received. `consequence` is appended to the
+ * warning. */
 void warn_about_reused_transfer_id(struct cli *cli, const hf_v1_transfer_on_its_way *earlier,
                                    const char *consequence);
 

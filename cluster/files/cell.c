@@ -120,8 +120,8 @@ static bool all_zeros(struct bytes digits)
     return true;
 }
 
-/* Applies an exponent of N by moving the first N digits of the fraction to *moved. Those digits
- * then follow the digits of the whole part. */
+/* Applies an exponent of N by moving the first N digits of the fraction to *moved. The caller
+ * appends them to the whole part. For 1.250E+02, *moved becomes "25" and the fraction "0". */
 static bool apply_exponent(struct parts *parts, struct bytes *moved, struct error *error)
 {
     int64_t places = 0;
@@ -147,8 +147,8 @@ static bool is_ambiguous(const struct parts *parts)
 /* The size of a buffer that fits any valid number, including separators. */
 #define PLAIN_BYTES 64
 
-/* Returns the ASCII character that stands for `character` in the normal form of a number, or '?'
- * if there is none. */
+/* Returns the ASCII character that normalize_number writes for `character`, or '?' if there is
+ * none. */
 static char plain_character(uint32_t character)
 {
     if (character >= 0xff01 && character <= 0xff5e) { /* the full-width forms of '!' to '~' */
@@ -194,7 +194,8 @@ static bool normalize_number(struct bytes cell, char plain[PLAIN_BYTES])
 }
 
 /* Removes the thousands separators from numbers such as 1,234,567, 12,34,567, 1.200,00 and 1_200.
- * Does not change 1,200, which may be a fraction, or a number that is grouped incorrectly. */
+ * Leaves a number unchanged if it is grouped incorrectly, or if its only separator may be a decimal
+ * mark, as in 1,200. */
 static void ungroup(char *plain)
 {
     static const char digits[] = "0123456789";
@@ -323,8 +324,8 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
 /* ---- ids ---- */
 
 /* Returns true if the cell looks like an id that a program has formatted as a number, such as
- * 536366.0, 12345678,00 or 5.36E+05. The exponent must have a plus sign, and two zero decimals
- * count only after at least eight digits. */
+ * 536366.0, 12345678,00 or 5.36E+05. These are the three recognized forms: a single zero decimal,
+ * two zero decimals after at least eight digits, and an exponent with a plus sign. */
 static bool is_rewritten_number(struct bytes cell)
 {
     struct parts parts;
@@ -338,8 +339,11 @@ static bool is_rewritten_number(struct bytes cell)
            (parts.whole.len >= 8 && bytes_equal(parts.fraction, BYTES_LITERAL("00")));
 }
 
-/* Returns true for a spreadsheet's error values: #N/A and its translations, #NAME? and similar
- * values that end with ! or ?, ####, and Err:502. */
+/* Returns true for a spreadsheet's error values:
+ * - #N/A and its translations
+ * - values that begin with '#' and end with '!' or '?', such as "#NAME?"
+ * - ####
+ * - codes such as Err:502 */
 static bool is_spreadsheet_error(struct bytes cell)
 {
     static const char *const unavailable[] = {"N/A", "NV", "N/D", "N/B"};
@@ -363,6 +367,8 @@ bool cell_is_marked_digits(struct bytes cell)
     return skip_prefix(&cell, "'") && take_digits(&cell).len > 0 && cell.len == 0;
 }
 
+/* Returns true for '00417 or ="00417", the two notations that make a spreadsheet keep digits as
+ * text. */
 static bool is_marked_as_text(struct bytes cell)
 {
     return cell_is_marked_digits(cell) ||
@@ -466,7 +472,7 @@ bool cell_is_null(struct bytes cell)
     return false;
 }
 
-/* ---- guards ---- */
+/* ---- guards: apostrophes that escape text in a CSV export ---- */
 
 /* Returns true if the text begins with a character that starts a formula, including the full-width
  * forms from East Asian keyboards. */

@@ -6,7 +6,7 @@
  *
  * An error message is the end of a sentence, such as "is not a whole number". The caller prepends
  * the line, the column and the value. The error has the kind ERROR_PRECONDITION if the value would
- * be accepted with more information, such as the decimal mark or that ids are exact.
+ * be accepted with another argument: a known decimal `mark` for a number, or `exact` for an id.
  */
 #ifndef CLUSTER_CELL_H
 #define CLUSTER_CELL_H
@@ -32,7 +32,8 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
 bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
                       int64_t *number, struct error *error);
 
-/* What a cell reveals about the notation of the numbers in its column. */
+/* What a cell reveals about the notation of the numbers in its column. This helps to decide whether
+ * an ambiguous number such as 1,000 has three decimals or a thousands separator. */
 enum notation {
     NOTATION_OTHER,          /* nothing: it is not a number, or is ambiguous */
     NOTATION_FEW_DECIMALS,   /* 12 or 12.5: the column does not always have three decimals */
@@ -43,7 +44,7 @@ enum notation {
 };
 enum notation cell_notation(struct bytes cell);
 
-/* Fails if the cell is what remains of a formula without a result, such as #N/A. */
+/* Fails if the cell holds a formula error, such as #N/A, or CELL_UNCALCULATED. */
 bool cell_check_formula(struct bytes cell, struct error *error);
 
 /* Validates a SKU or another id, which must be at most LIMIT_ID_BYTES bytes of UTF-8. Unless
@@ -55,8 +56,8 @@ bool cell_id(struct bytes cell, bool exact, struct error *error);
  * spreadsheet program keep the digits as text. */
 bool cell_is_marked_digits(struct bytes cell);
 
-/* Returns true if a flag or a deletion time is set. An empty cell, 0, "no", "false" and a date of
- * zeros count as not set. */
+/* Interprets a cell as a boolean. The cell may hold a flag, or an optional time such as a deletion
+ * time. Returns false for an empty cell, 0, a date of zeros, and words such as "no" and "false". */
 bool cell_is_set(struct bytes cell);
 
 /* Returns true for a label such as "Total" or "Sum", which is more likely a summary row than an
@@ -74,9 +75,10 @@ bool cell_is_null(struct bytes cell);
  * if a spreadsheet program would treat the text as a formula (=1+1, -A, @A), or if an import
  * would alter or reject the text.
  *
- * The test skips apostrophes that the text already begins with, so '=1+1 is exported as ''=1+1.
- * An import can therefore always restore the original text by removing one guard. */
+ * cell_needs_guard skips apostrophes that the text already begins with, so '=1+1 is exported as
+ * ''=1+1. An import can therefore always restore the original text by removing one guard. */
 bool cell_needs_guard(struct bytes text);
+/* Returns true if the cell is an apostrophe followed by a text that needs a guard. */
 bool cell_is_guarded(struct bytes cell);
 
 #endif

@@ -103,7 +103,8 @@ static bool take_zone(const char *text, int64_t *offset_s)
 }
 
 /* Converts a time in UTC to Unix time. Returns false if the date or the time of day does not exist.
- * timegm moves a date such as February 30 into the next month, which changes its day. */
+ * A date such as February 30 is detected because timegm moves it into the next month, which changes
+ * tm_mday. */
 static bool to_seconds(const struct tm *given, time_t *seconds)
 {
     struct tm tm = *given;
@@ -121,13 +122,15 @@ static time_t utc_offset_at(time_t instant)
     return localtime_r(&instant, &tm) != NULL ? tm.tm_gmtoff : 0;
 }
 
-/* Finds the instants at which the local clock shows `wall`. mktime would silently choose one. */
+/* Finds the Unix times at which the local clock shows `wall`. `wall` is the local date and time,
+ * converted to seconds as if it were UTC. There can be two results when the clocks change, and
+ * mktime would silently choose one of them. */
 static struct time_readings read_local_time(time_t wall)
 {
     tzset(); /* localtime_r need not notice a change of TZ */
-    /* Try the UTC offsets of the day before and the day after. An offset fits if it is in effect
-     * at the instant that it yields. Around a clock change, both fit if the time occurs twice,
-     * and neither fits if the time is skipped. */
+    /* Try the UTC offsets of the day before and the day after. An offset fits if it is in effect at
+     * the Unix time (wall - offset). Around a clock change, both fit if the time occurs twice, and
+     * neither fits if the time is skipped. */
     time_t old_offset = utc_offset_at(wall - DAY_SECONDS);
     time_t new_offset = utc_offset_at(wall + DAY_SECONDS);
     bool fits_old = utc_offset_at(wall - old_offset) == old_offset;
@@ -181,8 +184,9 @@ static const char *take_date_with_year_last(const char *text, struct tm *tm, boo
     const char *after_month_name = take_month_name(at + 1, &tm->tm_mon);
     at = after_month_name != NULL ? after_month_name : take_short_number(at + 1, &tm->tm_mon);
     if (after_month_name == NULL && separator != '.') {
-        /* The numbers were read as day and month. Swap them if the date order says so or, without
-         * a date order, if the second number cannot be a month. */
+        /* The first number was stored as the day, and the second as the month. Swap them if
+         * date_order puts the month first. If date_order is unknown, swap them if the second number
+         * is above 12. */
         int first = tm->tm_mday;
         bool is_known = date_order != DATE_ORDER_UNKNOWN;
         *is_ambiguous = !is_known && first <= 12 && tm->tm_mon <= 12 && first != tm->tm_mon;
@@ -275,7 +279,8 @@ static void translate_chinese(const char *text, char plain[PLAIN_BYTES])
 {
     static const struct word {
         const char *chinese;
-        char separator;     /* replaces the word if a number may follow it */
+        /* Replaces the word. A '-' or ':' is written only if a digit follows. */
+        char separator;
         const char *suffix; /* goes to the end of the text; may be NULL */
     } words[] = {{"年", '-', NULL}, {"月", '-', NULL},    {"日", ' ', NULL},    {"时", ':', NULL},
                  {"時", ':', NULL}, {"点", ':', NULL},    {"：", ':', NULL},    {"分", ':', NULL},

@@ -25,7 +25,7 @@ bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error);
 struct time_readings {
     int64_t earlier_ms;
     int64_t later_ms;
-    bool is_skipped; /* the clocks never show this time */
+    bool is_skipped; /* this local time never occurs, because the clocks jump over it */
 };
 
 /* Like cell_time, but also accepts a local time that occurs twice or never. */

@@ -158,10 +158,10 @@ static bool is_blank(int byte)
     return byte == ' ' || byte == '\t';
 }
 
-/* Called if text follows a closing quote, as in `"Tall" jug`. Returns true if the quotes are to
- * be kept as ordinary text. This applies only to tab-separated files, which marketplaces write
- * without quoting. Returns false if the quoted part contains a tab, a line break or a quote,
- * because the original text then cannot be restored. */
+/* Returns true if the field's quotes are to be kept as ordinary text. The question arises when text
+ * follows a closing quote, as in `"Tall" jug`. Quotes are kept only in tab-separated files, which
+ * marketplaces write without quoting. Returns false if the quoted part contains a tab, a line break
+ * or a quote, because the original text then cannot be restored. */
 static bool has_literal_quotes(const struct csv_reader *csv)
 {
     for (size_t i = csv->field_start; i < csv->record_len; i++) {

@@ -3,9 +3,11 @@
  *
  * Lines end in LF, CRLF or CR, and empty lines are skipped. A quoted field may contain separators,
  * line breaks and doubled quotes. Spaces around its quotes are ignored. A quote inside an unquoted
- * field, such as an inch mark, is ordinary text. Text after a closing quote, a NUL byte and an
- * unterminated quote are errors, and are reported with their line number. As an exception,
- * tab-separated text may have a field such as `"Tall" jug`, which is read with its quotes.
+ * field, such as an inch mark, is ordinary text.
+ *
+ * Three errors are reported with their line number: a NUL byte, an unterminated quote, and text
+ * after a closing quote. As an exception to the last, tab-separated text may have a field such as
+ * `"Tall" jug`, which is read with its quotes.
  *
  * Limits: a record has at most LIMIT_CSV_RECORD_BYTES bytes and CSV_FIELDS fields. The whole input
  * has at most LIMIT_CSV_BYTES bytes and CSV_LINES lines.

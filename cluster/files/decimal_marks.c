@@ -12,9 +12,9 @@ static enum decimal_mark mark_of_column(unsigned seen)
     bool shows_point = has(seen, NOTATION_POINT_DECIMALS) || has(seen, NOTATION_COMMA_GROUPS);
     bool shows_comma = has(seen, NOTATION_COMMA_DECIMALS) || has(seen, NOTATION_POINT_GROUPS);
     bool has_groups = has(seen, NOTATION_COMMA_GROUPS) || has(seen, NOTATION_POINT_GROUPS);
-    /* The mark is unknown if the values show both marks or neither. Without thousands separators,
-     * the only evidence is a value such as 1250.000. Such a value is trusted only if every number
-     * in the column has three decimals. */
+    /* The decimal mark is unknown if the column shows both a point and a comma in that role, or
+     * neither. If no value has thousands separators, the only evidence comes from values such as
+     * 1250.000. That evidence is trusted only if every number in the column has three decimals. */
     if (shows_point == shows_comma || (!has_groups && has(seen, NOTATION_FEW_DECIMALS))) {
         return DECIMAL_UNKNOWN;
     }

@@ -10,8 +10,9 @@
 #include "cell.h"
 #include "csv.h"
 
-/* Reads the records up to the end or the first error, and sets the mark of each position. A mark is
- * DECIMAL_UNKNOWN if the values do not show it, or contradict each other. */
+/* Reads the records up to the end or the first error, and sets marks[i] to the decimal mark of
+ * column i. The mark is DECIMAL_UNKNOWN if the column's values are all ambiguous, or contradict
+ * each other. */
 void decimal_marks_find(struct csv_reader *csv, enum decimal_mark marks[CSV_FIELDS]);
 
 #endif

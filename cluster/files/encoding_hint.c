@@ -1,4 +1,5 @@
-/* encoding_hint.c - see encoding_hint.h. */
+/* encoding_hint.c - suggests an encoding for a file that is not UTF-8. The candidates are GBK
+ * (Chinese) and cp1252 (Western). */
 #include "encoding_hint.h"
 
 #include "csv.h"

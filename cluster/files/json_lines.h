@@ -37,6 +37,7 @@ struct json_lines {
     uint64_t total_bytes;
     bool at_end;
     void *object; /* a json_t *, which owns the names and strings */
+    /* Storage for the text of the current object's numbers and nested values. */
     struct buffer numbers;
 };
 

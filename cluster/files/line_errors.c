@@ -1,4 +1,8 @@
-/* line_errors.c - see line_errors.h. */
+/*
+ * line_errors.c - collects the errors in the lines of an input file. All errors are counted, but
+ * only the LINE_ERRORS_SHOWN with the lowest line numbers are kept. If `printer` is set, the first
+ * errors are printed as they are added, instead of at the end.
+ */
 #include "line_errors.h"
 
 #include <stdlib.h>
@@ -25,7 +29,8 @@ void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const 
         cli_note(line_errors->printer, "%s", text);
     }
     line_errors->count++;
-    /* Insert the message in line order. If the array is full, the highest line is dropped. */
+    /* Insert the message in line order. If the array is full, the message with the highest line
+     * number is dropped. */
     while (at > 0 && line_errors->first[at - 1].line > line) {
         at--;
     }
@@ -48,6 +53,8 @@ void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const 
 void line_errors_add_major(struct line_errors *line_errors, uint64_t line, const char *text,
                            struct remedies *offered)
 {
+    /* A major error is printed even beyond the limit. Below the limit, line_errors_add_with prints
+     * it. */
     if (line_errors->printer != NULL && line_errors->count >= LINE_ERRORS_SHOWN) {
         cli_note(line_errors->printer, "%s", text);
     }

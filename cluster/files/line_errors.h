@@ -26,7 +26,8 @@ struct line_errors {
 /* Adds an error. `text` must already name the file and the line, as the errors of table_file.h
  * do. */
 void line_errors_add(struct line_errors *line_errors, uint64_t line, const char *text);
-/* Like line_errors_add, and moves the remedies in `offered` to the error. `offered` may be NULL. */
+/* Like line_errors_add, but also attaches remedies, which are command-line options that would let
+ * the user continue. The remedies are moved out of `offered`, which may be NULL. */
 void line_errors_add_with(struct line_errors *line_errors, uint64_t line, const char *text,
                           struct remedies *offered);
 /* Like line_errors_add_with, for an error that the user must see, such as the reason why reading

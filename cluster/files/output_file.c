@@ -1,4 +1,5 @@
-/* output_file.c - see output_file.h. */
+/* output_file.c - writes a file atomically, by writing PATH.part and renaming it to PATH. A
+ * destination that is not a regular file, such as a pipe, is written directly. */
 #include "output_file.h"
 
 #include <errno.h>

@@ -1,4 +1,8 @@
-/* remedies.c - see remedies.h. */
+/*
+ * remedies.c - builds a list of remedies. A remedy is a command-line option with which the user can
+ * continue after a file was refused. A blank is a part of the option's value that the user must
+ * fill in, such as the column name after "warehouse=".
+ */
 #include "remedies.h"
 
 #include <stdlib.h>

@@ -1,5 +1,6 @@
 /*
- * remedies.h - the options with which a user can continue after a file was refused.
+ * remedies.h - remedies for a refused input file. A remedy is a command-line option with which the
+ * user can try the file again.
  *
  * The error message names the same options in its text. This structured list lets a program, such
  * as the console, offer them as choices.
@@ -27,14 +28,15 @@ struct remedies {
     size_t count;
 };
 
-/* Each of these adds a remedy, unless `remedies` is NULL or has it already. `option` must be a
- * literal. `value` is NULL for a flag. */
+/* The three remedies_add functions each add one remedy. They do nothing if `remedies` is NULL or
+ * already contains that remedy. `option` must be a string literal. `value` is NULL for a flag. */
 void remedies_add(struct remedies *remedies, const char *option, const char *value);
-void remedies_add_blank(
-    struct remedies *remedies, const char *option, struct bytes name,
-    enum remedy_blank blank); /* the value is "NAME=", or empty without a name */
-/* For an option that takes a comma-separated list. The value is "KEY=ITEM", or "ITEM" if `key` is
- * NULL. Commas in `item` are left out. */
+/* Adds a remedy whose value the user must complete. The value is `name` followed by "=", or is
+ * empty if `name` is empty. */
+void remedies_add_blank(struct remedies *remedies, const char *option, struct bytes name,
+                        enum remedy_blank blank);
+/* Adds a remedy for an option that takes a comma-separated list. The value is "KEY=ITEM", or "ITEM"
+ * if `key` is NULL. Commas in `item` are left out. */
 void remedies_add_item(struct remedies *remedies, const char *option, const char *key,
                        struct bytes item);
 

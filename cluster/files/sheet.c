@@ -1,5 +1,5 @@
 /*
- * sheet.c - see sheet.h.
+ * sheet.c - writes rows as CSV or as JSON lines, one cell at a time. See sheet.h.
  */
 #include "sheet.h"
 
@@ -93,6 +93,8 @@ void sheet_text(struct sheet *sheet, const char *text)
     if (sheet->as_json) {
         json_put_text(&sheet->json, cell);
     } else if (cell_needs_guard(cell)) {
+        /* A leading apostrophe (the guard) keeps a spreadsheet program from running the text as a
+         * formula, and keeps an import from altering the text. */
         struct buffer guarded = {0};
         buffer_printf(&guarded, "'%s", text);
         append_field(&sheet->line, buffer_bytes(&guarded));

@@ -1,4 +1,7 @@
-/* stock_keys.c - stores each stock level in the id_table as the string "WAREHOUSE/SKU". */
+/*
+ * stock_keys.c - stores each stock level in the id_table as the string "WAREHOUSE/SKU". Warehouse 0
+ * means the default warehouse, and is stored as 1.
+ */
 #include "stock_keys.h"
 
 #include <inttypes.h>

@@ -1,10 +1,13 @@
 /*
- * table_columns.c - see table_columns.h.
+ * table_columns.c - matches a file's header with the known layouts. See table_columns.h.
+ *
+ * A layout is a file format, described by its columns. Its `kind` is what the file contains, such
+ * as holds or a stock list. A cell is a position in the file's header.
  *
  * If several layouts fit a header, a layout with `marks` is preferred. Marks are column names that
- * identify the program that wrote the file. If no such layout fits, the first layout of each kind
- * is a candidate. The chosen candidate must read every cell that the other candidates require. If
- * no candidate does, the file is ambiguous.
+ * identify the program that wrote the file. If no layout with marks fits, the first fitting layout
+ * of each kind is a candidate. The chosen candidate must read every cell that the other candidates
+ * require. If no candidate does, the file is ambiguous.
  *
  * For example, the header order,sku,quantity fits both a file of holds and a stock list. The file
  * of holds is chosen, because a stock list does not read the order column.
@@ -194,8 +197,9 @@ static bool check_pair(const struct column_choices *choices,
                          "its name in the file, such as sku=Article",
                          shown, (const char *)pair.data);
     }
-    /* column_is_mapped finds the column's first entry. If that is not this entry, at the same
-     * address in the option's text, the column is mapped twice. */
+    /* Reject a column that is mapped twice. column_is_mapped returns the heading of the column's
+     * first entry. Both headings point into the text of --map, so the pointers are equal only if
+     * `pair` is that first entry. */
     return (column_is_mapped(choices, column_key(column, key), &first) &&
             first.data == heading.data) ||
            error_set(error, "--map: \"%.*s\" maps a column for the second time", shown,
@@ -253,8 +257,10 @@ static void find_by_name(struct search *search, size_t index, const struct table
     }
 }
 
-/* Looks for the column's own name. If that is absent, tries all `also` aliases, so that two matches
- * are recorded as a duplicate. Last, tries the `ranked` aliases until one matches. */
+/* Searches the header in three steps, and stops after the first step that finds a cell:
+ * - The column's own name.
+ * - All aliases in `also`. Two matches are recorded as a duplicate.
+ * - The aliases in `ranked`, in order, until one matches. */
 static void find_by_name_or_alias(struct search *search, size_t index,
                                   const struct table_column *column)
 {
@@ -372,7 +378,8 @@ static void keep_better_match(struct layout_match *best, const struct layout_mat
         return;
     }
     /* The layouts have the same rank, no marks and different kinds. One wins if it reads every cell
-     * that the other requires. If neither does, they are rivals. */
+     * that the other requires. If neither does, the header is ambiguous, and `next` is recorded as
+     * the rival. */
     size_t own_cell = unexplained_cell(best, next);
     size_t rival_cell = unexplained_cell(next, best);
     if (rival_cell != TABLE_NO_CELL && own_cell == TABLE_NO_CELL) {

@@ -44,8 +44,8 @@ struct table_layout {
     const char *const *marks;
     bool is_own;      /* true if the file was written by `holdfast export` */
     bool is_fallback; /* chosen only if no other layout fits */
-    /* If no layout fits, an error describes the closest one. True excludes this layout from that
-     * choice. */
+    /* If no layout fits, the error message suggests the closest one. True if this layout must never
+     * be suggested. */
     bool is_unsuggested;
     bool is_unquoted; /* true if the writing program does not quote tab-separated values */
 };
@@ -71,6 +71,8 @@ struct column_names {
     size_t count;
 };
 
+/* Where a layout's columns are in the file. A "column" is a value that the caller reads, and a
+ * "cell" is a position in the file's header. `at` and `name` are indexed by column. */
 struct column_places {
     size_t at[TABLE_FILE_COLUMNS_MAX]; /* each column's position, or TABLE_NO_CELL */
     /* For each column, the name or alias that matched. For a column given in --map, this is
@@ -93,8 +95,8 @@ bool column_is_named(struct bytes name, const char *wanted);
 /* Returns true if the name's key matches one of the NULL-terminated fnmatch patterns. */
 bool column_matches(struct bytes name, const char *const *patterns);
 bool column_is_ignored(const struct column_choices *choices, struct bytes name);
-/* Returns true if the text, without its commas, is an item of the comma-separated list. `list` may
- * be NULL. */
+/* Returns true if `text` is an item of the comma-separated `list`. An item cannot contain a comma,
+ * so commas in `text` are ignored: "a,b" matches the item "ab". `list` may be NULL. */
 bool column_list_has(const char *list, struct bytes text);
 /* Returns true if --map has an entry for `column`, and sets *heading to the column's name in the
  * file. */

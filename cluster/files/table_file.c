@@ -9,6 +9,10 @@
  *
  * If the text begins with a brace, json_lines.c parses it instead of csv.c, and each object
  * supplies its own column names.
+ *
+ * A layout is a list of columns that the caller accepts. In this file, a `column` is an index into
+ * the layout's columns, and a `position` is the index of a cell in a row of the file. To "offer" a
+ * command-line option is to add it to form->offered, as a way to get past an error.
  */
 #include "table_file.h"
 
@@ -53,7 +57,9 @@ struct table_file {
     struct bytes names[CSV_FIELDS]; /* point into name_text */
     size_t name_count;
     struct buffer name_text;
+    /* How often a JSON object had different member names than the previous object. */
     uint64_t name_changes;
+    /* True if Holdfast exported the file, which is recognized by a column named log_index. */
     bool is_export;
     /* The decimal mark of each position, inferred from the values in the first block. */
     enum decimal_mark decimal_marks[CSV_FIELDS];
@@ -168,6 +174,7 @@ static void store_names(struct table_file *file, const struct bytes *names, size
     file->name_count = count;
 }
 
+/* Adds the header's names to form->headings, if the caller asked for them. */
 static void publish_names(const struct table_file *file)
 {
     for (size_t i = 0; file->form->headings != NULL && i < file->name_count; i++) {
@@ -177,7 +184,7 @@ static void publish_names(const struct table_file *file)
     }
 }
 
-/* Handles a header that does not fit, and returns false. If a name is not UTF-8, the encoding is
+/* Handles a header that fits no layout, and returns false. If a name is not UTF-8, the encoding is
  * the likely cause, so an error about the encoding replaces `error`. Otherwise, adds the options
  * that would make the header fit to form->offered. */
 static bool refuse_header(const struct table_file *file, struct error *error)
@@ -258,7 +265,8 @@ static void open_records(const struct table_file *file, struct csv_reader *csv, 
                               file->head[header->offset] != '"';
     csv_open(csv, source, user, header->separator);
     csv->next_line = header->line;
-    /* A text without a header (--columns) is read as a database dump, which has backslash escapes.
+    /* With --columns, a text file has no header. It is then read as a database dump, which has
+     * backslash escapes.
      * */
     csv->has_escapes = is_text && file->form->columns != NULL;
     csv->counts_records = !is_text;
@@ -895,7 +903,8 @@ static bool refuse_empty(const struct table_file *file, size_t column, struct er
 }
 
 /* Removes the guard from *id. A guard is an apostrophe that an export put in front of the text (see
- * cell.h). Returns true if there was one, in which case the rest of the id is exact. */
+ * cell.h). Returns true if there was a guard. The rest of the id must then be used exactly as it
+ * is. */
 static bool strip_guard(const struct table_file *file, struct bytes *id)
 {
     bool guarded = file->form->guarded_ids && !file->is_json && cell_is_guarded(*id);
@@ -996,8 +1005,8 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
 {
     struct error why;
     *id = raw_cell(file, column);
-    /* An exact id is taken as it is, without trimming or plausibility checks. A JSON export has no
-     * guards, but its ids are exact too, because no spreadsheet program edits it. */
+    /* An exact id is taken as it is, without trimming or plausibility checks. The ids in a JSON
+     * export are exact even without guards, because spreadsheet programs do not edit JSON files. */
     bool exact =
         strip_guard(file, id) || file->form->exact_ids || (file->is_json && file->is_export);
     if (table_file_lacks_id(file, column) || (!exact && bytes_trim(*id).len == 0)) {

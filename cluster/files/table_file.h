@@ -21,6 +21,9 @@
  *
  * In JSON Lines, the member names are the column names.
  *
+ * A `column` parameter is an index into the caller's array of columns. A `position` parameter is
+ * the index of a cell within a row of the file.
+ *
  * Ownership: the values of a row are valid until the next table_file_next.
  *
  * An error message is one line that names the file, the line, the value if there is one, and the
@@ -138,13 +141,15 @@ uint64_t table_file_line(const struct table_file *file);
 /* Returns the current row's cell for columns[column], without surrounding spaces. The result is
  * empty if the cell is empty or a database NULL, or if the file does not have the column. */
 struct bytes table_file_text(const struct table_file *file, size_t column);
-/* Returns a cell that holds free text. A JSON value is returned unchanged, and a guarded cell (see
- * cell.h) loses only its guard. Any other cell is trimmed. */
+/* Returns a cell that holds free text. A JSON value is returned unchanged. If an export has guarded
+ * the cell with a leading apostrophe (see cell.h), only that apostrophe is removed. Any other cell
+ * is trimmed. */
 struct bytes table_file_free_text(const struct table_file *file, size_t column);
 /* Fails if the cell is not UTF-8, and suggests an encoding. */
 bool table_file_check_encoding(const struct table_file *file, size_t column, struct error *error);
-/* Returns true if the cell is empty or holds a null marker such as NULL. A marker counts as an
- * ordinary id with exact_ids, in JSON Lines, and in a file from `holdfast export`. */
+/* Returns true if the cell is empty or holds a null marker such as NULL. Null markers are read as
+ * ordinary ids in three cases: if exact_ids is set, if the file is JSON Lines, or if `holdfast
+ * export` wrote the file. */
 bool table_file_lacks_id(const struct table_file *file, size_t column);
 /* Reads a SKU or another id (see cell_id). It is an error if the cell lacks one. */
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,

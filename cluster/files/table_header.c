@@ -57,6 +57,8 @@ static struct trial try_record(struct bytes text, uint64_t line, char separator,
     return trial;
 }
 
+/* Returns true if `trial` is a more likely header than `best`. The line that lacks fewer required
+ * columns wins (`lacking`). On a tie, the line with more recognized columns wins (`named`). */
 static bool is_better_match(const struct trial *trial, const struct trial *best)
 {
     const struct column_places *a = &trial->header.match.places;
@@ -73,8 +75,8 @@ static bool is_better_match(const struct trial *trial, const struct trial *best)
     return !best->is_too_large && (trial->is_too_large || trial->header.width > best->header.width);
 }
 
-/* Returns the first line that fits, or else the line that comes closest. header.line is 0 if the
- * text is blank. */
+/* Returns the first line that has all required columns, or else the line that comes closest.
+ * header.line is 0 if the text is blank. */
 static struct trial find_best(struct bytes text, const struct table_layout *const *layouts,
                               const struct column_choices *choices)
 {
@@ -125,6 +127,8 @@ static void list_missing_columns(const struct layout_match *match,
     buffer_append(advice, "", 1);
 }
 
+/* Fails if the header lacks a column or is ambiguous. `is_object` means that the names are the keys
+ * of a JSON object, which changes the wording of the error. */
 static bool check_trial(const struct trial *trial, const struct column_choices *choices,
                         bool is_object, struct error *error)
 {

@@ -1,6 +1,7 @@
 /*
- * table_header.h - finds the header of a table, which is the first line that fits one of the
- * caller's layouts with any supported separator.
+ * table_header.h - finds the header line of a table file. The caller supplies layouts, which are
+ * the sets of columns that it accepts. The header is the first line that fits one of the layouts,
+ * when split at any supported separator.
  *
  * These functions examine the start of a text, and do no I/O. Errors begin with "line N: " and
  * quote the line.

@@ -1,5 +1,5 @@
 /*
- * xlsx.c - see xlsx.h.
+ * xlsx.c - reads a sheet of an Excel workbook as CSV text. See xlsx.h.
  *
  * A workbook is a zip archive of XML files, which are called parts. A part refers to other parts
  * through links called relationships. The main part lists the sheets. Its relationships give the

@@ -5,7 +5,7 @@
  * 15 significant digits, as in a spreadsheet program, and keep the leading zeros of a format such
  * as 00000. Dates are written as 2026-11-20 or 2026-11-20 07:35:00. A formula is read as its stored
  * result. If a cell is merged over several rows, its value is repeated in each of those rows,
- * except in rows that are otherwise empty. The total row of a table is left out.
+ * except in rows that are otherwise empty. The totals row of a spreadsheet table is left out.
  *
  * Limits: the zip archive and the shared strings are held in memory, up to XLSX_MEMORY_BYTES each.
  * Sheets are streamed. xlsx_part.h limits the uncompressed size.
@@ -31,7 +31,7 @@ size_t xlsx_sheet_count(const struct xlsx *xlsx);
 const char *xlsx_sheet_name(const struct xlsx *xlsx, size_t sheet);
 bool xlsx_sheet_is_hidden(const struct xlsx *xlsx, size_t sheet);
 
-/* XLSX_READ_GLANCE is quicker, because it does not look for merged cells and total rows. It is
+/* XLSX_READ_GLANCE is quicker, because it does not look for merged cells and totals rows. It is
  * enough for finding a header. */
 enum xlsx_reading { XLSX_READ_GLANCE, XLSX_READ_ALL };
 
@@ -51,6 +51,7 @@ struct xlsx_cell {
 /* Selects the row for xlsx_cell_at, and discards the cell properties of earlier rows. Call this for
  * each record that xlsx_read has returned. */
 void xlsx_enter_row(struct xlsx *xlsx, uint64_t row);
+/* Describes a cell of the selected row. `position` is the column, counted from 0. */
 struct xlsx_cell xlsx_cell_at(const struct xlsx *xlsx, size_t position);
 
 #endif

@@ -1,5 +1,5 @@
 /*
- * xlsx_cells.c - see xlsx_cells.h.
+ * xlsx_cells.c - converts the XML of a workbook's sheet to CSV. See xlsx_cells.h.
  *
  * Parsing fails if a limit is exceeded, if cells are out of order, or if a cell refers to a missing
  * shared string.
@@ -27,8 +27,9 @@
 /* Day numbers below this have a four-digit year. */
 #define DAYS_MAX 2900000
 
-/* How a number is formatted. A positive style is the width of a zero-padded format such as
- * 00000. */
+/* A `style` value says how a number is printed. It is one of these constants, or a positive width
+ * for zero padding: 5 for the format 00000. By contrast, cells->styles lists the workbook's own
+ * cell styles, each as a struct number_format. */
 enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2 };
 
 struct number_format {
@@ -146,10 +147,10 @@ static bool find_string(const struct xlsx_cells *cells, const char *number, stru
 
 /* ---- number formats ---- */
 
-/* Returns the style of a format code such as 00000 or yyyy-mm-dd. If the code consists of at most
- * 32 zeros, the style is their number. A code with letters for hours or seconds is STYLE_DATE_TIME.
- * A code with only letters for years, months or days is STYLE_DATE. Text in quotes or brackets is
- * ignored. */
+/* Returns the style of a format code, ignoring text in quotes or brackets:
+ * - For 1 to 32 zeros, such as 00000: the number of zeros.
+ * - For a code with hours or seconds: STYLE_DATE_TIME.
+ * - For any other code with years, months or days, such as yyyy-mm-dd: STYLE_DATE. */
 static int8_t style_of_code(const char *code)
 {
     size_t zeros = strspn(code, "0");
@@ -279,8 +280,8 @@ static void append_number(struct xlsx_cells *cells, const char *text, struct xls
         append_date(cells, value);
         description->type = XLSX_DATE;
     } else {
-        /* A number with 16 or more digits is printed with an exponent. The table reader then
-         * rejects it, because it has lost digits. */
+        /* A number with 16 or more digits is printed with an exponent. Only 15 digits are kept, so
+         * the table reader rejects such a number as inexact. */
         int width = cells->style > 0 && value == floor(value) ? cells->style : 0;
         buffer_printf(&cells->csv, "%0*.15G", width, value);
         *description =
@@ -290,6 +291,10 @@ static void append_number(struct xlsx_cells *cells, const char *text, struct xls
 
 /* ---- descriptions ---- */
 
+/*
+ * Saves the facts about a cell that CSV cannot express, such as its type, for xlsx_cells_describe.
+ * An ordinary text cell needs no entry.
+ */
 static void describe(struct xlsx_cells *cells, size_t column, struct xlsx_cell description)
 {
     if (description.type != XLSX_TEXT || description.is_repeated) {
@@ -439,11 +444,16 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
     return true;
 }
 
+/*
+ * Appends the current cell's value. cells->type is 'n' for a number, 'b' for a boolean, 's' for an
+ * index into the shared strings, 'd' for a date as text, or 'i' for an inline string.
+ */
 static bool append_value(struct xlsx_cells *cells, const char *text, struct xlsx_cell *description,
                          struct error *error)
 {
     struct bytes value = bytes_of_string(text);
-    /* A formula has no result if its value is missing, or is a 0 that is only a placeholder. */
+    /* A formula has no result if its value is missing, or is the placeholder 0 in a workbook that
+     * was saved without being calculated. */
     if (cells->type == 'n' && cells->has_formula &&
         (*text == '\0' || (cells->is_uncalculated && equals(text, "0")))) {
         buffer_printf(&cells->csv, CELL_UNCALCULATED);

@@ -23,21 +23,24 @@ struct xlsx_cells {
      * result. */
     bool is_uncalculated;
     struct buffer csv; /* the output, which the caller consumes and clears */
-    /* The sheet's merged cells and total rows. The caller may fill this in after xlsx_cells_rewind.
-     * */
+    /* The sheet's merged cells and its rows of totals. The caller may fill this in after
+     * xlsx_cells_rewind. */
     struct xlsx_ranges ranges;
 
     /* private */
     struct buffer strings;     /* the shared strings, concatenated */
     struct buffer string_ends; /* one uint32_t per string: its end offset in `strings` */
     struct buffer formats;     /* the workbook's custom number formats */
-    struct buffer codes;       /* their codes, each with a NUL */
+    struct buffer codes;       /* the NUL-terminated format strings, such as "0.00" */
     struct buffer styles;      /* the number format of each cell style */
+    /* Whether the parser is inside the list of cell styles, a phonetic annotation, or an element
+     * whose text is collected. */
     bool in_styles;
     bool in_phonetics;
     bool in_text;
     struct buffer text; /* the text of the current cell or shared string */
     uint64_t row;       /* the current row, counted from 1 */
+    /* The size of the current row's CSV so far. */
     size_t row_bytes;
     size_t column; /* the current column, counted from 1 */
     /* The column that `csv` has reached in this row: the number of commas written, plus 1. */
@@ -45,15 +48,17 @@ struct xlsx_cells {
     /* The cell's type: 'n' for a number, 'b' for a boolean, 's' for a shared string. A cell of any
      * other type, such as 'i' for an inline string, holds its own text. */
     char type;
+    /* How to print the cell's number: as a date if negative, or else with this minimum width. */
     int8_t style;
+    /* The cell's number format string, or NULL. */
     const char *format;
     bool has_formula;
     size_t filled_column; /* the last column of the row that has its value in `csv`; 0 if none */
     size_t next_range;    /* the first entry of ranges.merged below the current row */
     struct merged_cell merged[CSV_FIELDS]; /* the latest merged cell of each column */
     size_t merged_columns;                 /* the last column that has had a merged cell */
-    /* One struct described_cell for each number, date or repeated cell, in the order of the sheet.
-     * */
+    /* The data for xlsx_cells_describe, in sheet order. There is one struct described_cell for each
+     * cell that holds a number or a date, or that repeats a merged cell's value. */
     struct buffer described;
     size_t first_described; /* the first entry of `described` in or after `entered_row` */
     uint64_t entered_row;   /* the row that xlsx_cells_enter_row selected */
@@ -65,7 +70,8 @@ extern const struct xml_handlers xlsx_sheet_handlers;
 
 /* Resets the state. Call this before parsing each sheet. */
 void xlsx_cells_rewind(struct xlsx_cells *cells);
-/* See xlsx_enter_row and xlsx_cell_at. Columns are counted from 1. */
+/* xlsx_cells_enter_row selects a row, and xlsx_cells_describe then describes a cell of that row.
+ * See xlsx_enter_row and xlsx_cell_at. Columns are counted from 1. */
 void xlsx_cells_enter_row(struct xlsx_cells *cells, uint64_t row);
 struct xlsx_cell xlsx_cells_describe(const struct xlsx_cells *cells, size_t column);
 void xlsx_cells_free(struct xlsx_cells *cells);

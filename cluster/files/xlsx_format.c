@@ -14,9 +14,9 @@
 
 /* A workbook keeps 15 significant digits, so a number of this size or more may have lost some. */
 #define EXACT_BELOW 1e15
-/* Decides how to read a whole number whose format shows decimals, such as 2 shown as 2.00. If the
- * number is below this limit, the decimals may be part of the id, as in the sequence 1.99, 2.00.
- * Otherwise it is assumed to be an article number in a column that was formatted by accident. */
+/* A whole number may be shown with decimals, such as 2 shown as 2.00. Below this limit, such an id
+ * is ambiguous: the decimals may belong to it, as in the numbering 1.99, 2.00. Any other whole
+ * number is taken to be an article number whose column got decimals by accident. */
 #define NUMBERING_BELOW 1000
 #define DECIMALS_MAX    15
 
@@ -51,8 +51,9 @@ static void add_placeholder(struct pattern *pattern, char character)
     pattern->tokens[pattern->count++] = (struct token){character, true};
 }
 
-/* Adds the first element of the format code to `pattern`, and returns its length. An element is a
- * quoted text, a part in brackets, an escaped character, "General" or a single character. */
+/* Adds the first element of the format code to `pattern`, and returns the element's length. An
+ * element is a quoted text, a part in brackets, an escaped character, "General" or a single
+ * character. */
 static size_t take_element(struct pattern *pattern, const char *code)
 {
     if (*code == '"' || *code == '[') {
@@ -87,7 +88,7 @@ static size_t take_element(struct pattern *pattern, const char *code)
 }
 
 /* Appends `number` to `shown`, formatted by the pattern. `number` must have exactly
- * pattern->decimals digits after its point, and has no point if that is 0. */
+ * pattern->decimals digits after its point. If pattern->decimals is 0, `number` has no point. */
 static void fill(const struct pattern *pattern, const char *number, struct buffer *shown)
 {
     size_t whole_len = strcspn(number, ".");
@@ -137,8 +138,8 @@ enum xlsx_id_form xlsx_format_id(const char *code, double value, struct buffer *
         return pattern.decimals > 0 && value < NUMBERING_BELOW ? XLSX_ID_UNCLEAR : XLSX_ID_STORED;
     }
     snprintf(number, sizeof number, "%.*f", pattern.decimals, value);
-    /* Use the stored number if the format has no placeholder before the point, or rounds the value.
-     * */
+    /* Use the stored number if the format has no placeholder before the point, or if the format
+     * would round the value. */
     if (pattern.digits == 0 || fabs(strtod(number, NULL) - value) > value / EXACT_BELOW) {
         return XLSX_ID_STORED;
     }

@@ -1,5 +1,5 @@
 /*
- * xlsx_format.h - applies a number format to an id.
+ * xlsx_format.h - recovers an id, such as a SKU, from a numeric spreadsheet cell and its format.
  *
  * A workbook stores the SKU P-00417 as the number 417 if the cell has the format "P-"00000. The id
  * is then what the spreadsheet program shows.
@@ -18,7 +18,7 @@ enum xlsx_id_form {
     XLSX_ID_STORED,
     XLSX_ID_SHOWN, /* the id has been appended to `shown` */
     /* The id could be the stored number (2) or the displayed text (2.00). This is also the result
-     * for a format with conditions. */
+     * for a format with conditions, such as [>100]. */
     XLSX_ID_UNCLEAR,
 };
 

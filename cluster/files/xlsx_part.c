@@ -1,6 +1,7 @@
 /*
- * xlsx_part.c - see xlsx_part.h. The sizes that an archive declares are not trusted, so the
- * decompressed bytes are counted.
+ * xlsx_part.c - parses the parts of an .xlsx workbook, which are XML files in a ZIP archive. See
+ * xlsx_part.h. The sizes that an archive declares are not trusted, so the decompressed bytes are
+ * counted.
  */
 #include "xlsx_part.h"
 
@@ -12,11 +13,14 @@
 
 #include "base/limits.h"
 
+/* An archive may decompress to EXPANSION_FACTOR times its size or to EXPANSION_BYTES_MIN, whichever
+ * is larger, but never to more than LIMIT_CSV_BYTES. */
 #define EXPANSION_FACTOR    100
 #define EXPANSION_BYTES_MIN (UINT64_C(16) << 20)
 #define DEPTH_MAX           64
 #define TAG_BYTES_MAX       (1u << 20)
-/* Blocks are small, because each reference to a shared string can expand to a long text. */
+/* The amount of XML to parse in one step. It is small in order to limit a step's output: each short
+ * reference to a shared string can expand to a long text. */
 #define BLOCK_BYTES (8u << 10)
 
 struct xlsx_archive {

@@ -1,11 +1,11 @@
 /*
  * xlsx_part.h - parses one XML part of a workbook's zip archive, with libzip and expat.
  *
- * Handlers receive names without their namespace prefix.
+ * A part is a file in the archive. Handlers receive names without their namespace prefix.
  *
- * Limits: all parts together may expand to 100 times the archive's size. This limit is at least 16
- * MiB and at most LIMIT_CSV_BYTES. Elements may be nested 64 deep, and a tag may have 1 MiB.
- * Document type declarations are rejected, because they can define entities.
+ * Limits: all parts together may expand to 100 times the archive's size. That expansion limit is
+ * clamped to the range from 16 MiB to LIMIT_CSV_BYTES. Elements may be nested 64 deep, and a tag
+ * may be 1 MiB long. Document type declarations are rejected, because they can define entities.
  */
 #ifndef CLUSTER_XLSX_PART_H
 #define CLUSTER_XLSX_PART_H

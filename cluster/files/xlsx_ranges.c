@@ -1,4 +1,4 @@
-/* xlsx_ranges.c - see xlsx_ranges.h. */
+/* xlsx_ranges.c - finds a sheet's merged cells, and the totals row of each of its tables. */
 #include "xlsx_ranges.h"
 
 #include <stdlib.h>
@@ -12,6 +12,7 @@ struct search {
     struct buffer table_paths; /* the paths of the sheet's tables, XLSX_PATH_BYTES each */
 };
 
+/* Consumes the column letters of a cell address, and returns the column: A is 1, and AA is 27. */
 uint32_t xlsx_take_column(const char **address)
 {
     uint32_t column = 0;
@@ -39,6 +40,7 @@ static bool parse_range(const char *text, struct xlsx_range *range)
 
 /* ---- merged cells ---- */
 
+/* Handles an XML start tag in the sheet. Collects the merged ranges that span several rows. */
 static bool start_in_sheet(void *user, const char *name, const char **attributes,
                            struct error *error)
 {
@@ -75,6 +77,7 @@ static bool read_merged(struct search *search, struct xlsx_archive *archive, str
 
 /* ---- tables ---- */
 
+/* Handles an XML start tag in the sheet's relationships. Collects the paths of the tables. */
 static bool start_relationship(void *user, const char *name, const char **attributes,
                                struct error *error)
 {
@@ -88,6 +91,7 @@ static bool start_relationship(void *user, const char *name, const char **attrib
            error_set(error, "the sheet exceeds the limit of %d tables", TABLES_MAX);
 }
 
+/* Handles an XML start tag in a table definition. Collects the table's totals row, if any. */
 static bool start_in_table(void *user, const char *name, const char **attributes,
                            struct error *error)
 {

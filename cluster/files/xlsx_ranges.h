@@ -1,9 +1,9 @@
 /*
- * xlsx_ranges.h - finds the merged cells of a sheet, and the total rows of its tables.
+ * xlsx_ranges.h - finds a sheet's merged cells, and the rows in which its tables show totals.
  *
- * A cell does not state that it is merged or is a total. Tables are described in separate parts,
- * and merged ranges are listed after the sheet's last row. The sheet is therefore parsed one extra
- * time, before its rows are read.
+ * A cell does not state that it is merged or is a total. Tables are described in separate files
+ * within the XLSX archive, and merged ranges are listed after the sheet's last row. The sheet is
+ * therefore parsed one extra time, before its rows are read.
  */
 #ifndef CLUSTER_XLSX_RANGES_H
 #define CLUSTER_XLSX_RANGES_H
@@ -18,7 +18,7 @@ struct xlsx_range {
     uint32_t bottom;
 };
 
-/* Each buffer holds struct xlsx_range. Must be zero-initialized. */
+/* Each buffer is an array of struct xlsx_range. Zero-initialize this struct before use. */
 struct xlsx_ranges {
     struct buffer merged; /* only ranges that span several rows, sorted by their top row */
     struct buffer totals;

@@ -5,8 +5,8 @@
  * flight until the time is up. A call is a Reserve of one unit. With --batch B, it is an Execute of
  * B such Reserves. With --reads P, P percent of the calls are reads, each of B stock levels.
  *
- * Each sequence of calls is a struct caller, which runs in callbacks on the client
- * library's thread and needs no thread of its own.
+ * The calls are sent by "callers" (struct caller), each of which has one call in flight at a time.
+ * Callers run in callbacks on the client library's thread, and need no threads of their own.
  *
  * With --workload checkout, a Reserve has three lines and a random UUID, and a second call then
  * deducts or releases most orders. The two calls count as one operation.
@@ -15,11 +15,12 @@
  * in a queue, and the main thread sends its call on time.
  *
  * Latency is measured per call, from hf_submit to the callback. With --rate it is measured from the
- * scheduled time, so that a call that starts late because its caller was still busy counts as slow.
+ * scheduled time instead. If a call starts late because its caller was still busy, the delay thus
+ * counts as latency.
  *
  * Every refused or failed command counts as an error, and the first error is printed. The exit code
- * is 3 if the cluster does not answer during setup. If no command succeeds, it is the exit code of
- * the first error.
+ * is 3 if the cluster does not answer during setup. If no command succeeds, the first error
+ * determines the exit code.
  */
 #include <errno.h>
 #include <inttypes.h>

@@ -1,7 +1,8 @@
 /*
  * distribution.h - chooses the SKU of the next order in a benchmark. The distribution is uniform,
- * Zipf, or always the first SKU. With Zipf, the probability of rank r is proportional to r^-0.99,
- * which is YCSB's default. The sequence is determined by the seed.
+ * Zipf, or "hot" (always the first SKU). A SKU is identified by its rank in popularity. With Zipf,
+ * the probability of rank r is proportional to r^-0.99, which is YCSB's default. The sequence is
+ * determined by the seed.
  *
  * Threads: a struct distribution is read-only after it is created, and may be shared. Each caller
  * needs its own struct random.

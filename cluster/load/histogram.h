@@ -22,8 +22,10 @@ struct histogram {
 };
 
 void histogram_record(struct histogram *histogram, uint64_t value_ns);
-/* Returns an upper bound for the given percentile, which is never above max_ns. Returns 0 if the
- * histogram is empty. Requires 0 < percent <= 100. */
+/*
+ * Returns an upper bound for the given percentile. The result never exceeds max_ns. Returns 0 if
+ * the histogram is empty. Requires 0 < percent <= 100.
+ */
 uint64_t histogram_percentile_ns(const struct histogram *histogram, double percent);
 double histogram_percentile_ms(const struct histogram *histogram, double percent);
 double histogram_max_ms(const struct histogram *histogram);

@@ -1,6 +1,7 @@
 /*
- * replay.h - the state and the stages of `holdfast replay`. replay.c reads the command line and the
- * file, and then runs the two stages below, which call the cluster.
+ * replay.h - the state and the stages of `holdfast replay`, a load test that runs a file of
+ * invoices as orders. replay.c reads the command line and the file, and then runs the two stages
+ * below, which call the cluster.
  *
  * If a stage fails, it reports the error, sets the exit code and returns false.
  */
@@ -29,8 +30,8 @@ static inline const char *replay_invoice_id(const struct replay *replay, size_t 
 
 /* ---- stage 1: preparation (replay_prepare.c) ---- */
 
-/* struct replay_found counts the ids that were found. It keeps the first REPLAY_MAX_LISTED_IDS of
- * them for error messages. */
+/* struct replay_found counts the SKUs or order ids that already exist in the cluster. `names` holds
+ * the first few of them, for error messages. */
 #define REPLAY_MAX_LISTED_IDS 3
 struct replay_found {
     size_t count;
@@ -41,7 +42,7 @@ struct replay_found {
 struct replay_existing {
     struct replay_found stocks;
     struct replay_found orders;
-    const char *held_sku; /* a SKU with more units reserved than --stock, or NULL */
+    const char *held_sku; /* a SKU whose reserved units exceed the initial stock, or NULL */
     int64_t held;         /* the reserved units of held_sku */
 };
 

@@ -1,5 +1,6 @@
 /*
- * replay_plan.c - groups rows into invoices and lines, in linear time.
+ * replay_plan.c - groups the rows of an order file into invoices, in linear time. Each invoice gets
+ * one order line per SKU.
  *
  * A stable counting sort groups the rows by invoice. The quantities of each invoice are then summed
  * per SKU, using a table that maps each SKU to its line in the current invoice.
@@ -84,8 +85,8 @@ static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, 
                          const uint32_t *rows, size_t row_count, struct sku_slot *slots,
                          struct error *error)
 {
-    /* The prefix C (cancellation) marks a return. A lowercase c marks one only if the invoice has
-     * no positive quantity. */
+    /* An invoice whose id begins with C (for cancellation) is a return. If the id begins with a
+     * lowercase c, the invoice is a return only if it has no positive quantity. */
     char first = *id_table_text(&orders->invoices, number);
     struct plan_invoice invoice = {
         .invoice = number,
@@ -103,8 +104,8 @@ static bool plan_invoice(struct replay_plan *plan, const struct orders *orders, 
     }
     if (invoice.line_count == 0) {
         plan->skipped_count++;
-        /* A return with only positive quantities may be an order whose number happens to begin with
-         * C. Count it for a warning. */
+        /* The quantities of a return are normally negative. This one has only positive quantities,
+         * so it may be an order whose id happens to begin with C. Count it for a warning. */
         if (invoice.is_return && has_positive_quantity(orders, rows, row_count)) {
             if (plan->suspect_return_count == 0) {
                 plan->first_suspect_return = number;

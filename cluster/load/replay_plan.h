@@ -1,6 +1,7 @@
 /*
- * replay_plan.h - computes the plan of a replay from the rows of a file, before anything is sent.
- * It does no I/O, and the same rows always give the same plan.
+ * replay_plan.h - plans a replay, which sends the invoices in a sales file to the ledger. The plan
+ * is computed before anything is sent. Planning does no I/O, and the same rows always give the same
+ * plan.
  *
  * First the stock of each SKU is set. Then the invoices run. SKUs and invoices are both taken in
  * order of first appearance, and the rows of an invoice need not be adjacent.

@@ -1,17 +1,18 @@
 /*
- * replay_run.c - the second stage of a replay, which sends the invoices to the cluster.
+ * replay_run.c - the second stage of a replay, which sends the invoices of a sales file to the
+ * cluster. Each invoice is either an order or a return.
  *
- * Each worker repeatedly takes the next group of --batch invoices. It first sends, in file order, a
- * Reserve for each order and an AdjustStock for each line of a return. It then sends the Deducts
- * for the orders that were reserved. A worker has one call in flight and continues in that call's
- * callback, so it needs no thread of its own.
+ * Each worker repeatedly takes the next group of invoices; --batch sets the size of a group. The
+ * worker first sends, in file order, a Reserve for each order and an AdjustStock for each line of a
+ * return. It then sends the Deducts for the orders that were reserved. A worker has one call in
+ * flight and continues in that call's callback, so it needs no thread of its own.
  *
  * With one worker, the outcome depends only on the file and the initial stock. A Deduct does not
  * change any SKU's available units, so delaying the Deducts to the end of a group has no effect.
  *
  * A refusal other than insufficient stock stops the replay with exit code 1. A call without an
- * answer stops it with 3 or 4. Only the first failure is reported, and each worker stops after its
- * current call.
+ * answer stops it with exit code 3, or 4 if the call's outcome is unknown. Only the first failure
+ * is reported, and each worker stops after its current call.
  */
 #include <inttypes.h>
 #include <stdarg.h>

@@ -23,7 +23,7 @@ static int64_t saturating_add(int64_t a, int64_t b)
     return a > INT64_MAX - b ? INT64_MAX : a + b;
 }
 
-/* Sorts the items and merges those of the same SKU. Returns their new number. */
+/* Sorts the items and merges those of the same SKU. Returns the number of items that remain. */
 static size_t sum_by_sku(struct sku_units *items, size_t count)
 {
     size_t kept = 0;

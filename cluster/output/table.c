@@ -106,10 +106,10 @@ void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const 
 }
 
 struct heading {
-    bool only_wide;
-    bool only_filled;
-    bool right;
-    bool wraps;
+    bool only_wide;   /* '+': show the column only with --wide */
+    bool only_filled; /* '?': show the column only if it has a non-empty cell */
+    bool right;       /* '>': align to the right */
+    bool wraps;       /* '~': wrap long text */
     const char *title;
 };
 

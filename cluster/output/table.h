@@ -40,7 +40,8 @@ struct table {
     bool heading_written; /* true once the heading has been written */
     bool bold;            /* true while the heading is being written to a terminal */
     size_t blanks;        /* pending spaces, deferred so that no line has trailing spaces */
-    size_t line_width;    /* the line width in columns; SIZE_MAX for no limit */
+    /* The maximum width of a line, in terminal cells; SIZE_MAX for no limit. */
+    size_t line_width;
 };
 
 /* Makes all later tables show every column and never wrap a row. */
@@ -66,9 +67,9 @@ void table_free(struct table *table);
 /* Flushes and frees the table. If there are no rows, only the heading is written. */
 void table_end(struct table *table);
 
-/* Appends `text` and a newline, wrapping words at column `line_width`. The current line must
- * already extend to column `indent`, and later lines are indented to match. A '\n' in the text
- * starts a new line. */
+/* Appends `text` and a newline, wrapping words so that lines fit into `line_width` characters. The
+ * current line must already be `indent` characters wide, and later lines are indented to match. A
+ * '\n' in the text starts a new line. */
 void append_wrapped(struct buffer *out, size_t indent, size_t line_width, const char *text);
 /* Appends text, with invisible characters escaped as \xNN. */
 void append_printable(struct buffer *out, struct bytes text);

@@ -1,5 +1,5 @@
 /*
- * tabulate.c - see tabulate.h.
+ * tabulate.c - formats replies as the rows of terminal tables.
  *
  * A heading may begin with flags: '+' shows the column only with --wide, '?' hides it while it is
  * empty, '>' aligns it to the right, and '~' wraps it.
@@ -63,7 +63,10 @@ const char *const adjustment_headings[] = {">NUMBER", "SKU",       ">WAREHOUSE",
                                            ">CHANGE", "REQUESTED", "ACTOR",      "~COMMAND, REASON",
                                            NULL};
 
-/* Returns the subcommand that corresponds to the command of a pending adjustment. */
+/*
+ * Returns the CLI subcommand, such as "stock set", that sends the ledger command of this pending
+ * adjustment.
+ */
 static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
 {
     static const char *const names[][2] = {
@@ -246,8 +249,11 @@ void tabulate_order_line(struct table *table, const hf_v1_order_line *line)
 
 enum { NOTE_BYTES = 2 * READABLE_BYTES + 32 };
 
-/* In these tables, each column with a change is followed by a column with the resulting quantity.
- * The log index is omitted, because only programs need it. */
+/*
+ * The history tables have two pairs of columns. CHANGE is the change in on_hand, and ON HAND is the
+ * result. HELD is the change in reserved units, and RESERVED is the result. The log index is
+ * omitted, because only programs need it.
+ */
 const char *const history_headings[] = {
     "TIME", "OP", ">CHANGE", ">ON HAND", ">HELD", ">RESERVED", "+?ACTOR", "?~ORDER, REASON", NULL};
 const char *const change_headings[] = {
@@ -297,6 +303,7 @@ static const char *format_row_note(const hf_v1_history_row *row, char out[NOTE_B
     return out;
 }
 
+/* Appends a text such as "damaged 2 to 5", unless the quantity is unchanged. */
 static void append_edit(struct buffer *out, const char *name, int64_t before, int64_t after)
 {
     char from[READABLE_BYTES];
@@ -421,7 +428,10 @@ static void tabulate_moved(struct table *table, int64_t units, int64_t change)
     buffer_free(&text);
 }
 
-/* Returns the label for the total of an operation that moves no units, or NULL for any other. */
+/*
+ * Some operations concern units without moving them, such as a refused reservation. Returns the
+ * word that describes those units, as in "12 refused". Returns NULL for all other operations.
+ */
 static const char *unmoved_units_label(hf_history_op op)
 {
     switch (op) {

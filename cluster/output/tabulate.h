@@ -9,10 +9,11 @@
 
 #include "table.h"
 
-/* The last column has no heading. It holds notes such as "retired" or "low", and is usually
- * empty. */
+/* In the stock table, the last column has no heading. It holds notes such as "retired" or "low",
+ * and is usually empty. */
 extern const char *const stock_headings[];
 void tabulate_stock(struct table *table, const hf_v1_stock *stock);
+/* tabulate_line adds a row to a table with either of these two sets of headings. */
 extern const char *const placed_line_headings[];
 extern const char *const backordered_line_headings[];
 void tabulate_line(struct table *table, const hf_v1_line *line);
@@ -27,7 +28,8 @@ void tabulate_transfer(struct table *table, const hf_v1_transfer_on_its_way *tra
 /* Adds one cell with the condition of the units, which is empty if they are sellable. */
 void tabulate_transfer_condition(struct table *table, const hf_v1_transfer_on_its_way *transfer);
 extern const char *const transfer_line_headings[];
-/* Adds the first two cells of a transfer line. Warehouse 0 means an outside supplier. */
+/* Adds the first two cells of a transfer line: its SKU and its source warehouse. Warehouse 0 means
+ * an outside supplier. */
 void tabulate_transfer_source(struct table *table, const char *sku, uint32_t warehouse);
 void tabulate_transfer_line(struct table *table, const hf_v1_line *line);
 extern const char *const warehouse_headings[];
@@ -38,8 +40,8 @@ void tabulate_warehouse(struct table *table, const hf_v1_warehouse *warehouse);
 extern const char *const history_headings[];
 extern const char *const change_headings[];
 void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_history_row *row);
-/* Adds one cell with the other details of a history row. Most rows have only an order id or a
- * reason. */
+/* Adds one cell with the details of a history row that have no column of their own. Usually that is
+ * only an order id or a reason. */
 void tabulate_history_details(struct table *table, const hf_v1_history_row *row);
 /* The table of `stock movements`. A row sums the changes that one kind of operation made to one
  * stock level. */

@@ -1,4 +1,7 @@
-/* tabulate_lots.c - see tabulate_lots.h. table.h explains the flags in the headings. */
+/* tabulate_lots.c - formats lots for terminal output. See tabulate_lots.h.
+ *
+ * A heading may begin with flags (table.h): '?' hides an empty column, '>' aligns the column to the
+ * right, and '~' wraps long text. */
 #include "tabulate_lots.h"
 
 #include <inttypes.h>
@@ -9,6 +12,7 @@
 
 /* ---- tables ---- */
 
+/* Prints the table if it has any rows, and frees it in either case. */
 static void end_unless_empty(struct table *table)
 {
     if (table->cell_count > 0) {
@@ -205,6 +209,8 @@ const char *lot_state_text(const hf_v1_lot_stock *row, int64_t now_ms)
     case HF_V1_LOT_STOCK_STATE_SHORT_DATED:
         return "short-dated";
     case HF_V1_LOT_STOCK_STATE_EXPIRED:
+        /* The state EXPIRED also covers a lot that has not expired yet, but has too little shelf
+         * life left to be shipped. */
         return row->ships_until_ms < row->expires_at_ms && now_ms < row->expires_at_ms
                    ? "below minimum shelf life"
                    : "expired";

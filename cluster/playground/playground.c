@@ -52,8 +52,8 @@ struct playground {
     bool is_detached;
     struct playground_detach detach; /* with --detach */
     struct playground_probe probe;
-    bool has_noted_denial;
-    bool stopping; /* true once a signal has asked the playground to stop */
+    bool has_noted_denial; /* true once "access is denied; retrying" has been printed */
+    bool stopping;         /* true once a signal has asked the playground to stop */
 };
 
 /* The paths from --holdfastd and --holdfast-gateway. If a path is NULL, the program is searched

@@ -1,5 +1,6 @@
 /*
- * playground_detach.c - see playground_detach.h.
+ * playground_detach.c - `playground --detach`: runs the playground (a local cluster) in a child
+ * process. The parent exits once the child reports that it is ready. See playground_detach.h.
  */
 #include "playground_detach.h"
 
@@ -47,7 +48,7 @@ bool playground_detach_fork(struct playground_detach *detach, struct cli *cli)
         close(sockets[0]);
         detach->parent = sockets[1];
         /* Ask for SIGTERM when the parent exits. If the parent has exited before this request, no
-         * signal will come, so check that it is still there. */
+         * signal will come, so check that the parent is still running. */
         return prctl(PR_SET_PDEATHSIG, SIGTERM) == 0 && getppid() == parent;
     }
     if (child < 0) {

@@ -1,6 +1,7 @@
 /*
- * playground_directory.c - see playground_directory.h. The layout is recorded in the file
- * DIR/playground, as one line such as "nodes 3 port 7070".
+ * playground_directory.c - see playground_directory.h. A playground is a local trial cluster. Its
+ * layout (the number of nodes and the first port) is recorded in the file DIR/playground, as one
+ * line such as "nodes 3 port 7070".
  *
  * Opening the directory fails if that file is malformed, or if the command line asks for a
  * different layout.

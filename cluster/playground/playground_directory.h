@@ -1,6 +1,7 @@
 /*
- * playground_directory.h - the directory that holds a playground's data. It records the number of
- * nodes and their ports, so that the playground can be resumed with the same layout.
+ * playground_directory.h - the data directory of a playground, which is a local cluster for trying
+ * out Holdfast. The directory records the number of nodes and their ports, so that the playground
+ * can be resumed with the same layout.
  */
 #ifndef CLUSTER_PLAYGROUND_DIRECTORY_H
 #define CLUSTER_PLAYGROUND_DIRECTORY_H
@@ -26,7 +27,7 @@ struct playground_directory {
 
 /* Creates or reuses the directory `given`, or creates a temporary directory if `given` is NULL. On
  * entry, `layout` holds the values from the command line. If the directory has a recorded layout,
- * that layout must agree with them, and is copied into `layout`. */
+ * those values must agree with it. The recorded layout is then copied into `layout`. */
 bool playground_directory_open(struct playground_directory *directory, const char *given,
                                struct playground_layout *layout, struct error *error);
 

@@ -1,5 +1,6 @@
 /*
- * playground_gateway.h - runs holdfast-gateway next to the nodes of a playground.
+ * playground_gateway.h - runs holdfast-gateway next to the nodes of a playground (a local trial
+ * cluster).
  *
  * The gateway's configuration file, DIR/gateway.conf, is created without any options and is never
  * overwritten. To try an option, the user adds it there and restarts the gateway with `sh
@@ -12,7 +13,8 @@
 
 struct playground_gateway {
     char address[32];
-    /* The process's identifying_arg is the path of the configuration file. */
+    /* The process is recognized by the path of the configuration file on its command line
+     * (process.identifying_arg). */
     struct playground_process process;
 };
 

@@ -1,6 +1,6 @@
 /*
- * playground_node.h - one node of a playground: its addresses, its data directory (DIR/node-ID/)
- * and its process.
+ * playground_node.h - one node of a playground (a local trial cluster): its addresses, its data
+ * directory (DIR/node-ID/) and its process.
  */
 #ifndef CLUSTER_PLAYGROUND_NODE_H
 #define CLUSTER_PLAYGROUND_NODE_H
@@ -13,7 +13,8 @@ struct playground_node {
     int id; /* counted from 1 */
     char client_address[32];
     char peer_address[32];
-    /* The process's identifying_arg is the path of the data directory. */
+    /* The process is recognized by the path of the data directory on its command line. That path is
+     * stored in process.identifying_arg. */
     struct playground_process process;
 };
 

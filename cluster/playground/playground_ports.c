@@ -1,6 +1,4 @@
-/*
- * playground_ports.c - see playground_ports.h.
- */
+/* playground_ports.c - checks that the ports for a playground's nodes and gateway are usable. */
 #include "playground_ports.h"
 
 #include <arpa/inet.h>
@@ -47,7 +45,10 @@ static bool gateway_port_is_free(const struct playground_layout *layout, struct 
 {
     int port = layout->gateway_port;
     int failure;
-    /* The default gateway port is below --port, so it can be less than 1. */
+    /*
+     * By default, the gateway's port lies below the nodes' first port. With a very low --port, it
+     * can be less than 1.
+     */
     if (port < 1 || (port >= layout->port && port <= last_port(layout))) {
         return error_set(error,
                          "cannot use port %d for the gateway (the nodes use %d to %d); choose "

@@ -1,6 +1,7 @@
 /*
- * playground_ports.h - checks that a playground's ports are free. A node would also detect a port
- * in use, but this check gives a clearer error before any process is started.
+ * playground_ports.h - checks that the ports for a playground (a local trial cluster) are free. A
+ * node would also detect a port in use, but this check gives a clearer error before any process is
+ * started.
  */
 #ifndef CLUSTER_PLAYGROUND_PORTS_H
 #define CLUSTER_PLAYGROUND_PORTS_H

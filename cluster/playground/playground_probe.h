@@ -1,5 +1,6 @@
 /*
- * playground_probe.h - checks whether every node of a playground serves requests.
+ * playground_probe.h - checks whether every node of a playground (a local trial cluster) serves
+ * requests.
  */
 #ifndef CLUSTER_PLAYGROUND_PROBE_H
 #define CLUSTER_PLAYGROUND_PROBE_H
@@ -26,8 +27,8 @@ bool playground_probe_open(struct playground_probe *probe, struct cli *cli,
 void playground_probe_close(struct playground_probe *probe);
 
 /* Returns true if every member knows the leader and has served a linearizable read. If `is_new` is
- * true, the cluster must also have raised its ledger version. Until then, a new cluster refuses the
- * commands of later versions. */
+ * true, the cluster must also have raised its ledger version. A new cluster starts at the first
+ * version, and refuses newer kinds of command until the version is raised. */
 bool playground_probe_is_ready(struct playground_probe *probe, bool is_new, uint32_t timeout_ms);
 
 #endif

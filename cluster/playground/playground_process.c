@@ -1,5 +1,6 @@
 /*
- * playground_process.c - see playground_process.h.
+ * playground_process.c - runs the nodes and the gateway of a playground (a local trial cluster).
+ * Each process is started through a generated shell script.
  *
  * Starting a process reports only a failed fork. If the program itself fails, the playground finds
  * out later, when it reaps the process.
@@ -88,8 +89,10 @@ static void append_script(struct buffer *out, const struct playground_process *p
                   "echo $$ >",
                   process->title);
     shell_append_quoted(out, process->pid_file);
-    /* Use an environment variable, because older versions of holdfastd reject the equivalent
-     * option. */
+    /*
+     * Pass the memory size in an environment variable, because older versions of holdfastd reject
+     * the equivalent command-line option.
+     */
     if (process->memory_bytes != 0) {
         buffer_printf(out, "\nexport HOLDFAST_MEMORY=\"${HOLDFAST_MEMORY:-%uMiB}\"",
                       (unsigned)(process->memory_bytes >> 20));
@@ -131,9 +134,11 @@ static void exec_script(const struct playground_process *process, pid_t parent)
     sigset_t none;
     sigemptyset(&none);
     char *const argv[] = {(char *)"sh", process->command, NULL};
-    /* Start a new process group, so that only the playground receives Ctrl-C. Undo the
-     * playground's signal settings. Ask for SIGKILL when the playground exits, and check that it
-     * has not exited already. */
+    /*
+     * Start a new process group, so that only the playground receives Ctrl-C. Undo the playground's
+     * signal settings. Ask for SIGKILL when the playground exits, and check that the playground has
+     * not exited already.
+     */
     bool ready = setpgid(0, 0) == 0 && signal(SIGPIPE, SIG_DFL) != SIG_ERR &&
                  sigprocmask(SIG_SETMASK, &none, NULL) == 0 &&
                  prctl(PR_SET_PDEATHSIG, SIGKILL) == 0 && getppid() == parent;

@@ -15,6 +15,7 @@
 
 struct playground_process {
     char title[24]; /* the name in messages, such as "node 1" */
+    /* The paths of the three files. */
     char *log;
     char *command;
     char *pid_file;
@@ -39,7 +40,7 @@ void shell_append_quoted(struct buffer *out, const char *word);
  * shell. */
 bool playground_process_write_script(const struct playground_process *process,
                                      struct bytes command_line, struct error *error);
-/* Runs the start script in a child process, which is killed if this process exits. */
+/* Runs the start script in a child process, which is killed if the calling process exits. */
 bool playground_process_start(struct playground_process *process, struct error *error);
 
 /* Appends the last lines of the process's log, each indented and with a newline. Appends nothing if

@@ -24,8 +24,8 @@ void playground_block_signals(struct playground_processes *processes);
  * waits forever. */
 bool playground_wait_signal(struct playground_processes *processes, int timeout_ms);
 
-/* Reaps one child that has exited, appends a description of its exit to `text`, and returns it.
- * Returns NULL if there is none. Call this until it returns NULL, because one SIGCHLD may cover
+/* Reaps one child that has exited, and returns that child, or NULL if there is none. Appends a
+ * description of the exit to `text`. Call this until it returns NULL, because one SIGCHLD may cover
  * several children. */
 struct playground_process *playground_reap(struct playground_processes *processes,
                                            struct buffer *text);

@@ -1,4 +1,4 @@
-/* playground_program.h - locates the executables that a playground runs. */
+/* playground_program.h - locates the executables that a playground (a local trial cluster) runs. */
 #ifndef CLUSTER_PLAYGROUND_PROGRAM_H
 #define CLUSTER_PLAYGROUND_PROGRAM_H
 

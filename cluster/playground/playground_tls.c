@@ -1,4 +1,5 @@
-/* playground_tls.c - see playground_tls.h. */
+/* playground_tls.c - creates the certificates of a playground (a local trial cluster), and builds
+ * the TLS options of its nodes and gateway. See playground_tls.h. */
 #include "playground_tls.h"
 
 #include <stdio.h>

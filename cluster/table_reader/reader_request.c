@@ -1,4 +1,6 @@
-/* reader_request.c - see reader_request.h. */
+/* reader_request.c - parses the request that a node passes to `holdfast --read-table` when a user
+ * uploads a file in the web console. Standard input holds the request as one line of JSON, followed
+ * by the file. See reader_request.h. */
 #include "reader_request.h"
 
 #include <stdlib.h>
@@ -7,8 +9,9 @@
 #include "cli/warehouse_names.h"
 #include "files/cell_time.h"
 
-/* The version of the request and its reply. Raise it with each incompatible change. After an
- * upgrade, a running node may still serve the old console while it starts the new program. */
+/* The version of the request and its reply. Raise it with each incompatible change. The versions
+ * can differ after an upgrade: a node that has not been restarted still serves the old console, but
+ * runs the newly installed `holdfast` to read files. */
 #define PROTOCOL       1
 #define MAX_LINE_BYTES (1u << 20)
 
@@ -95,7 +98,8 @@ static bool make_arguments(struct reader_request *request, json_t *options, stru
 static bool parse_arguments(const struct reader_request *request, struct table_input *input,
                             struct error *error)
 {
-    /* The global options are left out, because they name files and servers. */
+    /* The request must not name files or servers. The global options do, so they are not
+     * accepted. */
     static const struct command_option no_options[] = {{.kind = OPTION_END}};
     const struct command_syntax syntax = {
         .name = "import",

@@ -11,7 +11,7 @@ enum reader_purpose { READER_IMPORT, READER_COUNT, READER_COSTS };
 /* Must be zero-initialized. The request owns the strings that reader_request_read stores in a
  * table_input. */
 struct reader_request {
-    const char *name;
+    const char *name; /* the name of the uploaded file */
     enum reader_purpose purpose;
 
     /* private */
@@ -20,8 +20,8 @@ struct reader_request {
     size_t argument_count;
 };
 
-/* Reads the request, and leaves standard input at the first byte of the file. Applies the options,
- * the time zone, the ledger version and the names of the warehouses. */
+/* Reads the request, and leaves standard input at the first byte of the file. Applies the settings
+ * in the request: the import options, the time zone, the ledger version and the warehouse names. */
 bool reader_request_read(struct reader_request *request, struct table_input *input,
                          struct error *error);
 void reader_request_free(struct reader_request *request);

@@ -1,4 +1,5 @@
-/* reader_rows.c - see reader_rows.h. */
+/* reader_rows.c - converts the rows of an imported file to JSON for the web console. The file lists
+ * stock levels, items, counted quantities or unit costs. See reader_rows.h. */
 #include "reader_rows.h"
 
 #include "commands/counts/count_list.h"
@@ -76,7 +77,8 @@ static void read_items(struct json *json, const struct import *import, struct ta
 
 /* ---- lots ---- */
 
-/* Writes the members of a row in a file by lot. */
+/* Writes the lots (production batches) of one stock level, if the file lists quantities by lot.
+ * `group` identifies the level's list of shares. A share is the quantity in one lot. */
 static void write_lots(struct json *json, const struct lot_rows *rows, uint32_t group)
 {
     if (!rows->columns.is_by_lot) {
@@ -105,7 +107,7 @@ static void write_lots(struct json *json, const struct lot_rows *rows, uint32_t 
     }
 }
 
-/* Writes the members that concern the lots of the whole file. */
+/* Writes the lot information that applies to the whole file, such as the recalled lots. */
 static void write_file_lots(struct json *json, const struct lot_rows *rows)
 {
     if (rows->columns.has_unread_lots) {
@@ -139,8 +141,9 @@ static void write_policy(struct json *json, struct import_policy policy)
     json_object_end(json);
 }
 
-/* A feed is a stock list with an as-of time. For a feed, a stated 0 of damaged or inspection units
- * is written too. For other lists, zeros in those fields are left out. */
+/* Writes the quantities of a row. `is_feed` means that the stock list gives the time at which its
+ * quantities were valid. In that case, an explicit 0 for `damaged` or `inspection` is written.
+ * Otherwise those zeros are left out. */
 static void write_quantities(struct json *json, const struct stock_row *row, bool is_feed)
 {
     json_field_int(json, "onHand", row->on_hand);
@@ -173,7 +176,8 @@ static void write_level(struct json *json, const struct stock_list *list, size_t
     json_object_end(json);
 }
 
-/* Writes only the fields that are set, because an older ledger refuses those it does not know. */
+/* Writes which units are already subtracted from the file's quantities, such as those of confirmed
+ * orders. Unset fields are omitted, because an older ledger refuses unknown fields. */
 static void write_net(struct json *json, const struct net_figure *net)
 {
     json_key(json, "net");

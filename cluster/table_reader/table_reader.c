@@ -1,4 +1,8 @@
-/* table_reader.c - see table_reader.h. */
+/* table_reader.c - parses an uploaded table file, and prints the result as JSON. See
+ * table_reader.h.
+ *
+ * A "column" is a field of Holdfast's own layout, such as sku. A "heading" is the name that the
+ * file uses, such as "Article". */
 #include "table_reader.h"
 
 #include <assert.h>
@@ -31,7 +35,8 @@ struct sources {
     bool has_several[TABLE_FILE_COLUMNS_MAX];
 };
 
-/* Must run before the rows are read, because in JSON Lines the names belong to the current row. */
+/* Copies the heading of each column. Call it before the rows are read, because in JSON Lines each
+ * row replaces the headings with its own keys. */
 static void copy_sources(struct sources *sources, const struct table_file *file)
 {
     for (size_t i = 0; table_file_layout(file)->columns[i].name != NULL; i++) {
@@ -109,6 +114,8 @@ static void write_notes(struct json *json, struct bytes lines)
     json_array_end(json);
 }
 
+/* Writes a remedy: an option that would fix an error. "needs" says what the user must still
+ * choose. */
 static void write_remedy(struct json *json, const struct remedy *remedy)
 {
     json_object_begin(json);
@@ -124,6 +131,7 @@ static void write_remedy(struct json *json, const struct remedy *remedy)
     json_object_end(json);
 }
 
+/* Writes the errors, which the output format calls "stops". */
 static void write_stops(struct json *json, const struct line_errors *errors)
 {
     json_field_uint(json, "stopCount", errors->count);

@@ -1,6 +1,7 @@
 /*
- * table_reader.h - `holdfast --read-table`, which a node runs to read a file for its console
- * (node/tables). It is an internal mode, not a subcommand.
+ * table_reader.h - `holdfast --read-table`, which parses a table file that was uploaded to the web
+ * console. A node runs it as a child process (node/tables). It is an internal mode, not a
+ * subcommand.
  *
  * Standard input has one line of JSON, and then the file:
  *
@@ -8,15 +9,16 @@
  *      "options": {"map": "sku=Article", "skip-empty": true}, "zones": ["Asia/Shanghai", "+08:00"],
  *      "warehouses": [{"warehouse": 2, "name": "North"}]}
  *
- * `purpose` is import, count or costs. `options` holds the command-line options for reading a
- * table, without their dashes. The default time zone is the first of `zones` that this machine
- * knows.
+ * `purpose` is "import", "count" (a stocktake) or "costs". `options` holds the command-line options
+ * for reading a table, without their dashes. The default time zone is the first of `zones` that
+ * this machine knows.
  *
  * Standard output gets one JSON object: the type Reading of console/imports/upload.js. If the
  * file or the request is refused, the object's "stops" array lists the errors, and the exit status
  * is still 0.
  *
- * The request is untrusted. No option names another file, and the cluster is never contacted.
+ * The request is untrusted. For that reason, no option can name another file, and this mode never
+ * contacts the cluster.
  */
 #ifndef CLUSTER_TABLE_READER_H
 #define CLUSTER_TABLE_READER_H

@@ -45,16 +45,16 @@ struct node_failure {
 
 struct backup_run {
     struct cli *cli;
-    int64_t node_id; /* the node selected by --node; 0 to choose automatically */
-    char program[PATH_MAX];
+    int64_t node_id;        /* the node selected by --node; 0 to choose automatically */
+    char program[PATH_MAX]; /* path of the holdfastd that verifies the copy */
     struct backup_directory directory;
     struct nodes nodes;
     struct node_failure node_failures[NODES_MAX]; /* printed only if every node fails */
     size_t failure_count;
     bool has_corrupt_copy;
     hf_backup *backup; /* the backup on the node that was tried last */
-    uint64_t bytes;
-    uint64_t copied;
+    uint64_t bytes;    /* total size of the backup's files */
+    uint64_t copied;   /* bytes downloaded so far */
     struct backup_summary summary;
 };
 

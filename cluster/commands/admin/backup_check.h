@@ -24,9 +24,9 @@ struct backup_summary {
 bool backup_check(const char *program, const char *directory, struct backup_summary *summary,
                   struct error *error);
 /* Like backup_check, for any holdfastd command line that prints the same summary, such as
- * --restore. Kills holdfastd once *cancelled is set. `cancelled` may be NULL.
- * A restore may skip an unusable base backup and fall back to an older one. If `may_fall_back` is
- * false, holdfastd is killed as soon as it reports this. */
+ * --restore. Kills holdfastd once *cancelled is set. `cancelled` may be NULL. A restore may skip an
+ * unusable base backup and fall back to an older one. If `may_fall_back` is false, holdfastd is
+ * killed as soon as it reports a skipped backup. */
 bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled, bool may_fall_back,
                           struct backup_summary *summary, struct error *error);
 

@@ -1,9 +1,10 @@
 /*
  * bootstrap_files.c - generates the files for a new cluster. See bootstrap_files.h.
  *
- * A node's secrets are readable by their owner and group. On the node, the configuration directory
- * belongs to the service's group, and files that are copied there inherit that group. The service
- * can therefore read the secrets but cannot change them.
+ * A node's secret files (its key and the admin token) are writable only by their owner, and also
+ * readable by their group. On the node, the configuration directory belongs to the service's group,
+ * and files that are copied there inherit that group. The service can therefore read the secrets
+ * but cannot change them.
  */
 #include "bootstrap_files.h"
 

@@ -124,6 +124,7 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
            membership->shared_options[0] != '\0' ? " " : "", membership->shared_options, id);
 }
 
+/* The value of --node: the client address of a node that runs with --join and has no data yet. */
 static const char *empty_node;
 
 static void run_add(struct cli *cli)
@@ -204,10 +205,12 @@ struct apply_progress {
     uint64_t unapplied;
 };
 
-/* Returns true if the standby has too many entries left to apply. A node stores entries much faster
- * than it applies them. A node that became the leader with such a backlog could not answer requests
- * until the backlog was applied. Only the standby itself reports its applied index, so the result
- * is false if the standby has never answered. */
+/* Returns true if the standby has too many entries left to apply. Such a backlog can build up
+ * because a node stores entries much faster than it applies them. If the node then became the
+ * leader, it could not answer requests until it had applied the backlog.
+ *
+ * Only the standby itself reports its applied index. If the standby has never answered, this
+ * function returns false. */
 static bool is_still_applying(struct apply_progress *apply_progress, const struct nodes *nodes,
                               uint64_t id)
 {
@@ -414,9 +417,10 @@ static void print_leader(struct cli *cli, const hf_leadership *leadership)
     }
 }
 
-/* Chooses the new leader if the operator named none. The choice is made here because a request with
- * an explicit id is safe to retry. Stores 0 in `*to` if no candidate is known. The current leader
- * then chooses its successor, or explains why it cannot. */
+/* Chooses the new leader if the operator named none. The choice is made here so that the request
+ * can name a node. A request that names none is unsafe to retry, because the retry could transfer
+ * leadership a second time. Stores 0 in `*to` if no candidate is known. The current leader then
+ * chooses its successor, or explains why it cannot. */
 static bool choose_leader(struct cli *cli, uint64_t *to)
 {
     struct nodes nodes;

@@ -4,9 +4,9 @@
  *
  *   prepare the empty node -> remove the old member -> add the new id -> commit -> promote
  *
- * Preparing stores a plan on the empty node, which includes the id of the member that it replaces.
- * If a run is interrupted, the next run finds that id in the plan, even if the old member has
- * already been removed.
+ * Preparing stores a plan on the empty node, and committing makes the node start with that plan.
+ * The plan includes the id of the old member. If a run is interrupted, the next run finds that id
+ * in the plan, even if the old member has already been removed.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -65,8 +65,8 @@ static bool remove_member(struct cli *cli, uint64_t id)
 }
 
 /* Adds a prepared node as a standby and starts it. `is_last_step` is true if no promotion follows.
- * With JSON output, the membership is printed only in that case, because only the final membership
- * is shown. */
+ * JSON output shows only the final membership, so it is printed here only if this is the last
+ * step. */
 static bool add_prepared(struct cli *cli, const struct surveyed *node, bool is_last_step)
 {
     const hf_enrollment *plan = node->answer;

@@ -1,6 +1,6 @@
 /*
- * cluster_status.c - `holdfast cluster status`: queries each endpoint, and each member that the
- * endpoints report, for its own status.
+ * cluster_status.c - `holdfast cluster status`: shows the status of every node. It queries the
+ * given endpoints, and then any other members that those endpoints list.
  *
  * Standard output has a headline, followed by a row for each node. The headline gives the leader,
  * whether writes are accepted, and the software version. Warnings go to standard error. The exit

@@ -43,7 +43,7 @@ static void lift_all(struct cli *cli, const struct endpoints *endpoints, struct 
             cli_fail_node(cli, node->endpoint, node->status->verdict, node->status->message, "");
         } else {
             /* The member was not queried, because no node knows its client address. The usual cause
-             * is that a node of the recovered cluster now runs in its place. */
+             * is that a node of the recovered cluster now runs in place of this member. */
             fprintf(stderr,
                     "warning: node %" PRIu64 " was skipped, because its client address is "
                     "unknown. If it is running, name it in --endpoints\n",

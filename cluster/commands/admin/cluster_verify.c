@@ -60,8 +60,8 @@ struct verified_node {
     hf_verdict verdict;
     hf_verification *answer; /* NULL if the node was not asked */
     bool is_checked;         /* the node answered, and its digest could be compared */
-    bool is_wrong;
-    bool was_resumed; /* a call ended without a result, and the node was asked again */
+    bool is_wrong;           /* the node failed verification, or differs from other nodes */
+    bool was_resumed;        /* a call ended without a result, and the node was asked again */
     _Atomic bool is_verifying;
 };
 
@@ -70,9 +70,9 @@ struct verify_run {
     struct nodes known; /* the status of every node that was discovered */
     struct verified_node nodes[LIMIT_NODES];
     size_t count;
-    const char *leader; /* the leader's endpoint; "" if there is no known leader */
-    uint64_t at_index;  /* the target index; 0 to verify each node at its current index */
-    struct ticker ticker;
+    const char *leader;   /* the leader's endpoint; "" if there is no known leader */
+    uint64_t at_index;    /* the target index; 0 to verify each node at its current index */
+    struct ticker ticker; /* prints the progress line from its own thread */
     /* The ticker's thread owns these two while it runs. */
     uint64_t progress_read_ns;
     char progress[160];
@@ -226,6 +226,8 @@ static bool can_ask_again(const struct verified_node *node, bool has_timed_out)
     return can_ask;
 }
 
+/* Verifies one node. A verification can outlast a call, so the call is repeated until it returns a
+ * result or --timeout has passed. */
 static void verify_node(void *item)
 {
     const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
@@ -235,6 +237,8 @@ static void verify_node(void *item)
     node->is_verifying = node->endpoint[0] != '\0';
     while (node->is_verifying) {
         int64_t call_ms = left_ms < LIMIT_DEADLINE_MS ? left_ms : LIMIT_DEADLINE_MS;
+        /* Adding the slack accounts for the sleep below. It also makes a call that ended just
+         * before its deadline count as timed out. */
         int64_t used_ms = call_verify(node, (uint32_t)call_ms) + DEADLINE_SLACK_MS;
         left_ms -= used_ms;
         if (node->verdict == HF_UNREACHABLE && left_ms > 0 &&
@@ -249,12 +253,12 @@ static void verify_node(void *item)
 }
 
 /* Returns true if some node had already passed the target index, so that a later index is worth
- * trying. Such a node replies INVALID_ARGUMENT. The index is the only argument, so the reply
- * normally has no other cause.
+ * trying. Such a node replies INVALID_ARGUMENT. That reply normally has no other cause, because the
+ * index is the request's only argument.
  *
- * A node that was asked again (was_resumed) is ignored. If it runs an older
- * release, it cannot resume the verification and always replies INVALID_ARGUMENT. A later index
- * would not help. */
+ * The exception is a node that was asked again (was_resumed). An older release cannot resume a
+ * verification, and answers the repeated call with INVALID_ARGUMENT. A later index would not help,
+ * so nodes that were asked again are ignored. */
 static bool any_is_past_target(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {

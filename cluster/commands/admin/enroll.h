@@ -13,6 +13,7 @@
 /* The timeout of a request for a node's status or enrollment state. */
 #define ENROLL_QUERY_TIMEOUT_MS 5000
 
+/* One node of a survey (see below). */
 struct surveyed {
     hf_client *client;
     char *endpoint;

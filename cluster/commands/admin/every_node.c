@@ -99,8 +99,8 @@ void nodes_mark_waiting_to_join(struct nodes *nodes, hf_client *client, uint32_t
     size_t count = 0;
     for (size_t i = 0; i < nodes->count; i++) {
         struct node_answer *answer = &nodes->items[i];
-        /* An empty node has no status, and so looks unreachable. Skip the nodes that timed out,
-         * because asking them again would take another timeout. */
+        /* A node that is waiting to join has no status, and so looks unreachable. Skip the nodes
+         * that timed out, because asking them again would take another timeout. */
         if (answer->status != NULL && answer->status->verdict == HF_UNREACHABLE &&
             !answer->timed_out) {
             queries[count++] = (struct node_query){client, answer, timeout_ms};
@@ -145,8 +145,8 @@ static const char *client_address_of(const struct nodes *nodes, const hf_member 
     return address;
 }
 
-/* `authority` is the status with the most reliable member list; see nodes_most_current. Adds an
- * entry to `nodes` for each member in that list that has no entry yet. */
+/* Adds an entry to `nodes` for each member that `authority` lists, unless the member has one.
+ * `authority` is the status with the most reliable member list (nodes_most_current). */
 static void add_members(struct nodes *nodes, const hf_status *authority)
 {
     for (size_t i = 0; i < authority->member_count && nodes->count < NODES_MAX; i++) {
@@ -340,6 +340,7 @@ const hf_member *member_of(const hf_status *status, uint64_t node_id)
     return NULL;
 }
 
+/* Returns true if the node reports that it refuses commands or has damaged files. */
 static bool is_impaired(const struct nodes *nodes, uint64_t node_id)
 {
     for (size_t i = 0; i < nodes->count; i++) {

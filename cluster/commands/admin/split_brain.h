@@ -9,7 +9,8 @@
 
 #include "every_node.h"
 
-/* Reports each node whose cluster id differs from the one in nodes_most_current. */
+/* Reports each node whose cluster id differs from that of the most up-to-date node, which is
+ * normally the leader (nodes_most_current). */
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix);
 /* Like split_brain_print_other_clusters, but also detects a cluster that still runs after a
  * recovery has replaced it. It reports each node of the old cluster that is in contact with the new

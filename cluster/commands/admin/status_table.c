@@ -92,7 +92,8 @@ static void tabulate_applied(struct table *table, const struct row *row)
 }
 
 /* Shows the number of committed entries that the node has not applied. The nodes answer at slightly
- * different times, so the higher of the two commit indexes is used. */
+ * different times, so this node may report a higher commit index than row->authority. The higher
+ * one is used. */
 static void tabulate_lag(struct table *table, const struct row *row)
 {
     uint64_t commit = row->authority->commit_index > row->status->commit_index
@@ -101,6 +102,7 @@ static void tabulate_lag(struct table *table, const struct row *row)
     table_int(table, (int64_t)(commit - row->status->applied_index));
 }
 
+/* Shows the number of entries in the node's log. */
 static void tabulate_log(struct table *table, const struct row *row)
 {
     uint64_t end = row->status->last_index + 1;

@@ -3,7 +3,7 @@
  *
  * The grant "stock@2:TEA" gives the role `stock` in warehouse 2, for SKUs that begin with TEA.
  * Everything after the first colon is the SKU prefix, even if it contains ':' or '@'. The grant
- * "sell/app" gives the role `sell` for the orders of the channel `app`.
+ * "sell/app" gives the role `sell` for the orders of the sales channel `app`.
  */
 #ifndef CLUSTER_USER_SYNTAX_H
 #define CLUSTER_USER_SYNTAX_H
@@ -26,9 +26,10 @@ bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char
 void append_grants(struct buffer *out, const hf_grant *grants, const char *const *channels,
                    size_t count);
 
-/* Parses rate limits such as "100/s burst=200 at-once=20, Reserve 50/s". A limit applies on each
- * node, either to the named method or to all calls. Modifies `text` in place: the method names
- * point into it. */
+/* Parses rate limits such as "100/s burst=200 at-once=20, Reserve 50/s". Commas separate the
+ * limits. A limit that begins with a method name applies to that method, and any other limit to all
+ * calls. Each node enforces the limits separately. Modifies `text` in place: the method names point
+ * into it. */
 bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *count,
                   struct error *error);
 void append_limits(struct buffer *out, const hf_call_limit *limits, size_t count);

@@ -27,8 +27,11 @@
 static struct archiver archiver = {.base_every_ms = DAY_MS, .lock = PTHREAD_MUTEX_INITIALIZER};
 static const char *metrics_address;
 
-/* Opens the destination twice: once for the log and once for base backups. At shutdown, base
- * backups are cancelled at once, but the log gets a grace period. */
+/*
+ * Opens the destination twice: once for the log and once for base backups. Separate handles can be
+ * cancelled separately. At shutdown, base backups are cancelled at once, but the log gets a grace
+ * period.
+ */
 static bool open_stores(const char *destination, struct error *error)
 {
     archiver.log_store = archive_store_open(destination, error);

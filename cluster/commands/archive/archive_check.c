@@ -2,6 +2,9 @@
  * archive_check.c - `holdfast archive check DEST`: verifies every object, and then runs holdfastd
  * to restore the end of the current timeline into a temporary directory. The restore is tried even
  * if objects are damaged, and both results are reported.
+ *
+ * An object is a file in the archive. A timeline is the archived history of one cluster. A point is
+ * a position in a timeline to which the cluster can be restored.
  */
 #include <inttypes.h>
 

@@ -3,7 +3,8 @@
  * and exits. The age of the data is measured with this machine's wall clock.
  *
  * The archiver also prunes, but its own downtime does not count toward the age of the data. After
- * an outage it therefore keeps more than --keep. This command removes that surplus.
+ * an outage the archive therefore reaches further back than the period set with --keep. This
+ * command removes that surplus.
  */
 #include "archive/prune.h"
 #include "cli/subcommand.h"

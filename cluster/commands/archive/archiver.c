@@ -166,8 +166,8 @@ bool is_other_cluster(const struct identity *identity, uint64_t known_index, con
             return log->registrations[i].incarnation != identity->witness_incarnation;
         }
     }
-    /* The node does not know the witness. That indicates another cluster, unless the node lags
-     * behind and may not have applied the witness's registration yet. */
+    /* The replying node has no registration of the witness. If that node has not applied
+     * known_index yet, it may merely lag behind. Otherwise it belongs to another cluster. */
     return identity->witness_node_id != 0 && log->applied_index >= known_index;
 }
 

@@ -44,8 +44,8 @@ struct sources {
 
 /* Identifies the cluster that is being archived. The cluster id is not enough, because a re-created
  * cluster can have the same id. The identity therefore includes the id and the incarnation of one
- * node, called the witness. An incarnation is a random number, so a node of another cluster has a
- * different one. See also struct archive_timeline. */
+ * node, called the witness. An incarnation is the random id of a node's data directory, so a node
+ * of another cluster has a different one. See also struct archive_timeline. */
 struct identity {
     uint64_t timeline; /* 0 until a timeline is chosen */
     uint64_t witness_node_id;
@@ -79,9 +79,11 @@ struct archiver_state {
      * ran does not count toward that age (archive/ages.h). */
     int64_t base_seen_ms;
 
-    /* How far the archive can be restored. A restore needs a base backup and every entry after it.
-     * The durable_* members therefore advance with the run only if archiver_has_base is true. */
-    bool is_lost; /* the timeline has disappeared from the archive */
+    /* True if the timeline has disappeared from the archive. */
+    bool is_lost;
+    /* The last index that a restore would reach. A restore needs a base backup and every entry
+     * after it. This index therefore follows run_last_index only while archiver_has_base is
+     * true. */
     uint64_t durable_index;
     int64_t durable_complete_ms; /* like run_complete_ms, for durable_index */
 
@@ -90,8 +92,8 @@ struct archiver_state {
     uint64_t base_bytes;
     uint64_t gaps;
     uint64_t damage_count;
-    /* True if a restore that names no timeline would not choose the archived cluster's timeline. It
-     * would either choose another timeline of the archive, or refuse to choose. */
+    /* True if a restore would not choose this cluster's timeline by default. Unless the user named
+     * the timeline, the restore would choose another one or fail. */
     bool has_diverged;
     uint64_t errors[TASKS];
 };
@@ -103,6 +105,7 @@ struct archiver {
     int64_t base_every_ms;
     int64_t keep_ms; /* the retention period; 0 keeps everything */
     uint64_t writer; /* random id of this process */
+    /* The hash of the archive's location, for archiver_reader_id. */
     uint64_t destination_hash;
     struct archive_store *log_store;
     struct archive_store *base_store;

@@ -2,9 +2,14 @@
  * attach.c - chooses the timeline to archive to. See attach.h. Only the configured endpoints are
  * queried, not discovered nodes.
  *
- * A timeline is the archived history of one cluster. Two objects in the archive describe it. Its
- * origin identifies the cluster. Its fork object records how far the other timelines had advanced
- * when this one was created.
+ * A timeline is the archived history of one cluster. Two objects in the archive describe a
+ * timeline:
+ * - The origin identifies the cluster. It includes the registration of one node, the "witness",
+ *   which distinguishes the cluster from a re-created one with the same id.
+ * - The fork object records how far the other timelines had advanced when this one was created.
+ *
+ * Restoring or recovering a cluster creates a new cluster. The earlier clusters in such a chain are
+ * the ancestors of the new one.
  */
 #include "attach.h"
 
@@ -104,7 +109,8 @@ static const hf_log *choose_node(const struct archiver *archiver,
                 best = log;
             }
         } else if (error->kind != ERROR_PRECONDITION) {
-            *error = why; /* report the last error, unless an earlier one is permanent */
+            /* Report the last error, but never replace a permanent one (ERROR_PRECONDITION). */
+            *error = why;
         }
     }
     /* If every node denied access, mark the error as permanent. */
@@ -114,9 +120,9 @@ static const hf_log *choose_node(const struct archiver *archiver,
     return best;
 }
 
-/* Stores the fork object of a new timeline. That object needs the time of each recovery that led to
- * this cluster. Nodes of earlier releases do not report these times, so the node's current ledger
- * time then serves as an upper bound. */
+/* Stores the fork object of a new timeline. The object needs the time at which each ancestor was
+ * replaced by its successor (left_at_ms). Nodes of earlier releases do not report these times. In
+ * that case, the node's current ledger time is used as an upper bound. */
 static bool store_fork(struct archiver *archiver, const struct archive_catalog *catalog,
                        const hf_log *log, struct error *error)
 {
@@ -133,8 +139,8 @@ static bool store_fork(struct archiver *archiver, const struct archive_catalog *
         ancestors[i] = (struct archive_ancestor){cluster_id_of(ancestor->cluster_id),
                                                  ancestor->known_index, left_ms};
     }
-    /* This cluster was created by the latest recovery, which is the one in ancestors[0]. If there
-     * is no ancestor, left_ms is still the current ledger time. */
+    /* This cluster was created when its newest ancestor, ancestors[0], was replaced. If there is no
+     * ancestor, left_ms is still the current ledger time. */
     bool stored =
         archive_fork_store(archiver->log_store, catalog, cluster_id_of(log->cluster_id),
                            count > 0 ? ancestors[0].left_ms : left_ms, ancestors, count, error);

@@ -16,11 +16,12 @@
 #include "archiver.h"
 
 struct attachment {
-    struct identity identity;
-    /* The members of the catalog entry that identify the timeline. Its arrays are not copied. */
+    struct identity identity; /* identifies the cluster that is being archived */
+    /* A partial copy of the timeline's record in the archive's catalog. It has the fields that
+     * identify the timeline, but not the arrays. */
     struct archive_timeline origin;
-    /* The entry after which archiving resumes. If its index is 0, archiving starts a new run, that
-     * is, a new gapless sequence of entries. */
+    /* The log entry after which archiving resumes. If its index is 0, archiving starts a new run,
+     * that is, a new gapless sequence of entries. */
     struct archive_link last;
     int64_t last_ms;          /* the time of that entry */
     uint64_t run_first_index; /* the first index of the run that ends with that entry */
@@ -31,7 +32,8 @@ struct attachment {
  * necessary. Fails with ERROR_PRECONDITION or ERROR_NEWER if retrying will not help. */
 bool attach(struct archiver *archiver, struct attachment *attachment, struct error *error);
 
-/* Sets an ERROR_PRECONDITION which says that the node belongs to another cluster. Always returns
+/* Sets an ERROR_PRECONDITION which says that the node belongs to another cluster. `has_same_id` is
+ * true if that cluster has the archived cluster's id but a different history. Always returns
  * false. */
 bool refuse_other_cluster(const struct archiver *archiver, const char *endpoint, const hf_log *log,
                           bool has_same_id, struct error *error);

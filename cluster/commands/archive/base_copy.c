@@ -3,6 +3,9 @@
  *
  * A file that is identical to one in the previous base backup is not copied. It is shared: the new
  * manifest refers to the chunks that the archive already has.
+ *
+ * A chunk is a piece of a file, stored under its hash. The node's API calls the shared files
+ * "skipped".
  */
 #include "base_copy.h"
 
@@ -142,7 +145,8 @@ static bool copy_file(struct copy_attempt *copy_attempt, uint32_t number, struct
 }
 
 /* Reuses the chunks of an identical file in the previous base backup. Returns false if there is no
- * such file. An identity of 0 means that the file cannot be shared. */
+ * such file. Files are matched by their identity, a fingerprint of their contents. An identity of 0
+ * means that the file cannot be shared. */
 static bool try_share_file(struct copy_attempt *copy_attempt, uint32_t number)
 {
     const struct base_copy *copy = copy_attempt->copy;

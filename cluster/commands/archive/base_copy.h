@@ -3,11 +3,11 @@
  *
  * A base backup is a full copy of a node's database files, which the archive stores in chunks.
  *
- * Each file has an identity, a fingerprint of its contents. If the previous base backup has a file
- * with the same identity, the two backups share that file, and it is not read from the node. Of
- * the other files, only chunks that the archive lacks are uploaded. All files, shared or not, are
- * then read back from the archive and verified. The base backup exists only once its manifest is
- * stored, which happens last.
+ * Each file has a fingerprint of its contents. If the previous base backup has a file with the same
+ * fingerprint, the two backups share that file, and it is not read from the node. Of the other
+ * files, only chunks that the archive lacks are uploaded. All files, shared or not, are then read
+ * back from the archive and verified. The base backup exists only once its manifest is stored,
+ * which happens last.
  */
 #ifndef CLUSTER_BASE_COPY_H
 #define CLUSTER_BASE_COPY_H
@@ -22,8 +22,8 @@ struct base_copy {
     uint64_t min_index;
     const char *endpoint;
     /* The manifest of the previous base backup, which may be empty. If a file listed there turns
-     * out to be damaged, base_copy_run clears that file's identity, so that it is no longer
-     * shared. */
+     * out to be damaged, base_copy_run clears that file's fingerprint, so that the file is no
+     * longer shared. */
     struct archive_manifest *previous;
     const struct archive_chunks *chunks; /* the chunks already in the archive */
 

@@ -5,9 +5,10 @@
  * A timeline is the archived history of one cluster: its base backups and its log. A run is a
  * sequence of archived log entries without a gap.
  *
- * A base backup is due if the latest one is older than --base-every or is damaged. One is also due
- * if the latest run does not reach back to the latest backup. That happens on a new timeline,
- * after a gap in the log, and when objects are lost.
+ * A base backup is a full copy of the state. A new one is due if the latest one is damaged, or is
+ * older than the interval set with --base-every. A new one is also due if log entries are missing
+ * between the latest backup and the start of the latest run. That happens on a new timeline, after
+ * a gap in the log, and when objects are lost from the archive.
  *
  * The age of a backup is measured with the monotonic clock (see archive/ages.h), and also with the
  * wall clock. Either age can make a backup due, so a wrong wall clock cannot delay one.
@@ -36,6 +37,7 @@ struct bases {
     struct archiver *archiver;
     struct archiver_state state; /* a copy taken at the start of the review */
     struct archive_catalog catalog;
+    /* The manifest of the latest base backup. previous_node_id is the node that provided it. */
     struct archive_manifest previous;
     struct archive_chunks chunks;
     uint64_t previous_node_id;
@@ -47,8 +49,8 @@ struct bases {
     bool has_checked_startup_base; /* true once the base backup found at startup was checked */
     struct archive_base damaged;   /* that base backup, if the check found damage */
 
-    struct error trial_failure;
-    int64_t trial_retry_ms; /* monotonic time of the next trial after a failed one */
+    struct error trial_failure; /* why the last trial restore failed */
+    int64_t trial_retry_ms;     /* monotonic time at which a failed trial restore may be repeated */
 };
 
 /* ---- ages ---- */
@@ -60,9 +62,9 @@ static void advance_ages(struct bases *bases)
     bases->ages_advanced_ms = now_ms;
 }
 
-/* Updates bases->ages, which records how long archivers have known each object (archive/ages.h). At
- * the first review of timeline `id`, loads the ages from the archive. At later reviews, advances
- * the ages in memory and stores them. */
+/* Updates bases->ages, which records the time since an archiver first saw each object
+ * (archive/ages.h). At the first review of timeline `id`, loads the ages from the archive. At later
+ * reviews, advances the ages in memory and stores them. */
 static bool update_ages(struct bases *bases, uint64_t id, struct error *error)
 {
     struct archiver *archiver = bases->archiver;
@@ -190,10 +192,9 @@ static bool review(struct bases *bases, struct error *error)
         return false;
     }
     const struct archive_timeline *timeline = archive_catalog_find(&bases->catalog, id);
-    /* Check whether the timeline was deleted. A segment that was being uploaded during the deletion
-     * may remain, and keep the timeline in the catalog. So a timeline also counts as deleted if it
-     * has no base backup and no origin record. A sequence of 0 means that the origin record is
-     * missing. */
+    /* Check whether the timeline was deleted. A deleted timeline can still be in the catalog, if a
+     * segment was being uploaded during the deletion. Such a timeline has no base backup and no
+     * origin record. timeline->sequence comes from the origin record, and is 0 without one. */
     if (timeline == NULL || (timeline->sequence == 0 && timeline->base_count == 0)) {
         return error_refuse(error, ERROR_DAMAGED,
                             "timeline %016" PRIx64 " has disappeared from %s; restart the archiver",
@@ -321,8 +322,8 @@ static bool take_base(struct bases *bases, struct error *error)
 
 /* ---- the thread ---- */
 
-/* Runs the trial restore for pruning. A restore is too expensive to repeat at every review, so a
- * failure is cached until trial_retry_ms. */
+/* Callback of archive_prune that tests whether `point` can be restored. A restore is too expensive
+ * to repeat at every review, so a failure is cached until trial_retry_ms. */
 static bool try_restore(void *context, const struct archive_point *point, struct error *error)
 {
     struct bases *bases = context;

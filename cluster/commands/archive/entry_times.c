@@ -1,8 +1,15 @@
-/* entry_times.c - computes the ledger time after each log entry. See entry_times.h. */
+/*
+ * entry_times.c - computes the ledger time after each log entry. Ledger time is the ledger's own
+ * clock, which the timestamps of log entries advance. A "step" is an entry at which an operator set
+ * that clock back.
+ */
 #include "entry_times.h"
 
-/* Returns the ledger time after `entry`. The reply `log` states that time only for the node's last
- * applied entry. For earlier entries, it is derived from their timestamps. */
+/*
+ * Returns the ledger time after `entry`. `log` is the node's reply that contains the entry. It
+ * states the ledger time only for the node's last applied entry. For an earlier entry, the time is
+ * derived from the timestamps. has_previous is true if the preceding entry was read too.
+ */
 static int64_t time_after(const struct entry_times *times, const hf_log *log,
                           const hf_log_entry *entry, uint64_t index, bool has_previous)
 {

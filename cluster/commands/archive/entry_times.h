@@ -4,8 +4,8 @@
  * the timestamps of log entries advance.
  *
  * Ledger time is not always the entry's timestamp. A new leader may write lower timestamps than the
- * previous leader, and ledger time then stays unchanged. A drop is a step only if it occurs within
- * one term, or if the ledger time that the node reports has dropped too.
+ * previous leader, and ledger time then stays unchanged. A lower timestamp is a step only if the
+ * timestamps drop within one term, or if the ledger time that the node reports has dropped too.
  */
 #ifndef CLUSTER_ENTRY_TIMES_H
 #define CLUSTER_ENTRY_TIMES_H

@@ -27,7 +27,7 @@
 #define FULL_BATCH_BYTES  (8u << 20)
 #define SMALL_BATCH_BYTES (1u << 20)
 #define MERGED_PARTS      256
-/* A node whose state is older than this is cut off from the leader, or far behind. */
+/* A node whose state is staler than this is cut off from the leader, or far behind. */
 #define STALE_MS 3000
 /* How long to wait for an unreachable node that may still have entries that the others trimmed. */
 #define GAP_WAIT_MS   10000
@@ -49,8 +49,8 @@ struct stream {
     int64_t trimmed_since_ms;
 
     struct archive_batch batch; /* entries that have been read but not yet stored */
-    /* True if no more entries may be added to the batch because of a step. Either the next entry is
-     * a step, or the batch consists of a step. */
+    /* True if the batch must not grow, because a step needs a batch of its own. Either the next
+     * entry is a step, or the batch already holds one. */
     bool ends_at_step;
     struct entry_times times;
     /* A monotonic time. Every entry that was committed before this time has been read. */
@@ -291,11 +291,12 @@ static bool read_from_any(struct stream *stream, struct error *error)
     if ((seen & bit_of(READ_OTHER_CLUSTER)) != 0) {
         stream->needs_attach = true;
     }
-    /* have_all_answered means that every node of the cluster reported the entry as trimmed. That
-     * requires two things:
+    /* Find out whether every node of the cluster reported the entry as trimmed. That requires two
+     * things:
      * - READ_TRIMMED is the only outcome.
-     * - The list of nodes is complete. sources.c completes it as soon as any node responds. Nodes
-     *   that responded have a nonzero id and are sorted first, so checking items[0] is enough. */
+     * - state.sources lists every node. sources.c completes that list as soon as any node responds.
+     *   Nodes that have responded get a nonzero id and are sorted first. A nonzero id in items[0]
+     *   therefore shows that the list is complete. */
     bool have_all_answered = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
     if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_answered)) {
         start_new_run(stream);

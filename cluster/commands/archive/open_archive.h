@@ -1,6 +1,8 @@
 /*
  * open_archive.h - helpers for the subcommands of `holdfast archive` that work on an existing
  * archive.
+ *
+ * A timeline is the archived history of one cluster. The catalog lists an archive's contents.
  */
 #ifndef CLUSTER_OPEN_ARCHIVE_H
 #define CLUSTER_OPEN_ARCHIVE_H

@@ -105,8 +105,8 @@ static void update_sources(struct archiver_state *state, struct probe *probes, s
         /* A node of another cluster is treated like one that did not respond: its node_id is 0. */
         probe->source.node_id = is_ours ? log->node_id : 0;
         probe->source.is_leader = is_ours && probe->status->state == HF_SERVER_LEADER;
-        /* A successor is a cluster that was restored from the archived one. Only an endpoint that
-         * the user configured may lead to it. */
+        /* A successor is a cluster that was restored from the archived one. It is recognized only
+         * at an endpoint that the user configured, not at a discovered one. */
         state->has_successor |= log != NULL && probe->source.is_configured &&
                                 descends_from(log, state->identity.timeline);
         if (is_ours && log->applied_index > state->cluster_index) {
@@ -152,7 +152,7 @@ static void probe_all(struct archiver *archiver, struct probe *probes)
         hf_free(probes[i].log);
         hf_free(probes[i].status);
     }
-    /* The token may have been replaced since it was read. */
+    /* A node denied access. Reload the access token, in case the user has replaced it. */
     if (is_denied) {
         cli_reload_token(archiver->cli);
     }

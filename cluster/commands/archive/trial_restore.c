@@ -28,8 +28,8 @@
  *
  * It is also at least a sixth of the file system's usable space, because Kubernetes may evict pods
  * when less than 15% is free. This second minimum is not used on the file system that holds the
- * archive. Old backups are pruned only after a trial, so refusing trials there would fill the disk.
- */
+ * archive. Old backups are pruned only after a trial. If this minimum blocked the trials, backups
+ * would accumulate and fill that file system. */
 #define HEADROOM_BYTES   (2 * DISK_RESERVE_BYTES)
 #define HEADROOM_DIVISOR 6
 /* The number of directories that nftw may keep open at once. */
@@ -187,6 +187,7 @@ static void ignore_signal(int number)
     (void)number;
 }
 
+/* Sets the error for a base backup that cannot be restored, and returns false. */
 static bool refuse_base(const struct archive_point *point, const char *remark, struct error *error)
 {
     return error_refuse(error, ERROR_DAMAGED,

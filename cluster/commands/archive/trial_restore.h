@@ -1,7 +1,7 @@
 /*
- * trial_restore.h - runs holdfastd to restore a point of an archive into a temporary directory. A
- * trial restore finds errors that checksums cannot, such as a wrong record or a state that does not
- * match the digests in the log.
+ * trial_restore.h - tests a restore point of an archive, by running holdfastd to restore it into a
+ * temporary directory. A trial restore finds errors that checksums cannot, such as a wrong record
+ * or a state that does not match the digests in the log.
  */
 #ifndef CLUSTER_TRIAL_RESTORE_H
 #define CLUSTER_TRIAL_RESTORE_H
@@ -18,7 +18,8 @@ struct trial_restore {
     const char *scratch;
     bool is_skipped;
 
-    bool needs_headroom;           /* refuse a trial that could nearly fill the file system */
+    /* If true, a trial is refused if it could nearly fill the file system. */
+    bool needs_headroom;
     struct cli *cli;               /* the subcommand, whose first operand is the archive */
     const atomic_bool *cancelled;  /* may be NULL */
     struct backup_summary summary; /* the result of the last restore */
@@ -33,10 +34,13 @@ struct trial_restore {
 
 /* Fails with ERROR_ARGUMENT if holdfastd is needed and cannot be found. */
 bool trial_restore_is_possible(const struct trial_restore *trial, struct error *error);
-/* Restores the point, and then deletes the temporary directory. If the point's base backup cannot
- * be restored, holdfastd falls back to an earlier one. With needs_headroom, such a fallback fails
- * with ERROR_DAMAGED. Fails with ERROR_ARGUMENT if holdfastd cannot be found, the directory cannot
- * be created, or there is too little free space. */
+/* Restores the archive to `point`, and then deletes the temporary directory. Fails with
+ * ERROR_ARGUMENT if holdfastd cannot be found, the directory cannot be created, or there is too
+ * little free space.
+ *
+ * If the point's base backup cannot be restored, holdfastd falls back to an earlier base backup. If
+ * needs_headroom is set, this function fails with ERROR_DAMAGED instead, because the free space was
+ * not checked for the earlier backup. */
 bool trial_restore_run(struct trial_restore *trial, const struct archive_point *point,
                        struct error *error);
 /* Fails with ERROR_DAMAGED if the last trial_restore_run fell back to an earlier base backup. */

@@ -1,6 +1,9 @@
 /*
- * count_due.c - `holdfast count due`: finds the stock levels that are due for a cycle count, by
- * their ABC class and their last count, and opens a count of them in each warehouse.
+ * count_due.c - `holdfast count due`: finds the stock levels that are due for a cycle count, which
+ * is a periodic physical count. It lists them, or opens a count in each warehouse.
+ *
+ * The interval between counts depends on the SKU's ABC class. Class A has the SKUs with the highest
+ * sales, and class C those with the lowest.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -133,8 +136,8 @@ static bool classify(struct cli *cli, struct warehouse_plan *warehouse)
     return ok;
 }
 
-/* Returns the time at which the stock level is due for its next count, or 0 if it has been due
- * since an unknown time. */
+/* Returns the time at which the stock level is due for its next count, or 0 if it is overdue and
+ * the due time is unknown. */
 static int64_t due_time_ms(const struct level *level)
 {
     int64_t interval = interval_ms[level->abc_class];

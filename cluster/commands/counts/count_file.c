@@ -1,9 +1,10 @@
 /*
  * count_file.c - submits the counted quantities in a file. See count_file.h.
  *
- * Rows with the same time are sent in one command. Its request id is
- * derived from the rows, so submitting the same file again changes nothing. Each row therefore
- * needs a time, because a recount with the same quantities would otherwise look like a retry.
+ * Rows that were counted at the same time are sent in one command. The command's request id is
+ * derived from the rows, so submitting the same file again changes nothing. Every row needs a time
+ * of counting. Without it, a recount with the same quantities would get the same request id, and
+ * look like a retry.
  *
  * The exit status is 2 if the file is invalid, and nothing is sent. It is 1 if the count is not
  * open, or if any SKU is refused. A refused SKU does not keep the others from being submitted. It
@@ -200,10 +201,10 @@ static void drop_line(struct run *run, struct part *part, size_t at, const char 
 
 /* Drops the lines that the ledger refused, so that the rest of the part can be sent again.
  *
- * A stale line (HF_COUNT_STALE) should be reported with the ledger's detailed message. The result
- * has that message only if its overall verdict is HF_COUNT_STALE. If the verdict is a different
- * one, stale lines stay in the part until a later attempt returns the message. The first failed
- * line is always dropped, so that each attempt makes progress. */
+ * A stale line (HF_COUNT_STALE) may be dropped later than the others, so that it can be reported
+ * with the ledger's detailed message. A result has only one message, which explains its overall
+ * verdict. A stale line therefore stays in the part until an attempt has the verdict
+ * HF_COUNT_STALE. The first failed line is always dropped, so that each attempt makes progress. */
 static void drop_failed(struct run *run, struct part *part, const hf_result *result)
 {
     for (size_t i = 0; i < result->failed_line_count; i++) {

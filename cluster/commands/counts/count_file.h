@@ -11,6 +11,7 @@ struct counted_file {
     struct cli *cli;
     struct table_input *input; /* already set up with table_input_begin */
     const char *count_id;
+    /* If true, adds to the quantities that were already submitted, instead of replacing them. */
     bool add;
     const hf_command *command; /* the common fields of all commands, such as actor and reason */
 };

@@ -1,4 +1,5 @@
-/* count_list.c - see count_list.h. */
+/* count_list.c - reads the counted quantities of a stocktake from a table file. See
+ * count_list.h. */
 #include "count_list.h"
 
 #include <inttypes.h>
@@ -44,6 +45,7 @@ struct reader {
     const struct import *import;
 };
 
+/* Reads the time at which the current row was counted. The default is the value of --counted-at. */
 static bool take_moment(const struct reader *reader, const struct table_file *file,
                         int64_t *moment_ms, struct error *error)
 {
@@ -58,6 +60,8 @@ static bool take_moment(const struct reader *reader, const struct table_file *fi
     return table_file_time(file, COLUMN_COUNTED_AT, moment_ms, error);
 }
 
+/* Merges `row` into the first row with the same SKU. Adds up the quantities, and keeps the earlier
+ * of the two times. */
 static bool merge_row(struct count_list *list, const struct table_file *file, struct count_row row,
                       struct error *error)
 {
@@ -104,8 +108,8 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     }
     row.lots = lot.group;
     row.sku = id_table_add(&list->skus, sku);
-    /* A SKU's number is also its index in `rows`. A number below row_count therefore means that the
-     * SKU appeared earlier in the file. Merge this row into the earlier one. */
+    /* Merge the row if its SKU appeared earlier in the file. id_table_add numbers the SKUs in order
+     * of first appearance, so row.sku is also the SKU's index in `rows`. */
     if (row.sku < list->row_count) {
         return merge_row(list, file, row, error);
     }
@@ -123,6 +127,9 @@ static bool skip_row(void *user, const struct table_file *file, struct error *er
     return lot_rows_skip(&reader->list->lots, reader->import, file, error);
 }
 
+/* Checks the lots after the last row is read. Refuses a SKU if one of its lot rows was skipped and
+ * other rows were read, because the skipped lot would be set to 0. Also warns about rows that look
+ * like subtotals. */
 static bool check_lots(const struct count_list *list, const struct import *import,
                        struct line_errors *line_errors)
 {

@@ -1,11 +1,12 @@
-/* count_missing.c - see count_missing.h. */
+/* count_missing.c - finds how many SKUs of a stocktake are still uncounted. The API calls a
+ * stocktake a "count", so `count_id` identifies the stocktake. */
 #include "count_missing.h"
 
 #include <stdio.h>
 
 #include "cli/pages.h"
 
-/* The page limit, which usually keeps the scan under a second. */
+/* The maximum number of pages to read. This usually keeps the scan under a second. */
 #define PAGES_MAX 100
 
 hf_verdict count_missing(struct cli *cli, const char *count_id, bool scan_until_found,

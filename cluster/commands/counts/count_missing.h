@@ -11,12 +11,13 @@
 
 struct missing_skus {
     int64_t count;
-    bool more; /* true if the scan stopped early, so `count` is a lower bound */
+    bool more; /* true if the scan stopped early, so more SKUs may be uncounted */
 };
 
-/* Stores the number of uncounted SKUs in `missing`, reading a limited number of pages. If
- * `scan_until_found` is true, continues past that limit until it finds at least one SKU, or reaches
- * the end. If a call fails, returns its verdict and sets `message`. */
+/* Stores the number of uncounted SKUs in `missing`. The scan normally stops after a fixed number of
+ * pages, which may all be empty. If `scan_until_found` is true, the scan continues until it finds
+ * an uncounted SKU or reaches the last page. If a call fails, returns its verdict and sets
+ * `message`. */
 hf_verdict count_missing(struct cli *cli, const char *count_id, bool scan_until_found,
                          struct missing_skus *missing, struct error *message);
 /* Formats the result into `out`, such as "1,234" or "100,000 or more", and returns `out`. */

@@ -1,6 +1,7 @@
 /*
  * count_show.c - `holdfast count show`, which prints the variance report of a count, and `holdfast
- * count list`.
+ * count list`. A "count" is a stocktake. The variance report compares the counted quantities with
+ * those that the ledger expected.
  */
 
 #include <inttypes.h>
@@ -114,6 +115,7 @@ static void tabulate_counted(struct table *table, const hf_v1_counted_line *line
 
 /* The totals of the variance report. The sums saturate at INT64_MAX. */
 static struct {
+    /* The number of SKUs with a difference. */
     uint64_t different;
     int64_t surplus;
     int64_t shortage;
@@ -124,6 +126,7 @@ static void add_saturating(int64_t *sum, int64_t units)
     *sum = units > INT64_MAX - *sum ? INT64_MAX : *sum + units;
 }
 
+/* The options --different and --to-count. */
 static bool only_different;
 static bool to_count;
 

@@ -1,6 +1,7 @@
 /*
- * count_subcommands.c - `holdfast count open|submit|post|cancel`. The subcommands that show counts
- * are in count_show.c.
+ * count_subcommands.c - `holdfast count open|submit|post|cancel`. A count is a stocktake. Posting
+ * it applies the counted differences to the stock levels. The subcommands that show counts are in
+ * count_show.c.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -84,6 +85,8 @@ const struct subcommand count_cancel_subcommand = {
 
 /* ---- submit ---- */
 
+/* Reports an error and returns false if any moved[i] is set. The flag means that the stock of
+ * lines[i] changed so close to --counted-at that the order of the two events is unknown. */
 static bool check_none_moved(struct cli *cli, const hf_line *lines, size_t count, const bool *moved)
 {
     struct buffer names = {0};
@@ -174,7 +177,7 @@ static void submit(struct cli *cli)
     } else if (has_lines) {
         bool is_now = counted_at_text == NULL || strcmp(counted_at_text, "now") == 0;
         if (is_now) {
-            request.counted_at_ms = 0; /* 0 means ledger time */
+            request.counted_at_ms = 0; /* the ledger then uses its current time */
         }
         submit_operands(cli);
     } else if (lot_options_are_given()) {

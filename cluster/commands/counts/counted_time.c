@@ -1,7 +1,10 @@
 /*
- * counted_time.c - see counted_time.h. To detect a change, the stock levels are read as of the
- * start and the end of the period in which they may have been counted. This takes two calls for
- * every 1,000 lines.
+ * counted_time.c - checks that the time given for a stock count (stocktake) is precise enough.
+ *
+ * A time such as 14:05 stands for a period. If a stock level changed ("moved") in that period, it
+ * is unknown whether the shelf was counted before or after the change. To detect a change, each
+ * stock level is read as of the start and the end of the period. This takes two calls for every
+ * 1,000 lines.
  *
  * If the history of that period has been purged, no change is detected, and the ledger refuses the
  * lines with its own message.
@@ -40,8 +43,8 @@ static void compare(const hf_past_stock_list *before, const hf_past_stock_list *
     }
 }
 
-/* Sets moved[i] if keys[i] differs between the two times. `count` is at most LIMIT_PAGE_ROWS.
- * Returns false after reporting a failed call. */
+/* Sets moved[i] if the stock level keys[i] differs between from_ms and to_ms. `count` is at most
+ * LIMIT_PAGE_ROWS. Returns false after reporting a failed call. */
 static bool compare_times(struct cli *cli, int64_t from_ms, int64_t to_ms, const hf_stock_key *keys,
                           size_t count, bool *moved)
 {
@@ -69,16 +72,16 @@ bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms
 {
     hf_stock_key keys[LIMIT_PAGE_ROWS];
     bool is_minute = counted_time_is_minute(time_ms);
-    /* Choose the period in which the stock levels must not have changed. For a time such as 14:05,
-     * it is that whole minute. A time such as 14:05:30 is taken as exact, and stands for the last
-     * millisecond of that second, so its period is empty. In both cases, the period is extended to
-     * the opening of the count if that is later. */
+    /* Choose the period in which the stock levels must not have changed:
+     * - For a time such as 14:05, the period is that whole minute.
+     * - A time such as 14:05:30 means exactly 14:05:30.999, so the period is empty.
+     * If the stocktake was opened after the period, the period is extended to opened_ms. */
     int64_t from_ms = is_minute ? time_ms : time_ms + SECOND_MS - 1;
     int64_t to_ms = is_minute ? time_ms + MINUTE_MS - 1 : from_ms;
     if (opened_ms > to_ms) {
         to_ms = opened_ms;
     }
-    /* No check is needed for a time more than a minute before the count was opened, because the
+    /* No check is needed for a time more than a minute before the stocktake was opened, because the
      * ledger refuses such a time. */
     bool skips_check = from_ms >= to_ms || time_ms < opened_ms - MINUTE_MS;
     memset(moved, 0, count * sizeof *moved);

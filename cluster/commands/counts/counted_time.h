@@ -7,9 +7,9 @@
  * full minute therefore means that whole minute, and is accepted only for stock levels that did not
  * change during it.
  *
- * The time may also be earlier than the opening of the count. Ledger versions below 5 replace such
- * a time with the opening time. The stock level must therefore not have changed between the two
- * times.
+ * The counting time may also be earlier than the time at which the stocktake was opened in the
+ * ledger (opened_ms). Ledger versions below 5 then use the opening time instead. That is correct
+ * only if the stock level did not change between the two times.
  */
 #ifndef CLUSTER_COUNTED_TIME_H
 #define CLUSTER_COUNTED_TIME_H
@@ -25,7 +25,7 @@ bool take_counted_time(struct cli *cli, const char *text, int64_t *time_ms);
 bool counted_time_is_minute(int64_t time_ms);
 
 /* Sets moved[i] if the stock level of lines[i] changed during the period in which it may have been
- * counted. `moved` must have `count` elements. Returns false after reporting a failed call. */
+ * counted. `count` is the length of both arrays. Returns false after reporting a failed call. */
 bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms,
                              uint32_t warehouse, const hf_line *lines, size_t count, bool *moved);
 

@@ -26,8 +26,8 @@ static void add_line(struct recent_counts *counts, const hf_count *count,
     }
 }
 
-/* Adds the lines of a count that `which` selects. If the count was purged after it was listed, the
- * ledger refuses the query and no lines are added. */
+/* Adds the counted or the uncounted lines of a stock count, depending on `which`. If the count was
+ * purged after it was listed, the ledger refuses the query and no lines are added. */
 static void add_lines(struct recent_counts *counts, struct cli *cli, const hf_count *count,
                       hf_count_lines which)
 {

@@ -12,7 +12,8 @@
 #include "files/id_table.h"
 
 struct counted_level {
-    /* The time of the level's newest posted count line, or 0 if there is none. */
+    /* When the level was last counted, or 0 if no count is known. Only count lines that were posted
+     * (applied to the stock level) are considered. */
     int64_t counted_at_ms;
     /* True if an open count has a line for the level that is not posted yet. */
     bool is_in_open_count;
@@ -25,7 +26,8 @@ struct recent_counts {
     struct buffer levels; /* a struct counted_level for each key */
 };
 
-/* Reads the counts of a warehouse, or of all if it is 0. Returns false after reporting an error. */
+/* Reads the counts of one warehouse, or of all warehouses if `warehouse` is 0. Returns false after
+ * reporting an error. */
 bool recent_counts_read(struct recent_counts *counts, struct cli *cli, uint32_t warehouse);
 struct counted_level recent_counts_of(const struct recent_counts *counts, const char *sku,
                                       uint32_t warehouse);

@@ -40,7 +40,7 @@ hf_stock_filter export_filter = HF_STOCK_FILTER;
 
 /* Reads one page of stock levels. A node of an older release rejects hf_list_all_stock with
  * HF_INVALID_ARGUMENT. The function then falls back to hf_list_stock, which omits retired stock
- * levels. Nothing is lost, because such a node has none. */
+ * levels. Nothing is lost, because that release cannot retire stock levels. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->cli->client;
@@ -97,8 +97,9 @@ bool export_detect_lots(struct cli *cli, bool *has_lots)
             *has_lots = page->count > 0;
             pages.more = pages.more && !*has_lots;
         } else if (verdict != HF_UNSUPPORTED && verdict != HF_REFUSED && verdict != HF_DENIED) {
-            /* An older node or ledger version has no lots. A denial is reported for the export's
-             * own read. */
+            /* The three verdicts above are not failures here. HF_UNSUPPORTED and HF_REFUSED come
+             * from a node or ledger version that has no lots. Missing permission (HF_DENIED) is
+             * reported later, when the export reads its rows. */
             cli_fail_call(cli, verdict, page->message, NULL);
         }
     }

@@ -50,10 +50,12 @@ void export_run(struct cli *cli, void *user, const char *const *columns,
 void export_read_stocks(struct export *export,
                         bool (*take)(struct export *export, const hf_stock_list *page));
 
-/* Sets *has_lots to whether the ledger has a lot that matches export_filter's SKU prefix. Only then
- * does an export have columns for lots. Returns false after reporting a failed call. */
+/* Determines whether the export needs columns for lots. Sets *has_lots to true if the ledger has a
+ * lot whose SKU matches the prefix in export_filter. Returns false after reporting a failed
+ * call. */
 bool export_detect_lots(struct cli *cli, bool *has_lots);
-/* Fails an export that finds lots, but has no columns for them. Returns false. */
+/* Reports an error, and returns false. Call it if lots appear during an export that began without
+ * columns for lots. */
 bool export_refuse_new_lots(struct cli *cli);
 
 void export_show_progress(const struct export *export);

@@ -1,8 +1,9 @@
 /*
  * export_history.c - `holdfast export history`: exports the changes of every stock level.
  *
- * The stock levels are read page by page. Each history needs a call of its own, so the histories of
- * one page are fetched in parallel. The exit status is 3 if the cluster does not answer.
+ * The list of stock levels is read page by page. Each stock level's history needs a call of its
+ * own, so the histories for one page of that list are fetched in parallel. A long history is itself
+ * read in several pages. The exit status is 3 if the cluster does not answer.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -72,8 +73,8 @@ struct history_export {
     bool done;
     const char *after;                /* the earlier export to continue from, or NULL */
     struct history_position position; /* the last change in `after`, or all zero */
-    /* If changes newer than `position` were purged, the time up to which they are gone. Otherwise
-     * 0. */
+    /* 0 unless the ledger has purged changes that are newer than `position`. In that case, the time
+     * up to which the history is purged. */
     int64_t purged_until_ms;
 };
 
@@ -249,8 +250,9 @@ static bool write_histories(struct export *export, const hf_stock_list *page)
     return good;
 }
 
-/* Implements --done: records in the ledger that the history is exported up to first_index. Every
- * page was read at that index or later, so the file has all changes up to it. */
+/* Implements --done: records in the ledger that the history is exported up to first_index.
+ * first_index is the log index at which the export began. Every page was read at that index or
+ * later, so the file has all changes up to that index. */
 static void record_export(struct export *export)
 {
     const hf_setting_value exported = {"history_exported", (int64_t)export->first_index};
@@ -298,8 +300,8 @@ static bool read_position(struct export *export)
            cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
 }
 
-/* The length of the period that is searched for a change, starting at its time in the file. The
- * time may be up to a minute early, because a spreadsheet may have dropped the seconds. */
+/* check_position searches this far beyond the time that the --after file gives for its last change.
+ * That time may be up to a minute early, because a spreadsheet may have dropped the seconds. */
 #define TIME_TOLERANCE_MS 60000
 
 enum position_search { POSITION_KEEP_SEARCHING, POSITION_FOUND, POSITION_PURGED, POSITION_MISSING };

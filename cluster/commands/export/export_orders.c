@@ -22,12 +22,13 @@ static const char *const columns[] = {
     "backordered",   "confirmed_at", "backorder_index", "backorder_sub",
     "overcommitted", "channel",      "purchase_limits", NULL};
 
-/* The overcommitted stock levels, whose orders hold more units than are there. The export records
- * the missing units of each level, so that an import of the file may overcommit the level by the
- * same amount. */
+/* The overcommitted stock levels, whose orders hold more units than are in stock. The export
+ * records the missing units of each level, so that an import of the file may overcommit the level
+ * by the same amount. */
 static struct id_table overcommitted_levels;
 static struct buffer overcommitted_units; /* an int64_t for each key in overcommitted_levels */
 
+/* True if some exported line holds units of a specific (pinned) lot. */
 static bool has_pins;
 
 /* Returns the overcommitted units of the line's stock level, or 0 if there are none. */

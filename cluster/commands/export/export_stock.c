@@ -1,10 +1,14 @@
 /*
  * export_stock.c - `holdfast export stock`.
  *
- * In an export by lot, a stock level has a row with its unassigned units and its other values,
- * followed by a row for each lot. Every column of quantities therefore still adds up. A release
- * that does not know lots refuses these rows as duplicates, instead of selling recalled units. The
- * lots that no exported stock level has come last, without a warehouse and a quantity.
+ * An export by lot has these rows:
+ * - One row for each stock level. Its on_hand has only the unassigned units, which are in no lot.
+ * - After that row, one row for each of the stock level's lots. No unit appears twice in a column,
+ *   so the sum of each quantity column is correct.
+ * - At the end, one row for each lot that has not appeared yet, without a warehouse or quantity.
+ *
+ * A Holdfast release without support for lots refuses to import such a file, because the rows of
+ * one stock level look like duplicates. This keeps that release from selling recalled units.
  */
 #include "base/amount.h"
 #include "cli/subcommand.h"
@@ -31,6 +35,7 @@ struct stock_export {
 
 /* ---- rows ---- */
 
+/* Writes empty cells up to, but not including, the named column. */
 static void skip_to(struct sheet *sheet, const char *column)
 {
     while (strcmp(sheet->columns[sheet->column], column) != 0) {
@@ -132,7 +137,9 @@ static void write_lot(struct export *export, const hf_v1_stock *stock, const hf_
     end_row(export);
 }
 
-/* The lots and the unassigned units come from one read, so that their sum is a true on_hand. */
+/* Writes the row of a stock level, and the rows of its lots. The lots' quantities and the
+ * unassigned units come from a single read, so they add up to on_hand even if the stock is
+ * changing. */
 static bool write_level_by_lot(struct export *export, const hf_v1_stock *stock, uint64_t log_index)
 {
     struct cli *cli = export->cli;
@@ -140,6 +147,7 @@ static bool write_level_by_lot(struct export *export, const hf_v1_stock *stock, 
     if (page == NULL) {
         return false;
     }
+    /* The unassigned units, if any, are the last item, which has an empty lot id. */
     bool has_unassigned = page->count > 0 && page->items[page->count - 1]->lot[0] == '\0';
     size_t lot_count = page->count - (has_unassigned ? 1 : 0);
     write_level(export, stock, has_unassigned ? page->items[lot_count]->quantity : 0, log_index);
@@ -172,7 +180,8 @@ static bool write_page(struct export *export, const hf_stock_list *page)
     return good && export_can_write(export);
 }
 
-/* A lot without units must keep its date and its recall, for returns and goods in transit. */
+/* Writes a row for each lot that has none yet. Even an empty lot needs its expiry date and recall
+ * status, because units of it may still be returned or be in transit. */
 static void write_lots_without_rows(struct export *export)
 {
     struct cli *cli = export->cli;

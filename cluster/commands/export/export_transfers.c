@@ -1,7 +1,10 @@
 /*
  * export_transfers.c - `holdfast export transfers`: writes a row for each transfer line in transit.
- * The list of transfers omits their lines, so each transfer is read separately.
- * If the ledger has lots, a line has a row for each lot, and one for its unassigned units.
+ * A transfer line is one SKU and quantity in a transfer. hf_list_transfers does not return the
+ * lines, so each transfer is read separately.
+ *
+ * If the ledger tracks lots, a transfer line is written as several rows: one for each lot, and one
+ * for the units that belong to no lot.
  */
 #include "cli/subcommand.h"
 #include "export.h"
@@ -43,11 +46,13 @@ static void write_row(struct export *export, const hf_v1_get_transfer_response *
     export->rows++;
 }
 
-/* `shipped` is NULL if the line has no lots. */
+/* Writes the rows of one transfer line. `shipped` lists the line's lots, or is NULL if there are
+ * none. */
 static bool write_line(struct export *export, const hf_v1_get_transfer_response *reply,
                        const hf_v1_line *line, const hf_v1_transfer_progress *shipped)
 {
     int64_t left = line->quantity;
+    /* The ledger had no lots when the columns were chosen, so there is no column for them. */
     if (shipped != NULL && export->sheet.columns != lot_columns) {
         return export_refuse_new_lots(export->cli);
     }

@@ -1,6 +1,6 @@
 /*
- * history_position.c - see history_position.h. The whole file must be read, because its rows are
- * sorted by stock level and not by time.
+ * history_position.c - finds the newest change in an exported history. The whole file must be read,
+ * because its rows are sorted by stock level and not by time.
  */
 #include "history_position.h"
 

@@ -1,5 +1,8 @@
-/* column_survey.c - see column_survey.h. The rules are also listed in
- * docs/reference/file-formats.md. */
+/*
+ * column_survey.c - see column_survey.h. Examines the columns that an import does not read
+ * ("unread" columns), and stops the import if one of them seems to hold the quantity or the
+ * warehouse. The rules are also listed in docs/reference/file-formats.md.
+ */
 #include "column_survey.h"
 
 #include <ctype.h>
@@ -50,7 +53,8 @@ static const char *const annotations[] = {
     "notas",      "coment*",    "opmerking*", "uwagi",  "*名称",     "*条码",    "单位",
     "说明",       "*備註*",     "備考",       NULL};
 
-/* The statistics of one unread column. The counters count its cells. */
+/* The statistics of one unread column. The members from `filled` to `different` are numbers of
+ * cells. */
 struct surveyed {
     size_t position;
     uint32_t heading;    /* its number in survey.headings */
@@ -98,8 +102,9 @@ struct column_survey *column_survey_begin(const struct table_file *file,
     survey->order_column = layout_column(layout, "order");
     survey->lacks_warehouse = warehouse_column != TABLE_NO_CELL &&
                               table_file_position(file, warehouse_column) == TABLE_NO_CELL;
-    /* Survey each named column that is neither read nor ignored. A layout with `marks` is the
-     * export of a known program. The meaning of its columns is known, so none are surveyed. */
+    /* Survey each named column that is neither read nor ignored. If layout->marks is set, the file
+     * was recognized as the export of a known program. The meaning of every column is then known,
+     * so none is surveyed. */
     for (size_t i = 0; layout->marks == NULL && i < names.count && survey->count < SURVEY_COLUMNS;
          i++) {
         if (names.each[i].len > 0 && !table_file_is_read(file, i) &&
@@ -201,9 +206,9 @@ static bool could_be_location(struct bytes cell)
     return cell.len > 0 && !cell_time_readings(cell, &time, &ignored);
 }
 
-/* Rows with the same SKU and order are added up. Returns false if the current row differs from the
- * first such row in an unread column, because that column may be the warehouse. If the current row
- * is the first with its SKU and order, stores the hashes of its cells for later comparisons. */
+/* Checks that rows with the same SKU and order can be added up, as the import will do. For the
+ * first such row, stores the hashes of its unread cells. Returns false if a later row differs from
+ * the first in an unread column, because that column may be the warehouse. */
 static bool check_repetition(struct column_survey *survey, struct error *error)
 {
     const struct table_file *file = survey->file;
@@ -411,7 +416,8 @@ static bool follows_quantity(const struct column_survey *survey, const struct su
 }
 
 /* Returns true if this is an empty column of a count sheet that may have been meant for the counted
- * quantities. The import would then mistake the sheet's book quantities for counted ones. */
+ * quantities. The column that the import reads would then hold the expected ("book") quantities,
+ * and they would be mistaken for counted ones. */
 static bool is_unfilled_count(const struct column_survey *survey, const struct surveyed *column)
 {
     const struct table_file *file = survey->file;

@@ -1,15 +1,21 @@
 /*
- * column_survey.h - stops an import if the values of an unread column show that the column matters.
- * This works for column names in any language. In contrast, unread_columns.h relies on the names.
+ * column_survey.h - stops an import that would ignore an important column. The survey examines the
+ * values in the columns that the import does not read, so it works with headings in any language.
+ * In contrast, unread_columns.h relies on the headings.
  *
- * A column matters if it holds the names of warehouses, if it separates rows that would be added
- * up, or if it could be the quantity. The user resolves the error with --map or --ignore. The
- * import also stops if warehouses are named only in the file's title, in the sheet's name, or in
- * the headings of columns or sections. The import of a count sheet stops if the sheet has an empty
- * column that may have been meant for the counted quantities.
+ * An unread column stops the import in these cases, which the user resolves with --map or --ignore:
+ * - It holds the names of warehouses.
+ * - It differs between two rows whose quantities the import would add up.
+ * - It could be the quantity column.
  *
- * The survey covers the first SURVEY_COLUMNS unread columns. In JSON Lines, it ends as soon as an
- * object's members differ from those of the first object.
+ * The import also stops in these cases:
+ * - Warehouses are named only in the file's title, in the sheet's name, or in the headings of
+ *   columns or sections.
+ * - A count sheet (the results of a physical inventory) has an empty column that may have been
+ *   meant for the counted quantities.
+ *
+ * The survey covers the first SURVEY_COLUMNS unread columns. In a JSON Lines file, the survey ends
+ * as soon as an object's members differ from those of the first object.
  */
 #ifndef CLUSTER_COLUMN_SURVEY_H
 #define CLUSTER_COLUMN_SURVEY_H

@@ -15,9 +15,10 @@ enum __attribute__((packed)) feed_outcome {
     FEED_CHANGED,
     FEED_ZEROED,
     FEED_UNCHANGED,
+    /* The row was skipped, because the ledger has a quantity that was observed later. */
     FEED_STALE,
     FEED_UNDETERMINED, /* a dry run cannot predict the outcome */
-    FEED_REFUSED,      /* or awaiting approval */
+    FEED_REFUSED,      /* the row was refused, or its change awaits approval */
     FEED_OUTCOMES
 };
 
@@ -28,6 +29,7 @@ struct feed {
     char id[IMPORT_ID_BYTES];
     enum feed_outcome *outcomes; /* one for each row */
     size_t first_unsent;         /* the first row that send_rows has not finished */
+    /* The number of units that no longer count as damaged or in inspection because of the feed. */
     int64_t removed_marks;
     uint64_t awaiting_approval; /* the part of `refused` that is pending approval */
     struct line_errors refused;
@@ -42,8 +44,11 @@ struct feed {
 #define FEED_LEVEL(feed, line_errors, row)                                                         \
     ((struct noted_level){(feed)->import, (feed)->list, (row), &(feed)->line_errors})
 
-/* Returns the outcome of a row that changes its stock level. A row with line 0 is not from the
- * file: missing_levels.h added it to set a stock level that the feed omits to 0. */
+/*
+ * Returns the outcome of a row that changes its stock level. A row with the line number 0 is not
+ * from the file. It stands for a stock level that the feed omits, and sets that level's quantity to
+ * 0 (missing_levels.h).
+ */
 static inline enum feed_outcome feed_change_of(const struct stock_row *row, bool changes_on_hand)
 {
     return row->line == 0 && changes_on_hand ? FEED_ZEROED : FEED_CHANGED;

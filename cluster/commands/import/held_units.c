@@ -35,7 +35,8 @@ static void add_orders(struct held_units *held, const struct hold_list *list)
             if (stock->units == 0) {
                 stock->line = order->line;
             }
-            /* Stop adding above the limit to avoid overflow. The stock list refuses such a sum. */
+            /* Stop adding above the limit to avoid overflow. The exact sum is not needed then,
+             * because importing the stock list refuses any sum above the limit. */
             if (stock->units <= LIMIT_QUANTITY) {
                 stock->units += line->quantity;
             }

@@ -1,6 +1,7 @@
 /*
- * held_units.h - the units that another system's open holds reserve, summed by stock level. With
- * --held, the import adds them to a stock list that has only available quantities.
+ * held_units.h - sums, for each stock level, the units that are reserved ("held") in the system
+ * that is being imported. Some stock lists give only available quantities. With --held, the import
+ * adds the held units to those quantities to get the units on hand.
  *
  * Ownership: struct held_units owns its tables until held_units_free.
  */
@@ -28,7 +29,8 @@ struct held_units {
  * to `line_errors` and returns false, with nothing left to free. */
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
                      struct line_errors *line_errors);
-/* Marks a stock level as listed, and returns its held units. Returns 0 if it was listed before. */
+/* Records that the stock list has a row for this stock level, and returns the level's held units.
+ * Further calls for the same level return 0. */
 int64_t held_units_mark_listed(struct held_units *held, struct bytes sku, uint32_t warehouse);
 /* Adds an error for each stock level that has held units but was never passed to
  * held_units_mark_listed. */

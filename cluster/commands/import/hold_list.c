@@ -1,9 +1,9 @@
 /*
  * hold_list.c - groups the rows of a file into orders and their lines.
  *
- * Rows that are no longer open are counted and skipped, and each other row is validated. The rows
- * are then sorted by order, SKU and warehouse, and an order's rows for the same stock level are
- * summed. An order therefore has the same lines however its rows are arranged.
+ * Rows of orders that are no longer open are counted and skipped. All other rows are validated. The
+ * rows are then sorted by order, SKU and warehouse, and an order's rows for the same stock level
+ * are summed. An order therefore has the same lines however its rows are arranged.
  *
  * The file is refused for an invalid cell, an implausible time, or an order with too many lines or
  * too large a quantity.
@@ -48,6 +48,7 @@ struct reader {
 struct hold_expiry {
     int64_t end_ms; /* the expiry time; 0 if the row has only a duration */
     int64_t ttl_ms; /* if end_ms is 0, the duration counted from the import */
+    /* True if the row gives neither an expiry time nor a duration, so that --ttl applies. */
     bool is_assumed;
 };
 
@@ -169,13 +170,15 @@ static bool take_optional(const struct table_file *file, size_t column, int64_t 
            table_file_number(file, column, 0, max, number, error);
 }
 
-/* Reads the export-only columns of a row. Exports from earlier releases have no backorder queue
- * positions. For those, the order's creation time serves as the position. */
+/* Reads the columns that only a file from `holdfast export` has. These include the line's position
+ * in the backorder queue. Exports from earlier releases lack that position, so the order's creation
+ * time is used instead. */
 static bool take_exported(struct reader *reader, const struct table_file *file, int64_t backordered,
                           struct error *error)
 {
     struct exported_line line = {.backordered = backordered};
-    /* `index` is first set to the creation time, which a queue index then overwrites. */
+    /* The queue position is the pair (index, sub). The creation time is read into `index` first, as
+     * the default for a row without a queue index. */
     int64_t index = 0;
     int64_t sub = 0;
     if (!take_time(file, HOLD_SINCE, &index, error) ||
@@ -190,6 +193,8 @@ static bool take_exported(struct reader *reader, const struct table_file *file, 
     return true;
 }
 
+/* Reads the order's terms, which are its sales channel and purchase limits. Only exports have
+ * them. */
 static bool take_terms(const struct reader *reader, const struct table_file *file,
                        struct held_order *order, struct error *error)
 {

@@ -18,13 +18,14 @@ struct held_order {
     size_t line_count;
     uint32_t row_count;
     int64_t end_ms; /* the latest expiry time of its rows; 0 if none has one */
-    /* The longest duration of the rows without an expiry time, counted from the import. 0 if there
-     * are no such rows. */
+    /* The longest time to live among the rows that have no expiry time, or 0 if there are no such
+     * rows. It starts at the time of the import. */
     int64_t ttl_ms;
     bool is_assumed;       /* true if --ttl determines the expiry of some row */
     bool allows_backorder; /* true if some row has backordered units */
-    /* True if some row has a `backordered` value, even 0. The order may once have been a backorder,
-     * so its duration is limited by the setting longest_hold instead of longest_ttl. */
+    /* True if some row has a `backordered` value, even 0. The order may then once have been a
+     * backorder. Its maximum duration comes from the ledger setting `longest_hold`, whereas other
+     * orders use the setting `longest_ttl`. */
     bool may_have_backordered;
     bool is_confirmed; /* a confirmed order does not expire */
     /* True if restore_holds.c must send the order. Set only if the file is an export. */

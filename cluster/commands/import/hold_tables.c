@@ -1,5 +1,6 @@
 /*
- * hold_tables.c - the layouts of files of open holds, and their status values. See hold_tables.h.
+ * hold_tables.c - describes the files from which open holds (stock reservations) can be imported:
+ * their column layouts, and the values of their status column. See hold_tables.h.
  */
 #include "hold_tables.h"
 
@@ -7,7 +8,8 @@
 #include "import.h"
 #include "shop_columns.h"
 
-/* The aliases are also listed in docs/reference/file-formats.md. */
+/* The optional columns that describe an order, shared by several layouts. The alternative column
+ * names (aliases) are also listed in docs/reference/file-formats.md. */
 #define ORDER_DETAILS                                                                              \
     [HOLD_SINCE] = {.name = "since",                                                               \
                     .optional = true,                                                              \
@@ -17,6 +19,7 @@
     [HOLD_STATUS] = {.name = "status", .optional = true}, [HOLD_DELETED] = SHOP_DELETED,           \
     [HOLD_CHANGE] = {.name = "operation_type", .optional = true, SHOP_COLUMN("change_type")}
 
+/* A file that uses Holdfast's own column names. */
 static const struct table_column our_columns[] = {
     [HOLD_ORDER] = {.name = "order",
                     .also = COLUMN_NAMES("order_id", "order_number", "invoice", "invoice_no"),
@@ -30,6 +33,7 @@ static const struct table_column our_columns[] = {
     {.name = NULL},
 };
 
+/* A file written by `holdfast export`. It is recognized by the column names in `marks` below. */
 static const struct table_column export_columns[] = {
     [HOLD_ORDER] = {.name = "order", .also = COLUMN_NAMES("order_id")},
     ORDER_DETAILS,
@@ -122,7 +126,8 @@ bool hold_table_has_lists(const struct table_file *file)
 
 /* ---- status ---- */
 
-/* The numbers are the states of a shop's stock lock: 1 is locked, 2 is sold and 3 is released. */
+/* The known values of the status column. Some shop databases use numbers: 1 is held, 2 is sold and
+ * 3 is released. */
 static const struct status {
     const char *word;
     bool is_open;

@@ -1,8 +1,8 @@
 /*
  * import.h - the options of an import, and the functions that all kinds of file share. The importer
  * for each kind reads and validates the rows, and then sends them to the ledger. With --dry-run, it
- * predicts the outcome instead. A feed is a stock list that states when its quantities were
- * observed.
+ * predicts the outcome instead. A feed is a stock list that states the time at which its quantities
+ * were valid. A layout is a known set of column names for one kind of file.
  */
 #ifndef CLUSTER_IMPORT_H
 #define CLUSTER_IMPORT_H
@@ -35,14 +35,15 @@ struct import {
     int64_t as_of_ms;      /* the time of feed rows that have none; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
     bool marks;            /* --marks: read a feed's damaged and inspection units */
-    bool by_lot;           /* --by-lot; lot_columns.h decides whether a file is by lot */
+    bool by_lot;           /* --by-lot: read quantities per lot (see lot_columns.h) */
     /* Set by the console. If true, policies, names and barcodes are also imported from a feed, and
      * from a row whose quantity is skipped. */
     bool edits_catalog;
-    /* --zero-missing and --complete, which missing_levels.h describes. */
+    /* --zero-missing and --complete. Both set the stock levels that the file omits to 0
+     * (missing_levels.h). */
     bool zero_missing;
     bool complete;
-    /* Restricts those two options to SKUs with this prefix. NULL means all SKUs. */
+    /* Restricts --zero-missing and --complete to SKUs with this prefix. NULL means all SKUs. */
     const char *sku_prefix;
     bool force;
     const struct table_form *form;
@@ -110,7 +111,8 @@ void import_refuse_file(const struct import *import, const struct line_errors *l
 /* Reports the rows that the ledger refused, or would refuse in a dry run, and sets the exit code.
  * Does nothing if there are none. */
 void import_report_refused(const struct import *import, const struct line_errors *line_errors);
-/* The same, if `awaiting_approval` of those rows are pending approval instead. */
+/* Like import_report_refused, but `line_errors` also lists rows that are pending approval.
+ * `awaiting_approval` is the number of such rows. */
 void import_report_unapplied(const struct import *import, const struct line_errors *line_errors,
                              uint64_t awaiting_approval);
 

@@ -16,8 +16,8 @@
 #include "cli/subcommand.h"
 #include "table_input.h"
 
-/* Stock lists come first, so that a header that matches no layout is reported as a faulty stock
- * list. */
+/* The importer for each kind of file, and the column layouts that it accepts. A header that matches
+ * no layout is reported as an error in the first kind, so stock lists come first. */
 static const struct import_kind {
     const struct table_layout *const *layouts;
     void (*run)(const struct import *import, struct table_file *file);
@@ -45,7 +45,8 @@ const struct table_layout *const *import_layouts(void)
     return layouts;
 }
 
-/* Returns the name of a given option that applies only to stock lists, or NULL if there is none. */
+/* If the user passed an option that applies only to stock lists, returns its name. Otherwise
+ * returns NULL. */
 static const char *stock_option(const struct import *import)
 {
     const struct {
@@ -81,6 +82,8 @@ static void import_file(const struct import *import, struct table_file *file)
 
 static struct table_input input = TABLE_INPUT_DEFAULTS;
 
+/* Checks that --force and --sku-prefix are used only with --zero-missing or --complete, the options
+ * that set unlisted stock levels to 0. */
 static bool check_zeroing_options(struct cli *cli)
 {
     const struct import *import = &input.import;

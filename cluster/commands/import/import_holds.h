@@ -17,8 +17,11 @@ struct holds_import {
     uint32_t *live;
     size_t live_count;
     uint64_t expired_orders;
-    int64_t longest_ttl_ms;  /* the setting longest_ttl, for orders without backorders */
-    int64_t longest_hold_ms; /* the setting longest_hold, for orders with backorders */
+    /* The maximum duration of a hold without backorders (ledger setting longest_ttl). */
+    int64_t longest_ttl_ms;
+    /* The maximum duration of a hold with backorders (ledger setting longest_hold). */
+    int64_t longest_hold_ms;
+    /* For the summary: the number of orders that this run reserved, and that needed no change. */
     uint64_t held;
     uint64_t unchanged;
     struct line_errors refused;
@@ -44,7 +47,8 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
 /* Returns a Reserve request for all of an order's lines, without a request id. */
 hf_request hold_request(const struct holds_import *run, size_t item, bool allows_backorder);
 
-/* Reserves the orders that have `needs_restoring` set. Returns false after reporting an error. */
+/* Reserves the orders for which held_order.needs_restoring is set. Only a Holdfast export has such
+ * orders. Returns false after reporting an error. */
 bool restore_holds(struct holds_import *run);
 
 /* Looks up each order in `live`, at `log_index` or later, and removes those that need no command

@@ -1,5 +1,6 @@
 /*
- * import_id.c - see import_id.h.
+ * import_id.c - derives an import's id from its content and options, and prints the import's
+ * summary. See import_id.h.
  */
 #include "import_id.h"
 
@@ -9,11 +10,12 @@
 
 void import_id_make(const struct import *import, struct hash128 content, char id[IMPORT_ID_BYTES])
 {
+    /* The options that say which units the file's quantities leave out. */
     const struct net_figure *net = &import->net;
     const uint64_t parts[] = {content.low,     content.high,     net->confirmed,
                               net->unsellable, net->backordered, (uint64_t)net->orders_until_ms};
-    /* `backordered` and `orders_until_ms` are hashed only if one of them is set. An import
-     * without them thus has the same id as in the releases that lacked these options. */
+    /* The last two parts are hashed only if one of them is set. Older releases hash just the first
+     * four, and an import that uses neither option must get the same id in every release. */
     size_t count = net->backordered || net->orders_until_ms != 0 ? 6 : 4;
     struct hash128 hash = hash128_of_pair(bytes_of(parts, count * sizeof *parts),
                                           bytes_of_string(import->cli->request_id));
@@ -23,6 +25,8 @@ void import_id_make(const struct import *import, struct hash128 content, char id
 double import_refused_figure(const struct import *import, uint64_t unapplied,
                              uint64_t awaiting_approval)
 {
+    /* `unapplied` includes the rows that await approval. A table does not show those as refused.
+     * JSON does, because scripts test `refused` to detect an incomplete import. */
     return (double)(unapplied - (import->cli->output == OUTPUT_TABLE ? awaiting_approval : 0));
 }
 

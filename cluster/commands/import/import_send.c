@@ -25,8 +25,9 @@
 #define ID_BYTES 64
 /* An upper bound for an encoded lot: its SKU, its id, and its numbers and dates. */
 #define LOT_BYTES (LIMIT_ID_BYTES + LIMIT_LOT_BYTES + 64)
-/* The request time of a probe (see is_probe in import_send.h). It lies in 1970, so the request
- * has expired whatever the setting request_retention is. */
+/* The request time of a probe, which asks for a command's earlier result without executing the
+ * command. The time lies in 1970, so the ledger treats the request as expired under any retention
+ * setting. */
 #define PROBE_TIME_MS 1000
 
 /* The state that the slots share. Protected by completion.lock while calls are in flight. */
@@ -175,8 +176,9 @@ static void dispatch_result(struct run *run, struct attempt attempt, const hf_re
         record_failure(run, result->verdict, result->message);
     } else if (result->verdict == HF_IDEMPOTENCY_MISMATCH && sending->import_id != NULL &&
                !attempt.lacks_import_id) {
-        /* The command was first sent without an import id, by an earlier release or at an earlier
-         * ledger version. Send it again in that form. */
+        /* The ledger knows this request id, but with different contents. An earlier run may have
+         * sent the command without an import id, because its release or ledger version had none.
+         * Send the command again in that form. */
         attempt.lacks_import_id = true;
         requeue(run, attempt);
     } else if (sending->handle_result(sending->user, attempt, result)) {

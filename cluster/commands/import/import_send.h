@@ -2,11 +2,11 @@
  * import_send.h - sends the commands of an import in batches, with several calls in flight. Each
  * request id is derived from the command's content, so running the same import again is a retry.
  *
- * The ledger stores the result for a request id for a day, even if it is a refusal. But a user who
- * has fixed the cause and imports the file again expects the command to be evaluated again. A
- * replayed refusal is therefore followed by the same command under the next id: ID-2, ID-3 and so
- * on. Every run tries these ids in the same order and stops at the first that succeeded, so no
- * command is applied twice.
+ * The ledger stores each request's result for a day, even a refusal, and replays that result if the
+ * request id is used again. But a user who has fixed the cause and imports the file again expects
+ * the command to be evaluated again. After a replayed refusal, the command is therefore sent again
+ * under the next id: ID-2, ID-3 and so on. Every run tries these ids in the same order and stops at
+ * the first that succeeded, so no command is applied twice.
  */
 #ifndef CLUSTER_IMPORT_SEND_H
 #define CLUSTER_IMPORT_SEND_H
@@ -18,8 +18,9 @@
 struct attempt {
     size_t item;
     uint32_t try;
-    bool lacks_import_id; /* private */
-    struct buffer *lots;  /* for `make`: an empty buffer that can hold the command's lots */
+    /* Private. True to omit the import id, in case an earlier run sent the command without one. */
+    bool lacks_import_id;
+    struct buffer *lots; /* for `make`: an empty buffer that can hold the command's lots */
     const hf_v1_command_result *reply; /* passed to `handle_result` if needs_replies is set */
 };
 /* The number of tries after which a replayed refusal is final. The limit is far above the number of
@@ -34,6 +35,7 @@ struct sending {
     size_t count;          /* the number of items; each is one command, or several in sequence */
     const char *what;      /* the name of the items in messages, such as "orders" */
     const char *import_id; /* added to SetStock and SetPolicy commands; may be NULL */
+    /* True if `handle_result` needs the full reply, in attempt.reply. */
     bool needs_replies;
     bool has_final_ids; /* true if the hashes from `make` already include --request-id */
     /* If true, only asks for the earlier result of each command. The command is given a request

@@ -71,7 +71,8 @@ static bool take_name(const struct table_file *file, size_t column, char **name,
     return true;
 }
 
-/* A barcode is read like a SKU, because spreadsheets damage it in the same ways. */
+/* Reads a barcode with the same checks as a SKU, because spreadsheets corrupt both in the same
+ * ways. */
 static bool take_barcode(const struct table_file *file, size_t column, char **barcode,
                          struct error *error)
 {

@@ -8,7 +8,8 @@
 
 #include "import.h"
 
-/* A text is NULL if its cell is empty. The item then keeps its current value. */
+/* `name` or `barcode` is NULL if its cell is empty. The item then keeps the value that it has in
+ * the ledger. `line` is the row's line number in the file. */
 struct item_row {
     uint64_t line;
     char *name;
@@ -31,10 +32,10 @@ static inline struct item_row *item_list_row(const struct item_list *list, uint3
 bool item_list_read(struct item_list *list, const struct import *import, struct table_file *file,
                     struct line_errors *line_errors);
 
-/* Takes the name from the column `first` of the current row, and the barcode from the next
- * column. Does nothing if both cells are empty. If the SKU is already in the list, its name and
- * barcode are set only if they are still missing. Returns false if either cell is invalid. A
- * valid cell is taken even then. */
+/* Adds the SKU's name and barcode from the current row to the list. `first` is the index of the
+ * name column, and the barcode column follows it. Does nothing if both cells are empty. Never
+ * replaces a name or barcode that is already in the list. If one cell is invalid, returns false,
+ * but still stores the other cell if that is valid. */
 bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
                     size_t first, struct error *error);
 

@@ -3,7 +3,10 @@
  * to do with each. An import and its dry run both start with this step, so they agree.
  *
  * An order that an earlier import created is left unchanged, even if it has since been deducted or
- * released. Its hold is extended if the file has a later expiry time.
+ * released. The one exception is that its hold is extended if the file has a later expiry time.
+ *
+ * An `item` identifies one order of the file. It is an index into run->live, the list of the file's
+ * unexpired orders.
  */
 #include <holdfast/messages.h>
 #include <stdlib.h>
@@ -17,13 +20,17 @@
  * latency of the command. */
 #define EXPIRY_TOLERANCE_MS INT64_C(60000)
 
+/* How the ledger's order compares with the file's order of the same id. */
 struct existing {
     enum {
         EXISTING_NONE,
         EXISTING_SAME,
         EXISTING_NEEDS_EXTENSION,
+        /* An interrupted import created only part of the order. */
         EXISTING_PARTIAL,
+        /* The lines differ. */
         EXISTING_DIFFERENT,
+        /* The channel or the purchase limits differ. */
         EXISTING_OTHER_TERMS,
         EXISTING_CLOSED
     } what;
@@ -64,8 +71,10 @@ static bool would_extend_hold(const struct holds_import *run, const struct held_
     return is_allowed && held->end_ms > order->expires_at_ms + EXPIRY_TOLERANCE_MS;
 }
 
-/* Returns true if an interrupted import created the order without some of its backordered units.
- * Records the units that each line already has in `restored`. */
+/*
+ * Returns true if an interrupted import created the order without some of its backordered units.
+ * For each line, stores in exported_line.restored how many units the ledger already has.
+ */
 static bool is_partly_imported(const struct holds_import *run, size_t item, const hf_order *order)
 {
     const struct held_order *held = live_order(run, item);
@@ -73,9 +82,11 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
     if (run->list.exported == NULL || !held->allows_backorder) {
         return false;
     }
-    /* Both lists of lines are sorted, and `found` counts the order's lines that have been matched.
-     * Each line must still be fully open, and have either all of its units or all but the
-     * backordered ones. */
+    /*
+     * Walk through the file's lines and the order's lines together. Both lists are sorted, and
+     * `found` is the number of the order's lines matched so far. Each line must still be fully
+     * open, and have either all of its units or all but the backordered ones.
+     */
     for (size_t at = held->first_line; at < held->first_line + held->line_count; at++) {
         const hf_line *wanted = &run->list.lines[at];
         const hf_order_line *line = found < order->line_count ? &order->lines[found] : NULL;

@@ -1,5 +1,9 @@
 /*
- * level_notes.c - see level_notes.h.
+ * level_notes.c - formats the notes that an import prints about a stock level (one SKU in one
+ * warehouse).
+ *
+ * A "prediction" is the expected effect of a row that has not been applied. A "mark" records that a
+ * unit is damaged or in inspection. "Unassigned" units belong to no lot.
  */
 #include "level_notes.h"
 
@@ -54,6 +58,7 @@ void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
     buffer_free(&text);
 }
 
+/* Explains why a row would be refused or would wait for approval. */
 void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
                           const struct level_prediction *prediction)
 {

@@ -1,6 +1,9 @@
 /*
  * level_notes.h - formats the messages that an import prints about a stock level. They are used for
- * all stock lists, with or without observation times.
+ * all stock lists, whether or not a list says when its quantities were valid.
+ *
+ * A "prediction" is the expected result of importing a row. A "mark" records that a unit is damaged
+ * or in inspection.
  */
 #ifndef CLUSTER_LEVEL_NOTES_H
 #define CLUSTER_LEVEL_NOTES_H
@@ -16,10 +19,10 @@ struct noted_level {
     struct line_errors *notes;
 };
 
-/* Describes a prediction that has HF_OK and changes the stock level. */
+/* Adds a note for a row that is predicted to succeed and to change the stock level. */
 void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
                            const struct level_prediction *prediction);
-/* Describes a prediction that has HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
+/* Adds a note for a row whose predicted verdict is HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
 void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
                           const struct level_prediction *prediction);
 /* Adds to the total of units that lost their damaged or inspection mark. The total saturates at
@@ -34,9 +37,12 @@ void note_removed_marks(struct noted_level level, int64_t units);
 /* Prints a warning if the import removed marks. `advice` ends the message. */
 void warn_of_removed_marks(const struct import *import, int64_t units, const char *advice);
 
-/* Sets omits_blocked_lots and has_misspelled_lot in the row. For the latter, adds a refusal. */
+/* Checks for lots that the stock level has but the file omits. If such a lot is blocked from sale,
+ * sets the row's omits_blocked_lots. If the file seems to misspell the lot's name, sets the row's
+ * has_misspelled_lot and adds an error message. */
 void check_omitted_lots(struct noted_level level, const struct lot_prediction *lots);
-/* Adds a warning if a row that was just applied has omits_blocked_lots. */
+/* Warns that the blocked lots that the file omits have kept their units. Call it after the row is
+ * applied. Does nothing unless the row's omits_blocked_lots is set. */
 void note_kept_lots(struct noted_level level, const hf_v1_command_result *result);
 /* Adds a note if the level's lots add up to more than on_hand. `stock` may be NULL. */
 void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock);

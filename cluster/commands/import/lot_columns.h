@@ -1,6 +1,8 @@
 /*
- * lot_columns.h - the columns for lots in stock lists and count sheets. Decides whether a file is
- * read by lot, and parses the cells of one row.
+ * lot_columns.h - the columns for lots in stock lists and count sheets. A lot is a production batch
+ * of a SKU. A file is read "by lot" if each row gives the quantity of one lot, instead of the whole
+ * stock level. This module decides whether to read a file by lot, and parses the lot cells of a
+ * row.
  */
 #ifndef CLUSTER_LOT_COLUMNS_H
 #define CLUSTER_LOT_COLUMNS_H
@@ -8,9 +10,11 @@
 #include "commands/lots/dates/expiry_date.h"
 #include "import.h"
 
+/* The first ledger version that supports imports by lot. */
 #define IMPORT_LOTS_VERSION 5
 
-/* A layout ends with these columns. A count sheet has only the first two. */
+/* These columns come last in a file's layout, which is the list of columns that it may have. A
+ * count sheet has only the first two. */
 enum lot_column {
     LOT_COLUMN_ID,
     LOT_COLUMN_EXPIRES,
@@ -23,7 +27,8 @@ enum lot_column {
     LOT_COLUMNS
 };
 
-/* The aliases are also listed in docs/reference/file-formats.md. */
+/* `ranked` lists a column's aliases in order of preference. They are also listed in
+ * docs/reference/file-formats.md. */
 /* clang-format off */
 #define LOT_COLUMN(...) {.optional = true, .is_auxiliary = true, .name = __VA_ARGS__}
 #define COUNT_LOT_COLUMNS                                                                          \
@@ -42,10 +47,11 @@ struct lot_columns {
     bool has_unread_lots;  /* the file has a lot column, but is not read by lot */
     bool has_unread_dates; /* the same for a column of expiry dates */
     size_t first;          /* the index of LOT_COLUMN_ID in the layout */
-    uint64_t name_changes; /* private */
+    /* Private: the value of table_file_name_changes when the column names were last examined. */
+    uint64_t name_changes;
 };
 
-/* 0 is the default of each policy. */
+/* A stock level's rules for lots. Each member defaults to 0. */
 struct lot_policy {
     int64_t min_shelf_life_ms;
     int64_t shipping_window_ms;
@@ -62,6 +68,7 @@ struct lot_cells {
     struct bytes lot;        /* empty for unassigned units; valid until the next row is read */
     struct expiry_date date; /* zeroed if the row has none */
     bool is_recalled;
+    /* The lot's units that are damaged or in inspection. */
     int64_t marked;
     struct lot_policy policy;
 };
@@ -74,7 +81,7 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
 /* Updates has_unread_lots for the current row, because JSON objects may differ in their members. */
 void lot_columns_watch(struct lot_columns *columns, const struct import *import,
                        const struct table_file *file);
-/* Returns how to have a file read by lot, given the other options. */
+/* Returns advice for the user on which options would make the import read the file by lot. */
 const char *lot_columns_advice(const struct import *import);
 /* Prints that the file is read by lot, or warns that its lots are not read. */
 void lot_columns_report(const struct lot_columns *columns, const struct import *import);

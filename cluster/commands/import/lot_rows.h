@@ -1,8 +1,13 @@
 /*
- * lot_rows.h - the lots in a stock list or count sheet.
+ * lot_rows.h - collects the lots (production batches) that an imported stock list or count sheet
+ * names.
  *
- * The rows of one stock level form a group. The caller stores only the group's number, so its own
- * rows can be sorted or moved to disk. Number 0 is an empty group. The lots stay in memory.
+ * The rows of one stock level (a SKU in a warehouse) form a "group". A group is a linked list of
+ * "shares": one for each lot, and one for the "unassigned" units, which are in no lot. A group is
+ * identified by the number of its first share, and 0 is the empty group.
+ *
+ * The caller stores only the group's number, so it can sort its own rows or move them to disk. The
+ * groups and lots stay in memory.
  */
 #ifndef CLUSTER_LOT_ROWS_H
 #define CLUSTER_LOT_ROWS_H
@@ -12,7 +17,7 @@
 
 /* A lot of one SKU, in all warehouses. */
 struct file_lot {
-    uint64_t line; /* the line that gave its date, or else its first line */
+    uint64_t line; /* the first line with the lot's expiry date; if none, its first line */
     struct expiry_date date;
     bool is_recalled;
     bool is_in_group; /* false if the file describes the lot, but gives it no quantity */
@@ -23,7 +28,7 @@ struct lot_share {
     uint64_t line;
     int64_t quantity;
     int64_t marked;           /* the damaged and inspection units in `quantity` */
-    struct lot_policy policy; /* the first share has that of the whole group */
+    struct lot_policy policy; /* in a group's first share: the policy of the whole group */
     uint32_t lot;             /* the number of the file_lot, or LOT_UNASSIGNED */
     uint32_t next;            /* the number of the group's next share, or 0 */
 };
@@ -32,7 +37,8 @@ struct lot_share {
 /* Must be zero-initialized. */
 struct lot_rows {
     struct lot_columns columns;
-    /* The stock levels that have a row without a quantity, and a uint64_t line for each. */
+    /* `incomplete` lists the stock levels for which the row of a lot was skipped because it had no
+     * quantity. For each of them, incomplete_lines has that row's line number, as a uint64_t. */
     struct id_table incomplete;
     struct buffer incomplete_lines;
     /* private */
@@ -44,33 +50,38 @@ struct lot_rows {
 
 /* ---- reading ---- */
 
-/* The values of the current row that the caller has read, and the results of lot_rows_take. */
+/* One row of the file. The caller sets sku, quantity and marked. lot_rows_take sets the rest. */
 struct lot_row {
     struct bytes sku;
     int64_t quantity;
     int64_t marked;
     uint32_t group;      /* a new group that has only this row */
-    struct hash128 hash; /* of the row's cells for lots */
+    struct hash128 hash; /* a hash of the row's lot-related cells */
 };
-/* Reads the current row's cells for lots, and sets row->group and row->hash. */
+/* Reads the current row's lot-related cells, and sets row->group and row->hash. */
 bool lot_rows_take(struct lot_rows *rows, const struct import *import,
                    const struct table_file *file, struct lot_row *row, struct error *error);
-/* Reads a row that only describes a lot. Sets no group. */
+/* Reads a row that describes a lot but gives it no quantity. Does not set row->group. */
 bool lot_rows_take_record(struct lot_rows *rows, const struct table_file *file, struct lot_row *row,
                           struct error *error);
-/* Moves the rows of `other` into *group. The text of `why` is meant to follow the SKU. Its kind is
- * ERROR_PRECONDITION if a lot occurs twice and `may_sum` is false. */
+/* Merges the group `other` into *group. If both have the same lot, `may_sum` allows adding up the
+ * quantities. Without it, the merge fails with ERROR_PRECONDITION. Messages in `why` have no
+ * subject ("repeats the lot of line 3"), so the caller must put the SKU in front. */
 bool lot_rows_merge(struct lot_rows *rows, uint32_t *group, uint32_t other, bool may_sum,
                     struct error *why);
 
-/* Records that the current row is skipped. Its lot would become 0 if its stock level has other
- * rows, so the caller must finally pass each such level to lot_rows_refuse_incomplete. */
+/* Records that the current row is skipped. If the row names a lot, adds its stock level to
+ * `incomplete`. Importing the level's other rows would set the skipped lot's quantity to 0. After
+ * the last row, the caller must therefore call lot_rows_refuse_incomplete for each incomplete level
+ * that has other rows. */
 bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
                    const struct table_file *file, struct error *error);
-/* `number` is the stock level's number in `incomplete`. */
+/* Adds an error about a stock level's skipped row. `number` is the level's index in
+ * `incomplete`. */
 void lot_rows_refuse_incomplete(const struct lot_rows *rows, const struct import *import,
                                 uint32_t number, struct line_errors *errors);
-/* Adds the line of the group's unassigned units if they equal the sum of its lots. */
+/* Detects a row without a lot that may be a subtotal. If the group's unassigned units equal the sum
+ * of its lots, adds that row's line number to `noted`. */
 void lot_rows_note_subtotal(const struct lot_rows *rows, uint32_t group, struct noted_rows *noted);
 /* Prints how the file was read, and the warnings. */
 void lot_rows_report(const struct lot_rows *rows, const struct import *import,
@@ -79,6 +90,7 @@ void lot_rows_free(struct lot_rows *rows);
 
 /* ---- after the last row ---- */
 
+/* Returns the number of distinct lots in the file. */
 static inline uint32_t lot_rows_count(const struct lot_rows *rows)
 {
     return rows->ids.count;
@@ -89,8 +101,8 @@ const struct file_lot *lot_rows_find(const struct lot_rows *rows, const char *sk
 /* Returns the lot with its SKU and date, and a quantity of 0. `rows` owns the strings. */
 hf_named_lot lot_rows_name(const struct lot_rows *rows, uint32_t lot);
 
-/* A group's number is that of its first share. The shares are sorted by lot, so that a request does
- * not depend on the order of the rows. Returns NULL for 0. */
+/* Returns the share with this number, or NULL for 0. A group's shares are sorted by lot, so that
+ * the request sent to the ledger does not depend on the order of the file's rows. */
 struct lot_share *lot_rows_share(const struct lot_rows *rows, uint32_t number);
 /* Appends an hf_named_lot for each lot of the group. */
 void lot_rows_append(const struct lot_rows *rows, uint32_t group, struct buffer *named);

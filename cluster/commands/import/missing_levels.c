@@ -1,8 +1,10 @@
 /*
- * missing_levels.c - see missing_levels.h.
+ * missing_levels.c - implements --zero-missing and --complete. Both apply to a feed, which is an
+ * imported stock list with observation times. A stock level is "missing" if the ledger has it but
+ * the feed omits it. This file adds a row with quantity 0 to the feed for each missing level.
  *
- * A missing level that is already 0 gets a row too, so that an older feed cannot raise it later.
- * Such a level does not count as missing in the check whether --force is required.
+ * A missing level that is already 0 gets a row too, because the row's time keeps an older feed from
+ * raising the level later. Only levels that have units count toward the thresholds for --force.
  */
 #include "missing_levels.h"
 
@@ -23,11 +25,11 @@
 struct search {
     const struct import *import;
     struct stock_list *list;
-    struct id_table warehouses; /* the covered warehouses, as keys with an empty SKU */
+    struct id_table warehouses; /* the feed's warehouses, as keys with an empty SKU */
     uint64_t stocked;           /* the number of levels with units in those warehouses */
     uint64_t missing;           /* stocked levels that the file omits */
     uint64_t kept;              /* stocked levels that the file names without a quantity */
-    struct error first_kept;
+    struct error first_kept;    /* not an error: text that names the first `kept` level */
 };
 
 static struct search begin_search(const struct import *import, struct stock_list *list)
@@ -61,9 +63,10 @@ static struct stock_row empty_row(const struct search *search)
     };
 }
 
-/* Returns true if a row with quantity 0 would lower the stock level. With --net-of, the ledger adds
- * confirmed or unsellable units to the row's 0, so those units would remain. So would the blocked
- * lots in a feed by lot. */
+/* Returns true if a row with quantity 0 would lower the stock level. Such a row leaves these units
+ * in place:
+ * - Confirmed or unsellable units, if --net-of says that the feed's quantities exclude them.
+ * - The units of blocked lots, if the feed lists its stock by lot. */
 static bool has_units(const struct search *search, const hf_v1_stock *stock)
 {
     const struct net_figure *net = &search->import->net;
@@ -74,6 +77,7 @@ static bool has_units(const struct search *search, const hf_v1_stock *stock)
            (net->confirmed ? stock->confirmed : 0) + (net->unsellable ? unstated_marks : 0);
 }
 
+/* Counts one of the ledger's stock levels, and adds a row for it if it is missing from the feed. */
 static void visit(struct search *search, const hf_v1_stock *stock)
 {
     struct stock_list *list = search->list;

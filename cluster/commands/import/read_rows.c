@@ -129,8 +129,8 @@ static uint64_t container_memory_bytes(void)
     return bytes > 0 ? bytes : UINT64_MAX;
 }
 
-/* Returns the memory limit for the rows. It is at most a third of what the process may use, because
- * arrays grow by doubling. */
+/* Returns the memory limit for the rows, which is at most a third of what the process may use.
+ * While an array doubles, its old and new copies together need three times its size. */
 static uint64_t memory_budget(void)
 {
     static const unsigned resources[] = {RLIMIT_AS, RLIMIT_DATA};
@@ -227,7 +227,8 @@ static bool lacks_quantity(const struct reading_state *state)
             table_file_is_repeated(state->file, column));
 }
 
-/* Returns the note for a row that an option skips, or NULL. */
+/* If an option skips the current row, returns the list of the rows skipped for that reason.
+ * Otherwise returns NULL. */
 static struct noted_rows *reason_to_skip(struct reading_state *state)
 {
     const struct import *import = state->import;
@@ -276,7 +277,8 @@ static bool repeats_header(const struct table_file *file)
     return !table_file_is_json(file);
 }
 
-/* Refuses a copy of the header, such as a report has on each page. Returns false. */
+/* Refuses a row that repeats the header, as happens on each page of a printed report. Returns
+ * false. */
 static bool refuse_repeated_header(const struct reading_state *state, struct error *error)
 {
     struct bytes heading = table_file_text(state->file, state->sku_column);
@@ -312,7 +314,8 @@ static bool take_row(struct reading_state *state, struct error *error)
         return false;
     }
     /* Look for rows of totals only in files that a person may have made. A program's export or a
-     * JSON file has none. */
+     * JSON file has none. A layout has `marks` (identifying column names) if it describes a
+     * specific program's export. */
     if (state->may_have_totals && table_file_layout(file)->marks == NULL &&
         !table_file_is_export(file) && !table_file_is_json(file)) {
         total_rows_add(&state->totals, file);

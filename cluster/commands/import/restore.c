@@ -1,5 +1,10 @@
 /*
- * restore.c - see restore.h.
+ * restore.c - imports commands, such as exported holds, that the ledger's current restrictions
+ * would refuse. It wraps them in an atomic batch that first lifts the restrictions and finally
+ * reinstates them. See restore.h.
+ *
+ * A "need" is the number of units that the commands hold and backorder in one stock level. A level
+ * is "overcommitted" if more units are held than are sellable.
  */
 #include "restore.h"
 
@@ -59,12 +64,13 @@ static hf_request *append_command(struct buffer *commands, hf_command_kind kind,
     return (hf_request *)(void *)(commands->data + commands->len) - 1;
 }
 
-/* Returns how many units to add to on_hand temporarily, so that the ledger accepts the holds.
- * Returns 0 if the holds would overcommit the level more than the export allows, so that the ledger
- * refuses them. */
+/* Returns how many units to add to on_hand temporarily, so that the ledger accepts the holds. If
+ * the holds would overcommit the level by more than need.overcommitted, returns 0, and the ledger
+ * will refuse them. */
 static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need need)
 {
-    /* This is negative if the blocked lots exceed on_hand. The added units are unassigned. */
+    /* `sellable` is negative if the units in blocked lots exceed on_hand. The temporary units
+     * belong to no lot, so they are not blocked. */
     int64_t sellable = STOCK_SELLABLE(stock) - stock->blocked;
     int64_t missing = stock->reserved + need.held - (sellable > 0 ? sellable : 0);
     int64_t extra_units = stock->reserved + need.held - sellable + stock->short_dated +
@@ -75,8 +81,9 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
     return extra_units > 0 && extra_units <= LIMIT_QUANTITY - stock->on_hand ? extra_units : 0;
 }
 
-/* A SetStock clears the level's shortfall, so this adds a cleanup command that books the
- * shortfall again. That command needs ledger version 5. */
+/* Preserves the level's shortfall, the amount by which its stock is below zero. The SetStock
+ * commands of wrap_level clear the shortfall, so this adds a cleanup command that books it again.
+ * That command needs ledger version 5. */
 static void keep_shortfall(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock)
 {
     struct ledger_rules rules = {0};
@@ -92,6 +99,7 @@ static void keep_shortfall(struct wrapping *wrapping, struct cli *cli, const hf_
     }
 }
 
+/* Adds the commands that lift and reinstate the restrictions of one stock level. */
 static void wrap_level(struct wrapping *wrapping, struct cli *cli, const hf_v1_stock *stock,
                        struct restore_need need)
 {
@@ -142,6 +150,7 @@ static bool needs_units_in(const struct restoration *restoration, uint32_t wareh
     return false;
 }
 
+/* Adds the commands that temporarily enable each disabled warehouse in which units are needed. */
 static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restoration *restoration,
                                   struct cli *cli)
 {

@@ -1,13 +1,13 @@
 /*
- * restore.h - sends commands that the exported ledger once accepted, but that this ledger would
- * refuse.
+ * restore.h - recreates data from an export, such as holds, even if the current state of the stock
+ * levels would make the ledger refuse the commands.
  *
  * An exported hold may have been placed before a change that would block the same hold today: a
- * safety stock, a retirement, a lower count, a lower backorder limit or a disabled warehouse. The
- * commands are therefore wrapped in one atomic batch, which first removes these restrictions and
- * finally reinstates them. No other client sees the state in between, an interrupted import leaves
- * every restriction in place, and the ledger needs no way to bypass its rules. The history records
- * each step with the reason IMPORT.
+ * safety stock, a retired stock level, fewer units on hand, a lower backorder limit or a disabled
+ * warehouse. The commands are therefore wrapped in one atomic batch, which first removes these
+ * restrictions and finally reinstates them. No other client sees the state in between, an
+ * interrupted import leaves every restriction in place, and the ledger needs no way to bypass its
+ * rules. The history records each step with the reason IMPORT.
  */
 #ifndef CLUSTER_RESTORE_H
 #define CLUSTER_RESTORE_H
@@ -18,7 +18,7 @@
 /* A batch under construction. Must be zero-initialized. */
 struct restoration {
     struct id_table keys;   /* the stock levels, in the order of `needs` */
-    struct buffer needs;    /* private */
+    struct buffer needs;    /* private; what the commands need from each stock level */
     struct buffer requests; /* hf_request; the caller owns their arrays and strings */
 };
 
@@ -27,13 +27,18 @@ struct restoration {
 struct restore_need {
     int64_t held;
     int64_t backordered;
-    int64_t overcommitted; /* the maximum number of units by which the level may be overcommitted */
+    /*
+     * How far the level's reserved units may exceed its sellable units, according to the export.
+     * Holds that would go further are refused.
+     */
+    int64_t overcommitted;
 };
 
 /* Records that the commands need units from a stock level. Repeated calls for the same level add
  * up `held` and `backordered`. */
 void restoration_need(struct restoration *restoration, const char *sku, uint32_t warehouse,
                       struct restore_need need);
+/* Appends a command to the batch. */
 void restoration_add(struct restoration *restoration, const hf_request *command);
 
 /* Applies all commands or none, and empties the restoration. If the ledger refuses them, `why` has

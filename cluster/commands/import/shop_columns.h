@@ -1,6 +1,10 @@
 /*
- * shop_columns.h - other systems' names for the columns that several kinds of file have in common.
- * They are also listed in docs/reference/file-formats.md.
+ * shop_columns.h - column definitions that several import formats share. Each lists the header
+ * names that other systems use for the column. The names are also listed in
+ * docs/reference/file-formats.md.
+ *
+ * A column (struct table_column) has two lists of aliases. A header that matches two names in
+ * `also` is ambiguous. The names in `ranked` are tried last, and the first match wins.
  */
 #ifndef CLUSTER_SHOP_COLUMNS_H
 #define CLUSTER_SHOP_COLUMNS_H

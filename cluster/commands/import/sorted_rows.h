@@ -19,11 +19,12 @@ void sorted_rows_close(struct sorted_rows *rows); /* accepts NULL */
 
 /* Begins another run. No run may be left empty. */
 bool sorted_rows_next_run(struct sorted_rows *rows, struct error *error);
-/* Appends a row to the current run. `key` is a text of stock_keys.h. */
+/* Appends a row to the current run. `key` has the form "WAREHOUSE/SKU" (stock_keys.h). */
 bool sorted_rows_append(struct sorted_rows *rows, const char *key, const struct stock_row *row,
                         struct error *error);
 
-/* Receives the row of a stock level that an earlier run has too. Only `first` is kept. */
+/* Called during the merge if two runs have a row for the same SKU and warehouse. `first` is from
+ * the earlier run and is kept. `duplicate` is dropped. */
 typedef void (*duplicate_handler)(void *user, const char *sku, struct stock_row *first,
                                   const struct stock_row *duplicate);
 bool sorted_rows_merge(struct sorted_rows *rows, duplicate_handler handle_duplicate, void *user,
@@ -33,7 +34,8 @@ bool sorted_rows_merge(struct sorted_rows *rows, duplicate_handler handle_duplic
 size_t sorted_rows_count(const struct sorted_rows *rows);
 struct stock_row *sorted_rows_row(struct sorted_rows *rows, size_t number);
 const char *sorted_rows_key(struct sorted_rows *rows, size_t number);
-/* Returns the number of the first row that is not before `key`, or the count if there is none. */
+/* Returns the index of the first row that does not sort before `key`, or sorted_rows_count if there
+ * is none. */
 size_t sorted_rows_seek(struct sorted_rows *rows, hf_stock_key key);
 
 #endif

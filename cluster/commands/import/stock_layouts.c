@@ -1,6 +1,10 @@
 /*
  * stock_layouts.c - the layouts of stock lists. See stock_layouts.h. The column names are also
  * listed in docs/reference/file-formats.md.
+ *
+ * A layout describes the columns of one kind of file. Its `marks` are the column names that
+ * identify the program that wrote the file. They are unrelated to the option --marks and to
+ * `unless_marks`, which concern units that are marked as unsellable.
  */
 #include "stock_layouts.h"
 
@@ -22,8 +26,12 @@
 #define PLAIN(own)          {.name = (own), .optional = true}
 #define SKU                 {.name = "sku"}
 
-/* `required` is the policy column that the file must have. Pass STOCK_SKU if no policy column is
- * required. The remaining arguments are the columns from STOCK_SKU to STOCK_OTHER_EXTRA. */
+/* Builds a layout's array of columns. `required` is the policy column, such as STOCK_SAFETY_STOCK,
+ * that the file must have. Pass STOCK_SKU to make all policy columns optional.
+ *
+ * The remaining arguments are eight columns, in this order: SKU, quantity, warehouse, version, held
+ * units, new quantity, STOCK_EXTRA and STOCK_OTHER_EXTRA. Each layout gives the last two its own
+ * meaning. */
 #define COLUMNS_WITH(required, ...)                                                                \
     (const struct table_column[]){                                                                 \
         __VA_ARGS__,                                                                               \
@@ -80,8 +88,8 @@ static const struct stock_layout our_history = {
     .refusal = "this is a history export, which lists changes and cannot be imported; use a file "
                "from holdfast export stock"};
 
-/* The shop layouts do not read a version column, because it is the shop's row version, not the
- * ledger's. */
+/* The shop layouts ignore any version column. Such a column holds the shop's own row version, which
+ * is unrelated to the ledger's. */
 static const struct stock_layout shop_total = {
     .table = {.name = "a stock list",
               .columns = THREE_COLUMNS(SHOP_SKU,
@@ -183,6 +191,7 @@ static const struct stock_layout shopify_locations = {
               .columns = THREE_COLUMNS(SKU, PLAIN("available"), NONE)},
     .is_location = is_shopify_location};
 
+/* Returns true if Shopify does not track the row's stock. STOCK_EXTRA is inventory_tracker. */
 static bool has_no_tracker(const struct table_file *file)
 {
     return table_file_column_name(file, STOCK_EXTRA) != NULL &&
@@ -204,6 +213,7 @@ static const struct stock_layout shopify_older_products = SHOPIFY_PRODUCTS("vari
 
 /* ---- Magento ---- */
 
+/* Returns true if the row has units although it is out of stock (status 0 in STOCK_EXTRA). */
 static bool has_out_of_stock_units(const struct table_file *file)
 {
     return bytes_equal(table_file_text(file, STOCK_EXTRA), BYTES_LITERAL("0")) &&
@@ -219,7 +229,9 @@ static const struct stock_layout magento_sources = {
     .warnings = {{.applies = has_out_of_stock_units,
                   .text = "units with status 0 (out of stock) will be for sale"}}};
 
-/* Returns true for a parent product, or for a store view's row, which repeats its product. */
+/* Returns true if the row has no stock of its own. Such a row either repeats a product for one
+ * store view, or describes a parent product. STOCK_EXTRA is store_view_code, and STOCK_OTHER_EXTRA
+ * is product_type. */
 static bool is_view_or_parent(const struct table_file *file)
 {
     return (table_file_text(file, STOCK_EXTRA).len > 0 &&

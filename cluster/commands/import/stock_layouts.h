@@ -41,10 +41,14 @@ struct location_column {
 
 /* The function pointers may be NULL. */
 struct stock_layout {
-    struct table_layout table; /* table.marks is set if the layout is a program's export */
-    const char *refusal;       /* the error for a file that cannot be imported, or NULL */
-    bool has_unavailable;      /* STOCK_OTHER_EXTRA has units to be marked for inspection */
-    bool is_policy_list;       /* the file has no quantities */
+    /* If the layout is a program's export, table.marks lists the column names that identify the
+     * program. */
+    struct table_layout table;
+    const char *refusal; /* the error for a file that cannot be imported, or NULL */
+    /* True if the units in the column STOCK_OTHER_EXTRA are to be recorded as awaiting
+     * inspection. */
+    bool has_unavailable;
+    bool is_policy_list; /* the file has no quantities */
     /* Returns true if the current row has no stock level of its own, such as a parent product. */
     bool (*is_untracked)(const struct table_file *file);
     /* For layouts with a column per location. If the column at column->position is a location,
@@ -54,11 +58,13 @@ struct stock_layout {
     struct stock_warning {
         bool (*applies)(const struct table_file *file);
         const char *text;
-        bool unless_marks; /* true if --marks makes the warning unnecessary */
+        /* If true, omit the warning with --marks, which imports damaged and inspection units. */
+        bool unless_marks;
     } warnings[2];
 };
 
-/* Files with policies but no quantities. They need import->edits_catalog. */
+/* Files with policies but no quantities. Importing them requires import->edits_catalog to be
+ * set. */
 extern const struct table_layout *const policy_layouts[];
 
 /* Returns the file's layout, which must be one of stock_layouts (import.h) or policy_layouts. */

@@ -34,7 +34,9 @@ void stock_list_set_quantity(const struct stock_list *list, const struct stock_r
                              struct buffer *named, hf_request *request)
 {
     const struct lot_totals totals = lot_rows_totals(&list->lots, row->lots);
-    /* A SetStock cannot state negative unassigned units. restore_conditions subtracts them. */
+    /* Unassigned units are those in no lot. Their number is negative if the lots add up to more
+     * than on_hand, which a SetStock cannot express. In that case, send the sum of the lots.
+     * restore_conditions subtracts the excess later. */
     request->command.quantity = totals.unassigned < 0 ? totals.in_lots : row->on_hand;
     request->by_lot = list->lots.columns.is_by_lot;
     lot_rows_append(&list->lots, row->lots, named);

@@ -3,11 +3,17 @@
  *
  * The file has either the quantity on hand or the available quantity. Held units are added to an
  * available quantity, from another column or from the --held file. A row gives one stock level, or
- * one for each location column. In a file by lot, the rows of a stock level are added up. Rows that
- * are skipped or adjusted are reported at the end.
+ * one for each location column. If the file has a row for each lot ("by lot"), the rows of a stock
+ * level are added up. Rows that are skipped or adjusted are reported at the end.
  *
  * The file is refused for an invalid cell, or for a stock level that occurs twice without
  * --sum-duplicates. An invalid name or barcode is left out, and does not cause a refusal.
+ *
+ * Terms:
+ * - Feed: a file whose quantities were observed at a stated time (--as-of or an as_of column).
+ * - Marks: the numbers of damaged units and of units in inspection.
+ * - Shortfall: the units by which a stock level would be below zero.
+ * - Spilling: moving a sorted run of rows to a temporary file, to limit memory use.
  */
 #include "stock_list.h"
 
@@ -23,7 +29,7 @@
 
 #define SHOWN_SKU_BYTES 60
 
-/* The column names that mean that the quantity includes held units. */
+/* A quantity column with one of these names already includes the held units. */
 static const char *const on_hand_names[] = {
     "on_hand",     "total_quantity",   "total_stock", "on hand (current)", "quantity_on_hand",
     "qty_on_hand", "on_hand_quantity", "on_hand_qty", "stock_on_hand",     NULL};
@@ -45,6 +51,7 @@ struct reader {
     bool has_rules;
     /* Fetched from the cluster only if a quantity is negative with --net-of. */
     struct ledger_rules rules;
+    /* The rows to report at the end, by reason. */
     struct noted_rows deleted;
     struct noted_rows without_quantity;
     struct noted_rows without_sku;
@@ -69,8 +76,8 @@ static bool take_optional(const struct table_file *file, enum stock_column colum
            table_file_number(file, column, 0, max, number, error);
 }
 
-/* Hashes a row. A row without a policy has the same hash as in releases that did not support
- * policies, so an import that such a release started can be resumed. */
+/* Hashes a row. A row without a policy must keep the hash that it has in releases without policy
+ * support. Otherwise an import started by such a release could not be resumed. */
 static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
 {
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
@@ -125,8 +132,9 @@ static bool is_export_by_lot(const struct reader *reader)
     return reader->list->lots.columns.is_by_lot && table_file_is_export(reader->file);
 }
 
-/* In an export by lot, the row without a lot has the marks of the whole stock level, and its
- * quantity may be negative. check_lot_totals validates both. */
+/* Returns whether the current row is a remainder: the row of an export by lot that gives the units
+ * in no lot. Its quantity may be negative, and it carries the marks of the whole stock level.
+ * check_lot_totals therefore validates the quantity and marks after the rows are added up. */
 static bool is_exported_remainder(const struct reader *reader)
 {
     return is_export_by_lot(reader) && table_file_lacks_id(reader->file, STOCK_LOT);
@@ -206,6 +214,8 @@ static bool take_stated_marks(const struct reader *reader, struct stock_row *row
                              marked);
 }
 
+/* Reads the row's marks. Outside a feed, also reads the retired flag and the shortfall, if the
+ * layout has them. */
 static bool take_conditions(const struct reader *reader, struct stock_row *row, struct error *error)
 {
     const struct table_file *file = reader->file;
@@ -220,8 +230,9 @@ static bool take_conditions(const struct reader *reader, struct stock_row *row, 
         return good;
     }
     row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
-    /* Read the shortfall only if on_hand is 0. A level with a shortfall is exported with 0 on
-     * hand, so any other quantity was edited in, and replaces the shortfall. */
+    /* Read the shortfall only if on_hand is 0. A level with a shortfall is exported with 0 on hand,
+     * so any other quantity means that the user has edited the row. The edited quantity then
+     * replaces the shortfall. */
     if (row->on_hand == 0 &&
         !take_optional(file, STOCK_SHORTFALL, LIMIT_QUANTITY, &row->exported_shortfall, error)) {
         return false;
@@ -336,7 +347,8 @@ static bool add_to_row(struct stock_row *sum, const struct stock_row *row, struc
 static bool add_lots_to_row(struct reader *reader, struct stock_row *sum, struct stock_row row,
                             struct error *why)
 {
-    /* A stock level with units has no shortfall. */
+    /* add_to_row refuses rows with a shortfall, so set the shortfall aside. Restore it only if the
+     * summed quantity is 0, because a stock level with units has no shortfall. */
     int64_t shortfall =
         sum->exported_shortfall != 0 ? sum->exported_shortfall : row.exported_shortfall;
     sum->exported_shortfall = 0;
@@ -352,7 +364,8 @@ static bool add_lots_to_row(struct reader *reader, struct stock_row *sum, struct
     return false;
 }
 
-/* Handles a further row of one stock level. The text of `why` is meant to follow the SKU. */
+/* Handles a row whose stock level already has the row `first`. On failure, `why` is the rest of a
+ * sentence that the caller begins with the SKU. */
 static bool take_duplicate(struct reader *reader, struct stock_row *first,
                            const struct stock_row *duplicate, struct error *why)
 {
@@ -364,7 +377,8 @@ static bool take_duplicate(struct reader *reader, struct stock_row *first,
                                           : refuse_duplicate(reader, first->line, why);
 }
 
-/* Without a temporary directory, as in a read-only container, the rows stay in memory. */
+/* Spills the buffered rows once they reach import->run_bytes. If there is no usable temporary
+ * directory, as in a read-only container, warns and keeps all rows in memory. */
 static bool spill_if_full(struct reader *reader, struct error *error)
 {
     if (!reader->may_spill || reader->buffered_bytes < reader->import->run_bytes) {
@@ -460,7 +474,8 @@ static bool take_lot(struct reader *reader, struct bytes sku, uint32_t warehouse
     return true;
 }
 
-/* An export ends with the lots that no stock level has. Their rows have no warehouse. */
+/* Returns whether the current row describes only a lot, without a warehouse or a quantity. An
+ * export ends with such rows, for the lots that are in no stock level. */
 static bool is_lot_record(const struct reader *reader)
 {
     return is_export_by_lot(reader) && !table_file_lacks_id(reader->file, STOCK_LOT) &&
@@ -631,7 +646,7 @@ static void remember_sku(struct reader *reader)
     }
 }
 
-/* A row_taker for the rows that an option skips. */
+/* The callback for rows that a command-line option excludes from the import. */
 static bool take_skipped_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
@@ -744,7 +759,7 @@ static bool has_foreign_version(const struct reader *reader)
 }
 
 /* A feed's damaged and inspection columns are read only with --marks. Many systems export these
- * columns but leave them at 0, which would put all damaged units on sale. */
+ * columns but leave them at 0. Importing those zeros would put all damaged units on sale. */
 static void choose_mark_columns(struct reader *reader)
 {
     struct table_file *file = reader->file;
@@ -989,6 +1004,8 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         .layout = stock_layout_of(file),
         .has_rules = import->ledger_version != 0,
         .rules.version = import->ledger_version,
+        /* A layout's `marks` are unrelated to damaged units. They are the column names that
+         * identify the program that wrote the file. */
         .is_platform_export = table_file_layout(file)->marks != NULL,
         .adds_held = table_file_column_name(file, STOCK_HELD) != NULL,
     };

@@ -1,6 +1,7 @@
 /*
- * stock_list.h - the validated rows of a stock list. No stock level occurs twice. A stock list with
- * observation times is called a feed.
+ * stock_list.h - the validated rows of a stock list, which is an imported file of quantities. No
+ * stock level (one SKU in one warehouse) occurs twice. A stock list is called a feed if it comes
+ * with the times at which its quantities were observed.
  *
  * Ownership: the list owns its SKUs and rows until stock_list_free.
  */
@@ -28,9 +29,9 @@ struct stock_list {
      * states_inspection is the same for its `inspection` column. */
     bool states_damaged;
     bool states_inspection;
-    /* The next four members are used only to find the stock levels that a feed omits, which
-     * --zero-missing and --complete set to 0 (missing_levels.h). A SKU is "covered" if none of its
-     * stock levels counts as omitted, in any warehouse. */
+    /* The next four members are used only for --zero-missing and --complete. These options set a
+     * stock level to 0 if the feed omits it (missing_levels.h). A "covered" SKU is exempt from this
+     * in all warehouses. */
     bool rows_cover_skus;    /* true if a row covers its SKU in all warehouses */
     struct id_table skus;    /* the covered SKUs, except those of spilled rows */
     struct id_table skipped; /* with --complete: the stock levels of skipped rows */
@@ -68,11 +69,12 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
 void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehouse,
                     const struct stock_row *row);
 void stock_list_free(struct stock_list *list);
-/* Sorts the list by SKU and warehouse if it takes more than one call to send. This is the ledger's
- * order, so the nodes read and write their files sequentially. */
+/* Sorts the list by SKU and warehouse, unless the whole list fits in one call to the cluster. The
+ * ledger stores stock levels in this order, so sorted rows let the nodes read and write their files
+ * sequentially. */
 void stock_list_sort(struct stock_list *list);
-/* Moves the rows in memory to a new run of `spilled`. If `spilled` is still NULL after a failure,
- * the list is unchanged. */
+/* Moves the in-memory rows to disk, as a new sorted run in `spilled`. If `spilled` is still NULL
+ * after a failure, the list is unchanged. */
 bool stock_list_spill(struct stock_list *list, struct error *error);
 
 /* Fills in the quantity and the lots of `request`, which is the SetStock request for `row`. The
@@ -99,9 +101,9 @@ typedef bool (*level_visitor)(void *user, size_t first, const hf_stock_list *lev
 bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user);
 
-/* Reads the current shortfall from the ledger for each row in [first, end) whose on_hand is 0 or
- * less. Such a row may change only the shortfall, and the reply to its SetStock would not show
- * that change. Returns false after reporting a failed call. */
+/* Reads the current shortfall (the units by which the stock is below zero) from the ledger for each
+ * row in [first, end) whose on_hand is 0 or less. Such a row may change only the shortfall, and the
+ * reply to its SetStock would not show that change. Returns false after reporting a failed call. */
 bool stock_list_read_shortfalls(struct stock_list *list, struct cli *cli, size_t first, size_t end);
 
 /* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the

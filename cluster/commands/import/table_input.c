@@ -5,7 +5,7 @@
 #include "cli/moment.h"
 #include "files/cell_time.h"
 
-/* Parses --as-of. Must run after --zone and --dates have been applied, because they affect it. */
+/* Parses --as-of. Its meaning depends on --zone and --dates, so apply those options first. */
 static bool take_as_of(struct import *import, const char *as_of)
 {
     struct cli *cli = import->cli;

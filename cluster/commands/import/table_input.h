@@ -27,6 +27,7 @@ struct table_input {
     int date_order;
     const char *as_of;
     struct net_options net_options;
+    /* The options to suggest to the user if the file is refused. */
     struct remedies offered;
 };
 
@@ -64,7 +65,8 @@ struct table_input {
                     "(default: local)"),                                                           \
         FORM_OPTION_TABLE((input).form)
 
-/* The further options for the rows of stock lists, feeds and holds. */
+/* Additional options for importing stock lists, feeds and holds. A feed is a stock list whose
+ * quantities were valid at a stated time. */
 #define IMPORT_ROW_OPTIONS(input)                                                                  \
     TEXT_OPTION("as-of", &(input).as_of, "TIME", 64,                                               \
                 "Apply a stock list as a feed that was observed at this time"),                    \

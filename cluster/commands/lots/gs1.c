@@ -1,19 +1,22 @@
-/* gs1.c - see gs1.h. */
+/* gs1.c - parses GS1 barcodes. A barcode is a sequence of elements. Each element is an application
+ * identifier (AI) followed by a value. For example, "(10)L1" has the AI 10, which means "lot", and
+ * the value L1. The GTIN (Global Trade Item Number) identifies the product. */
 #include "gs1.h"
 
 #include <ctype.h>
 #include <stdio.h>
 
 #define GROUP_SEPARATOR 0x1d
-#define PREFIX_BYTES    3
-/* A year of two digits is at most this many years ago, and otherwise in the future. */
+#define PREFIX_BYTES    3 /* length of a symbology prefix, such as "]C1" */
+/* Determines the century of a two-digit year, which is taken to lie between 49 years ago and 50
+ * years ahead. In 2026, 77 means 1977 and 76 means 2076. */
 #define MAX_YEARS_AGO 49
 
 enum { AI_GTIN = 1, AI_CONTAINED_GTIN = 2, AI_LOT = 10, AI_BEST_BEFORE = 15, AI_EXPIRY = 17 };
 
 struct parser {
     struct gs1_code *code;
-    int year;
+    int year; /* the current year */
     struct error *error;
 };
 
@@ -43,7 +46,8 @@ static bool refuse_text(struct error *error)
 
 /* ---- values ---- */
 
-/* The value must fit the field. An element may be repeated only with the same value. */
+/* Copies `value` to `field`, which must be large enough. Fails if an earlier element stored a
+ * different value there. `plural` names the field in the error. */
 static bool store(char *field, struct bytes value, const char *plural, struct error *error)
 {
     if (*field != '\0' && !bytes_equal(bytes_of_string(field), value)) {
@@ -150,8 +154,8 @@ static bool read_printed(struct parser *parser, struct bytes text)
 
 /* ---- the scanned form ---- */
 
-/* Returns the length of an element, including its AI, if the first two digits predefine it. Any
- * other element ends with a separator, and the result is 0. */
+/* Returns the fixed length of an element, including its AI. The first two digits of the AI
+ * determine that length. Returns 0 for an element that ends with a separator instead. */
 static size_t predefined_length(int first_digits)
 {
     static const struct {
@@ -207,7 +211,8 @@ static bool read_plain_gtin(struct parser *parser, struct bytes text)
     return read_gtin(parser, bytes_of(padded, sizeof padded));
 }
 
-/* Reads a text that begins with a symbology prefix. */
+/* Reads a text that begins with a symbology prefix, by which the scanner reports the type of
+ * barcode. */
 static bool read_prefixed(struct parser *parser, struct bytes text)
 {
     /* GS1-128, DataBar, DataMatrix, QR Code and DotCode. */

@@ -1,10 +1,12 @@
 /*
  * gs1.h - reads the item, lot and dates of a GS1 barcode. tests/fixtures/gs1.json has examples.
  *
- * A barcode is a sequence of elements, each an application identifier (AI) and a value. It is
- * accepted as printed, with each AI in parentheses, or as a scanner sends it, with an optional
- * symbology prefix and with the character GS after each value of variable length. A plain EAN or
- * UPC number is accepted too.
+ * A barcode is a sequence of elements, each an application identifier (AI) and a value. Three forms
+ * are accepted:
+ * - The printed form, with each AI in parentheses.
+ * - The form that a scanner sends. It has an optional symbology prefix, and the ASCII group
+ *   separator (GS) after each value of variable length.
+ * - A plain EAN or UPC number.
  */
 #ifndef CLUSTER_GS1_H
 #define CLUSTER_GS1_H
@@ -14,7 +16,7 @@
 #define GS1_GTIN_DIGITS 14
 #define GS1_LOT_BYTES   20
 
-/* A text is empty if the barcode lacks the element. Other elements are skipped. */
+/* A member is "" if the barcode lacks that element. Elements with other AIs are skipped. */
 struct gs1_code {
     char gtin[GS1_GTIN_DIGITS + 1];      /* AI 01 or 02, padded with leading zeros */
     char lot[GS1_LOT_BYTES + 1];         /* AI 10 */

@@ -1,4 +1,5 @@
-/* lot_list.c - `holdfast lot list`: the units of each lot, or the lots themselves. */
+/* lot_list.c - `holdfast lot list`: lists the units of each lot (production batch) in each
+ * warehouse. With --all or --recalled, lists each lot once, without quantities. */
 #include "cli/subcommand.h"
 #include "lot_options.h"
 #include "output/readable.h"
@@ -8,7 +9,9 @@
 static hf_v1_list_lot_stock_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
 static bool all;
 static bool recalled_only;
-static bool needs_count; /* a stock level in the table has negative unassigned units */
+/* True if the lots of a listed stock level add up to more than is on hand, which calls for a
+ * stocktake. */
+static bool needs_count;
 
 static hf_verdict fetch_units(struct cli *cli, const char *token, void *page)
 {
@@ -33,7 +36,8 @@ static void print_units(struct table *table, const void *page, size_t at)
     table_uint(table, row->warehouse);
     table_text(table, row->lot);
     table_text(table, row->expires);
-    /* Show the last second, because midnight would appear with the date of the next day. */
+    /* ships_until_ms is an exclusive limit. Subtract 1 ms, so that a limit at midnight is shown
+     * with the last day of shipping and not with the next day. */
     table_text(table,
                row->ships_until_ms != 0 ? readable_local_time(row->ships_until_ms - 1, time) : "");
     table_int(table, row->quantity);

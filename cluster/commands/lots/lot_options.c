@@ -1,4 +1,13 @@
-/* lot_options.c - see lot_options.h. */
+/*
+ * lot_options.c - parses --lot, --scan, --expires and related options into the global `request`.
+ *
+ * A lot is a production batch of a SKU. A line is one SKU and quantity in a command. An observation
+ * (`stock set` or `count submit`) states how many units are on the shelf. The other commands move
+ * or reserve units.
+ *
+ * A lot that is given without a quantity gets "the rest". For example, in a line of 10 units,
+ * `--lot A=3 --lot B` gives lot B 7 units.
+ */
 #include "lot_options.h"
 
 #include "cli/kept_text.h"
@@ -9,7 +18,7 @@
 
 /* Enough for a SKU, a lot, a quantity and the name of a warehouse. */
 #define LOT_OPTION_BYTES 1024
-/* The quantity of a lot that gets the rest of its line, until resolve_rest replaces it. */
+/* A placeholder quantity for a lot that gets the rest. resolve_rest replaces it. */
 #define REST (-1)
 
 static struct option_values {
@@ -41,7 +50,7 @@ static const struct command_option *const observation_options = OPTIONS(
                 "Set the lots to 0 even for a SKU without --lot, such as for an empty shelf"));
 static const struct command_option *const movement_options =
     OPTIONS(LOT_OPTIONS("Lot of the units"), EXPIRES_OPTION);
-/* Orders cannot state the date of a lot. */
+/* The next three tables are for order commands, which cannot state a lot's expiry date. */
 static const struct command_option *const sale_options =
     OPTIONS(LOT_OPTIONS("Lot that was picked, in place of the one that the ledger would assume"));
 static const struct command_option *const return_options =
@@ -117,7 +126,7 @@ bool check_lot_id(struct cli *cli, const char *lot)
 
 /* ---- matching lots to lines ---- */
 
-/* The command's lines. There are none if it applies to a whole order or transfer. */
+/* The command's lines. There are none if the command applies to a whole order or transfer. */
 struct lines {
     const hf_line *items;
     size_t count;
@@ -133,8 +142,9 @@ static const hf_line *find_line(struct lines lines, struct bytes sku)
     return NULL;
 }
 
-/* Splits [SKU:]LOT in place. Both parts may contain colons, so this takes the longest SKU that is
- * in a line, and otherwise splits at the last colon. */
+/* Splits [SKU:]LOT in place. Both parts may contain colons. The SKU is the longest text before a
+ * colon that equals the SKU of one of the lines. If no line matches, the split is at the last
+ * colon. */
 static void split_sku(char *text, struct lines lines, hf_named_lot *named)
 {
     char *colon = strrchr(text, ':');
@@ -151,7 +161,8 @@ static void split_sku(char *text, struct lines lines, hf_named_lot *named)
     }
 }
 
-/* Checks the lot's SKU against the lines, or takes it from them. */
+/* If the lot names a SKU, checks that one of the lines has that SKU. Otherwise gives the lot the
+ * SKU of the lines, which must then all have the same one. */
 static bool match_sku(struct cli *cli, struct lines lines, hf_named_lot *named)
 {
     if (lines.count == 0) {
@@ -175,8 +186,8 @@ static bool match_sku(struct cli *cli, struct lines lines, hf_named_lot *named)
     return true;
 }
 
-/* Parses N[@WAREHOUSE] in place. A movement cannot name 0 units, which the API reads as the rest.
- */
+/* Parses N[@WAREHOUSE] in place. N may be 0 only in an observation. In other commands, the API
+ * would interpret 0 as "the rest". */
 static bool parse_units(struct cli *cli, char *text, hf_named_lot *named)
 {
     struct error error;
@@ -192,7 +203,8 @@ static bool parse_units(struct cli *cli, char *text, hf_named_lot *named)
            resolve_warehouse(cli, "the warehouse in --lot", at + 1, 1, &named->warehouse);
 }
 
-/* Parses the --lot with this index, which is [SKU:]LOT[=N[@WAREHOUSE]], and its --expires. */
+/* Parses the --lot and --expires values at `index`. A --lot value has the form
+ * [SKU:]LOT[=N[@WAREHOUSE]]. */
 static bool parse_lot(struct cli *cli, size_t index, struct lines lines, hf_named_lot *named)
 {
     char *text = kept_text(lot_values.texts[index]);
@@ -200,7 +212,7 @@ static bool parse_lot(struct cli *cli, size_t index, struct lines lines, hf_name
     if (equals != NULL) {
         *equals = '\0';
     } else if (strchr(text, '@') != NULL) {
-        /* Otherwise a receipt with --lot L1@2 would create a lot of that name. */
+        /* Without this check, receiving units with --lot L1@2 would create a lot named "L1@2". */
         return cli_fail(cli, EXIT_CODE_USAGE,
                         "--lot %s contains @, and therefore needs a quantity: LOT=N[@WAREHOUSE]",
                         text);
@@ -226,8 +238,9 @@ static bool parse_scan(struct cli *cli, const char *text, hf_named_lot *named)
            parse_date(cli, "--scan", scan_date(&scan), &named->expires, &named->expires_at_ms);
 }
 
-/* Gives a lot the units of its SKU that are in no other lot. In a movement, the ledger does that
- * for a quantity of 0. In an observation, 0 is a real quantity. */
+/* Sets the quantity of a lot that gets the rest. Most commands send 0, which asks the ledger to
+ * compute the rest. In an observation, 0 means that the lot is empty, so the rest is computed
+ * here. */
 static bool resolve_rest(struct cli *cli, struct lines lines, hf_named_lot *rest)
 {
     rest->quantity = 0;
@@ -280,7 +293,8 @@ static bool parse_named_lots(struct cli *cli, struct lines lines)
     return true;
 }
 
-/* Refuses combinations that the node would refuse with the names of API fields. */
+/* Refuses options that cannot be combined. The node would refuse them too, but its message would
+ * name API fields instead of command-line options. */
 static bool check_conflicts(struct cli *cli)
 {
     if (!lot_options_are_given() && !request.by_lot && request.expires_after == NULL) {

@@ -7,7 +7,8 @@
 #include "output/render.h"
 
 static hf_v1_trace_lot_request trace = {.size = sizeof trace, .page_size = LIMIT_PAGE_ROWS};
-/* Reasons why the trace may be incomplete. */
+/* History up to this time has been purged, so the trace may be incomplete. 0 if no page reported a
+ * purge. */
 static int64_t purged_until_ms;
 
 static hf_verdict fetch_rows(struct cli *cli, const char *token, void *page)
@@ -38,7 +39,8 @@ static void tabulate_row(struct table *table, const hf_v1_history_row *row,
                row->occurred_at_ms != 0 ? readable_local_time(row->occurred_at_ms, time) : "");
     table_uint(table, row->warehouse);
     table_text(table, hf_history_op_name(row->op));
-    /* A BLOCKED_SALE row repeats the units of its sale. */
+    /* Show no change for a BLOCKED_SALE row. The sale has its own row, which already shows the same
+     * units. */
     table_change(table, row->op == HF_OP_BLOCKED_SALE ? 0 : units->quantity);
     table_change(table, units->marked);
     table_text(table, row->actor);
@@ -72,7 +74,9 @@ static bool take_lot(struct cli *cli)
     return check_lot_id(cli, trace.lot);
 }
 
-/* Negative unassigned units have left some lot without appearing in its trace. */
+/* Warns if the trace may miss units. Units that belong to no lot are called unassigned. A negative
+ * unassigned quantity means that units of some lot left the warehouse without their lot being
+ * recorded. Those units appear in no trace. */
 static void warn_about_untraced_units(struct cli *cli)
 {
     struct pages pages = pages_of(cli, NULL);

@@ -1,4 +1,5 @@
-/* lot_warnings.c - see lot_warnings.h. A read that fails only leaves out its warning. */
+/* lot_warnings.c - see lot_warnings.h. If a lookup for a warning fails, the warning is silently
+ * omitted. */
 #include "lot_warnings.h"
 
 /* The number of lots whose dates are looked up for one command. */
@@ -14,7 +15,8 @@ static const hf_named_lot *find_named(const hf_request *request, const char *lot
     return NULL;
 }
 
-/* The user may have meant to set only the named lots. */
+/* Warns if a SetStock emptied lots that it did not name. The user may have meant to set only the
+ * named lots. */
 static void warn_about_omitted_lots(struct cli *cli, const hf_request *request,
                                     const hf_v1_command_result *result)
 {
@@ -29,8 +31,9 @@ static void warn_about_omitted_lots(struct cli *cli, const hf_request *request,
     }
 }
 
-/* A receipt creates any lot that it names. If that lot has no date although the others in its stock
- * level have one, then its name is mistyped or --expires was forgotten. */
+/* Warns if a lot that received units has no expiry date, although other lots of the stock level
+ * have one. A receipt creates an unknown lot automatically, so the user has probably mistyped the
+ * lot's name or forgotten --expires. */
 static void warn_if_undated(struct cli *cli, const hf_v1_lot_units *units)
 {
     const hf_v1_list_lot_stock_request filter = {
@@ -55,7 +58,8 @@ static void warn_if_undated(struct cli *cli, const hf_v1_lot_units *units)
     }
 }
 
-/* A write-off without --lot takes good units, although the user may mean the blocked ones. */
+/* Warns that a write-off without --lot removes sellable units. The user may have meant the blocked
+ * ones. */
 static void warn_about_write_off(struct cli *cli, const hf_request *request,
                                  const hf_v1_command_result *result)
 {
@@ -106,8 +110,8 @@ void append_lot_advice(struct buffer *line, const hf_request *request,
                        const hf_v1_command_result *result)
 {
     const hf_v1_stock *stock = result->stock;
-    /* A result without a stock level reveals such lots only in its message, which is written in
-     * ledger/commands/command_lines.c. */
+    /* Find out whether any lots are blocked or expire too soon. If the result has no stock level,
+     * only its message shows this. The message comes from ledger/commands/command_lines.c. */
     bool lots_are_withheld = stock != NULL ? stock->blocked > 0 || stock->short_dated > 0
                                            : strstr(result->message, "some lots are") != NULL;
     if (result->verdict != HF_INSUFFICIENT_STOCK || !lots_are_withheld) {

@@ -1,4 +1,4 @@
-/* lot_warnings.h - warnings and advice about the lots of a command. */
+/* lot_warnings.h - warnings and advice about the lots (production batches) of a command. */
 #ifndef CLUSTER_LOT_WARNINGS_H
 #define CLUSTER_LOT_WARNINGS_H
 
@@ -12,7 +12,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request,
                      const hf_v1_command_result *result);
 
 /* Appends a hint about --lot to the error message in `line`, if the verdict is INSUFFICIENT_STOCK
- * and the stock level has blocked or short-dated units. */
+ * and the stock level has units in lots that are blocked or too close to expiry. */
 void append_lot_advice(struct buffer *line, const hf_request *request,
                        const hf_v1_command_result *result);
 

@@ -74,7 +74,7 @@ static const struct report_column columns[] = {
     {"expires", "EXPIRES"},      {"days_left", ">DAYS LEFT"}, {"sku", "SKU"},      {"lot", "LOT"},
     {"warehouse", ">WAREHOUSE"}, {"quantity", ">ON HAND"},    {"state", "~STATE"}, {NULL, NULL}};
 
-/* The names of the API, for CSV and JSON. */
+/* Returns the state's name in the API, which the CSV and JSON output use. */
 static const char *state_name(hf_v1_lot_stock_state state)
 {
     static const char *const names[] = {"STATE_UNSPECIFIED", "AVAILABLE", "SHORT_DATED", "EXPIRED",

@@ -18,7 +18,8 @@ static bool parse_code(struct cli *cli, const char *text, struct scan *scan)
            cli_fail(cli, EXIT_CODE_USAGE, "\"%.100s\": %s", text, error.text);
 }
 
-/* The first two items with a GTIN, which is enough to tell whether it is unique. */
+/* The first two items that have the scanned GTIN (Global Trade Item Number). Two are enough to show
+ * that the GTIN is not unique. */
 struct matches {
     const char *skus[2];
     size_t count;
@@ -43,10 +44,12 @@ static bool search_barcode(struct cli *cli, const char *barcode, struct matches 
     return is_read;
 }
 
-/* Sets scan->sku. An item's barcode may be the GTIN with any number of its leading zeros. */
+/* Looks up the item with the scanned GTIN, and sets scan->sku. An item's stored barcode may omit
+ * some of the GTIN's leading zeros, so each form is tried: 00123, 0123 and 123. */
 static bool find_item(struct cli *cli, struct scan *scan)
 {
-    /* A line of a batch has no connection of its own, and uses the batch's. */
+    /* A subcommand that runs as part of a batch has a collector, and uses the batch's
+     * connection. */
     struct cli *connection = cli->collector != NULL ? cli->collector->cli : cli;
     const char *gtin = scan->code.gtin;
     struct matches matches = {0};

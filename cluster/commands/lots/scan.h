@@ -9,11 +9,13 @@
 
 struct scan {
     struct gs1_code code;
-    const char *sku; /* NULL if the barcode has no GTIN; see kept_text.h */
+    /* NULL if the barcode has no GTIN (product number). Valid until the subcommand or batch ends
+     * (kept_text.h). */
+    const char *sku;
 };
 
-/* Reads a barcode that must have a lot, and prints what was read to stderr. Returns false after
- * reporting a problem. */
+/* Reads a barcode that must contain a lot number, and prints what was read to stderr. Returns false
+ * after reporting a problem. */
 bool scan_lot(struct cli *cli, const char *text, struct scan *scan);
 
 /* Returns the expiry date, or else the best-before date, or else "". */

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "files/cell_time.h"
 
+/* An order's sales channel and purchase limits, as read from a file of holds. */
 struct hold_terms {
     char *channel;
     char *limits_cell;         /* as it is in the file */

@@ -30,7 +30,7 @@ void hold_terms_free(struct hold_terms *terms);
 
 /* Sets the request's channel and limits, which then point into `terms`. */
 void hold_terms_apply(const struct hold_terms *terms, hf_request *reserve);
-/* Appends a text that identifies the terms, for the hash of a request id. */
+/* Appends a text that identifies the terms. The caller hashes it to derive a request id. */
 void hold_terms_describe(const struct hold_terms *terms, struct buffer *out);
 /* Returns true if an existing order has the channel of `terms` and each of its limits. NULL terms
  * match every order. */

@@ -1,4 +1,4 @@
-/* limit_options.c - see limit_options.h. */
+/* limit_options.c - parses --limit and --limit-until, which set an order's purchase limits. */
 #include "limit_options.h"
 
 #include "cli/moment.h"

@@ -4,13 +4,14 @@
 
 #include "cli/cli.h"
 
-/* A key, a SKU, and ample space for the number between them. */
+/* The maximum size of one --limit value, KEY=MAX[:SKU]. 32 bytes are ample for MAX and the
+ * separators. */
 #define LIMIT_OPTION_BYTES (LIMIT_PURCHASE_KEY_BYTES + LIMIT_ID_BYTES + 32)
 
 struct limit_options {
-    const char *texts[LIMIT_PURCHASE_LIMITS];
+    const char *texts[LIMIT_PURCHASE_LIMITS]; /* the value of each --limit */
     size_t count;
-    const char *until;
+    const char *until; /* the value of --limit-until */
     hf_purchase_limit parsed[LIMIT_PURCHASE_LIMITS];
 };
 

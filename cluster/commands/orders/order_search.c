@@ -1,5 +1,6 @@
 /*
- * order_search.c - see order_search.h. The items are divided into equal ranges, one per thread.
+ * order_search.c - looks up many orders by id, in parallel. The list of ids is divided into equal
+ * ranges, one per thread.
  *
  * A thread stops at its first failed call. If several threads fail, only one error is reported.
  */

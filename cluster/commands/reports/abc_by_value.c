@@ -1,4 +1,7 @@
-/* abc_by_value.c - see abc_by_value.h. */
+/*
+ * abc_by_value.c - writes `holdfast report abc --costs`, which ranks SKUs into the classes A, B and
+ * C by the value of their sales. See abc_by_value.h.
+ */
 #include "abc_by_value.h"
 
 #include "output/readable.h"
@@ -6,6 +9,7 @@
 
 struct value_report {
     struct abc_ranking ranking;
+    /* Collects the written SKUs that have a stock level. May be NULL. */
     struct id_table *listed;
 };
 
@@ -25,7 +29,8 @@ static void write_row(struct report_output *output, const struct abc_sku *sku,
     report_text(output, sku->name);
 }
 
-/* Adds to a sum, which saturates like the node's totals. */
+/* Adds `units` to *sum. On overflow the sum saturates, as do the totals that the server
+ * computes. */
 static void add_units(int64_t *sum, int64_t units)
 {
     if (__builtin_add_overflow(*sum, units, sum)) {
@@ -99,6 +104,8 @@ static void write_rows(struct report_output *output, void *context)
 
 bool abc_by_value_show(struct cli *cli, const struct abc_costs *source, struct id_table *listed)
 {
+    /* Each column has a field name and a table heading. A heading's leading punctuation sets its
+     * format (table.h). */
     static const struct report_column columns[] = {{"sku", "SKU"},
                                                    {"abc_class", "CLASS"},
                                                    {"net_sold", ">NET SOLD"},

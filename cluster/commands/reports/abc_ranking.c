@@ -1,4 +1,8 @@
-/* abc_ranking.c - see abc_ranking.h. */
+/* abc_ranking.c - ranks SKUs by their sales, and divides them into the classes A, B and C. See
+ * abc_ranking.h.
+ *
+ * The node supplies a ranking. If the user gives a file of unit costs, the SKUs are ranked again
+ * here by value, which is the unit cost times the net units sold. */
 #include "abc_ranking.h"
 
 #include <inttypes.h>
@@ -7,8 +11,8 @@
 #include "output/readable.h"
 #include "report_pages.h"
 
-/* The largest total value that can be multiplied by 100 without overflow, as classify_by_value
- * does. */
+/* The limit on the total value. classify_by_value multiplies values by 100, which must not
+ * overflow. */
 #define MAX_TOTAL_VALUE (~(money)0 / 100)
 
 const char *const abc_class_names[] = {"A", "B", "C", NULL};

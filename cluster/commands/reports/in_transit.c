@@ -1,8 +1,11 @@
 /*
  * in_transit.c - see in_transit.h.
  *
- * A transfer's record has only its current state. For a past time, its departures and arrivals are
- * read from the history of its source and its destination.
+ * A transfer's record has only its current state. For a past time, the units shipped and received
+ * are read from the history of the source and destination stock levels.
+ *
+ * A history row has a booking time, at which the ledger wrote it. It may also have an earlier time
+ * at which the change really occurred.
  */
 #include "in_transit.h"
 
@@ -63,9 +66,9 @@ static int64_t units_taken(struct transit_search *search, const hf_v1_transfer_o
     const struct transit_filter *filter = search->filter;
     struct cli *cli = search->cli;
     /* The query selects rows by booking time. With by_occurred, a change that occurred by at_ms may
-     * have been booked later, so the search continues until the transfer was closed. An open
-     * transfer has a closed_at_ms of 0, which means no limit. The query's until_ms is exclusive,
-     * hence the + 1. */
+     * have been booked later, so the query must include all rows up to the transfer's closing time.
+     * An open transfer has a closed_at_ms of 0, which means no limit. The query's until_ms is
+     * exclusive, hence the + 1. */
     int64_t last_ms = filter->by_occurred ? transfer->closed_at_ms : filter->at_ms;
     hf_v1_list_history_request query = {.size = sizeof query,
                                         .sku = sku,

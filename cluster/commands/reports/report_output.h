@@ -19,7 +19,10 @@ struct report_column {
     const char *heading; /* the table heading, in the syntax of table.h */
 };
 
-/* The destination of the rows. Exactly one of `table` and `sheet` is set. */
+/*
+ * The destination of the rows. Exactly one of `table` (for a terminal table) and `sheet` (for CSV
+ * or JSON lines) is set.
+ */
 struct report_output {
     struct cli *cli;
     struct table *table;
@@ -41,6 +44,7 @@ void report_real(struct report_output *output, double value);
 void report_rate(struct report_output *output, double rate);
 /* Writes a number that is already formatted as decimal text, so that it stays exact. */
 void report_decimal(struct report_output *output, const char *digits);
+/* Writes a cell that has no value. */
 void report_none(struct report_output *output);
 
 #endif

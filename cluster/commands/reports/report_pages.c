@@ -1,5 +1,6 @@
 /*
- * report_pages.c - see report_pages.h.
+ * report_pages.c - fetches a report page by page, and prints its rows and totals. See
+ * report_pages.h.
  */
 #include "report_pages.h"
 
@@ -8,6 +9,8 @@
 /* The number of rows that a table shows without --limit. */
 enum { TABLE_ROWS = 20 };
 
+/* The values of --by. The "time basis" decides which time places a movement in the report's period:
+ * when the ledger booked the movement, or when it occurred. */
 const char *const report_time_bases[] = {"booked", "occurred", NULL};
 struct report_options report_options = {.request.size = sizeof report_options.request};
 

@@ -13,7 +13,8 @@
 #define REPORT_TIMEOUT_MS 300000
 
 /* The values of --by, which selects the time of a change: when it was booked in the ledger, or when
- * it occurred. report_time_bases has their names. */
+ * it occurred. This choice is called the time basis. report_time_bases has the name of each
+ * value. */
 enum { REPORT_BY_BOOKED, REPORT_BY_OCCURRED };
 extern const char *const report_time_bases[];
 
@@ -46,7 +47,7 @@ extern struct report_options {
 struct report_view {
     hf_v1_report_kind kind;
     const struct report_column *columns;
-    /* Writes all cells of a row except the first, which holds the SKU or the count id. */
+    /* Writes all cells of a row except the first, which holds the SKU or the id of a stocktake. */
     void (*write)(struct report_output *output, const hf_v1_report_row *row);
     /* Optional callbacks. `explain` prints notes below a table. `take` is called with each row that
      * is written. */
@@ -59,8 +60,8 @@ struct report_view {
 /* Copies --since, --until and --by into report_options.request. Returns false after reporting a
  * usage error. */
 bool report_check_period(struct cli *cli);
-/* Checks that the node has honored `--by occurred`, which an older node ignores. Returns false
- * after reporting an error. */
+/* Checks that the node used the requested time basis. An older node ignores `--by occurred`.
+ * Returns false after reporting an error. */
 bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page);
 /* Returns the maximum number of rows to write, or UINT64_MAX for all rows. See report_view for
  * `needs_all_rows`. */

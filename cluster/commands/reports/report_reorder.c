@@ -1,6 +1,7 @@
 /*
  * report_reorder.c - `holdfast report reorder`: suggests order quantities and stock policies. With
- * --apply, it sets the policies as an import, so that `holdfast undo` can revert them.
+ * --apply, it also sets the policies. Those commands share an import id, so that `holdfast undo`
+ * can revert them.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -25,6 +26,7 @@ static struct {
     uint64_t sold_out;
     uint64_t refused;
     uint64_t skipped; /* stock levels with too little history */
+    /* The Unix time at which --apply began. It identifies this run. */
     int64_t run_ms;
     struct cli *cli;
 } changes;
@@ -95,8 +97,11 @@ static void collect_change(const hf_v1_report_row *row)
         return;
     }
     uint32_t previous_count = changes.levels.count;
-    /* A new stock level gets the number previous_count. Any other number is a duplicate, which is
-     * skipped. A row can appear on two pages if a sale changes its rank between the requests. */
+    /*
+     * Skip duplicates: a row can appear on two pages if a sale changes its rank between the
+     * requests. stock_keys_add returns the level's index in the table, which equals previous_count
+     * only if the level is new.
+     */
     if (stock_keys_add(&changes.levels, bytes_of_string(row->sku), row->warehouse) ==
         previous_count) {
         buffer_append(&changes.policies, &policy, sizeof policy);

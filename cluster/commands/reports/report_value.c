@@ -2,8 +2,8 @@
  * report_value.c - `holdfast report value`: multiplies the units on hand by unit costs from a file.
  * The ledger holds no prices, so this report is computed here rather than in the node.
  *
- * Units in transit are counted at their destination warehouse, in separate columns. A table shows
- * their sum in a separate row below the total.
+ * Units in transit are counted at their destination warehouse, in separate columns. The table
+ * output format shows their sum in a separate row below the total.
  */
 #include <inttypes.h>
 
@@ -64,8 +64,9 @@ static void write_transit(const struct valuation *sum, struct amount amount, boo
     write_money(output, has_cost ? &amount.value : NULL);
 }
 
-/* Values one stock level, which has `units` on hand. Adds it to the totals and writes its row. A
- * stock level is skipped if it is filtered out, or has no units on hand or in transit. */
+/* Computes the value of one stock level, which has `units` on hand. Adds it to the totals and
+ * writes its row. A stock level is skipped if it is filtered out, or has no units on hand or in
+ * transit. */
 static void add_level(struct valuation *sum, const char *sku, uint32_t warehouse, int64_t units)
 {
     const hf_v1_get_report_request *filter = &report_options.request;
@@ -143,8 +144,8 @@ static void add_page_by_occurrence(struct valuation *sum, struct pages *pages)
     hf_v1_get_report_response *page;
     query.kind = HF_V1_REPORT_KIND_STOCK;
     query.by_occurred = true;
-    /* The report gives the units on hand at the end of its period, so ask for the one millisecond
-     * at at_ms. */
+    /* The report gives the units on hand at the end of its period, so request a period of 1 ms that
+     * starts at at_ms. */
     query.since_ms = at_ms;
     query.until_ms = at_ms + 1;
     query.max_rows = LIMIT_REPORT_ROWS;
@@ -214,8 +215,8 @@ static void add_levels(struct valuation *sum, bool by_occurred)
         }
     }
     /* Add the stock levels that have units in transit but were not on any page. The loop also
-     * visits the levels that were on a page, but add_level skips them: their units in transit have
-     * already been taken, and are now 0. */
+     * visits the levels that were on a page, but add_level skips them: in_transit_take has already
+     * reset their units in transit to 0. */
     for (uint32_t i = 0; i < sum->transit.levels.count && output->cli->exit_code == EXIT_CODE_DONE;
          i++) {
         hf_stock_key key = stock_keys_at(&sum->transit.levels, i);

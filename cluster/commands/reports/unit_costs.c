@@ -41,8 +41,8 @@ static size_t count_digits(struct bytes text, size_t from)
     return end - from;
 }
 
-/* Rewrites a small cost such as 5E-05, which spreadsheets write for 0.00005. Returns any other
- * text unchanged. */
+/* Converts a small cost from a spreadsheet's scientific notation to plain digits: 5E-05 becomes
+ * 0.00005. Returns any other text unchanged. */
 static struct bytes without_exponent(struct bytes text, char plain[MONEY_TEXT_BYTES])
 {
     if (text.len >= MONEY_TEXT_BYTES || count_digits(text, 0) != 1) {

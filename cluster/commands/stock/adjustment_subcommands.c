@@ -105,8 +105,8 @@ static bool continue_undo(struct cli *cli, const char *import_id)
 static void run_approve(struct cli *cli)
 {
     char import_id[LIMIT_ID_BYTES + 1] = "";
-    /* Find out whether the adjustment is the undo of an import. Skip this lookup for a line of
-     * `holdfast batch`, which sets a collector. */
+    /* Find out whether the adjustment is the undo of an import. Skip this lookup when running
+     * inside `holdfast batch`, where cli->collector is set. */
     if (cli->collector == NULL && !(cli_connect(cli) && find_undone_import(cli, import_id))) {
         return;
     }

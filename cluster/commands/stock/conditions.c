@@ -1,11 +1,14 @@
 /*
- * conditions.c - `holdfast stock mark`, and the options of conditions.h.
+ * conditions.c - `holdfast stock mark`, and the options --as and --from, which other subcommands
+ * share. Both options name a condition of units: sellable, damaged or in inspection.
  */
 #include "conditions.h"
 
 #include "stock_common.h"
 
 const char *const condition_names[] = {"sellable", "damaged", "inspection", NULL};
+/* condition_choice is the value of --as, and from_choice is the value of --from. Each is an index
+ * in condition_names, or -1 if the option was not given. */
 int condition_choice = -1;
 bool has_condition;
 int from_choice = -1;
@@ -19,16 +22,19 @@ static hf_v1_condition condition_of(int choice)
     return (hf_v1_condition)(HF_V1_CONDITION_SELLABLE + choice);
 }
 
+/* Checks the options for units that enter a warehouse, and copies --as into the request. */
 bool check_arrival(struct cli *cli)
 {
     request.condition = condition_of(condition_choice);
-    /* Returned units can be held again only if they go back to their own warehouse as sellable. */
+    /* Returned units can be reserved again (--hold-again) only if they go back to their own
+     * warehouse as sellable. */
     bool is_redirected =
         request.has_destination || request.discard || request.condition > HF_V1_CONDITION_SELLABLE;
     return request.hold_again == NULL || !is_redirected ||
            cli_usage_error(cli, "--hold-again cannot be used with --to, --as or --discard");
 }
 
+/* Copies --from into a request that moves units out of a warehouse. */
 bool check_departure(struct cli *cli)
 {
     (void)cli;

@@ -1,6 +1,6 @@
 /*
- * conditions.h - the options of returns, transfers and receipts that set the warehouse and the
- * condition of the units.
+ * conditions.h - command-line options for returns, transfers and receipts. They choose the
+ * destination warehouse and the condition of the units: sellable, damaged or inspection.
  */
 #ifndef CLUSTER_CONDITIONS_H
 #define CLUSTER_CONDITIONS_H
@@ -10,11 +10,13 @@
 extern const char *const condition_names[];
 /* The value of --as, as an index in condition_names; -1 if the option was not given. */
 extern int condition_choice;
-extern bool has_condition;
-/* The same for --from. */
+extern bool has_condition; /* true if --as was given */
+/* The value of --from, likewise as an index, and whether that option was given. */
 extern int from_choice;
 extern bool has_from;
 
+/* The options --to, --as and --discard, for units that enter a warehouse. The arguments are string
+ * literals that describe the defaults in the help. */
 #define ARRIVAL_OPTIONS(default_warehouse, default_condition)                                      \
     WAREHOUSE_OPTION("to", &request.destination,                                                   \
                      "Warehouse that gets the units (default: " default_warehouse ")", .min = 1,   \

@@ -11,8 +11,8 @@ struct history_rows {
     struct cli *cli;
     bool multiple_levels; /* true if the rows span stock levels, so each row names its SKU */
     struct table table;
-    /* Rows up to this time may be missing; 0 if none are. Copied from the page that was added
-     * last. */
+    /* The history may lack rows up to this time. 0 means that it is complete. Each call of
+     * history_rows_add_page overwrites this with the page's value. */
     int64_t incomplete_until_ms;
 };
 

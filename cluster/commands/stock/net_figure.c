@@ -1,4 +1,5 @@
-/* net_figure.c - see net_figure.h. */
+/* net_figure.c - parses --net-of and --orders-until. A "net figure" is a reported quantity from
+ * which the sender has already subtracted some units, such as those of confirmed orders. */
 #include "net_figure.h"
 
 #include <string.h>

@@ -1,6 +1,7 @@
 /*
- * net_figure.h - the options --net-of and --orders-until, which `stock set` and `import` share.
- * They describe the units that the sender of a quantity has already subtracted from it.
+ * net_figure.h - the options --net-of and --orders-until, which `stock set` and `import` share. A
+ * "net figure" is a reported quantity from which the sender has already subtracted some units. The
+ * options say which units those are.
  *
  * For example, another system has 100 units on the shelf, of which 3 belong to confirmed orders,
  * and reports 97. With `--net-of confirmed`, the ledger adds those 3 units back.

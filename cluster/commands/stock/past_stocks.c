@@ -1,6 +1,6 @@
 /*
- * past_stocks.c - see past_stocks.h. Stock levels given by key are requested in batches of
- * LIMIT_PAGE_ROWS.
+ * past_stocks.c - prints stock levels as they were at a past time (see past_stocks.h). Stock levels
+ * given by key are requested in batches of LIMIT_PAGE_ROWS.
  */
 #include "past_stocks.h"
 

@@ -1,5 +1,5 @@
 /*
- * stock_common.c - see stock_common.h.
+ * stock_common.c - operand checks and error messages that the `holdfast stock` commands share.
  */
 #include "stock_common.h"
 

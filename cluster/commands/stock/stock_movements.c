@@ -2,7 +2,8 @@
  * stock_movements.c - `holdfast stock movements`: sums the changes of a period by stock level and
  * operation.
  *
- * The period ends no later than the start of the command, so that all pages cover the same changes.
+ * The end of the period is capped at the time when this command starts. Otherwise, later pages of
+ * the result could include changes that were made after the first page was read.
  */
 #include "base/limits.h"
 #include "cli/moment.h"

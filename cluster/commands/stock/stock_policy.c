@@ -1,6 +1,6 @@
 /*
- * stock_policy.c - `holdfast stock policy`, which sets the safety stock, low-stock threshold,
- * backorder limit and the rules for lots, and `holdfast stock retire`.
+ * stock_policy.c - `holdfast stock policy` and `holdfast stock retire`. A stock level's policy
+ * consists of its safety stock, low-stock threshold, backorder limit and rules for lots.
  */
 #include "cli/subcommand.h"
 

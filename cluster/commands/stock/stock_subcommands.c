@@ -25,7 +25,8 @@
 
 /* Parses the quantity of `stock set`. A sign is refused, because a user who writes "+7" wants to
  * add 7 units, not to set the level to 7. The exception is a minus sign with --net-of confirmed or
- * backordered: the sender has subtracted its orders, so the result can be negative. */
+ * backordered. The quantity is then the units on hand minus the units of those orders, and can be
+ * negative. */
 static bool parse_absolute_quantity(struct cli *cli, const char *sku, int64_t *quantity)
 {
     const char *word = cli->arguments.operands[1];
@@ -223,8 +224,8 @@ static void run_get(struct cli *cli)
     if (at_ms != 0) {
         show_past_stocks(cli, at_ms, keys, count, NULL);
     } else if (all_warehouses) {
-        /* Show the sums for the SKU operands. A promise_by_ms of 0 selects the current quantities.
-         */
+        /* The argument 0 selects the current quantities, instead of those that can be promised by
+         * some date. */
         show_stock_sums(cli, 0);
     } else {
         get_stocks(cli, keys, count);

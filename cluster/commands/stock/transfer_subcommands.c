@@ -91,10 +91,12 @@ static void run_receive(struct cli *cli)
     if (!cli_connect(cli)) {
         return;
     }
-    /* Transfer ids can be reused. If an earlier, closed transfer has the same id, this receipt may
+    /*
+     * Transfer ids can be reused. If an earlier, closed transfer has the same id, this receipt may
      * be a duplicate of that transfer's receipt, so the user gets a warning. Look for the closed
-     * transfer first: if this receipt closes the current transfer, it overwrites the earlier
-     * record. */
+     * transfer before sending the receipt. The receipt may close the current transfer, whose record
+     * then replaces the earlier one.
+     */
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = request.transfer_id, .closed = true};
     hf_v1_get_transfer_response *earlier;
@@ -167,7 +169,7 @@ const struct subcommand transfer_cancel_subcommand = {
 
 /* ---- list ---- */
 
-static const char *selected_id;
+static const char *selected_id; /* the TRANSFER operand, or NULL to list all transfers */
 static bool closed;
 
 static hf_verdict fetch_transfers(struct cli *cli, const char *token, void *page)

@@ -1,5 +1,5 @@
 /*
- * warehouse.c - see warehouse.h.
+ * warehouse.c - error hints for users who write "apple@2" to mean the SKU apple in warehouse 2.
  */
 #include "warehouse.h"
 

@@ -2,8 +2,9 @@
  * warehouse.h - hints for users who try to name a warehouse as part of a SKU.
  *
  * Subcommands take the warehouse from --warehouse W, or from an order line of the form SKU=QTY@W. A
- * SKU is never split, because names such as "apple@2" are valid and in use. But most users who type
- * that name mean warehouse 2. If no such SKU exists, the error therefore shows the right syntax.
+ * SKU is never split at "@", because names such as "apple@2" are valid and in use. But most users
+ * who type that name mean warehouse 2. If no such SKU exists, the error therefore shows the right
+ * syntax.
  */
 #ifndef CLUSTER_WAREHOUSE_H
 #define CLUSTER_WAREHOUSE_H

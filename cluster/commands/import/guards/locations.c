@@ -1,5 +1,9 @@
 /*
- * locations.c - see locations.h.
+ * locations.c - maps the locations in an imported file, such as "North", to warehouse numbers. See
+ * locations.h.
+ *
+ * locations->given is the value of --location, and locations->for_empty is the value of
+ * --empty-warehouse.
  */
 #include "locations.h"
 
@@ -118,7 +122,8 @@ static bool parse_warehouse_number(const char *name, uint32_t *warehouse)
     return parsed;
 }
 
-/* Withdraws the assumption that the first location is warehouse 1. */
+/* Handles a second location in a file whose first location was assumed to be warehouse 1. That
+ * assumption holds only for a file with a single location, so the first one becomes unknown. */
 static void withdraw_first(struct locations *locations, const struct table_file *file,
                            const char *second)
 {
@@ -131,8 +136,9 @@ static void withdraw_first(struct locations *locations, const struct table_file 
     locations->assumed_first = false;
 }
 
-/* Resolves a name that has not occurred before. Tries --location, then the registered names, then
- * the name as a number, and finally the rule for a single location (see locations_find). */
+/* Resolves a name that has not occurred before. Tries --location, then the registered names, and
+ * then the name as a number. As a last resort, the file's first location may be assumed to be
+ * warehouse 1. locations_find withdraws that assumption if a second location appears. */
 static bool resolve(struct locations *locations, const struct table_file *file, const char *name,
                     uint32_t *warehouse, struct error *why)
 {
@@ -230,7 +236,9 @@ bool locations_read_level(struct locations *locations, const struct table_file *
     if (!locations_read(locations, file, column, warehouse, error)) {
         return false;
     }
-    /* JSON has no merged cells, and omitting a member is its usual way to select the default. */
+    /* Remember the first line without a warehouse, so that locations_end_file can report it. Such a
+     * line may result from merged spreadsheet cells. JSON is exempt: it has no merged cells, and
+     * omitting a member is the usual way to select the default. */
     bool is_empty = *warehouse == 0 && table_file_text(file, column).len == 0;
     if (is_empty && locations->empty_line == 0 && !table_file_is_json(file)) {
         locations->empty_line = table_file_line(file);

@@ -1,6 +1,7 @@
 /*
- * locations.h - resolves a location in a file to a warehouse: through --location, as a warehouse
- * number, or by a name registered in the ledger. The cluster is not queried until a name occurs.
+ * locations.h - resolves a location in an imported file to a warehouse number. The location may be
+ * a name that --location maps, a warehouse number, or a warehouse name that is registered in the
+ * ledger. The cluster is queried only once the file contains a name.
  */
 #ifndef CLUSTER_LOCATIONS_H
 #define CLUSTER_LOCATIONS_H
@@ -18,12 +19,12 @@ struct locations {
     const char *for_empty; /* the value of --empty-warehouse, or NULL */
 
     /* private */
-    struct id_table seen;
+    struct id_table seen;     /* the location names that have occurred so far */
     struct buffer warehouses; /* a uint32_t for each name in `seen` */
     bool assumed_first;       /* true if the first name was assumed to be warehouse 1 */
     struct id_table unknown;  /* the names that match no warehouse */
     struct error why_unknown; /* the error for the first unknown name */
-    uint64_t unknown_line;
+    uint64_t unknown_line;    /* the line of the first unknown name */
     /* The remaining members describe the file that is being read. */
     struct buffer above;      /* the latest warehouse cell that was not empty */
     uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
@@ -34,15 +35,18 @@ struct locations {
 /* Returns true if the file, or an option, has given some row a warehouse. */
 bool locations_are_stated(const struct locations *locations);
 
+/* Validates the syntax of --location and --empty-warehouse. */
 bool locations_check_options(const struct locations *locations, struct error *error);
 
 /*
- * Resolves a location name from the file's current row. An unknown name gets a placeholder, so that
- * reading can go on, and locations_end_file reports all such names at once. An error has the kind
- * ERROR_BROKEN, which stops the reading.
+ * Resolves a location name from the file's current row. An unknown name is not an error yet. It
+ * gets a placeholder warehouse, and locations_end_file later reports all unknown names together.
+ * The call fails if the registered names cannot be read, or if too many names are unknown. The
+ * error then has the kind ERROR_BROKEN, which stops the reading of the file.
  *
- * A shop platform's export names its location even if it has only one. A single location in such a
- * file is therefore warehouse 1 if no warehouse has a name, or if it is Magento's "default".
+ * Exports of shop platforms name a location even if the shop has only one. If such a file has a
+ * single location, that location is taken as warehouse 1 in two cases: no warehouse in the ledger
+ * has a name, or the location is Magento's "default".
  */
 bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
                     uint32_t *warehouse, struct error *error);
@@ -63,7 +67,8 @@ void locations_enter_row(struct locations *locations, const struct table_file *f
 void locations_end_file(struct locations *locations, const struct table_file *file,
                         const char *name, struct line_errors *line_errors);
 
-/* Returns true if the text is a name in --location or of a registered warehouse. */
+/* Returns true if the text is a name that --location maps, or the name of a registered
+ * warehouse. */
 bool locations_is_name(const struct locations *locations, const char *text, uint32_t *warehouse);
 /* Searches the text for a whole word that locations_is_name accepts, and returns it. Names of
  * warehouse 1 are ignored. The result is empty if nothing is found. */

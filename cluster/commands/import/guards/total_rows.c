@@ -1,5 +1,5 @@
 /*
- * total_rows.c - see total_rows.h.
+ * total_rows.c - detects rows of totals in an imported file, so that they do not become SKUs.
  *
  * A total row usually differs in form from the rows of products, called ordinary rows. For example,
  * "All items" has a space and no digit, unlike "MUG-01", and its price is empty. These features are
@@ -12,13 +12,16 @@
  * the ordinary rows after the whole file is read. This avoids a false alarm for a file that begins
  * with the quantities 1, 1, 2, where there are too few rows to compare with.
  *
- * A pivot table has each total above its rows. To detect this, the first row is assumed to be a
- * total, called a head. The following rows are its members, until their quantities add up to the
- * head's. The next row is then a new head. A head is reported if its traits are unlike those of all
+ * In a pivot table, each total is above the rows that it sums. To detect this layout, the file is
+ * divided into groups. A group's first row, the head, is assumed to be a total. The following rows
+ * are the group's members, until their quantities add up to the head's. For example, 5, 2, 3, 4, 4
+ * forms the groups (5: 2, 3) and (4: 4). A head is reported if its traits are unlike those of all
  * members.
  *
- * A footer may state the number of rows. Such small quantities often occur by chance, so the row is
- * reported only if it and all later rows are unlike the rows above it.
+ * A footer may state the number of rows. A product can easily have that quantity by chance. A
+ * footer is therefore reported only if the footer and every row below it are unlike the rows above.
+ *
+ * A section consists of the ordinary rows since the last total or skipped row.
  */
 #include "total_rows.h"
 
@@ -42,7 +45,7 @@ enum {
     /* The kinds of character that a label such as "Grand total:" has. A row is unlike the ordinary
      * rows if it has one of these traits and no ordinary row does. */
     WORD_TRAITS = HAS_CAPITAL | HAS_SMALL_LETTER | HAS_NON_ASCII | HAS_SPACE | HAS_COLON,
-    /* The remaining bits are set for the filled cells. */
+    /* Bit FIRST_CELL_BIT + i is set if the cell in column i is filled. */
     FIRST_CELL_BIT = 6,
     CELL_BITS = 64 - FIRST_CELL_BIT,
 };
@@ -51,7 +54,7 @@ struct suspect {
     uint64_t line;
     uint64_t traits;
     bool is_long_sum; /* true if it is the sum of at least LONG_SUM_ROWS rows */
-    bool is_labelled; /* true if it ends with a label, and is the sum of its section */
+    bool is_labelled; /* true if its SKU ends in a word like "Total" and it sums its section */
     bool is_skipped;  /* true for a head that --skip-rows has left out */
     char sku[LIMIT_ID_BYTES + 1];
 };
@@ -246,9 +249,12 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
                             struct error *error)
 {
     struct bytes sku = table_file_text(file, totals->sku_column);
-    /* A real SKU in a file from `holdfast export` must not be refused. A CSV export escapes the
-     * SKUs that match cell_is_total, so only those labels are safe to refuse there. A JSON export
-     * is not checked. Other files are checked for the wider set, cell_is_total_label. */
+    /* A file from `holdfast export` may have a real SKU named "Total", which must not be refused.
+     * The test therefore depends on the file:
+     * - A CSV export escapes every SKU that matches cell_is_total. An unescaped match is not a SKU,
+     *   and is refused.
+     * - A JSON export is not checked.
+     * - Any other file is checked with cell_is_total_label, which knows more labels. */
     bool is_label = table_file_is_export(file) ? cell_is_total(sku) && !table_file_is_json(file)
                                                : cell_is_total_label(sku);
     if (!is_label) {

@@ -20,7 +20,7 @@ struct seen_traits {
     uint64_t absent;  /* a bit mask of the traits that at least one row lacks */
 };
 
-/* Set the two columns, and zero the other members. */
+/* The detector's state. To initialize it, set the two columns and zero the rest. */
 struct total_rows {
     size_t sku_column;
     size_t quantity_column;
@@ -34,6 +34,7 @@ struct total_rows {
         uint64_t rows; /* the number of rows whose quantity is not 0 */
     } all, ordinary, section;
     struct seen_traits ordinary_traits;
+    /* The rows that may be totals. total_rows_report makes the final decision. */
     struct buffer suspects;
     uint64_t last_line;
 

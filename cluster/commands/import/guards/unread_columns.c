@@ -1,6 +1,6 @@
 /*
- * unread_columns.c - see unread_columns.h. The rules are also listed in
- * docs/reference/file-formats.md.
+ * unread_columns.c - stops an import if a column that it does not read would change the result. See
+ * unread_columns.h. The rules are also listed in docs/reference/file-formats.md.
  */
 #include "unread_columns.h"
 
@@ -16,26 +16,27 @@ enum {
     IN_ALL = IN_STOCK | IN_HOLDS | IN_COUNT,
 };
 
-/* The condition under which a non-empty value in an unread column stops the import. `column` refers
- * to the member of struct rule below. */
+/* The condition under which a non-empty value in an unread column stops the import. Below, "the
+ * target" is the import's own column that rule->column names, such as "sku". */
 enum trigger {
     IF_PRESENT,
     IF_SET,            /* cell_is_set is true for the value */
     IF_CLOSED_STATUS,  /* the value is a word such as "cancelled" */
-    IF_VARYING,        /* the value differs from an earlier row's, and the file has no `column` */
+    IF_VARYING,        /* the value differs from an earlier row's, and the file lacks the target */
     IF_MIXED,          /* the value differs from an earlier row's */
     IF_MIXED_CURRENCY, /* like IF_MIXED, but only currency codes are compared */
-    IF_NOT_MAPPED,     /* the value differs from `column`, which was matched by an alias */
-    IF_DIFFERENT,      /* the value differs from `column`, which was matched by an ambiguous name */
-    IF_CONTRADICTING,  /* the value differs from `column`, whatever that is named */
+    IF_NOT_MAPPED,     /* the value differs from the target's, whose heading is an alias */
+    IF_DIFFERENT,      /* the value differs from the target's, whose heading is ambiguous */
+    IF_CONTRADICTING,  /* the value differs from the target's, whatever its heading is */
 };
 
 static const struct rule {
     const char *const *patterns; /* fnmatch patterns for the column's key (column_key) */
+    /* The kinds of file that the rule applies to, as IN_* bits. */
     unsigned kinds;
     enum trigger trigger;
     const char *meaning;
-    const char *column;   /* the column that the user could map it to, or NULL */
+    const char *column;   /* the target to suggest for --map, or NULL */
     bool also_in_exports; /* true if the rule also applies to shop platforms' exports */
 } rules[] = {
     {COLUMN_NAMES("location", "locationid", "locationname", "locationcode", "stocklocation*",
@@ -139,7 +140,8 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
     return true;
 }
 
-/* A heading in GBK is decoded first, because it would otherwise escape every rule. */
+/* Returns true if the heading matches one of the patterns. The patterns are UTF-8, so a heading in
+ * the Chinese encoding GBK is converted first. */
 static bool heading_matches(struct bytes heading, const char *const *patterns)
 {
     struct buffer decoded = {0};

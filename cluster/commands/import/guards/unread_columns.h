@@ -1,6 +1,6 @@
 /*
- * unread_columns.h - stops an import if the file has a column that is not read, but that would
- * change the result if it were.
+ * unread_columns.h - stops an import that would silently ignore an important column of the file. A
+ * column is important if reading it would change the result of the import.
  *
  * Such a column is recognized by its name and its values. For example, a location column is
  * harmless if all rows have the same location, and a state column is harmless if no row is
@@ -12,7 +12,7 @@
 #include "files/id_table.h"
 #include "files/table_file.h"
 
-/* The `kind` of a layout. */
+/* What a file lists. The file's layout (the description of its columns) stores this as `kind`. */
 enum file_kind {
     FILE_STOCK,
     FILE_HOLDS,
@@ -26,9 +26,17 @@ enum file_kind {
 /* Must be zero-initialized. All members are private. */
 struct unread_columns {
     bool is_started;
-    uint64_t name_changes; /* table_file_name_changes at the time `suspects` was built */
+    /*
+     * The value of table_file_name_changes when `suspects` was built. In JSON Lines, the column
+     * names can change from row to row, and `suspects` is then rebuilt.
+     */
+    uint64_t name_changes;
+    /* The unread columns whose names suggest that they are important. */
     struct buffer suspects;
-    /* The names of the columns whose values must not vary: locations, and also currencies. */
+    /*
+     * The names of the columns that must have the same value in every row. Despite the member's
+     * name, these include currency columns as well as location columns.
+     */
     struct id_table location_columns;
     struct id_table locations; /* the first value of each column in `location_columns` */
 };

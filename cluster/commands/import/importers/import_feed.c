@@ -1,9 +1,12 @@
 /*
- * import_feed.c - applies a feed: a stock list whose rows have an observation time.
+ * import_feed.c - applies a feed: a stock list whose rows state when their quantity was observed.
  *
  * Each row is a SetStock with as_of and the import's id, and the ledger adds the movements since
  * that time. Unchanged rows are sent too, because they supersede older feeds. A SetPolicy follows
- * if the row's policy differs from the stock level's.
+ * if the row's policy differs from the stock level's policy.
+ *
+ * A "mark" records that units are damaged or in inspection. A "shortfall" is the amount by which a
+ * stock level is below zero. A "missing" stock level exists in the ledger but not in the file.
  *
  * The exit status is 1 if the ledger version is too old, a safeguard of missing_levels.h fails, or
  * the ledger refuses a row. It is 3 or 4 if the cluster does not answer. A row that is older than
@@ -38,6 +41,7 @@ static struct hash128 request_id_of(const struct feed *feed, size_t item, bool i
     return hash128_of_pair(bytes_of(parts, sizeof parts), bytes_of_string(key.sku));
 }
 
+/* Builds the next command for a row, and returns the hash for its request id. */
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct feed *feed = user;
@@ -66,8 +70,8 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
     return request_id_of(feed, attempt.item, is_policy);
 }
 
-/* Classifies a successful SetStock. A replayed result has no correction, so a row whose first reply
- * was lost counts as unchanged. */
+/* Classifies a successful SetStock. The reply to a retry (a replayed result) does not say by how
+ * much on_hand was corrected. A row whose first reply was lost therefore counts as unchanged. */
 static enum feed_outcome outcome_of(const struct feed *feed, struct attempt attempt,
                                     const hf_result *result)
 {
@@ -124,6 +128,7 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
                                 import_policy_of(result->stock, hf_result_details(result)));
 }
 
+/* Records the result of a row's command. Returns false if the row needs another command. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct feed *feed = user;
@@ -216,9 +221,9 @@ static void allocate_outcomes(struct feed *feed)
 /* Sends the feed. The first `lines` rows are from the file, and the rest are for missing stock
  * levels.
  *
- * With --complete, the file's rows are sent before the feed is declared complete. After that
- * declaration, the ledger refuses to create a stock level with a time before the feed's time. A row
- * for a new stock level would then be stale if it has an earlier time of its own. */
+ * With --complete, the feed is declared to list every stock level. From then on, the ledger refuses
+ * to create a stock level with a time before the feed's time. A row of the file may have such an
+ * earlier time, so the file's rows are sent before the declaration. */
 static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
 {
     if (feed->list->lots.columns.is_by_lot &&
@@ -237,7 +242,8 @@ static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
 
 /* ---- the feed ---- */
 
-/* Returns the name of a given option that requires IMPORT_SIGNED_VERSION, or NULL. */
+/* If the user passed an option that needs ledger version IMPORT_SIGNED_VERSION, returns the
+ * option's name. Otherwise returns NULL. */
 static const char *newest_option(const struct import *import)
 {
     if (import->complete) {
@@ -341,7 +347,8 @@ void import_feed(const struct import *import, struct stock_list *list)
     uint64_t start_ns = clock_now_ns();
     size_t lines = stock_list_count(list);
     const char *zeroing_option = import_zeroing_option(import);
-    /* If a row has no readable SKU, its stock level would look missing, so nothing is zeroed. */
+    /* Zero the missing stock levels only if every row has a readable SKU. Otherwise the stock level
+     * of an unreadable row would wrongly look missing. */
     bool zeroes_missing = zeroing_option != NULL && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
     if (!cli_connect(cli) || !read_rules(&feed) ||

@@ -1,12 +1,14 @@
 /*
  * import_holds.c - imports open holds. Each becomes an order with the same id and expiry time.
  *
- * Orders that already exist are handled first (known_holds.c). The ledger remembers the request
- * that created an order for as long as it keeps the order, so concurrent runs of the same import
- * have the same result as one.
+ * Orders that already exist are handled first (known_holds.c). Concurrent runs of the same import
+ * have the same result as a single run. They send the same request ids, and the ledger remembers
+ * the request that created an order for as long as it keeps the order.
  *
  * The exit status is 1 if an order lacks stock or already exists with different lines. It is 2 if
  * the file is invalid, and 3 or 4 if the cluster does not answer.
+ *
+ * run->live lists the orders that have not expired. An `item` is an index into that list.
  */
 #include "commands/import/import_holds.h"
 
@@ -109,6 +111,7 @@ hf_request hold_request(const struct holds_import *run, size_t item, bool allows
     return request;
 }
 
+/* Builds the Reserve for one order, and returns the hash for its request id. */
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct holds_import *run = user;
@@ -146,6 +149,8 @@ static void record_refusal(struct holds_import *run, size_t item, const hf_resul
     refuse_hold(run, item, "%s: %s", hf_verdict_name(result->verdict), result->message);
 }
 
+/* Records the result of a Reserve. Returns false to have the order sent again under a new request
+ * id. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct holds_import *run = user;

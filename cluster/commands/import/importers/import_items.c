@@ -1,7 +1,7 @@
 /*
- * import_items.c - the import of items. An item that exists with another name or barcode is
- * reported, and changed only with --overwrite. A name or barcode that the ledger lacks is always
- * filled in.
+ * import_items.c - imports items. An item is the name and barcode of a SKU. An item that exists
+ * with another name or barcode is reported, and changed only with --overwrite. A name or barcode
+ * that the ledger lacks is always filled in.
  */
 #include <holdfast/messages.h>
 #include <inttypes.h>
@@ -24,9 +24,10 @@ enum comparison { ITEM_SAME, ITEM_NEW, ITEM_INCOMPLETE, ITEM_DIFFERENT, ITEM_COM
 struct items_import {
     const struct import *import;
     const struct item_list *list;
-    enum comparison *found;            /* one for each row */
-    struct buffer to_send;             /* the uint32_t indexes of the rows to send */
-    uint64_t counts[ITEM_COMPARISONS]; /* the number of rows that were not refused */
+    enum comparison *found; /* one for each row */
+    struct buffer to_send;  /* the uint32_t indexes of the rows to send */
+    /* The number of rows with each comparison result, excluding refused rows. */
+    uint64_t counts[ITEM_COMPARISONS];
     struct line_errors refused;
     bool is_optional; /* true if a lack of permission is not an error */
 };
@@ -53,7 +54,8 @@ static void compare_item(struct items_import *run, const hf_v1_item *item)
     }
 }
 
-/* Fills `found`. Returns false after reporting a failed call. */
+/* Compares each row with the ledger's item, and stores the results in run->found. Returns false
+ * after reporting a failed call. */
 static bool compare_all(struct items_import *run)
 {
     struct cli *cli = run->import->cli;

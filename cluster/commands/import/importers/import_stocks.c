@@ -1,10 +1,14 @@
 /*
- * import_stocks.c - imports a stock list that is not a feed (a list with observation times).
+ * import_stocks.c - imports a stock list. If the list states when its quantities were observed, it
+ * is a feed, and is passed on to import_feed.
  *
  * Each row is normally first sent as a SetStock that may only create the stock level. Importing the
  * same file again therefore does not reset a level that has changed since. If the level exists and
- * --overwrite is given, a second SetStock overwrites it. The row's policy, if any, follows in a
- * later call.
+ * --overwrite is given, a second SetStock overwrites it. A row may also have a policy: a low-stock
+ * threshold, safety stock or backorder limit. A SetPolicy then follows in a later call.
+ *
+ * The ledger answers a repeated request id with the stored result, which is called a replay. A
+ * stock level's version is a change counter, and is unrelated to the ledger version.
  *
  * The exit status is 1 if a stock level already exists with other values, has changed since the
  * export, or has more units reserved than the row's quantity. It is also 1 if the ledger version
@@ -41,7 +45,7 @@ struct stocks_import {
     bool supports_policies;    /* true if the ledger version supports policies */
     bool was_empty;            /* true if the ledger had no stock levels at the start */
     struct ledger_rules rules; /* the settings are read only for a dry run */
-    int64_t removed_marks;
+    int64_t removed_marks;     /* units that are no longer marked as damaged or inspection */
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
@@ -58,6 +62,8 @@ struct stocks_import {
 
 #define LEVEL(run, notes, row) ((struct noted_level){(run)->import, &(run)->list, (row), (notes)})
 
+/* Returns true if the row has a negative number of unassigned units, which are the units that
+ * belong to no lot. */
 static bool has_negative_remainder(const struct stocks_import *run, size_t row)
 {
     return lot_rows_totals(&run->list.lots, stock_list_row(&run->list, row)->lots).unassigned < 0;
@@ -133,9 +139,10 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 
 /* ---- sending ---- */
 
-/* Returns true if the row may overwrite an existing stock level. Returns false for a row that is
- * marked as retired, because SetStock would put the level back on sale. Negative unassigned units
- * can be restored only in a new level. */
+/* Returns true if the row may overwrite an existing stock level. Even with --overwrite, two kinds
+ * of row may not:
+ * - A retired row, because SetStock would put the level back on sale.
+ * - A row with negative unassigned units, which the ledger accepts only for a new level. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
     return run->import->overwrite && !stock_list_row(&run->list, item)->retired &&
@@ -174,6 +181,8 @@ static struct hash128 make_policy(const struct stocks_import *run, struct attemp
     return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
 }
 
+/* Builds the row's next command, SetStock or SetPolicy. Returns the hash from which its request id
+ * is derived. */
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     struct stocks_import *run = user;
@@ -208,8 +217,8 @@ static enum outcome outcome_of(const hf_result *result)
 {
     const hf_stock *stock = result->stock;
     /* The row counts as unchanged in two cases:
-     * - The result is a replay although the library sent the command only once. An earlier run
-     *   then applied the command.
+     * - The result is a replay although the library sent the command only once. This means that an
+     *   earlier run applied the command.
      * - The command changed nothing. The level's last_index is then lower than the command's log
      *   index. */
     bool applied_earlier = result->replayed && result->attempts == 1;
@@ -259,9 +268,9 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
     return true;
 }
 
-/* Handles a row whose stock level has the file's quantity. Returns false if the row's policy
- * must be sent next. The level's current policy plays no part in this decision. A repeated
- * import thus sends the same commands, even if someone has changed the policy since. */
+/* Handles a row whose stock level has the file's quantity. Returns false if the row's policy must
+ * be sent next. The decision ignores the level's current policy on purpose. A repeated import must
+ * send the same commands as the first run, even if someone has changed the policy in between. */
 static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum outcome outcome)
 {
     struct import_policy policy = stock_list_row(&run->list, attempt.item)->policy;
@@ -300,7 +309,8 @@ static bool handle_applied(struct stocks_import *run, struct attempt attempt,
     enum outcome outcome = outcome_of(result);
     row->is_created = is_create_only(run, attempt);
     run->was_applied[attempt.item] = result->replayed && result->attempts == 1;
-    /* The SetStock replaced a shortfall. That is a change, even if on_hand is still 0. */
+    /* The level was below zero (a shortfall), which on_hand shows as 0. Overwriting the shortfall
+     * is a change, even if on_hand is still 0. */
     if (!result->replayed && row->shortfall > 0) {
         outcome = OUTCOME_CHANGED;
     }
@@ -318,6 +328,7 @@ static bool has_row_quantities(const struct stock_row *row, const hf_stock *stoc
     return stock != NULL && stock->on_hand == row->on_hand && !row->has_other_lots;
 }
 
+/* Returns true if the row is finished, or false if another command must be sent for it. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct stocks_import *run = user;
@@ -441,6 +452,8 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
     }
 }
 
+/* For a row that an earlier run applied, adds a note if the stock level no longer matches the
+ * row. */
 static void note_applied(struct stocks_import *run, size_t item, const hf_stock *stock)
 {
     if (stock->on_hand != stock_list_row(&run->list, item)->on_hand) {
@@ -467,7 +480,8 @@ static bool note_all_applied(void *user, size_t first, const hf_stock_list *leve
     return true;
 }
 
-/* A dry run probes the rows that differ from the ledger, to find those that an earlier run
+/* A probe asks the ledger for the stored result of a command, without executing the command. A dry
+ * run probes the rows that differ from the ledger, to find out which of them an earlier run has
  * applied. */
 struct probe {
     struct stocks_import *run;
@@ -517,7 +531,8 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     return good;
 }
 
-/* Sets the flags about lots in each row. Returns a prediction for each, which the caller frees, or
+/* Compares the lots of each row with those in the ledger, and flags the rows whose lots differ or
+ * seem misspelled. Returns an array with one prediction per row, which the caller frees. Returns
  * NULL after reporting a failed call. */
 static struct lot_prediction *compare_lots(struct stocks_import *run, size_t first,
                                            const hf_stock_list *levels)
@@ -565,9 +580,9 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
     return good && note_all_applied(run, first, levels);
 }
 
-/* Reads the ledger version and derives the import id. Returns false after reporting that a row
- * sets a policy although the ledger version does not support policies. Policy values of 0 are
- * accepted, because every stock level of such a ledger already behaves as if they were set. */
+/* Reads the ledger version and derives the import id. Returns false after reporting that a row sets
+ * a policy although the ledger version does not support policies. A policy of all zeros is
+ * accepted, because it is the same as having no policy. */
 static bool check_version(struct stocks_import *run)
 {
     const struct stock_row *first_with_policy = NULL;

@@ -1,10 +1,12 @@
 /*
  * import_transfers.c - imports transfers that are in transit.
  *
- * Each transfer is shipped with its original time as occurred_at. The stock list was imported after
- * that time and already excludes these units, so the ledger does not take them from the source
- * again. A transfer is not sent if its id is open in the ledger, or if an earlier import created
- * it.
+ * Each transfer is shipped with its original time as occurred_at. The stock list (the file of
+ * on-hand quantities) was imported after that time, and already excludes the shipped units. The
+ * ledger sees that the shipment is older than those quantities, and does not take the units from
+ * the source again.
+ *
+ * A transfer is not sent if its id is open in the ledger, or if an earlier import created it.
  */
 #include <holdfast/messages.h>
 #include <inttypes.h>
@@ -117,7 +119,8 @@ static char *copy_id(struct bytes id)
     return copy;
 }
 
-/* The ledger adds up the lines of one stock level. */
+/* Appends a line to the transfer, and the line's lot if it has one. Several lines may name the same
+ * stock level, because the ledger adds them up. */
 static void add_line(struct transfer *transfer, hf_line line, struct bytes lot)
 {
     buffer_append(&transfer->lines, &line, sizeof line);
@@ -213,7 +216,9 @@ static void add_mark(struct restoration *restoration, const struct transfer *tra
     hf_request mark = HF_REQUEST(HF_MARK_STOCK);
     const hf_named_lot *lots = (const void *)transfer->lots.data;
     for (size_t i = 0; i < transfer->lots.len / sizeof *lots; i++) {
-        if (lots[i].sku == line->sku) { /* the same string, so the same row */
+        /* Compare the pointers. A lot shares its SKU string with the line from the same file
+         * row. */
+        if (lots[i].sku == line->sku) {
             mark.lots = &lots[i];
             mark.lots_count = 1;
         }
@@ -228,6 +233,8 @@ static void add_mark(struct restoration *restoration, const struct transfer *tra
     restoration_add(restoration, &mark);
 }
 
+/* Sends one ShipTransfer, together with the commands that prepare its source stock levels.
+ * `restoration` collects these commands. */
 static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *transfer, bool force,
                        struct error *why)
 {
@@ -256,7 +263,11 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
     return restoration_send(&restoration, cli, why);
 }
 
-/* Ships the transfer even if a recall or the policy lots_required came after its departure. */
+/* Ships the transfer. Rules for lots that took effect after the original shipment can refuse it, so
+ * two refusals are retried:
+ * - HF_LOT_REQUIRED: the source now has the policy lots_required. The retry sets `force`.
+ * - HF_LOT_BLOCKED: a lot is now recalled or too old to sell. The retry omits the expected arrival
+ *   time, because units with such a time can be promised to customers. */
 static hf_verdict restore_transfer(struct cli *cli, const char *id, const struct transfer *exported,
                                    struct error *why)
 {
@@ -332,7 +343,8 @@ void import_transfers(const struct import *import, struct table_file *file)
 {
     struct transfers_import run = {.import = import};
     struct line_errors bad = {0};
-    if (!table_file_is_export(file)) { /* another system's lots may be unknown to the ledger */
+    /* Ignore the lot column of a file from another system. The ledger may not know those lots. */
+    if (!table_file_is_export(file)) {
         table_file_move(file, COLUMN_LOT, TABLE_NO_CELL);
     }
     import_report_columns(import, file, NULL);

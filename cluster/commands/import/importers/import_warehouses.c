@@ -93,7 +93,10 @@ static bool take_text(const struct table_file *file, size_t column, char **text,
     return true;
 }
 
-/* Skips a decimal number of degrees. Returns false if there is none, or it exceeds +-maximum. */
+/*
+ * Advances *text past an angle in decimal degrees. Returns false if there is no angle, or if its
+ * absolute value exceeds `maximum`.
+ */
 static bool skip_angle(const char **text, double maximum)
 {
     static const char digits[] = "0123456789";
@@ -110,7 +113,8 @@ static bool skip_angle(const char **text, double maximum)
 }
 
 /* Returns true for a text of the form "LATITUDE,LONGITUDE". Checking it here rejects a bad file
- * before any row is applied. The ledger's own check would come only after the earlier rows. */
+ * before any row is applied. The ledger's own check would find the error only after the earlier
+ * rows had been applied. */
 static bool is_position(const char *text)
 {
     enum { MAX_LATITUDE = 90, MAX_LONGITUDE = 180 };

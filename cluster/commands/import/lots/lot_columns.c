@@ -1,4 +1,10 @@
-/* lot_columns.c - see lot_columns.h. */
+/*
+ * lot_columns.c - see lot_columns.h.
+ *
+ * A file is read "by lot" if each row gives the quantity of one lot, instead of the total of a
+ * stock level. The columns for lots are consecutive in a layout. Throughout this file, `first` is
+ * the index of the first of them, the column "lot".
+ */
 #include "commands/import/lot_columns.h"
 
 #include <stdio.h>
@@ -19,10 +25,13 @@ static bool has_canonical_name(const struct table_file *file, size_t column)
     return name != NULL && strcmp(name, table_file_layout(file)->columns[column].name) == 0;
 }
 
+/* Returns true if the file must be read by lot: an option asks for that, or the file is a Holdfast
+ * export with lots. */
 static bool is_requested(const struct import *import, const struct table_file *file, size_t first)
 {
     struct bytes heading;
-    /* Without its lots, an export's recalled units would be for sale. */
+    /* A recall applies to a lot. If an export were imported without its lots, the recalled units
+     * would be for sale again. */
     bool is_export_by_lot =
         table_file_is_export(file) && has_canonical_name(file, first + LOT_COLUMN_RECALLED);
     return import->by_lot || is_export_by_lot ||
@@ -30,14 +39,17 @@ static bool is_requested(const struct import *import, const struct table_file *f
            column_is_mapped(&import->form->choices, "expires", &heading);
 }
 
+/* Returns true if the file's quantities exclude some units on hand (--net-of or --held). */
 static bool is_net(const struct import *import)
 {
     return import->net.confirmed || import->net.unsellable || import->held != NULL;
 }
 
-/* Returns true if the header alone makes the file a file by lot. --sum-duplicates prevents that,
- * because scripts that predate lots use it to import totals. The console (edits_catalog) is an
- * exception: it sets that option to add up two rows of the same lot. */
+/* Returns true if the file should be read by lot because it has the columns "lot" and "expires".
+ *
+ * Returns false if the options show that the user wants totals. --sum-duplicates is such an option,
+ * because scripts that predate lots use it to import totals. It does not count in an import from
+ * the console (edits_catalog), which sets it to add up two rows of the same lot. */
 static bool is_implied(const struct import *import, const struct table_file *file, size_t first)
 {
     bool wants_totals = is_net(import) || (import->sum_duplicates && !import->edits_catalog);
@@ -54,6 +66,7 @@ static bool ledger_supports_lots(const struct import *import)
     return ledger_rules_have(&rules, IMPORT_LOTS_VERSION);
 }
 
+/* Adds an error if the file must be read by lot, but cannot be. */
 static void check_request(const struct import *import, const struct table_file *file, size_t first,
                           struct line_errors *errors)
 {
@@ -139,14 +152,16 @@ void lot_columns_report(const struct lot_columns *columns, const struct import *
 
 /* ---- cells ---- */
 
-/* Text that is too long for any valid value stays invalid when it is cut off. */
+/* Copies the cell as a C string, truncated to fit. Truncation is harmless: every valid value is
+ * shorter than the buffer, so the truncated text is still invalid. */
 static void copy_cell(struct bytes cell, char text[CELL_BYTES])
 {
     snprintf(text, CELL_BYTES, "%.*s", (int)cell.len, cell.len > 0 ? (const char *)cell.data : "");
 }
 
-/* Removes the time that spreadsheets and databases append to a date, and separates the digits of
- * YYYYMMDD. A time with a zone is kept, and refused later, because its day depends on the zone. */
+/* Copies a date to `text` in a form that can be parsed. Removes the time of day that spreadsheets
+ * and databases append, and turns YYYYMMDD into YYYY-MM-DD. A time with a zone is not removed,
+ * because the date would depend on the zone. The parser then refuses the cell. */
 static void normalize_date(struct bytes cell, char text[CELL_BYTES])
 {
     static const char *const times[] = {" 00:00:00", "T00:00:00", " 00:00:00.000", " 0:00:00",
@@ -185,7 +200,9 @@ static bool read_date(const struct table_file *file, size_t column, struct expir
                              "%s; or use --dates day-first or --dates month-first", why.text);
 }
 
-/* An export states the instant of expiry, so that it does not depend on the importer's zone. */
+/* Reads the exact time at which a lot expires, and checks it against the expiry date. Exports
+ * include this time, so that the expiry does not depend on the time zone of the importing
+ * machine. */
 static bool read_instant(const struct table_file *file, size_t column, struct expiry_date *date,
                          struct error *error)
 {
@@ -198,7 +215,7 @@ static bool read_instant(const struct table_file *file, size_t column, struct ex
         return false;
     }
     snprintf(midnight, sizeof midnight, "%s 00:00Z", date->text);
-    /* Time zones range from UTC+14 to UTC-12. */
+    /* The time must fall on the expiry date in some time zone, from UTC+14 to UTC-12. */
     return (cell_time(bytes_of_string(midnight), &start_ms, error) &&
             date->ends_at_ms >= start_ms - 14 * HOUR_MS &&
             date->ends_at_ms <= start_ms + (24 + 12) * HOUR_MS) ||
@@ -219,7 +236,8 @@ static bool read_period(const struct table_file *file, size_t column, int64_t *p
     char text[CELL_BYTES];
     uint64_t ms = 0;
     copy_cell(table_file_text(file, column), text);
-    /* A number without a unit could mean days or months. This multiplier makes it invalid. */
+    /* Refuse a number without a unit, which could mean days or months. amount_parse multiplies such
+     * a number by too_long_ms, so any value but 0 fails the range check. */
     const uint64_t too_long_ms = LIMIT_SHELF_LIFE_MS + 1;
     if (text[0] != '\0' &&
         (!amount_parse(text, amount_ms, too_long_ms, &ms) || ms >= too_long_ms)) {

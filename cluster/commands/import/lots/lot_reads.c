@@ -1,5 +1,7 @@
-/* lot_reads.c - see lot_reads.h. Each loop skips empty pages. The first page with items is the
- * whole result, because the node never splits a stock level's lots between pages. */
+/* lot_reads.c - reads one lot, or all lots of one stock level. A node may return empty pages before
+ * the result, so each function fetches pages until one has items or none is left. The first page
+ * with items is the whole result, because the node never splits a stock level's lots between
+ * pages. */
 #include "lot_reads.h"
 
 hf_v1_list_lots_response *read_lot_record(struct cli *cli, const char *sku, const char *lot)

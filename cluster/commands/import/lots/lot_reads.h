@@ -9,9 +9,10 @@
 
 #include "cli/cli.h"
 
-/* The result has no item if the lot is unknown. */
+/* Reads the record of one lot. The returned list is empty if the lot is unknown. */
 hf_v1_list_lots_response *read_lot_record(struct cli *cli, const char *sku, const char *lot);
-/* Returns all lots of the stock level, and its unassigned units, as of one log index. */
+/* Returns all lots of the stock level, and also the units that belong to no lot. The whole result
+ * is read at one log index. */
 hf_v1_list_lot_stock_response *read_level_lots(struct cli *cli, const hf_v1_stock *stock,
                                                const hf_call_options *options);
 

@@ -1,4 +1,7 @@
-/* lot_records.c - see lot_records.h. */
+/*
+ * lot_records.c - creates and recalls the lots of a stock list, before its quantities are imported.
+ * See lot_records.h.
+ */
 #include "commands/import/lot_records.h"
 
 #include "commands/import/import_send.h"
@@ -19,6 +22,7 @@ static uint32_t lot_at(const struct pass *pass, size_t item)
     return ((const uint32_t *)(const void *)pass->lots.data)[item];
 }
 
+/* Builds the command for one lot. Returns the hash from which its request id is derived. */
 static struct hash128 make_request(void *user, struct attempt attempt, hf_request *request)
 {
     const struct pass *pass = user;
@@ -35,6 +39,7 @@ static struct hash128 make_request(void *user, struct attempt attempt, hf_reques
     return hash128_of(bytes_of(parts, sizeof parts));
 }
 
+/* Records the result for one lot. Returns false to retry the command under a new request id. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct pass *pass = user;
@@ -76,11 +81,15 @@ static bool send_pass(struct pass *pass)
     return good;
 }
 
-/* Compares one lot with the ledger. Returns false after reporting a failed call. */
+/* Compares one lot with the ledger. Adds the lot to `put` if it must be created, to `block` if it
+ * must be recalled, and to `other_dates` if the ledger has a different expiry date. Returns false
+ * after reporting a failed call. */
 static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
                      struct noted_rows *other_dates)
 {
     const struct file_lot *lot = lot_rows_lot(&put->list->lots, number);
+    /* is_in_group means that the file gives the lot a quantity. Importing that quantity creates the
+     * lot. */
     if (lot->is_in_group && !lot->is_recalled) {
         return true;
     }

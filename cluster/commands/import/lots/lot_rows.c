@@ -1,8 +1,14 @@
 /*
- * lot_rows.c - see lot_rows.h.
+ * lot_rows.c - collects the lots (production batches) in the rows of an imported file.
  *
- * `ids` reuses stock_keys.h as a table of (text, number) pairs. In its keys, the member `sku` holds
- * the lot's name, and `warehouse` holds the SKU's number in `skus`, plus 1.
+ * A share is the quantity that one stock level has in one lot. The units without a lot
+ * ("unassigned") form a share too. A group is the linked list of a stock level's shares, sorted by
+ * lot. Shares are numbered from 1, and a group is identified by the number of its first share.
+ *
+ * rows->ids assigns a number to each pair of lot and SKU. It borrows the table type of
+ * stock_keys.h, whose key members therefore have other meanings here:
+ * - key.sku is the lot's name.
+ * - key.warehouse is 1 + the SKU's number in rows->skus.
  */
 #include "commands/import/lot_rows.h"
 
@@ -72,6 +78,8 @@ struct lot_totals lot_rows_totals(const struct lot_rows *rows, uint32_t group)
 
 /* ---- one row ---- */
 
+/* Finds or adds the row's lot, and stores the lot's number in *number. Fails if an earlier row gave
+ * the lot a different expiry date. */
 static bool add_lot(struct lot_rows *rows, const struct table_file *file, struct bytes sku,
                     const struct lot_cells *cells, uint32_t *number, struct error *error)
 {
@@ -156,6 +164,8 @@ bool lot_rows_take(struct lot_rows *rows, const struct import *import,
 
 /* ---- merging ---- */
 
+/* Merges one policy setting, for which 0 means "not stated". Returns false if both values are
+ * stated and differ. */
 static bool merge_value(int64_t *merged, int64_t value)
 {
     if (*merged == 0) {
@@ -169,6 +179,8 @@ static const char *sort_key(const struct lot_rows *rows, const struct lot_share 
     return share->lot != LOT_UNASSIGNED ? id_table_text(&rows->ids, share->lot) : "";
 }
 
+/* Inserts the share `number` into the sorted list that starts at *link. If the list already has
+ * that lot, adds up the two shares, or fails if `may_sum` is false. */
 static bool insert_share(struct lot_rows *rows, uint32_t *link, uint32_t number, bool may_sum,
                          struct error *why)
 {
@@ -224,7 +236,7 @@ bool lot_rows_merge(struct lot_rows *rows, uint32_t *group, uint32_t other, bool
                LIMIT_LEVEL_LOTS, LIMIT_LISTED_LOTS);
 }
 
-/* ---- guards ---- */
+/* ---- checks for likely mistakes in the file ---- */
 
 bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
                    const struct table_file *file, struct error *error)
@@ -244,7 +256,8 @@ bool lot_rows_skip(struct lot_rows *rows, const struct import *import,
             file, rows->columns.first, error,
             "has no SKU, and would become 0 if it were skipped; fill in the SKU");
     }
-    /* --skip-rows skips all rows of a SKU. */
+    /* Skipping only some rows of a stock level would set their lots to 0. --skip-rows is safe,
+     * because it skips all rows of a SKU. */
     if (column_list_has(import->skip_rows, table_file_text(file, sku_column))) {
         return true;
     }

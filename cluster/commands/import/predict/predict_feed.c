@@ -1,8 +1,13 @@
 /*
- * predict_feed.c - the dry run of a feed, which is a stock list with observation times.
+ * predict_feed.c - predicts the outcome of importing a feed, for a dry run.
  *
- * A row is undetermined if its outcome depends on something that the API does not show: the stock
- * level at the row's time, the time of a pending observation, or the cutoff of a complete feed.
+ * A feed is a stock list in which each row is an observation: the quantity of a stock level as of a
+ * stated time. An observation is "pending" while it awaits approval.
+ *
+ * A row's outcome is undetermined if it depends on something that the API does not show:
+ * - the stock level's quantities at the row's time
+ * - the time of a pending observation
+ * - the cutoff time of a feed that was sent with --complete
  */
 #include <inttypes.h>
 
@@ -21,14 +26,16 @@ static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
     struct prediction *run = user;
     const struct stock_row *row =
         stock_list_find(run->feed->list, pending->sku, pending->warehouse);
-    /* The API does not show the time of a pending observation. That time is at most asked_at_ms,
-     * so the observation can be newer than the row only if asked_at_ms is. */
+    /* The API shows when a pending observation was submitted (asked_at_ms), but not the time that
+     * it describes. That time is no later than the submission. The observation can therefore be
+     * newer than the row only if it was submitted after the row's time. */
     if (pending->set && strcmp(pending->import_id, run->feed->id) != 0 && row != NULL &&
         pending->asked_at_ms > row->as_of_ms) {
         stock_keys_add(&run->contested, bytes_of_string(pending->sku), pending->warehouse);
     }
 }
 
+/* Returns the outcome of a row that the ledger would refuse or hold for approval. */
 static enum feed_outcome predict_limit(struct prediction *run, size_t item,
                                        const struct level_prediction *level)
 {

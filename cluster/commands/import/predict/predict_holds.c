@@ -1,6 +1,9 @@
 /*
  * predict_holds.c - the dry run of an import of holds. It reads the stock levels, and then
  * simulates the orders in sequence to find those that have enough stock.
+ *
+ * An "export" is an input file that `holdfast export` wrote. An `item` identifies an order of the
+ * file, as an index into run->live.
  */
 #include <holdfast/messages.h>
 #include <stdlib.h>
@@ -12,8 +15,8 @@
 #include "files/stock_keys.h"
 
 /* The units left in each stock level after the orders simulated so far. `available` is negative
- * if the level is missing. For a file that is not an export, it is also negative if the level is
- * retired. */
+ * if the level does not exist. For a file that is not an export, it is also negative if the level
+ * is retired. */
 struct stocks {
     struct id_table keys;
     int64_t *available;
@@ -101,7 +104,7 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
     run->held++;
 }
 
-/* Returns the units that line `at` of an export still has to hold. May be negative. */
+/* Returns the units that remain to be reserved for line `at` of an export. May be negative. */
 static int64_t units_to_hold(const struct hold_list *list, size_t at)
 {
     const struct exported_line *exported = &list->exported[at];

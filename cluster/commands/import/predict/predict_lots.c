@@ -1,4 +1,11 @@
-/* predict_lots.c - see predict_lots.h. It follows the ledger's rule for an observation by lot. */
+/*
+ * predict_lots.c - predicts how an import would change the lots of one stock level. See
+ * predict_lots.h.
+ *
+ * The prediction follows the ledger's rule for setting quantities by lot. A lot that the file lists
+ * (a "stated" lot) gets the file's quantity. An omitted lot drops to 0, unless it is blocked, which
+ * means expired or recalled.
+ */
 #include "commands/import/predict_lots.h"
 
 #include <inttypes.h>
@@ -12,8 +19,9 @@ struct comparison {
     const struct import *import;
     const struct lot_rows *rows;
     const hf_v1_stock *stock;
+    /* The lots that the stock level has in the ledger. */
     const hf_v1_list_lot_stock_response *present;
-    hf_request stated; /* only its lots are set */
+    hf_request stated; /* the lots in the file; the request's other members are unused */
     struct lot_prediction *prediction;
 };
 
@@ -23,13 +31,15 @@ static bool is_blocked_in_ledger(const hf_v1_lot_stock *lot)
            lot->state == HF_V1_LOT_STOCK_STATE_RECALLED;
 }
 
-/* The file's recalls are applied before its quantities. */
+/* Returns true if the lot will be blocked when its quantity is imported. That includes a lot that
+ * the file recalls, because the import applies recalls first. */
 static bool will_be_blocked(const struct comparison *comparison, const hf_v1_lot_stock *lot)
 {
     const struct file_lot *in_file = lot_rows_find(comparison->rows, lot->sku, lot->lot);
     return is_blocked_in_ledger(lot) || (in_file != NULL && in_file->is_recalled);
 }
 
+/* Adds to the prediction the effect of setting the lot to `quantity`. */
 static void set_quantity(struct comparison *comparison, const hf_v1_lot_stock *lot,
                          int64_t quantity)
 {
@@ -101,7 +111,9 @@ static const char *skip_zeros(const char *lot)
     return lot + strspn(lot, "0");
 }
 
-/* A spreadsheet turns 0012 into 12. Under that name, the units would escape a recall. */
+/* Detects a new lot whose name differs from an omitted lot's only in case or leading zeros. For
+ * example, a spreadsheet turns 0012 into 12. Units imported as lot 12 would escape a recall of lot
+ * 0012. */
 static void check_spelling(struct comparison *comparison, const char *new_lot)
 {
     struct lot_prediction *prediction = comparison->prediction;
@@ -141,7 +153,9 @@ static void compare_omitted_lots(struct comparison *comparison, int64_t stated_u
         }
     }
     comparison->prediction->omits_blocked_lots = kept > 0;
-    /* The ledger reads the units without a lot as including the omitted blocked lots. */
+    /* The file may list units without a lot (stated_unassigned). The ledger assumes that these
+     * include the units of the omitted blocked lots. Only the excess is kept on top of the file's
+     * total. */
     kept -= stated_unassigned > 0 ? stated_unassigned : 0;
     comparison->prediction->kept = kept > 0 ? kept : 0;
 }

@@ -1,11 +1,13 @@
 /*
  * restore_conditions.c - applies the damaged, inspection, retired and shortfall columns of a stock
  * list. The commands that set these quantities add to the current values, so these columns apply
- * only to stock levels that the import created.
- * So do the policies for lots, which an undo could not reverse.
+ * only to stock levels that the import created. The policies for lots are also applied only to
+ * those stock levels, because undoing the import could not restore an earlier policy.
  *
- * In a stock level with lots, MarkStock marks only the units whose lot is known. A second SetStock
- * then states the totals, if there are further marks or negative unassigned units.
+ * Units are "marked" if they are damaged or in inspection, and "unassigned" if they are in no lot.
+ * In a stock level with lots, the MarkStock commands cover only units whose lot is known.
+ * STEP_TOTALS then sends a SetStock with the level's totals, in two cases: more units must be
+ * marked, or the unassigned quantity is negative (the lots add up to more than on_hand).
  */
 #include <holdfast/messages.h>
 
@@ -51,8 +53,8 @@ static int64_t smaller(int64_t a, int64_t b)
     return a < b ? a : b;
 }
 
-/* Returns the row's quantity for this step. If the step has no quantity, returns 1 if it applies.
- */
+/* Returns the row's quantity for this step. For a step without a quantity, returns 1 if the row
+ * needs the step, and 0 otherwise. */
 static int64_t amount_of(const struct stock_list *list, const struct stock_row *row, enum step step)
 {
     const struct lot_totals totals = lot_rows_totals(&list->lots, row->lots);
@@ -75,7 +77,9 @@ static int64_t amount_of(const struct stock_list *list, const struct stock_row *
     return row->exported_shortfall;
 }
 
-/* A lot's marks have no condition, so the damaged units are simply taken from the first lots. */
+/* Appends to `named` the lots whose units this step marks. Each lot has only a total of marked
+ * units, which does not separate damaged from inspection. The damaged units are therefore taken
+ * from the first lots, and the inspection units from what remains. */
 static void name_marked_lots(const struct pass *pass, const struct stock_row *row,
                              struct buffer *named)
 {
@@ -100,7 +104,8 @@ static void make_totals(const struct stock_row *row, hf_request *request)
 {
     request->command.kind = HF_SET_STOCK;
     request->command.quantity = row->on_hand;
-    /* The version of a new stock level, so that no sale is overwritten. */
+    /* Expect the version of a newly created stock level, so that the command cannot overwrite a
+     * sale made since the creation. */
     request->command.has_expected_version = true;
     request->command.expected_version = 1;
     request->force = true;
@@ -121,6 +126,8 @@ static void make_lot_policy(struct lot_policy policy, hf_request *request)
     request->lots_required = policy.lots_required != 0;
 }
 
+/* Builds the current step's command for one row. Returns the hash from which the request id is
+ * derived. */
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct pass *pass = user;

@@ -4,8 +4,10 @@
  *
  * The held units of all orders are reserved first, so that no backorder takes them. Then the
  * backordered units are added in queue order. They are added one line at a time, because the lines
- * of one order may have different queue positions. Each step is a Reserve that sets all of the
- * order's lines so far, so a step is safe to repeat.
+ * of one order may have different queue positions.
+ *
+ * Each step is a Reserve that replaces the order's lines with their cumulative quantities. A step
+ * is therefore safe to repeat.
  */
 #include <stdlib.h>
 
@@ -19,7 +21,7 @@
 #define HELD_UNITS_STEP SIZE_MAX
 
 struct step {
-    size_t item;
+    size_t item; /* identifies the order: an index into holds_import.live */
     size_t line; /* the index of the line whose backordered units are added, or HELD_UNITS_STEP */
 };
 
@@ -109,8 +111,9 @@ static hf_line *add_step(struct holds_import *run, struct restoration *restorati
     return lines;
 }
 
-/* Updates the lines after a batch. Their planned units become restored if the batch was applied,
- * and are discarded otherwise. */
+/* Updates the lines after a batch. A line's `restored` is the quantity that is already in the
+ * ledger, and `planned` also includes the batch. If the batch was applied, `restored` advances to
+ * `planned`. Otherwise `planned` is reset. */
 static void update_restored(struct holds_import *run, const struct step *steps, size_t count,
                             bool is_applied)
 {

@@ -1,6 +1,9 @@
 /*
- * import_policy.c - see import_policy.h. This file reports no errors. If no node returns its ledger
- * version, the import's next call reports the problem.
+ * import_policy.c - compares, prints and sends the stock policies of an import. A negative member
+ * of struct import_policy means that the imported file does not specify that value.
+ *
+ * import_ledger_version returns 0 if no node answers. It does not report that failure, because the
+ * import's next call to the cluster will.
  */
 #include "import_policy.h"
 

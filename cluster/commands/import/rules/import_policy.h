@@ -1,6 +1,6 @@
 /*
- * import_policy.h - the policy columns of a stock list: the low-stock threshold, the safety stock
- * and the backorder limit.
+ * import_policy.h - the policy columns of an imported stock file: the low-stock threshold, the
+ * safety stock and the backorder limit.
  */
 #ifndef CLUSTER_IMPORT_POLICY_H
 #define CLUSTER_IMPORT_POLICY_H
@@ -10,7 +10,8 @@
 #include "base/bytes.h"
 #include "cli/cli.h"
 
-/* A member is -1 if the file does not specify it. The ledger then keeps its current value. */
+/* A member is -1 if the file does not specify it. That setting of the stock level then stays
+ * unchanged. */
 struct import_policy {
     int64_t low_stock_threshold;
     int64_t safety_stock;
@@ -27,8 +28,8 @@ bool import_policy_is_nonzero(struct import_policy policy);
 /* Returns true if `present` has every value that `wanted` specifies. */
 bool import_policy_is_met(struct import_policy wanted, struct import_policy present);
 
-/* Appends the values of `policy` for the members that `wanted` specifies. Example:
- * "low_stock_threshold 5 and safety_stock 2". */
+/* Appends a description of `policy`. `wanted` only selects the members to describe: those that are
+ * -1 in `wanted` are omitted. Example: "low_stock_threshold 5 and safety_stock 2". */
 void import_policy_append(struct buffer *out, struct import_policy wanted,
                           struct import_policy policy);
 
@@ -39,8 +40,8 @@ void import_policy_fill(struct import_policy policy, hf_request *request);
  * Policies require ledger version IMPORT_POLICY_VERSION.
  *
  * import_ledger_version returns the highest ledger version that any endpoint reports, because a
- * lagging node may report an old one. The function stops once an endpoint reports at least
- * `enough`, and returns 0 if no endpoint answers.
+ * lagging node may report an old one. The function asks no further endpoints once one reports
+ * version `enough` or higher, and returns 0 if no endpoint answers.
  */
 #define IMPORT_POLICY_VERSION 2
 unsigned import_ledger_version(struct cli *cli, unsigned enough);

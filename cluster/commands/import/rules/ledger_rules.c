@@ -1,5 +1,6 @@
 /*
- * ledger_rules.c - see ledger_rules.h.
+ * ledger_rules.c - reads the ledger's version, settings and pending adjustments, which determine
+ * how it treats an import. See ledger_rules.h.
  */
 #include "ledger_rules.h"
 

@@ -1,6 +1,6 @@
 /*
- * ledger_rules.h - reads what determines how the ledger treats an import: its version, its settings
- * and its pending adjustments.
+ * ledger_rules.h - reads the ledger's version, settings and pending adjustments. These determine
+ * how the ledger treats an import.
  */
 #ifndef CLUSTER_LEDGER_RULES_H
 #define CLUSTER_LEDGER_RULES_H
@@ -9,15 +9,20 @@
 
 #include "cli/cli.h"
 
-/* The first ledger version in which an observed quantity may be negative. This version also
- * added damaged and inspection quantities in feeds (--marks), complete feeds, orders_until,
- * net_of_backordered and the dry run of an undo. */
+/* The first ledger version in which an imported quantity may be negative. This version also added:
+ * - damaged and inspection quantities (--marks) in feeds, which are dated stock lists
+ * - feeds that list every stock level (--complete)
+ * - the request fields orders_until and net_of_backordered
+ * - the dry run of an undo */
 #define IMPORT_SIGNED_VERSION 5
 
 struct ledger_rules {
     unsigned version;           /* 0 if no node reported it */
-    int64_t largest_adjustment; /* 0: unlimited */
+    int64_t largest_adjustment; /* maximum units in one adjustment; 0 means unlimited */
+    /* True if an adjustment above that maximum waits for approval instead of being refused. */
     bool larger_adjustments_wait;
+    /* True if units that are marked as damaged or under inspection regain that mark when one feed
+     * omits them and a later feed finds them again. */
     bool keep_missing_marks;
 };
 
@@ -28,12 +33,14 @@ static inline bool ledger_rules_have(const struct ledger_rules *rules, unsigned 
     return rules->version == 0 || rules->version >= version;
 }
 
-/* Reads the version. Reports no error: if no node answers, the next call fails. */
+/* Reads the version. If no node answers, the error is left for the next call to the cluster to
+ * report. */
 void ledger_rules_read_version(struct ledger_rules *rules, struct cli *cli);
 /* Reads the settings, which keep their defaults if the user may not read them. Returns false after
  * reporting that the cluster did not answer. */
 bool ledger_rules_read_settings(struct ledger_rules *rules, struct cli *cli);
-/* Returns false after reporting that `feature`, such as "--marks", needs a newer ledger version. */
+/* Checks that the ledger has at least `version`. If not, reports that `feature`, such as "--marks",
+ * needs a newer version, and returns false. */
 bool ledger_rules_require(const struct ledger_rules *rules, struct cli *cli, unsigned version,
                           const char *feature);
 

@@ -1,5 +1,11 @@
 /*
- * predict_level.c - see predict_level.h.
+ * predict_level.c - predicts how one row of an imported stock list would change a stock level.
+ *
+ * `stock` is the current stock level, `observed` is the row, and `level` is the prediction.
+ * - Marked units are those that are damaged or under inspection.
+ * - The shortfall is the amount by which the stock is below zero while on_hand shows 0.
+ * - observed->net says which units the file's sender has already subtracted (--net-of).
+ *   level->found is the row's quantity with those units added back.
  */
 #include "predict_level.h"
 
@@ -12,6 +18,9 @@ static int64_t positive_part(int64_t number)
     return number > 0 ? number : 0;
 }
 
+/* Returns NULL if the new quantity can be predicted. Otherwise the ledger would correct the
+ * quantity by an amount that `stock` does not show, and the result describes that correction for
+ * the user. */
 static const char *find_unknown(const hf_v1_stock *stock, const struct observed_level *observed,
                                 int64_t marked)
 {
@@ -42,10 +51,13 @@ static void shrink_mark(int64_t *mark, int64_t *missing)
     *missing -= units;
 }
 
-/* Lowers the damaged and inspection quantities until their sum is at most on_hand. Quantities that
- * the row does not state are lowered first. Returns the number of units removed from those. Stated
- * quantities are lowered next. That reduction is not counted, because the ledger only hides those
- * units and does not remove their marks. */
+/* Lowers the damaged and inspection quantities until their sum is at most on_hand. This takes two
+ * steps:
+ * 1. Lower the quantities that the row does not state. These units lose their marks.
+ * 2. Lower the quantities that the row states. The ledger only hides these units, and remembers
+ *    their marks.
+ *
+ * Returns the number of units that lose their marks in step 1. */
 static int64_t fit_marks(struct level_prediction *level, const struct observed_level *observed)
 {
     const int64_t excess = positive_part(STOCK_UNSELLABLE(level) - level->on_hand);
@@ -106,7 +118,7 @@ static void apply_found(const struct ledger_rules *rules, const hf_v1_stock *sto
     if (ledger_rules_have(rules, IMPORT_SIGNED_VERSION)) {
         level->removed_marks = removed_marks;
         level->changes = level->changes || level->shortfall != stock->shortfall;
-        if (rules->larger_adjustments_wait) { /* replacing a shortfall creates units too */
+        if (rules->larger_adjustments_wait) { /* going from -5 to 0 counts as 5 units */
             level->size += stock->shortfall - level->shortfall;
             if (llabs(lots->largest_change) > llabs(level->size)) {
                 level->size = lots->largest_change;
@@ -140,9 +152,9 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
     if (level.unknown != NULL) {
         return level;
     }
-    /* A sender whose confirmed orders exceed its stock may report 0 instead of a negative
-     * quantity. Adding the confirmed units to that 0 would create units, so such a row never
-     * raises the level. */
+    /* A sender may report 0 instead of a negative quantity. For example, with 2 units in stock and
+     * 5 confirmed, it reports 0 instead of -3. Adding the 5 back would invent 3 units. A row that
+     * may have been clamped in this way therefore never raises the level. */
     bool may_be_clamped = observed->quantity == 0 && observed->net.confirmed &&
                           !observed->net.backordered && stock->confirmed != 0;
     if (may_be_clamped && level.found > stock->on_hand - stock->shortfall &&

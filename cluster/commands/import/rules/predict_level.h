@@ -16,25 +16,37 @@
 
 /* What a row does to the lots of its stock level (predict_lots.h). */
 struct lot_prediction {
+    /* True if the file gives a quantity for each lot. */
     bool is_by_lot;
     bool differs; /* the quantity or the date of a lot differs from the ledger's */
     size_t changed_lots;
+    /* The change in units of the lot that changes most. It may be negative. */
     int64_t largest_change;
-    int64_t kept;    /* the units of omitted blocked lots that the ledger adds to the row */
-    int64_t blocked; /* the blocked units afterwards */
+    /*
+     * The ledger keeps blocked lots even if the file omits them. This is the number of units that
+     * it therefore adds to the row's quantity.
+     */
+    int64_t kept;
+    int64_t blocked;               /* the blocked units afterwards */
     char change[LOT_NOTE_BYTES];   /* describes largest_change */
     char conflict[LOT_NOTE_BYTES]; /* describes a date that differs; otherwise empty */
     bool omits_blocked_lots;
-    /* A new lot and an omitted one that differ only in case or leading zeros; otherwise empty. */
+    /*
+     * A probable typo. `misspelled` is a new lot in the file, and `resembled` is an existing lot
+     * that the file omits. Their names differ only in case or leading zeros. Both are empty if
+     * there is no such pair.
+     */
     char misspelled[LIMIT_LOT_BYTES + 1];
     char resembled[LIMIT_LOT_BYTES + 1];
 };
 
+/* What one row of the file states about a stock level. */
 struct observed_level {
     int64_t quantity;
     int64_t as_of_ms; /* 0: now */
     int64_t damaged;
     int64_t inspection;
+    /* The kinds of units that were already subtracted from `quantity` (--net-of). */
     struct net_figure net;
     const struct lot_prediction *lots; /* may be NULL if the row is not by lot */
 };
@@ -43,10 +55,12 @@ struct level_prediction {
     /* HF_OK, HF_COUNT_STALE, HF_LOT_CONFLICT, HF_BELOW_RESERVED, HF_LIMIT_EXCEEDED or
      * HF_AWAITS_APPROVAL. */
     hf_verdict verdict;
-    /* NULL if the result can be predicted. Otherwise the ledger would correct `found` by an
-     * amount that the stock level's fields do not show. This text then describes the correction,
-     * such as "plus the movements since". In that case the verdict is HF_OK, and of the members
-     * below only `found` is valid. */
+    /*
+     * Why the result cannot be predicted, or NULL if it can. Prediction fails if the ledger would
+     * adjust the row's quantity by an amount that the stock level's fields do not show. The text
+     * describes that adjustment, such as "plus the movements since". The verdict is then HF_OK, and
+     * `found` is the only valid member below.
+     */
     const char *unknown;
     int64_t found; /* the row's quantity, plus the units that --net-of adds back */
     /* The size of the change, which is compared with the setting largest_adjustment. */
@@ -58,8 +72,11 @@ struct level_prediction {
     int64_t damaged;
     int64_t inspection;
     int64_t blocked;
-    /* The units that lose their damaged or inspection mark. This is 0 below IMPORT_SIGNED_VERSION,
-     * because the ledger does not report the number in those versions. */
+    /*
+     * The number of units that would no longer count as damaged or in inspection. It is 0 if the
+     * ledger version is below IMPORT_SIGNED_VERSION, because such a ledger does not report this
+     * number.
+     */
     int64_t removed_marks;
     const struct lot_prediction *lots;
 };

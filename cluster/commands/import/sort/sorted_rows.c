@@ -1,8 +1,8 @@
 /*
- * sorted_rows.c - see sorted_rows.h.
+ * sorted_rows.c - an external merge sort for the rows of a large stock list. See sorted_rows.h.
  *
- * Each run is a file of records. One pass merges all runs into a file of records and a file of
- * their offsets, which are then mapped into memory.
+ * A run is a temporary file of sorted records. One pass merges all runs, and writes two files: the
+ * merged records, and the offset of each record. Both files are then mapped into memory.
  */
 #include "commands/import/sorted_rows.h"
 
@@ -285,8 +285,8 @@ static struct record *record_at(struct sorted_rows *rows, size_t number)
 {
     assert(number < sorted_rows_count(rows));
     if (++rows->accesses % RELEASE_ACCESSES == 0) {
-        /* Keeps the resident size small. The mappings are shared, so no change is lost. If the
-         * advice fails, the kernel still reclaims the pages when it needs them. */
+        /* Keeps the resident size small. The mappings are shared, so no change is lost. If madvise
+         * fails, the kernel still reclaims the pages when it needs them. */
         (void)madvise(rows->records.mapping, rows->records.size, MADV_DONTNEED);
         (void)madvise(rows->offsets.mapping, rows->offsets.size, MADV_DONTNEED);
     }

@@ -1,6 +1,9 @@
 /*
  * stock_order.c - sorts the rows of a stock list, and finds them in memory or on disk. See
  * stock_list.h.
+ *
+ * A list that is too large for memory is "spilled": its rows are moved to disk in sorted runs. The
+ * first spilled_count row numbers refer to rows on disk, and the others to rows in memory.
  */
 #include <stdlib.h>
 
@@ -24,7 +27,8 @@ static int compare_sort_keys(const void *left, const void *right)
                               (hf_stock_key){.sku = b->sku, .warehouse = b->warehouse});
 }
 
-/* Moves row order[i].row to position i, cycle by cycle, so that no second array is needed. */
+/* Rearranges `rows` so that position i receives the row that was at order[i].row. Follows each
+ * cycle of the permutation, so that no second array is needed. Overwrites order[i].row. */
 static void permute(struct stock_row *rows, struct sort_key *order, uint32_t count)
 {
     for (uint32_t start = 0; start < count; start++) {
@@ -38,7 +42,7 @@ static void permute(struct stock_row *rows, struct sort_key *order, uint32_t cou
     }
 }
 
-/* The caller frees the result. */
+/* Returns the keys sorted by SKU and warehouse. The caller frees the result. */
 static struct sort_key *sort_keys(const struct id_table *keys)
 {
     struct sort_key *order = memory_alloc(keys->count * sizeof *order);
@@ -53,6 +57,8 @@ static struct sort_key *sort_keys(const struct id_table *keys)
 void stock_list_sort(struct stock_list *list)
 {
     uint32_t count = list->keys.count;
+    /* Sorting lets the nodes access their files sequentially. A list that is sent in one call is
+     * left as it is. */
     if (count <= SENDING_CALL_COMMANDS) {
         return;
     }
@@ -68,8 +74,8 @@ void stock_list_sort(struct stock_list *list)
     free(order);
 }
 
-/* Removes the SKUs of the rows in memory from list->skus, because stock_list_covers_sku will find
- * them on disk. */
+/* Removes from list->skus the SKUs of the rows that have just been written to disk. They are no
+ * longer needed in memory, because stock_list_covers_sku also searches the rows on disk. */
 static void drop_spilled_skus(struct stock_list *list)
 {
     bool *is_spilled = memory_zalloc(list->skus.count * sizeof *is_spilled);

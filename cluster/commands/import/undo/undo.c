@@ -1,9 +1,10 @@
 /*
- * undo.c - `holdfast undo`: reverts an import. Each command undoes a page of stock levels, and this
- * file sends commands until the ledger is done.
+ * undo.c - `holdfast undo`: reverts an import. One UndoImport request reverts one page of stock
+ * levels, so the CLI repeats the request until the ledger reports that the undo is done.
  *
- * The ledger remembers where an undo resumes, and returns running totals. A dry run leaves nothing
- * in the ledger, so this file passes the position and adds up the totals.
+ * In a real undo, the ledger stores where the next page begins, and returns running totals. In a
+ * dry run, the ledger stores nothing. The CLI then sends the start of each page, and adds up the
+ * totals itself.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,6 +26,10 @@ struct undo {
     struct error message; /* the ledger's last message, which later pages may repeat */
 };
 
+/*
+ * Adds a pending adjustment to the report if it belongs to the import. It is either one of the
+ * import's SetStock commands, which the undo withdraws, or an earlier request for this undo.
+ */
 static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
 {
     struct undo_report *report = user;
@@ -38,8 +43,9 @@ static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
     }
 }
 
-/* Finds the import's pending adjustments. If the undo itself is among them, it must not be
- * requested a second time. Returns false after reporting a failure. */
+/* Checks the ledger version, and finds the import's adjustments that await approval. An earlier
+ * request for this undo may be among them, and the undo must then not be requested again. Returns
+ * false after reporting a failure. */
 static bool inspect_ledger(struct undo *undo)
 {
     struct cli *cli = undo->cli;

@@ -1,9 +1,10 @@
 /*
- * undo_report.c - see undo_report.h.
+ * undo_report.c - prints the result of undoing an import. See undo_report.h.
  *
  * An undo should return each stock level to the quantity that it would have without the import. The
  * exit status is 1 if that is known to have failed for some level. A level that was set or counted
- * after the import is not a failure, and neither is a level that is left overcommitted.
+ * after the import is not a failure, and neither is a level that is left overcommitted (orders hold
+ * more units than are sellable).
  */
 #include "undo_report.h"
 
@@ -83,7 +84,8 @@ static void list_warning(struct undo_report *report, const hf_v1_failed_line *li
     json_object_end(&json);
 }
 
-/* A later quantity without lots leaves the lots as the import set them. */
+/* Warns that the stock level's lots may still be as the import set them. Setting or counting only
+ * the total quantity after the import does not correct the lots. */
 static void warn_about_lots_left(struct cli *cli, const hf_v1_failed_line *line, const char *level)
 {
     const hf_v1_get_stock_request query = {
@@ -100,6 +102,8 @@ static void warn_about_lots_left(struct cli *cli, const hf_v1_failed_line *line,
     hf_free(reply);
 }
 
+/* Explains a stock level that the undo reported as a failed line. `is_corrected` is true if the
+ * undo corrected its quantity, and `has_lots` if the undo changed its lots. */
 static void print_warning(const struct undo_report *report, const hf_v1_failed_line *line,
                           bool is_corrected, bool has_lots)
 {
@@ -178,8 +182,8 @@ void undo_report_page(struct undo_report *report, const hf_v1_command_result *pa
 
 /* ---- the end ---- */
 
-/* Returns the number of withdrawn adjustments. The ledger withdraws all of them with the first
- * page of the undo, so the number is 0 until then. */
+/* Returns the number of withdrawn adjustments. The ledger withdraws all of them with the first page
+ * of the undo, so the result is 0 until that page has arrived. */
 static size_t withdrawn_count(const struct undo_report *report)
 {
     return report->pages > 0 ? report->withdrawn.len / sizeof(uint64_t) : 0;

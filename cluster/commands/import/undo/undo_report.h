@@ -19,13 +19,15 @@ struct undo_report {
     struct cli *cli;
     const char *import_id;
     bool is_dry_run;
-    /* True if this ledger version also lists the stock levels at which the import displaced another
-     * report of the quantity. For example, the other report may have been refused as stale because
-     * of the import. */
+    /* True if the ledger is new enough to also list the stock levels at which a quantity from
+     * another source was lost because of the import. For example, a SetStock may have been refused
+     * as stale because the import's quantity was newer. */
     bool has_displaced_reports;
     hf_v1_undo_totals totals;
-    uint64_t adjustment;     /* the number under which the undo waits for approval, or 0 */
-    struct buffer withdrawn; /* the uint64_t numbers of the import's pending adjustments */
+    /* If the undo itself awaits approval, the id of its pending adjustment. Otherwise 0. */
+    uint64_t adjustment;
+    /* The ids (uint64_t) of the import's pending adjustments, which the undo withdraws. */
+    struct buffer withdrawn;
     /* private */
     uint64_t pages;
     bool has_table;

@@ -1,4 +1,4 @@
-/* expiry_date.c - see expiry_date.h. */
+/* expiry_date.c - parses the expiry date of a lot. See expiry_date.h. */
 #include "expiry_date.h"
 
 #include <stdio.h>
@@ -16,7 +16,8 @@ static bool refuse(struct error *error)
     return error_set(error, "is not a valid date; use a format such as 2027-03-31");
 }
 
-/* Finds the calendar day that the text names, by reading it as a time in UTC. */
+/* Finds the calendar day that the text names, by reading it as noon in UTC. A month, such as
+ * 2027-03, means its last day. */
 static bool parse_day(struct bytes text, struct tm *day, struct error *error)
 {
     char timestamp[MAX_TEXT_BYTES + sizeof "-01 12:00Z"];

@@ -1,6 +1,6 @@
 /*
- * expiry_date.h - parses the date that is printed on a lot, and computes the instant at which it
- * ends. The ledger has no time zone, so the client must supply that instant.
+ * expiry_date.h - parses the date that is printed on a lot, and computes the instant at which that
+ * day ends. The ledger has no time zone, so the client must supply that instant.
  */
 #ifndef CLUSTER_EXPIRY_DATE_H
 #define CLUSTER_EXPIRY_DATE_H
@@ -15,9 +15,11 @@ struct expiry_date {
     int64_t ends_at_ms;           /* the start of the next local day: the API's `expires_at` */
 };
 
-/* Parses a date without a time, in any format of cell_time.h, whose time zone and date order apply.
- * A month, written as 2027-03, means its last day. The error continues a sentence that begins with
- * the text, as in "is not a valid date". */
+/* Parses a date without a time. The accepted formats, the time zone and the order of day and month
+ * are those of cell_time.h. A month, written as 2027-03, means its last day.
+ *
+ * An error message has no subject, as in "is not a valid date". The caller puts `text` in front of
+ * it. */
 bool expiry_date_parse(struct bytes text, struct expiry_date *date, struct error *error);
 
 #endif
