@@ -22,7 +22,8 @@
 #include "guest.h"
 #include "tls_files.h"
 
-/* The state of a client. Its delegated clients share this state. */
+/* The state of a client. A delegated client (hf_client_for) is an extra handle that shares this
+ * state, but makes its calls with another caller's credentials (handle->guest). */
 struct background {
     hf_client public_handle; /* the handle that hf_client_open returns */
     /* Set when the client is opened, and read-only afterwards. */
@@ -50,8 +51,10 @@ struct background {
     struct task *tasks;  /* tasks for the loop thread, newest first */
     char *authorization; /* new header value for the loop thread; NULL: no token */
     bool has_new_authorization;
+    /* True if the client does not follow the nodes' hints about the leader's address. */
     bool ignores_hints;
-    /* Signaled only with the lock held, and never after the loop has seen `closing`. */
+    /* Wakes the loop thread. It is signaled only with the lock held, and never after the loop has
+     * seen `closing`. */
     uv_async_t wake;
 
     /* Used only on the loop thread. */

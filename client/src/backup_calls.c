@@ -2,7 +2,8 @@
  * backup_calls.c - the public calls that back up a node's state, with their encoders and decoders.
  * Each call goes to a single node and is safe to retry.
  *
- * A reply is treated as malformed if a backup has no id or no files, or if a chunk has no data.
+ * A reply is treated as malformed if a backup has no id or no files, or if a part of a file has no
+ * data.
  */
 #include <stdlib.h>
 
@@ -39,7 +40,8 @@ static void fill_backup(hf_incremental_backup *incremental, struct arena *arena,
     for (size_t i = 0; i < reply->n_files; i++) {
         files[i] =
             (hf_backup_file){decode_text(arena, reply->files[i]->name), reply->files[i]->size};
-        /* A file that can still change has no identity, and keeps the all-zero value. */
+        /* An identity lets an incremental backup recognize a file that it has already copied. A
+         * file that can still change has no identity, so its entry stays zeroed. */
         if (reply->files[i]->identity.len == sizeof identities[i].bytes) {
             memcpy(identities[i].bytes, reply->files[i]->identity.data, sizeof identities[i].bytes);
         }

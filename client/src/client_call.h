@@ -11,7 +11,7 @@
  * call, it fills in the reply object for the application and invokes the `ended` callback, which
  * then owns the call.
  *
- * Times are uv_hrtime in milliseconds. The loop's uv_now reads the same clock.
+ * Times are uv_hrtime in milliseconds. The event loop's uv_now reads the same clock.
  */
 #ifndef CLIENT_CLIENT_CALL_H
 #define CLIENT_CLIENT_CALL_H
@@ -60,9 +60,9 @@ struct call {
     struct call *next; /* the next call in the queue or in the same batch */
 
     /* The request. */
-    struct guest *guest; /* the delegated caller; NULL if the call is not delegated */
-    const struct reply_shape *shape;
-    const char *path; /* the RPC method's path, a static string */
+    struct guest *guest;             /* the delegated caller; NULL if the call is not delegated */
+    const struct reply_shape *shape; /* how to decode the reply */
+    const char *path;                /* the RPC method's path, a static string */
     /* If set, the call makes one attempt at this endpoint. If NULL, it may go to any endpoint and
      * is retried. */
     char *only_endpoint;
@@ -95,7 +95,7 @@ struct call {
     uint64_t pause_ends_ms;    /* valid while PAUSING */
 
     /* The result and its recipient. */
-    void *object;
+    void *object;       /* the reply object for the application */
     hf_verdict verdict; /* valid once ENDED */
     void (*ended)(struct call *call);
     void *owner;  /* context for `ended` */

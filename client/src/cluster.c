@@ -1,7 +1,7 @@
 /*
  * cluster.c - the public calls that change the cluster's membership, leader, ledger version or
  * ledger time. Like commands, they go to the leader. If the leader is not known, they go to another
- * node, whose reply names it.
+ * node, whose reply names the leader.
  *
  * A membership change is safe to retry after an unknown outcome, because the node replies with
  * `unchanged` if the change is already done. A leadership transfer without a target is not retried,

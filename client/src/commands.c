@@ -16,7 +16,8 @@
 /* Allows a single command to be batched with other calls (gather.h). */
 static void allow_batching(struct call *call, const struct given_commands *given)
 {
-    /* The kind is 0 if the commands already form a batch, which is always sent on its own. */
+    /* encode_single_kind returns 0 if the commands already form a batch. A batch is always sent on
+     * its own. */
     call->command_number = (uint32_t)encode_single_kind(given);
     call->gathered_as = call->command_number != 0 ? GATHERED_COMMANDS : GATHERED_NEVER;
 }

@@ -38,7 +38,10 @@ size_t connections_find_or_add(struct connections *connections, const char *addr
         }
         return index;
     }
-    /* The address is already known, so endpoints_find_or_add returns the same index. It is called
-     * only to update the entry's origin, in case `origin` is more trusted. */
+    /*
+     * The address is already known, so endpoints_find_or_add returns the same index. Each entry
+     * records its origin, which is how the client learned the address. The call only replaces that
+     * origin if `origin` is more trusted.
+     */
     return endpoints_find_or_add(&connections->endpoints, address, origin, now_ms, &dropped);
 }

@@ -16,6 +16,9 @@
  * That attempt may still be in flight, so later attempts of a command set the request's `resent`
  * field. If the ledger refuses such a retry, it will also refuse the earlier attempt, should that
  * attempt arrive later.
+ *
+ * To "gather" calls is to hold them back, so that they can be sent as one batch. A delegated call
+ * is made on behalf of another user, its "guest" (hf_client_for).
  */
 #include "dispatch.h"
 
@@ -175,9 +178,9 @@ static void update_endpoint_health(struct dispatch *dispatch, const struct call 
     }
 }
 
-/* Returns true if the pause should be capped because an election may be in progress. Without the
- * cap, the call could still be waiting long after a new leader was elected. The cap does not apply
- * if the application has configured its own backoff. */
+/* Returns true if a leader election may be in progress, so that the pause should be capped at
+ * ELECTION_PAUSE_MS. Without the cap, the call could still be waiting long after a new leader was
+ * elected. Returns false if the application has configured its own backoff. */
 static bool awaits_election(const struct call *call, struct attempt_end last)
 {
     struct retry_backoff backoff = call->dispatch->backoff;

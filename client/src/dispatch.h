@@ -48,8 +48,8 @@ struct dispatch {
     struct pauses pauses;
     struct gather gathers[GATHERED_KINDS]; /* calls waiting to be batched, by kind */
     uv_timer_t gather_timer;               /* fires when those calls must be sent */
-    /* True if reads may be batched, because the last reply showed that this user has no rate
-     * limits. */
+    /* True if reads may be batched. This requires that the last reply showed no rate limits for
+     * this user, because the node would count a whole batch as one call. */
     bool gathers_reads;
 };
 

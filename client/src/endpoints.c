@@ -1,4 +1,5 @@
-/* endpoints.c - the table of known nodes. See endpoints.h. */
+/* endpoints.c - the table of known nodes. See endpoints.h. After a failure, a node is "suspect" for
+ * a while, and calls avoid it. */
 #include "endpoints.h"
 
 #include <assert.h>
@@ -132,8 +133,9 @@ size_t endpoints_find_or_add(struct endpoints *endpoints, const char *address,
     if (index != ENDPOINT_NONE) {
         struct endpoint *entry = &endpoints->items[index];
         if (origin < entry->origin) {
-            /* Origins are ordered from most to least trusted, and an entry keeps the most trusted
-             * one. For example, the target of a single-node call may turn out to be the leader. */
+            /* An origin says how the client learned the address, and lower values are more trusted.
+             * Keep the most trusted one. For example, an address that was first used for a
+             * single-node call may later be reported as the leader's. */
             entry->origin = origin;
         }
         return index;

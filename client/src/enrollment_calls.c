@@ -1,6 +1,6 @@
 /*
- * enrollment_calls.c - the public calls that give an empty node its identity. Each goes to one node
- * and is safe to repeat.
+ * enrollment_calls.c - the public calls for enrollment, which gives a node without data its cluster
+ * id and node id. Each call goes to one node and is safe to repeat.
  */
 #include "background.h"
 #include "codec/decode_parts.h"
@@ -60,8 +60,9 @@ static void fail_enrollment(void *object, const struct reply_failure *failure)
     enrollment->cluster_id = "";
 }
 
-/* The two shapes differ only in their second member, is_read. It is false for the calls that change
- * the node, which can therefore end with HF_OUTCOME_UNKNOWN. */
+/* A reply_shape describes how to build a call's result. These two differ only in their second
+ * member, is_read, which is false for the calls that change the node. If such a call gets no reply,
+ * the change may still have happened, so the call can end with HF_OUTCOME_UNKNOWN. */
 static const struct reply_shape REPLY_ENROLLMENT = {sizeof(hf_enrollment), true, decode_enrollment,
                                                     fail_enrollment, .marks_resent = false};
 static const struct reply_shape REPLY_ENROLLMENT_CHANGE = {

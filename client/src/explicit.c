@@ -50,8 +50,8 @@ static bool copy_request(hf_request *copy, const hf_request *request, struct err
     return true;
 }
 
-/* Checks that the command has no lines yet, and that it is of a kind whose lines are optional. Such
- * a command, for example Deduct, applies to all lines if none are given. */
+/* Checks that the command has no lines yet, and that lines are optional for its kind. For example,
+ * a Deduct without lines applies to the whole order. */
 static bool check_selects_lines(const hf_command *command, struct error *error)
 {
     hf_command_kind kind = command->kind;

@@ -25,8 +25,8 @@ bool gather_accepts(const struct gather *gather, const struct call *call, uint64
 {
     /* A batch times out at the earliest deadline of its calls, so a call with little time left
      * would shorten the attempt of the others. A call may therefore join only if at least half of
-     * an attempt timeout remains before its deadline. A call that is never retried needs 15/16 of
-     * an attempt timeout, because the call fails if the batch times out. */
+     * an attempt timeout remains before its deadline. A call that must not be retried needs 15/16
+     * of an attempt timeout, because the call fails if the batch times out. */
     uint32_t min_left_ms = call->attempt_timeout_ms / 2;
     if (call->at_most_once) {
         min_left_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;

@@ -1,4 +1,5 @@
-/* guest.c - validates and stores the credentials of a delegated caller. See guest.h. */
+/* guest.c - validates and stores the credentials of a delegated caller ("guest"). That is a caller
+ * on whose behalf this client makes calls, as a gateway does for its users. */
 #include "guest.h"
 
 #include <stdlib.h>

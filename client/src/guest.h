@@ -1,9 +1,9 @@
 /*
- * guest.h - the credentials of a delegated caller, or guest, on whose behalf the application calls
- * the cluster (see hf_client_for).
+ * guest.h - the credentials of a guest: a caller on whose behalf the application calls the cluster.
+ * hf_client_for creates a "delegated client" that makes calls for one guest.
  *
  * A guest is reference-counted, because calls in flight may outlive the delegated client that
- * started them. It is immutable, and may be used from any thread.
+ * started them. A guest is immutable, and may be used from any thread.
  */
 #ifndef CLIENT_GUEST_H
 #define CLIENT_GUEST_H

@@ -4,6 +4,9 @@
  *
  * No call waits for a probe. A failed probe only makes its endpoint suspect, which means that the
  * endpoint is avoided for a while.
+ *
+ * A "configured" endpoint is one that the application supplied. An endpoint that came from a hint
+ * has an `identity`, which is the id that the node there is expected to have.
  */
 #include "hints.h"
 
@@ -165,6 +168,8 @@ static void probe_if_due(struct hints *hints, size_t target, size_t source)
 
 /* ---- hints in replies ---- */
 
+/* Marks all endpoints that came from hints as unverified. The results of running probes will be
+ * ignored. */
 static void invalidate_hints(struct hints *hints)
 {
     hints->generation++;
@@ -177,8 +182,8 @@ static void invalidate_hints(struct hints *hints)
     }
 }
 
-/* A cluster is retired once another cluster has reported that it replaces it, as after a
- * restore. */
+/* Returns true if `cluster` is retired, which means that another cluster has reported being its
+ * replacement. This happens after a restore, for example. */
 static bool is_retired(const struct hints *hints, const char *cluster)
 {
     return cluster[0] != '\0' && strstr(hints->retired, cluster) != NULL;

@@ -17,11 +17,12 @@
  * Every later call to the address also includes the expected identity. A hint that names a
  * configured endpoint needs only step 2, as a test of reachability.
  *
- * A cluster that was restored from another one reports the old cluster's id. The client then sends
- * that id as "retired" with every call, so that surviving nodes of the old cluster refuse the call.
+ * A cluster that was restored from another one reports the old cluster's id besides its own. The
+ * client then sends the old id as "retired" with every call, so that surviving nodes of the old
+ * cluster refuse the call.
  *
  * Used only on the loop thread. Each endpoint has at most one probe in flight, and is not probed
- * while it is suspect.
+ * while it is "suspect", that is, during the backoff period after a failure (endpoints.h).
  */
 #ifndef CLIENT_HINTS_H
 #define CLIENT_HINTS_H

@@ -1,6 +1,6 @@
 /*
- * names.c - the names and descriptions of the public enum values. Those of the ledger's verdicts
- * come from base/verdicts.h, and the names of other enums from the .proto files.
+ * names.c - the names and descriptions of the public enum values. For the ledger's verdicts (result
+ * codes), both come from base/verdicts.h. The names in the other enums come from the .proto files.
  *
  * A newer node may send values that this library does not know, so every function accepts any
  * number.

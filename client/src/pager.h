@@ -13,12 +13,14 @@ struct pager {
     hf_verdict verdict;
 };
 
-/* Initializes the pager, and copies the application's request `given` into `copy`, a zeroed struct
- * of `size` bytes. The first member of `given` holds the size of `given`. That differs from `size`
- * if the application was built with another release.
+/*
+ * Initializes the pager, and copies the application's request `given` into `copy`, a zeroed struct
+ * of `size` bytes. `given` states its own size in its first member. The two sizes can differ if the
+ * application was built with another release of this library.
  *
  * has_visitor is true if the application passed a callback for the items. Returns false if there is
- * no callback, or if the request is invalid. */
+ * no callback, or if the request is invalid.
+ */
 bool pager_begin(struct pager *pager, void *copy, size_t size, const void *given,
                  const hf_call_options *options, bool has_visitor);
 

@@ -17,10 +17,10 @@ bool read_encode(struct request *request, const struct read_method *method, cons
 /* Runs a read and waits for its verdict. Stores the reply object in *out, as request_wait does. */
 hf_verdict read_call(hf_client *client, const struct read_method *method, const void *message,
                      const struct reply_shape *shape, const hf_call_options *options, void *out);
-/* Like read_call, for a request struct that the application supplied. The first member of `given`
- * holds the size of `given`. That differs from method->size if the application was built with
- * another release. The request is therefore first copied into `copy`, a zeroed struct of
- * method->size bytes. */
+/* Like read_call, for a request struct that the application supplied. An application built with
+ * another release may use a struct whose size differs from method->size. The first member of
+ * `given` holds the actual size. This function copies `given` into `copy`, which must be a zeroed
+ * struct of method->size bytes, and sends the copy. */
 hf_verdict read_call_sized(hf_client *client, const struct read_method *method, const void *given,
                            void *copy, const struct reply_shape *shape,
                            const hf_call_options *options, void *out);

@@ -7,7 +7,8 @@
 #include "holdfast/v1/cluster.pb-c.h"
 #include "read_call.h"
 
-/* Checks the `size` of a filter struct. These structs never grow, so it must match exactly. */
+/* Checks the `size` of a filter struct. These structs never grow, so the size must match
+ * exactly. */
 static bool check_size(size_t size, size_t expected, const char *initializer, struct error *error)
 {
     return size == expected ||

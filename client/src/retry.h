@@ -48,8 +48,8 @@ struct retry_backoff {
 };
 
 /* The minimum time that must be left for a call's last attempt. A shorter attempt would probably
- * time out, and a timeout makes the outcome unknown. It is better to skip that attempt, because the
- * call may then still report that the command was not executed. */
+ * time out, and a timeout makes the outcome unknown. If that attempt is skipped, the call may still
+ * be able to report that the command was not executed. */
 #define RETRY_LAST_ATTEMPT_MS 50
 
 /*

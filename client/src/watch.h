@@ -40,7 +40,7 @@ struct hf_watch {
     /* Set when the watch is opened, and read-only afterwards. */
     struct background *background; /* valid until the stream has ended */
     struct guest *guest;           /* the delegated caller; NULL if the watch is not delegated */
-    uv_thread_t client_thread;
+    uv_thread_t client_thread;     /* the loop thread */
     uint32_t timeout_ms;
     struct buffer request; /* the encoded request, without the start position */
     bool from_oldest;

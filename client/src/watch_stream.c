@@ -21,8 +21,8 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "rpc/client.h"
 
-/* A node sends a message at least every WATCH_QUIET_MS. After this much silence, it is considered
- * unreachable. */
+/* A node sends a message at least every WATCH_QUIET_MS. A node that is silent for SILENCE_MS is
+ * considered unreachable. */
 #define SILENCE_MS (UINT64_C(5) * WATCH_QUIET_MS)
 /* The initial arena size for an event and its strings. */
 #define EVENT_ARENA_BYTES 768
@@ -121,6 +121,8 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
 
 /* ---- attempts ---- */
 
+/* Records why an attempt ended, and schedules the next one. wait_ms is the delay that the node
+ * asked for, or 0. */
 static void pause_after(struct hf_watch *watch, uint32_t wait_ms, const char *node_address,
                         const char *cause)
 {

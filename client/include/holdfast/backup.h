@@ -111,7 +111,7 @@ typedef struct hf_ancestor {
     const char *cluster_id;
     /* The highest index of the ancestor's log that was known at the time of the recovery. */
     uint64_t known_index;
-    int64_t left_at_ms; /* time of the recovery that replaced this cluster; 0 if unknown */
+    int64_t left_at_ms; /* time of the recovery that replaced the ancestor; 0 if unknown */
 } hf_ancestor;
 
 /* The fields are described in ReadLogResponse (cluster.proto). */

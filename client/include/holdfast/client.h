@@ -137,7 +137,7 @@ typedef struct hf_call_options {
 
 /* ---- delegated calls ---- */
 
-/* A caller on whose behalf the program calls the cluster. Initialize with HF_GUEST. */
+/* A guest: a caller on whose behalf the program calls the cluster. Initialize with HF_GUEST. */
 typedef struct hf_guest {
     size_t size;         /* sizeof this struct, set by the initializer */
     const char *token;   /* the caller's token or JWT; NULL: anonymous */

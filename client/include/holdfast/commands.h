@@ -71,7 +71,8 @@ typedef struct hf_result {
     int64_t requested_at_ms; /* the request time that was sent */
     uint32_t attempts;       /* the number of attempts */
 
-    /* The remaining fields are set only with positive verdicts. */
+    /* The remaining fields are set only if verdict > 0, which means that the ledger accepted or
+     * refused the command. */
     bool replayed; /* this is an earlier command's result; nothing was executed */
     /* Commands are ordered in the log by log_index, and then by log_position. */
     uint64_t log_index;
@@ -110,8 +111,8 @@ typedef struct hf_count_totals {
  * `result` must come from hf_call_request. */
 HF_API const hf_count_totals *hf_result_count(const hf_result *result);
 
-/* Returns the adjustment number of a SetStock or AdjustStock that required approval, otherwise 0.
- * `result` must come from hf_call or hf_call_request. */
+/* If a SetStock or AdjustStock required approval, returns the number that identifies its pending
+ * adjustment. Otherwise returns 0. `result` must come from hf_call or hf_call_request. */
 HF_API uint64_t hf_result_adjustment(const hf_result *result);
 
 /* The results of a batch. `count` can be 0 if the library rejected the batch without sending it;

@@ -49,7 +49,8 @@ typedef struct hf_count_list {
     const char *next_page_token; /* as in hf_stock_list */
 } hf_count_list;
 
-/* Reads a count into items[0]. Returns HF_OK, or HF_COUNT_CLOSED if it is unknown or was purged. */
+/* Reads a stock count into items[0]. Returns HF_OK, or HF_COUNT_CLOSED if the stock count is
+ * unknown or was purged. */
 HF_API HF_MUST_CHECK hf_verdict hf_get_count(hf_client *client, const char *count_id,
                                              const hf_call_options *options, hf_count_list **out);
 /* Lists the counts opened in the last 90 days. Paginated like hf_list_stock. */

@@ -53,7 +53,7 @@ typedef struct hf_enrollment_plan {
     uint64_t node_id;
     size_t founder_count;        /* 0: the node joins an existing cluster */
     const char *const *founders; /* the peer addresses of nodes 1, 2, ... of a new cluster */
-    /* The member that this node replaces, or 0. The node stores it so that an interrupted
+    /* The member that this node replaces, or 0. The new node stores this id so that an interrupted
      * replacement can be resumed. */
     uint64_t replaces_node_id;
     bool standby; /* true if the replaced member was a standby */

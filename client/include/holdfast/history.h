@@ -1,7 +1,7 @@
 /*
  * history.h - reads of the history, its sums and past stock levels. Reads are linearizable unless
- * options->consistency says otherwise. Include holdfast.h instead; its rules for values, ownership
- * and errors apply here too.
+ * options->consistency says otherwise. Do not include this file directly. Include holdfast.h, whose
+ * rules for values, ownership and errors apply here too.
  */
 #ifndef HF_HISTORY_H
 #define HF_HISTORY_H
@@ -51,7 +51,7 @@ typedef enum hf_history_op {
     HF_OP_WAREHOUSE_DISABLED = 33,
     HF_OP_WAREHOUSE_ENABLED = 34,
     HF_OP_LOST = 35,  /* units in transit were written off */
-    HF_OP_QUOTA = 36, /* a quota was put or removed, started or ended */
+    HF_OP_QUOTA = 36, /* a quota was set or removed, or it started or ended */
     /* Recorded after a correction, adjustment or write-off that is unusually large, as defined by
      * the settings unusual_units and unusual_percent. */
     HF_OP_UNUSUAL = 37,
@@ -60,7 +60,8 @@ typedef enum hf_history_op {
     /* A correction is recorded in two cases:
      * - An import was undone.
      * - A movement was reported late, after a SetStock whose quantity already included that
-     *   movement. The correction offsets the movement, so that it is not counted twice. */
+     *   movement. The correction cancels out the movement, so that the units are not counted
+     *   twice. */
     HF_OP_CORRECTION = 13,
     HF_OP_BACKORDER = 11, /* units were backordered */
     HF_OP_COVER = 12      /* backordered units arrived and were reserved */
@@ -71,7 +72,7 @@ HF_API const char *hf_history_op_name(hf_history_op op);
 
 typedef struct hf_history_row {
     uint64_t log_index;
-    uint32_t sub; /* order within the log entry */
+    uint32_t sub; /* position within the log entry */
     hf_history_op op;
     int64_t on_hand_change;
     int64_t on_hand_before;
@@ -147,7 +148,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_find_history(hf_client *client, const hf_hist
                                                 uint32_t page_size, const char *page_token,
                                                 const hf_call_options *options, hf_history **out);
 
-/* Totals for one operation. `units` is the sum of the absolute quantities; for
+/* Totals for one kind of operation. `units` is the sum of the absolute quantities; for
  * HF_OP_RESERVE_FAILED, these are the requested units. on_hand_change and reserved_change are
  * signed sums. */
 typedef struct hf_kind_sum {

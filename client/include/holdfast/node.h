@@ -109,8 +109,8 @@ typedef struct hf_status {
     /* The highest ledger version that all members support, or 0 if a member has not reported
      * recently. If this exceeds ledger_version, hf_raise_ledger_version can upgrade the ledger. */
     uint32_t ledger_version_ready;
-    /* True if history that is due to be purged has not been exported yet. The setting
-     * history_awaits_export keeps such history, so disk usage grows. */
+    /* True if old history cannot be purged because it has not been exported yet. Disk usage then
+     * grows. This happens only with the setting history_awaits_export. */
     bool history_waits;
     /* If the ledger is read-only, a message that says who enabled that mode, when, and how to end
      * it. Otherwise "". In read-only mode, commands fail with HF_REFUSED. */
@@ -193,7 +193,7 @@ typedef struct hf_fence {
     bool unchanged; /* the node was not fenced */
 } hf_fence;
 
-/* Lets a node serve again after a recovery has fenced it. Safe to retry. */
+/* Lets a fenced node (see hf_status.fenced) serve again. Safe to retry. */
 HF_API HF_MUST_CHECK hf_verdict hf_lift_fence(hf_client *client, const char *endpoint,
                                               const hf_call_options *options, hf_fence **out);
 

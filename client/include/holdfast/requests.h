@@ -94,7 +94,8 @@ typedef struct hf_command {
     uint32_t warehouse;
     int64_t quantity; /* SetStock: on hand, 0 or more. AdjustStock: a signed, nonzero change */
     bool has_expected_version; /* refuse with VERSION_MISMATCH unless the version matches */
-    uint64_t expected_version; /* 0: create only; refuse with ALREADY_EXISTS if it exists */
+    /* 0 means create only: refuse with ALREADY_EXISTS if the stock level exists. */
+    uint64_t expected_version;
     /* The remaining fields apply to every kind and may be NULL. */
     /* The idempotency key. A retry with the same id, fields and requested_at_ms returns the first
      * result, even a refusal. If NULL, the library generates an id for this call, so a later call
@@ -107,7 +108,8 @@ typedef struct hf_command {
     const char *actor;  /* NULL: the client's actor */
     const char *reason; /* required for AdjustStock: RECEIVE, ADJUST, DAMAGE, RETURN, ... */
     const char *remark;
-    const char *trace_id; /* your trace id; if it is a traceparent, nodes report their spans */
+    /* Your trace id. If it is a W3C traceparent, the nodes add their spans to that trace. */
+    const char *trace_id;
 } hf_command;
 
 /* A new value for a ledger setting. hf_get_settings returns the names and ranges. */
@@ -153,7 +155,10 @@ typedef struct hf_purchase_limit {
     const char *sku;  /* only this SKU counts toward the limit; NULL or "": all SKUs */
 } hf_purchase_limit;
 
-/* The lot of some of a command's units. It must belong to exactly one of the command's lines. */
+/*
+ * Names the lot for some of a command's units. `sku` and `warehouse` must match exactly one of the
+ * command's lines.
+ */
 typedef struct hf_named_lot {
     const char *lot;
     int64_t quantity;      /* in a movement or a hold, 0 means the rest of the line */

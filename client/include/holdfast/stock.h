@@ -189,7 +189,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_sum_stock(hf_client *client, const char *cons
 
 /* A SetStock or AdjustStock that exceeds the setting largest_adjustment and awaits approval. */
 typedef struct hf_adjustment {
-    uint64_t adjustment; /* the adjustment number */
+    uint64_t adjustment; /* the number that identifies this adjustment */
     const char *sku;
     uint32_t warehouse;
     bool set;        /* true for SetStock, false for AdjustStock */

@@ -1,6 +1,7 @@
 /*
  * warehouses.h - reads of warehouses. Reads are linearizable unless options->consistency says
- * otherwise. Include holdfast.h instead; its rules for values, ownership and errors apply here too.
+ * otherwise. Do not include this file directly. Include holdfast.h, whose rules for values,
+ * ownership and errors apply here too.
  */
 #ifndef HF_WAREHOUSES_H
 #define HF_WAREHOUSES_H

@@ -12,7 +12,7 @@
  *
  * Replies are untrusted input. A reply is malformed if it does not parse, if it has no verdict, or
  * if the number of results differs from the number of commands. In particular, an empty reply is
- * never a success. After a malformed reply, the command may have been executed.
+ * never a success. A malformed reply leaves it unknown whether the command was executed.
  *
  * Unknown enum values come from a newer node, and are passed to the application unchanged. The
  * public headers explain how to treat them.
@@ -51,12 +51,14 @@ struct reply_shape {
      * completed by another attempt or by set_failure. */
     hf_verdict (*decode)(void *object, struct bytes reply, uint32_t attempts, struct error *error);
     void (*set_failure)(void *object, const struct reply_failure *failure);
-    /* True for ledger commands. If an attempt to send a command may have been executed, all later
-     * attempts set the request's `resent` field. See encode_resent. */
+    /* True if retries must be flagged, as they are for ledger commands. Once an attempt may have
+     * been executed, all later attempts set the request's `resent` field. See encode_resent. */
     bool marks_resent;
     /* Ledger reads use the following members instead of `decode` and `set_failure`. */
     const struct response_type *response;
-    converter fill; /* fills the object from the response; NULL if the object is the response */
+    /* Fills the public struct from the hf_v1_* struct (step 3). NULL if the application receives
+     * the hf_v1_* struct itself. */
+    converter fill;
     /* Returns false if the response is malformed. This function pointer may be NULL. */
     bool (*check)(const void *object, const void *response, struct error *error);
 };
@@ -77,7 +79,7 @@ void decode_failure(const struct reply_shape *shape, void *object,
                     const struct reply_failure *failure);
 
 extern const struct reply_shape REPLY_RESULT; /* hf_result: one command */
-/* hf_results of one command, sent without Execute */
+/* hf_results of one command, sent with its own RPC instead of the batch RPC Execute */
 extern const struct reply_shape REPLY_RESULTS_OF_ONE;
 extern const struct reply_shape REPLY_RESULTS; /* hf_results of an Execute */
 /* An hf_stock_list with one item, whose verdict is also the list's verdict. */

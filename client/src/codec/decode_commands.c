@@ -23,6 +23,7 @@ struct extra {
     const hf_v1_command_result *message; /* NULL: there was no reply */
     const hf_line *placed;
     const hf_line *backordered;
+    /* The totals of a stocktake, or NULL if the reply has none. */
     const hf_count_totals *count;
 };
 
@@ -204,6 +205,7 @@ static hf_result *items_of(hf_results *results)
     return (hf_result *)results->items;
 }
 
+/* Decodes the reply to a single command into an hf_results with one item. */
 static hf_verdict decode_results_of_one(void *object, struct bytes reply, uint32_t attempts,
                                         struct error *error)
 {

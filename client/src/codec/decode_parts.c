@@ -54,7 +54,8 @@ const char *decode_text(struct arena *arena, const char *text)
     return text == NULL || text[0] == '\0' ? "" : arena_copy_string(arena, text);
 }
 
-/* Nodes send only positive verdicts. */
+/* Converts the verdict in a reply. Nodes send only verdicts above 0, so any other number is an
+ * error. */
 hf_verdict decode_verdict(int number, struct error *error)
 {
     if (number <= 0) {
@@ -107,8 +108,8 @@ static bool check_record_present(const ProtobufCMessage *message, struct error *
            error_set(error, "the reply is OK but has no %s", fields[1].name);
 }
 
-/* Fills `object` from `response`. Without shape->fill, both have the same type, and it is
- * copied. */
+/* Fills `object` from `response`. If shape->fill is NULL, the two have the same type, and
+ * `response` is simply copied. */
 static void complete(const struct reply_shape *shape, void *object, const void *response,
                      const struct head *head)
 {

@@ -53,8 +53,8 @@ static void fill_item(hf_stock_list *list, size_t at, hf_verdict verdict, const 
         fill_stock_details(&extra->details, stock, object_arena(list));
         extra->message = stock;
     }
-    /* In a read by key, decode_prepare_stocks has stored the requested key in the item. Restore it,
-     * because fill_stock overwrites it. The items of a page have no such key. */
+    /* In a read by key, decode_prepare_stocks has stored the requested key in the item. Restore
+     * that key, which fill_stock has overwritten. The items of a page have no such key. */
     if (key.sku != NULL) {
         item->stock.sku = key.sku;
         item->stock.warehouse = key.warehouse;

@@ -55,9 +55,9 @@ hf_command_kind encode_single_kind(const struct given_commands *given);
 bool encode_check_commands(const struct given_commands *given, struct error *error);
 bool encode_check_lines(const hf_line *lines, size_t count, struct error *error);
 
-/* Copies the application's struct of given_size bytes into this library's zeroed struct of `size`
- * bytes. Returns false if the application's struct is larger and any of its extra bytes is not
- * zero. */
+/* Copies a struct from an application that may have been built with another version of the struct.
+ * `given` has given_size bytes. `copy` has `size` bytes, and must be zeroed. Returns false if
+ * `given` has a nonzero byte beyond `size`, which means that it sets an unknown field. */
 bool encode_copy_sized(void *copy, size_t size, const void *given, size_t given_size,
                        struct error *error);
 

@@ -8,7 +8,8 @@
  * This file checks only what the node cannot: NULL pointers, counts that determine allocations, and
  * fields that the command's kind does not have, which would be lost silently. The node validates
  * everything else, such as lengths of ids, ranges of quantities and UTF-8, so that those rules
- * exist in one place. It replies with INVALID_ARGUMENT and names the field.
+ * exist in one place. If a field is invalid, the node replies with INVALID_ARGUMENT and names the
+ * field.
  */
 #include "encode.h"
 
@@ -33,7 +34,7 @@ enum value_type {
     VALUE_U64,
     VALUE_I64,
     VALUE_OPTIONAL,      /* a has_* flag; optional_value returns the value */
-    VALUE_OPTIONAL_TIME, /* the same, for a Duration or Timestamp in milliseconds */
+    VALUE_OPTIONAL_TIME, /* like VALUE_OPTIONAL, for a duration or timestamp in ms */
     VALUE_ENUM_2,        /* bool, sent as 2 if true; the protobuf field is an enum */
     VALUE_SOURCES,       /* const uint32_t *, with source_count */
     /* hf_setting_value array, with setting_count; each element names the protobuf field that it

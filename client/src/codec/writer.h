@@ -1,5 +1,6 @@
 /*
  * writer.h - writes protobuf fields (protobuf.dev, "Encoding"), up to the size limit of a request.
+ * In every function, the parameter `number` is the protobuf field number.
  */
 #ifndef CLIENT_WRITER_H
 #define CLIENT_WRITER_H
@@ -60,8 +61,8 @@ static inline void put_text(struct message *message, uint32_t number, const char
     }
 }
 
-/* Begins a nested message, and returns the offset to pass to end_part. Reserves one byte for the
- * length, which is usually enough. end_part moves the contents if the length needs more. */
+/* Begins a nested message (a "part"), and returns the offset to pass to end_part. Reserves one byte
+ * for the length, which is usually enough. end_part moves the contents if the length needs more. */
 static inline size_t begin_part(struct message *message, uint32_t number)
 {
     put_head(message, number, WIRE_BYTES, 0);
