@@ -14,7 +14,7 @@ static double latency_ms(const struct operation *operation)
     return (double)(operation->completed_ns - operation->invoked_ns) / 1e6;
 }
 
-/* Returns the smallest power of ten, at least 1, that no latency in milliseconds exceeds. */
+/* Returns the highest latency in milliseconds, rounded up to 1, 10, 100 and so on. */
 static double latency_ceiling_ms(const struct history *history)
 {
     double y_max = 1;

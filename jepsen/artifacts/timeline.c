@@ -36,7 +36,8 @@ struct timeline {
 
 /* ---- selection and layout ---- */
 
-/* Selects an operation. It counts against `*remaining` unless it was already selected. */
+/* Selects an operation to be shown, and decrements *remaining. Does nothing if the operation is
+ * already selected. */
 static void show(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
 {
     if (!timeline->shown[operation]) {

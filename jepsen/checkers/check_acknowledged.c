@@ -80,7 +80,8 @@ static void check_read(struct acknowledged *acknowledged, uint32_t at)
         read->state != HF_STATE_EXPIRED && !facts->partial) {
         check_invalid(check, CHECK_NAMES(facts->released, at), "an acknowledged release is lost");
     }
-    /* A cancelled order must be in one of these states, unless a late payment has sold it since. */
+    /* A cancelled order must be in one of these states. The exception is `paid_late`: a Deduct with
+     * `reacquire` may have sold the order after it was cancelled. */
     bool is_cancelled = read->state == HF_STATE_RELEASED || read->state == HF_STATE_EXPIRED ||
                         read->state == HF_STATE_RETURNED;
     if (returned_before(acknowledged, facts->cancelled, read) && !is_cancelled &&
@@ -105,9 +106,9 @@ static bool was_executed(const struct operation *operation)
 }
 
 /* A command is a duplicate if it is executed twice under the same id. Most order commands are
- * identified by their order id, which a Reserve and a Deduct may share. Each function from Reserve
- * to DeductNow therefore has its own namespace of ids. All commands that are identified by request
- * id share one more namespace, BY_REQUEST_ID. */
+ * identified by their order id. A Reserve and a Deduct of one order are not duplicates, so each
+ * kind of command from FUNCTION_RESERVE to FUNCTION_DEDUCT_NOW has its own namespace of ids. All
+ * commands that are identified by request id share one more namespace, BY_REQUEST_ID. */
 #define NAMESPACES (FUNCTION_DEDUCT_NOW - FUNCTION_RESERVE + 2u)
 /* The + 2 above is 1 for the inclusive range of functions, and 1 for BY_REQUEST_ID. */
 #define BY_REQUEST_ID (NAMESPACES - 1)

@@ -5,8 +5,8 @@
  * exactly one command of a refused batch carries the reason.
  *
  * The second check uses the history rows of the stock levels, so it also covers batches that got no
- * response. The first rows of all orders that a batch creates must have the same log index, or must
- * all be absent.
+ * response. A batch may create several orders. Either the first history rows of all these orders
+ * have the same log index, or none of the orders has a row.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -192,6 +192,7 @@ static void find_creators(struct batches *batches)
     const struct history *history = batches->history;
     uint32_t texts = history->texts.count;
     bool *has_other_creator = memory_zalloc((texts + 1u) * sizeof *has_other_creator);
+    /* Set every element to NAME_NONE, which has all bits set. */
     memset(batches->creators, 0xff, (texts + 1u) * sizeof *batches->creators);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *command = operation_at(batches, i);

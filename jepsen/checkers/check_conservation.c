@@ -7,14 +7,15 @@
  *   reserved = units held by open orders
  *
  * The right-hand sides are sums over the acknowledged commands that precede the read in the log.
- * Nothing is replayed. If an order was read at the end of the run, its units sold are taken from
- * that read instead of from its commands.
+ * The commands are not simulated. If an order was read at the end of the run, its units sold are
+ * taken from that read instead of from its commands.
  *
  * Uncertainty turns a sum into a range. For example, an order with an unknown outcome may hold its
  * units, may have sold them, or may not exist. A stock level is skipped if it has a SetStock with
  * an unknown outcome, or if it is part of a stock count or a transfer.
  *
- * A "key" is a position in the log (see log_order.h).
+ * A "key" is a position in the log (see log_order.h). A response is "replayed" if it reports a
+ * command that had already taken effect, as the response to a retry does.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -108,7 +109,7 @@ static void account_for_set(struct conservation *conservation, const struct oper
  * applied exactly once. */
 struct request {
     uint32_t first;   /* the first call that was invoked */
-    uint32_t success; /* the first successful call; one that is not a replay takes precedence */
+    uint32_t success; /* the first successful call, preferring a call that was not replayed */
 };
 
 static struct request *find_requests(const struct conservation *conservation)
@@ -264,7 +265,7 @@ static bool is_closed_by_command(const struct conservation *conservation,
  * Returns whether an order read shows the order as it was at the last read of the stock level. That
  * is true in three cases:
  * - Both reads have the same log index.
- * - The order was read earlier, and was then closed and final.
+ * - The order was read earlier, and was already closed and final at that time.
  * - The order was read later, and either does not exist, or was closed by a command before the
  *   stock level was read.
  *
@@ -307,7 +308,7 @@ static bool is_settled(const struct conservation *conservation, uint32_t order,
            is_after_set(conservation, order, account);
 }
 
-/* Returns whether the order's last read at least shows its exact units sold. This requires that the
+/* Returns whether the units sold can be taken from the order's last read. This requires that the
  * order and the stock level were both read after the order's last command. The units held may still
  * differ between the two reads, because the hold may have expired or a backorder may have been
  * filled. */
@@ -409,8 +410,9 @@ static uint32_t created_order(const struct operation *command)
     return command->function == FUNCTION_RETURN_ORDER ? command->other : NAME_NONE;
 }
 
-/* Accounts for the command's lines. In a sourced order, the ledger chooses a warehouse from several
- * sources. If its choice is unknown, each line counts for every possible source. */
+/* Accounts for the command's lines. A "sourced" order lists several candidate warehouses (sources),
+ * and the ledger chooses among them. If the choice is unknown, each line is accounted for in every
+ * candidate. */
 static void account_for_lines(struct conservation *conservation, const struct operation *reserve)
 {
     const struct history *history = conservation->history;
@@ -430,9 +432,9 @@ static void account_for_lines(struct conservation *conservation, const struct op
     }
 }
 
-/* Accounts for the orders from their commands. If an order is uncertain, for example because lines
- * were added or one of several conflicting Reserves has an unknown outcome, the lines of all its
- * possible Reserves count as ranges. */
+/* Accounts for the orders from their commands. An order's quantities may be uncertain, for example
+ * because lines were added, or because one of several conflicting Reserves has an unknown outcome.
+ * In that case, every Reserve that may have succeeded widens the expected ranges. */
 static void account_for_orders(struct conservation *conservation)
 {
     const struct history *history = conservation->history;

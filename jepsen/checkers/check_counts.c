@@ -4,15 +4,17 @@
  * A count has two steps. A submission (SubmitCount) reports the counted quantity, and a posting
  * (PostCount) later corrects the stock level.
  *
- * Posting a count must correct a stock level by the counted quantity minus the quantity on hand at
- * the time of counting, so that later sales are preserved. A difference that another count has
- * corrected in the meantime must not be corrected again. The posting must be refused if the stock
- * level was set after it was counted. In a strict count, any change after counting must cause a
- * refusal.
+ * The correction must be the counted quantity minus the quantity on hand at the time of counting,
+ * so that later sales are preserved. For example, if 8 units are counted while 10 are on hand, and
+ * 3 are then sold, the posting must leave 5.
+ *
+ * A difference that another count has corrected in the meantime must not be corrected again. The
+ * posting must be refused if the stock level was set after it was counted. In a strict count, any
+ * change after counting must cause a refusal.
  *
  * The quantity on hand at each log index comes from the stock level's history rows, which
- * check_record.c verifies against all reads. A posting uses the last submission before it. If
- * a submission has an unknown outcome, only a lower bound on its log position is known: it follows
+ * check_record.c verifies against all reads. A posting uses the last submission before it. If a
+ * submission has an unknown outcome, only a lower bound on its log position is known: it follows
  * every operation that had completed when it was sent. A log position is called a "key" (see
  * log_order.h).
  */
@@ -179,7 +181,8 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
 /* ---- checking postings ---- */
 
 /* Returns the sum of the corrections in rows `first` to `end` - 1. A correction comes from a posted
- * count, or from arriving units that repay a shortfall. */
+ * count, or from received units that make up for a shortfall (an earlier removal of more units than
+ * were on hand). */
 static int64_t count_corrections(const struct counts *counts, uint32_t first, uint32_t end)
 {
     int64_t units = 0;
@@ -307,8 +310,9 @@ static void check_posting_without_row(struct counts *counts, uint32_t first, uin
     report_violation(counts, first, at, "posted, and the difference is not in its history");
 }
 
-/* Returns whether another count may have counted the stock level later than the submission `own`
- * and been posted. Such a posting writes no row if it finds no difference. */
+/* Returns whether another count may have superseded the submission `own`. That count must have
+ * counted the same stock level later, and must have been posted. The history rows cannot show this,
+ * because a posting writes no row if it finds no difference. */
 static bool may_be_superseded(const struct counts *counts, uint32_t own,
                               const struct operation *post)
 {

@@ -47,7 +47,8 @@ static int64_t count_faults(const struct history *history)
     return faults > ineffective ? faults - ineffective : 0;
 }
 
-/* Counts the distinct purchase limit keys of the orders that got a response. */
+/* Counts the distinct buyers whose orders got a response. An order's purchase limit key identifies
+ * its buyer. */
 static int64_t count_buyers(const struct history *history)
 {
     int64_t buyers = 0;

@@ -2,12 +2,13 @@
  * check_events.c - checks that each change-feed consumer receives every change exactly once and in
  * log order, even if it is interrupted and resumes on another node.
  *
- * The events of each consumer are compared with the history rows of all stock levels.
- * check_record.c verifies those rows against the reads, so the events agree with the reads too.
- * Every consumer starts at the oldest change.
+ * The events of each consumer are compared with the history rows of all stock levels. A history row
+ * is the ledger's record of one change. check_record.c verifies those rows against the quantities
+ * that clients read, so the events need no such check. Every consumer starts at the oldest change.
  *
- * If a stream reports a maximum age, it must have delivered every change that was acknowledged at
- * least that long before the read was invoked. A stream that reports no age may lag by any amount.
+ * A read of the feed may report an "age", which is the maximum lag of its stream. For example, with
+ * an age of 2 s, the stream must have delivered every change that was acknowledged at least 2 s
+ * before the read was invoked. A stream that reports no age may lag by any amount.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -59,6 +60,8 @@ static int by_position(const void *left, const void *right)
                              *(const struct history_row *const *)right);
 }
 
+/* Collects the history rows of all stock levels, in log order. A stock level's `reading` is the
+ * newest operation that read its rows. */
 static void find_rows(struct events *events)
 {
     const struct history *history = events->history;

@@ -5,9 +5,10 @@
  * It reads every file NAME.log in the run's directory. It skips subdirectories, because they hold
  * the nodes' data, and the databases there also have .log files.
  *
- * A node whose state has diverged logs a message and stops. It may have been replaced by the time
- * check_digests.c compares the nodes, so the message itself counts as a violation. The exception is
- * a run that injected bit flips, in which states may diverge.
+ * A node whose state has diverged logs a message and stops. That message counts as a violation.
+ * check_digests.c alone could miss the divergence, because the node may have been replaced before
+ * the states are compared. The exception is a run that injected bit flips, in which states may
+ * diverge.
  *
  * A node that stops after a disk failure logs none of these messages, so that is not a violation.
  */

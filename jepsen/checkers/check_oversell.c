@@ -1,10 +1,10 @@
 /*
- * check_oversell.c - checks that the ledger never holds more units than are on hand.
+ * check_oversell.c - checks that the ledger never reserves more units than are on hand.
  *
  * There are two checks. First, every stock level in a response must satisfy 0 <= reserved <= on
  * hand. Second, the commands are replayed in log order, and a lower bound on the units held must
  * never exceed an upper bound on the units on hand. The lower bound includes only the open holds of
- * orders whose commands are fully known, so uncertainty favours the ledger.
+ * orders whose commands are fully known, so uncertainty cannot cause a false alarm.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -13,13 +13,14 @@
 #include "linearizability/stock_table.h"
 #include "log_order.h"
 
+/* The bounds for one stock level during the replay. */
 struct tally {
     int64_t max_on_hand;       /* upper bound on units on hand, excluding may_have_received */
     int64_t may_have_received; /* units that may have arrived at an unknown log position */
     int64_t min_held;          /* lower bound on units held */
     uint32_t set;              /* event number of the last SetStock completion */
     bool uncertain; /* no upper bound is known, as after a transfer or an uncertain SetStock */
-    bool reported;
+    bool reported;  /* a violation has already been reported for this stock level */
 };
 
 struct oversell {
@@ -30,8 +31,8 @@ struct oversell {
     struct tally *tallies;
 };
 
-/* Returns whether a stock level in a response is valid. A stock count may leave fewer units on hand
- * than are reserved. */
+/* Returns whether a stock level in a response is valid. `reserved` may exceed on_hand only if the
+ * level had a stocktake, which may have found reserved units missing. */
 static bool is_reported_stock_valid(const struct oversell *oversell,
                                     const struct history_stock *stock)
 {
@@ -93,8 +94,8 @@ static void account_for_returns(struct oversell *oversell)
         for (uint32_t k = 0; k < reserve->asked_count; k++) {
             const struct history_line *line = &history->lines.items[reserve->asked + k];
             struct tally *tally = &oversell->tallies[line->stock];
-            /* Only an order that began before the last SetStock completed can have been sold before
-             * it. */
+            /* Count the units only if they may have been sold before the last SetStock. That
+             * requires the order to have begun before the SetStock completed. */
             tally->may_have_received += reserve->invoked < tally->set ? line->quantity : 0;
         }
     }
@@ -157,9 +158,10 @@ static void check_bound(struct oversell *oversell, uint32_t at, uint32_t stock)
                   (int)sku.len, (const char *)sku.data, tally->min_held, upper_bound);
 }
 
-/* Updates the tallies for the lines of the Reserve `granted`. `sign` is 1 to add their units to the
- * units held, and -1 to remove them. It is 0 for a DeductNow, which never holds units. If `sold` is
- * true, the units are also subtracted from the units on hand. */
+/* Updates the tallies for the lines of an order. `granted` is the index of the Reserve or DeductNow
+ * that created the order. `sign` is 1 to add their units to the units held, and -1 to remove them.
+ * It is 0 for a DeductNow, which never holds units. If `sold` is true, the units are also
+ * subtracted from the units on hand. */
 static void change_held(struct oversell *oversell, uint32_t granted, int64_t sign, bool sold)
 {
     const struct history *history = oversell->history;
@@ -199,6 +201,8 @@ static void replay_stock_command(struct oversell *oversell, uint32_t at)
     uint32_t stock = operation_stock(history, command);
     struct tally *tally = &oversell->tallies[stock];
     int64_t quantity = operation_quantity(history, command);
+    /* `replayed` marks a duplicate request, which the ledger answered without executing it
+     * again. */
     if (command->replayed) {
         return;
     }

@@ -8,8 +8,9 @@
  *
  * In addition, the rows must follow these rules:
  * 1. Only a stock count may remove units that orders hold.
- * 2. A correction may only repay a shortfall, by taking back units that have just arrived. A
- *    shortfall is the amount by which the quantity on hand would be negative.
+ * 2. A correction may only repay a shortfall. A shortfall arises if more units leave than are on
+ *    hand: on_hand stays 0, and the excess is owed. When units arrive later, a correction row
+ *    subtracts the owed units.
  * 3. Backorders are filled in the order in which they began to wait.
  * 4. A new order must not get units that are needed for waiting backorders.
  *
@@ -55,6 +56,7 @@ struct read_result {
     uint32_t result; /* index into history.stocks or history.order_lines */
 };
 
+/* The state of this checker. */
 struct record {
     struct check *check;
     const struct history *history;
@@ -85,8 +87,7 @@ static const struct operation *operation_at(const struct record *record, uint32_
     return &record->history->operations.items[at];
 }
 
-/* Returns the units that are reserved but not on hand. This differs from the shortfall, which is
- * the amount by which on_hand would be negative. */
+/* Returns the number of units that are reserved but not on hand. */
 static int64_t shortage(const struct record *record)
 {
     return record->reserved > record->on_hand ? record->reserved - record->on_hand : 0;
@@ -252,9 +253,9 @@ static void join_queue(struct record *record, const struct history_row *row, uin
 static void check_order_row(struct record *record, const struct history_row *row)
 {
     const struct holder *holder = &record->holders[row->order];
-    /* A new order may take only the free units that remain after the backorders of other orders. It
-     * takes units by holding them (reserved rises) or by selling them at once (on_hand falls).
-     * Selling units that it already holds takes none. */
+    /* A new order may take only the free units that remain after the backorders of other orders.
+     * units_taken counts the units that are newly held (reserved rises) or sold at once (on_hand
+     * falls). It is 0 for a sale of held units, because both quantities fall equally. */
     int64_t others = record->backordered - holder->waiting;
     int64_t units_taken = row->reserved_change - row->on_hand_change;
     bool is_new = (row->op == HF_OP_RESERVE || row->op == HF_OP_DEDUCT) &&
@@ -298,15 +299,15 @@ static void apply_order_row(struct record *record, const struct history_row *row
     }
 }
 
-/* Returns the largest shortage that is allowed after this row. Normally a row must not increase the
- * shortage. An order that takes over the units of another order may restore the shortage that
- * existed before the log entry. */
+/* Returns the most units that may be overcommitted after this row. Normally a row must not increase
+ * their number. An order that takes over the units of another order may raise it back to its value
+ * before the log entry. */
 static int64_t max_shortage(const struct record *record, const struct history_row *row)
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
     int64_t before = shortage(record);
     if (row->op == HF_OP_COUNT || row->op == HF_OP_CORRECTION || record->has_late_reports) {
-        return INT64_MAX; /* a stock count may cause any shortage; see also check_correction */
+        return INT64_MAX; /* a stock count may overcommit freely; see also check_correction */
     }
     return takes_over && record->previous_shortage > before ? record->previous_shortage : before;
 }
@@ -364,8 +365,7 @@ static void replay(struct record *record, uint32_t at)
         at = compare_before(record, at, rows[i].log_index);
         apply_row(record, &rows[i], i + 1u);
     }
-    /* Check the remaining reads, up to and including the log index at which the history was read.
-     * */
+    /* Check the remaining reads, except those at a later log index than the history read. */
     compare_before(record, at, reading->log_index + 1);
     /* Reset the orders for the next stock level. */
     for (uint32_t i = 0; i < reading->answered_count; i++) {

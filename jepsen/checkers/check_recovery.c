@@ -2,16 +2,17 @@
  * check_recovery.c - checks that the cluster responds to commands soon after faults end.
  *
  * Overlapping faults form a "storm", which ends when the last of them ends. The recovery time runs
- * from the end of a storm to the first response to a command that was invoked after it. A recovery
- * time above the limit makes the history invalid.
+ * from the end of a storm to the first response to a command that was invoked after the storm. A
+ * recovery time above the limit (recovery_limit_ms) makes the history invalid.
  *
  * A measurement is cut short when the next fault starts, or when the clients stop sending commands
  * near the end of the run. If by then there is no response and the limit has not passed, the
  * storm's faults are counted as "unjudged". Faults that were never stopped are also unjudged. If
  * all faults are unjudged, the verdict is unknown.
  *
- * The cleanup after a fault ("finish-X") runs while no fault is active, so the same limit applies
- * from the start of the cleanup.
+ * Some faults are followed by a cleanup step, whose event is named "finish-<fault>". No fault is
+ * active during a cleanup, so a command must also get a response within the limit after the cleanup
+ * starts.
  *
  * The nemesis (the fault injector) records a :not-healthy event if the cluster did not become
  * healthy in time, for example because a node is down, is not a voter, or lags behind. That event
@@ -26,13 +27,13 @@
 struct recovery {
     struct check *check;
     const struct history *history;
-    const struct fault_window *windows;
+    const struct fault_window *windows; /* the start and end of each fault */
     uint32_t window_count;
     int64_t limit_ns;
     int64_t commands_end_ns; /* time of the last command event */
-    int64_t *times_ns;
-    uint32_t measured;
-    uint32_t unmeasured; /* number of faults whose recovery could not be measured */
+    int64_t *times_ns;       /* the measured recovery times */
+    uint32_t measured;       /* number of elements in times_ns */
+    uint32_t unmeasured;     /* number of unjudged faults */
 };
 
 /* Returns the time of the last invocation or completion of a command. No response can be expected
@@ -156,7 +157,7 @@ static void check_storm(struct recovery *recovery, const struct fault_window *la
 {
     int64_t took_ns = 0;
     /* The faults are unjudged if the storm never ended, or if the measurement was cut short within
-     * the limit. If the limit has passed, measure has already reported a violation. */
+     * the limit. If the limit has passed, measure() has already reported a violation. */
     if (!last->ended) {
         recovery->unmeasured += faults;
     } else if (measure(recovery, last->until_ns, last->name, "ended", &took_ns)) {
@@ -166,7 +167,8 @@ static void check_storm(struct recovery *recovery, const struct fault_window *la
     }
 }
 
-/* Checks all storms. Returns the number of faults, not counting one-off actions. */
+/* Checks all storms. Returns the number of faults, not counting actions without a duration
+ * (fault_window.moment). */
 static uint32_t check_storms(struct recovery *recovery)
 {
     uint32_t all = 0;

@@ -8,8 +8,13 @@
  * The rows come from the last linearizable read of each stock level's history. Expiries are left to
  * the witness checker (witness.c).
  *
- * A command whose log position is unknown is accepted as the explanation of any row of its order.
- * If the command has no order, it explains any row in its stock level that has no order either.
+ * If a command's log position is unknown, the command is taken to explain every row with the same
+ * order id. If such a command has no order id, it explains every row without an order id in the
+ * stock levels that it names.
+ *
+ * A stock level's history is the ledger's list of its changes. In contrast, struct history is the
+ * test's record of all operations. In an operation, `asked` is the index of the request's first
+ * line, and `answered` is the index of the response's first item.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -89,8 +94,8 @@ static bool may_write_op_for_other(const struct operation *command, uint32_t op)
 }
 
 /* Returns whether the command refers to the stock level, either in a line or as a source or
- * destination. history.lines holds the command's lines, followed by a copy of them for each source
- * or destination warehouse (`places`). */
+ * destination. The command has `places` source or destination warehouses. history.lines holds the
+ * command's lines, followed by one copy of those lines for each of these warehouses. */
 static bool names_stock(const struct history *history, const struct operation *command,
                         uint32_t stock)
 {
@@ -103,9 +108,10 @@ static bool names_stock(const struct history *history, const struct operation *c
     return false;
 }
 
-/* Returns whether the command can add units to a stock level, and so cause a correction row. If a
- * count has left a shortfall, added units first repay the shortfall, and a correction row subtracts
- * them from on_hand again. check_record.c checks the amount. */
+/* Returns whether the command can add units to a stock level, and so cause a correction row. A
+ * stock count can leave a shortfall, which is the amount by which the quantity is below zero. Units
+ * that are added later first repay the shortfall. A correction row subtracts the repaid units from
+ * on_hand. check_record.c checks the amount. */
 static bool may_repay_shortfall(const struct operation *command)
 {
     return may_write_op(command, HF_OP_ADJUST) || may_write_op(command, HF_OP_RETURN) ||

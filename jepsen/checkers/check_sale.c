@@ -1,11 +1,13 @@
 /*
- * check_sale.c - checks a sale with quotas and purchase limits. No unit may be oversold, no
- * customer may exceed a limit, and no order may get units that are protected for another channel.
+ * check_sale.c - checks a sales event, such as a flash sale, with quotas and purchase limits. No
+ * unit may be oversold, no customer may exceed a limit, and no order may get units that are
+ * protected for another channel.
  *
- * The final history rows of all stock levels are replayed in log order. They show whether and when
- * each command with an unknown outcome took effect, and when each hold expired. The rows supply
- * only quantities. Channels, limits and quotas come from the requests, and shares and counters are
- * computed here.
+ * At the end of the test, the clients read the ledger's history rows for every stock level. The
+ * checker replays these rows in log order. They show whether and when each command with an unknown
+ * outcome took effect, and when each hold expired. The rows supply only quantities. Channels,
+ * limits and quotas come from the requests. The checker itself computes each quota's share of the
+ * stock and each customer's purchases.
  *
  * The rows must also agree with what the clients saw. Each response is compared with the replay at
  * the end of its log entry, and each row needs a request that may have caused it. The replay ends
@@ -14,7 +16,7 @@
  * The sale must reach each of three limits: the stock, a purchase limit and a quota. It must also
  * include an expiry and a feed, which here means a SetStock. Otherwise the verdict is unknown.
  *
- * The checker models orders of one line, SetStock without a time, and quotas that are put once,
+ * The checker models orders of one line, SetStock without a time, and quotas that are set once,
  * before the first order. Any other command makes the verdict unknown.
  */
 #include <inttypes.h>

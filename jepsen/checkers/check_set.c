@@ -1,8 +1,10 @@
 /*
  * check_set.c - checks holds as a grow-only set, like Jepsen's set-full checker.
  *
- * Each order that was granted a hold on a stock level is an element. Each linearizable read of the
- * stock level's history is a read of the set.
+ * Each stock level (one SKU in one warehouse) has its own set. The elements are the orders that
+ * were granted a hold on that stock level. A "read" of the set is a linearizable ReadHistory, which
+ * lists the stock level's changes. In contrast, struct history is the test's record of all
+ * operations.
  *
  * An element is "known" once its Reserve has been acknowledged or a completed read has contained
  * it. Every read that is invoked after that must contain it. Elements are classified as follows:
@@ -14,12 +16,13 @@
  *   doubled     contained twice in one read
  *   unexpected  contained in a read, although it was certainly never reserved
  *
- * Lost, stale, doubled and unexpected elements make the history invalid.
+ * Lost, stale, doubled and unexpected elements make the check fail.
  */
 #include <stdlib.h>
 
 #include "linearizability/order_table.h"
 
+/* `reserve`, `missed`, `last_missed` and `seen` are indexes into history->operations. */
 struct element {
     uint32_t order;
     uint32_t reserve;     /* the acknowledged Reserve, or NAME_NONE */
@@ -77,6 +80,7 @@ static void add_holds(struct set *set, uint32_t stock)
 {
     for (uint32_t i = 0; i < set->history->operations.count; i++) {
         const struct operation *operation = operation_at(set, i);
+        /* True if the ledger chose the warehouses, but its choice was not recorded. */
         bool source_unknown = operation_is_sourced(operation) && !operation->placed;
         if (operation->function == FUNCTION_RESERVE && operation->outcome == OUTCOME_OK &&
             !source_unknown && units_requested_by(set->history, i, stock) > 0) {

@@ -72,7 +72,8 @@ static int by_until(const void *left, const void *right)
     return a->until < b->until ? -1 : a->until > b->until;
 }
 
-/* In a ChangeSettings, `order` holds the setting's name and `number` its new value. */
+/* Collects the changes of one setting that may have succeeded. In a ChangeSettings, `order` holds
+ * the setting's name and `number` its new value. */
 static void find_changes(struct settings *settings, enum setting setting)
 {
     const struct history *history = settings->history;
@@ -108,7 +109,7 @@ static bool matches_ttl(int64_t value, int64_t held_ms)
     return value - held_ms <= CLOCK_SKEW_MS && held_ms - value <= CLOCK_SKEW_MS;
 }
 
-/* Returns whether the setting can have had a value at `key` for which fits(value, asked) is true.
+/* Returns whether fits(value, asked) is true for any value that the setting may have had at `key`.
  * `key` must not decrease between calls. */
 static bool setting_may_satisfy(struct settings *settings, enum setting setting, uint64_t key,
                                 bool (*fits)(int64_t value, int64_t asked), int64_t asked)

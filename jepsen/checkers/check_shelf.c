@@ -129,8 +129,9 @@ static void add_to_condition(struct step *step, unsigned condition, int64_t unit
     step->units[INSPECTION] += condition == CONDITION_INSPECTION ? units : 0;
 }
 
-/* Makes `step` an arrival of the document's units. If they return to the stock level that they
- * left, the arrival is dated no earlier than their departure. */
+/* Makes `step` add units that are returned from an order or received from a transfer. If the units
+ * come back to the stock level that they left, the step is dated no earlier than the time at which
+ * they left. */
 static void receive_units(struct step *step, const struct document *document, unsigned condition,
                           int64_t units)
 {
@@ -364,6 +365,8 @@ static int64_t on_hand_delta(const struct step *basis, const struct step *change
            (basis->net_of_unsellable ? units[DAMAGED] + units[INSPECTION] : 0);
 }
 
+/* Recomputes the signed quantity from the steps `first` to `last`, inclusive. Starts from the
+ * newest observation that was not undone, and adds the changes that it does not include. */
 static void recompute_on_hand(struct level *level, const struct step *first,
                               const struct step *last)
 {
@@ -380,6 +383,8 @@ static void recompute_on_hand(struct level *level, const struct step *first,
     }
 }
 
+/* Sets undone_by in the earlier observations of the import that `undo` names. A value of 0 marks
+ * them as not undone. */
 static void mark_undone(struct step *first, const struct step *undo, uint64_t undone_by)
 {
     for (struct step *earlier = first; earlier < undo; earlier++) {

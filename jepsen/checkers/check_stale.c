@@ -20,8 +20,9 @@ static const struct operation *operation_at(const struct history *history, uint3
     return &history->operations.items[at];
 }
 
-/* Returns whether this checker covers the operation. Change-feed reads are excluded, because they
- * arrive at the consumer's pace. check_events.c covers them. */
+/* Returns whether this checker covers the operation. It covers the reads that were answered with a
+ * log position (has_key). Change-feed reads are excluded, because they arrive at the consumer's
+ * pace. check_events.c covers them. */
 static bool is_read(const struct operation *operation)
 {
     return !operation_is_command(operation) && has_key(operation) &&

@@ -2,13 +2,14 @@
  * check_transfers.c - checks that transfers neither lose nor duplicate units.
  *
  * For each SKU that is transferred, the units on hand in all warehouses plus the units in transit
- * must equal the units set and received minus the units sold. This is checked at every read that
- * covers all warehouses of the SKU.
+ * must equal the expected total. That total is the initial quantity (SetStock), plus the
+ * adjustments, minus the units sold. This is checked at every read that covers all warehouses of
+ * the SKU.
  *
  * The check uses sums and replays nothing. A transfer never changes the total, so its outcome does
  * not matter. An adjustment without a response does make the total uncertain, and so does an order
- * whose commands are not fully known. The expected total is then a range. Such an order's
- * contribution becomes exact again at a read of the order that follows its last command.
+ * whose commands are not fully known. The expected total is then a range. If such an order is read
+ * after its last command, its units sold are known exactly from that read onward.
  *
  * A SKU is skipped if it is transferred in from outside, is set more than once in a warehouse, or
  * is part of a stock count.
@@ -124,9 +125,12 @@ static void account_for_set(struct transfers *transfers, const struct operation 
     add_step(transfers, stock, key_of(set), quantity, quantity);
 }
 
-/* Returns whichever of two calls with the same request id locates the adjustment more precisely. An
- * original success is best, followed by the earliest replayed success, and then by a call with an
- * unknown outcome. `known` may be NAME_NONE. */
+/* Chooses between the operations `known` and `at`, which sent the same adjustment with the same
+ * request id. Returns the one that shows the adjustment's log position more precisely. `known` may
+ * be NAME_NONE. The order of preference is:
+ * - the call that executed the adjustment;
+ * - the earliest successful retry, whose result the ledger replayed;
+ * - a call with an unknown outcome. */
 static uint32_t more_precise_call(const struct transfers *transfers, uint32_t known, uint32_t at)
 {
     const struct operation *adjust = operation_at(transfers, at);
@@ -226,9 +230,9 @@ static void account_for_reserve(struct transfers *transfers, uint32_t at, uint32
                      -line->quantity, -line->quantity);
             continue;
         }
-        /* The units may be sold at any position, so they reduce the lower bound from the start. If
-         * the order was read after its last command, that reduction is reversed at the read, where
-         * account_for_order_read subtracts the units that were really sold. */
+        /* The units may be sold at any log position, so subtract them from the lower bound from the
+         * start. If the order was read after its last command, add them back at that read.
+         * account_for_order_read then subtracts the units that were really sold. */
         add_step(transfers, line->stock, 0, -line->quantity, 0);
         if (settled) {
             add_step(transfers, line->stock, key_of(operation_at(transfers, read)), line->quantity,

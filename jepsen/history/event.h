@@ -12,9 +12,9 @@
  *          continues under a new process number.
  *
  * Faults are info events of the process :nemesis. The nemesis records one event before it injects a
- * fault and one after. The function of a fault event can be any keyword. "start-X" and "stop-X"
- * delimit the time window of fault X, and "finish-X" extends that window (see faults.h). Any other
- * keyword is a one-off action.
+ * fault and one after. An event's "function" (:f) names its kind of operation. For a fault event,
+ * it can be any keyword. "start-X" and "stop-X" delimit the time window of fault X, and "finish-X"
+ * extends that window (see faults.h). Any other keyword is a one-off action.
  *
  * The text format is one EDN map per line, with Jepsen's keys (:type :f :value :process :time
  * :index :error). event_write.c writes it, and event_read.c parses it. For example:
@@ -248,12 +248,13 @@ struct event {
     struct bytes order;
     struct bytes request; /* request id; empty if none */
     struct bytes batch;   /* id of the enclosing atomic Execute; empty if none */
-    /* A second order: the order that this one replaces, or the new order that holds the returned
-     * units. */
+    /* A second order. For a ReturnOrder, it is the new order that holds the returned units.
+     * Otherwise it is the order that `order` replaces. */
     struct bytes other;
     const struct event_line *lines; /* SetStock and AdjustStock have exactly one */
     uint32_t line_count;
     int64_t ttl_ms; /* Reserve, Extend; 0 selects the ledger's default */
+    /* Here and below, a flag without a comment copies the request field of the same name. */
     bool add_lines;
     bool set_lines;
     bool final;

@@ -1,11 +1,17 @@
 /*
  * event_read.c - parses a line of EDN into an event.
  *
- * Each line is one map. Its type, function and process determine which keys of :value are read.
- * Parsing fails on a missing required key, a value of the wrong type, a number out of range, or an
- * unknown keyword. Other keys are ignored, so other programs may add their own.
+ * EDN is Clojure's data notation. Each line of a history file is one map. Its :type, :f (function)
+ * and :process determine which keys of :value are read. Parsing fails on a missing required key, a
+ * value of the wrong type, a number out of range, or an unknown keyword. Other keys are ignored, so
+ * other programs may add their own.
  *
- * The line's map is always node 0 of the parsed document (see edn_parse).
+ * The nodes of the parsed document are identified by their indexes (see edn_parse). The outer map
+ * is node 0, and a parameter named `value` is the node of :value.
+ *
+ * event->lines holds a command's line items, each a stock level with a quantity. event->order holds
+ * the id of the operation's subject, which may also be a transfer, a stock count, a setting and so
+ * on (see event_name_key).
  */
 #include <stdlib.h>
 
@@ -22,7 +28,9 @@ static const char *function_name(int number)
     return event_function_name((enum event_function)number);
 }
 
-/* Parses a line of the form [stock quantity], or only a stock level if `stocks_only` is set. */
+/*
+ * Parses a line item of the form [stock quantity], or only a stock level if `stocks_only` is set.
+ */
 static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
                       struct event_line *line)
 {
@@ -66,8 +74,8 @@ static bool read_lines(struct reading *reading, uint32_t value, const char *key,
     return true;
 }
 
-/* Parses :stock into the event's only line. `quantity` is the key of the line's quantity, or NULL
- * if it has none. */
+/* Parses :stock into the event's only line item. `quantity_key` is the map key of the item's
+ * quantity, or NULL if the item has no quantity. */
 static bool read_one_stock(struct reading *reading, uint32_t value, const char *quantity,
                            int64_t minimum)
 {
@@ -347,7 +355,7 @@ static bool read_operation(struct reading *reading, uint32_t function, uint32_t 
         return error_set(reading->error, ":process is neither a number nor :nemesis");
     }
     event->process = (uint32_t)edn_at(edn, process)->number;
-    /* The functions of clients are the values below FUNCTION_FAULT. */
+    /* Accept only client operations, which precede FUNCTION_FAULT in enum event_function. */
     if (!reading_keyword(reading, function, "f", FUNCTION_FAULT, function_name, &number)) {
         return false;
     }

@@ -1,4 +1,8 @@
-/* event_read_answer.c - parses the response fields of a completion (see event_reading.h). */
+/*
+ * event_read_answer.c - parses the response fields of a completion, the event that ends an
+ * operation in a test history (see event_reading.h). The input is a tree of EDN values. The
+ * uint32_t variables such as `node` and `value` are indexes of that tree's nodes.
+ */
 #include "event_reading.h"
 
 static const char *state_name(int number)
@@ -55,8 +59,8 @@ static bool read_stocks(struct reading *reading, uint32_t value)
     if (node == EDN_NONE) {
         return error_set(reading->error, ":stocks is missing");
     }
-    /* A map has two children per entry: the key, and then the value. The call sets `node` to the
-     * first key. */
+    /* A map has two children per entry: the key, and then the value. reading_collection sets `node`
+     * to the first key. */
     if (!reading_collection(reading, node, "stocks", EDN_MAP, 2 * EVENT_LINES, &node)) {
         return false;
     }

@@ -6,6 +6,9 @@
  *
  * Every function returns false and sets the error on failure. If a key is missing, the function
  * succeeds and leaves its output unchanged.
+ *
+ * Parameters of type uint32_t named `map`, `node` or `value` are indexes of nodes in the parsed EDN
+ * document (edn.h).
  */
 #ifndef JEPSEN_EVENT_READING_H
 #define JEPSEN_EVENT_READING_H
@@ -42,7 +45,7 @@ bool reading_collection(struct reading *reading, uint32_t node, const char *key,
 bool reading_warehouses(struct reading *reading, uint32_t value, const char *key,
                         uint32_t max_count, const uint32_t **warehouses, uint32_t *count);
 
-/* Parses the response fields of a completion. */
+/* Parses the response fields of a completion, which is the event that ends an operation. */
 bool reading_answer(struct reading *reading, uint32_t value);
 
 #endif

@@ -30,6 +30,7 @@ void event_write_string(struct buffer *out, struct bytes text)
     buffer_append(out, "\"", 1);
 }
 
+/* Writes a stock level as "sku" if it is in the default warehouse, and otherwise as ["sku" 2]. */
 static void write_stock_name(struct buffer *out, struct bytes sku, uint32_t warehouse)
 {
     if (warehouse <= 1) {
@@ -140,6 +141,8 @@ static void write_sources_and_destination(struct buffer *out, const struct event
     write_flag(out, "from-outside", event->from_outside);
 }
 
+/* Writes the id of the object that the operation acts on. event->order holds that id even if the
+ * object is not an order. */
 static void write_name(struct buffer *out, const struct event *event)
 {
     write_nonempty(out, event_name_key(event->function), event->order);

@@ -1,12 +1,12 @@
 /*
- * faults.h - converts the nemesis events of a history into time windows.
+ * faults.h - converts the events of the nemesis (the fault injector) into time windows.
  *
  * The window of fault X starts at the first "start-X" event. It ends at the last "stop-X" or
  * "finish-X" event before the next window of X. A fault that was never stopped lasts until the end
  * of the history.
  *
- * Any other nemesis event is a one-off action. Its window runs from the event recorded before the
- * action to the event recorded after it.
+ * Any other nemesis event is a one-off action. The nemesis records such an action twice, before and
+ * after performing it. The window runs between those two events.
  */
 #ifndef JEPSEN_FAULTS_H
 #define JEPSEN_FAULTS_H

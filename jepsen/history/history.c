@@ -18,7 +18,7 @@
 
 /* Values in history.running for a process that has no pending operation. */
 #define PROCESS_IDLE  0
-#define PROCESS_ENDED UINT32_MAX /* the process ended with an info event */
+#define PROCESS_ENDED UINT32_MAX /* ended by an :info event (unknown outcome) */
 
 static void *list_reserve(void *items, uint32_t *capacity, uint32_t count, uint32_t more,
                           size_t size)
@@ -69,8 +69,8 @@ static uint32_t intern_text(struct history *history, struct bytes text)
     return text.len != 0 ? names_add(&history->texts, text) : NAME_NONE;
 }
 
-/* Returns the number of a stock level. Its name is the four bytes of the warehouse number,
- * followed by the SKU. */
+/* Returns the index of a stock level in history.stock_names, and adds the level if it is new. The
+ * key in that table is the four bytes of the warehouse number, followed by the SKU. */
 static uint32_t intern_stock(struct history *history, struct bytes sku, uint32_t warehouse)
 {
     uint8_t key[sizeof warehouse + UINT8_MAX + 1];
@@ -136,6 +136,7 @@ static void add_request_lines(struct history *history, const struct event *event
     }
 }
 
+/* Records the sales channel and the purchase limit of the operation that is being added, if any. */
 static void add_terms(struct history *history, const struct event_terms *terms)
 {
     if (terms->channel.len == 0 && terms->limit_key.len == 0) {
@@ -182,8 +183,8 @@ static bool add_invocation(struct history *history, const struct event *event, s
     if (history->operations.count == HISTORY_OPERATIONS) {
         return error_set(error, "more than %" PRIu32 " operations", HISTORY_OPERATIONS);
     }
-    /* Warehouses are stored only as copies of the lines (see add_request_lines), so they would
-     * be lost without lines. */
+    /* Source and destination warehouses are recorded only in the copies of the lines that
+     * add_request_lines makes. A command without lines would lose them. */
     if (count_warehouses(event) != 0 && event->line_count == 0) {
         return error_set(error, "a command with :to or :sources needs :lines");
     }
@@ -401,7 +402,7 @@ static bool add_completion(struct history *history, const struct event *event, s
 /* Appends the next event. Events are numbered by their position, and event->index is ignored.
  * Returns false if the event cannot follow the earlier ones:
  * - it completes an operation that was not invoked;
- * - it is an invocation by a process that has a pending operation or has ended with an info;
+ * - it is an invocation by a process that has a pending operation or has ended with an :info event;
  * - its time is earlier than that of the previous event. */
 static bool add_event(struct history *history, const struct event *event, struct error *error)
 {

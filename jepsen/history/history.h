@@ -29,7 +29,7 @@ enum operation_outcome {
     OUTCOME_OK,      /* the command took effect, or the read got a response */
     OUTCOME_REFUSED, /* the ledger refused the command and changed nothing */
     OUTCOME_FAILED,  /* no response, and certainly not executed */
-    OUTCOME_UNKNOWN  /* completed with info, or never completed */
+    OUTCOME_UNKNOWN  /* completed with Jepsen's :info, or never completed */
 };
 
 struct operation {
@@ -59,11 +59,11 @@ struct operation {
     uint32_t batch;   /* id of the enclosing atomic Execute */
     uint32_t note;    /* error message, digest or item name */
     uint32_t asked;   /* index in history.lines of the first of `asked_count` request lines */
-    /* Index of the first response item. The function selects the list: history.stocks, order_lines,
-     * failed or rows. */
+    /* Index of the first response item. Depending on `function`, the items are in history.stocks,
+     * history.order_lines, history.failed or history.rows. */
     uint32_t answered;
     uint32_t answered_count;
-    uint32_t age_ms; /* age of a stale read, or held_ms of a Reserve or Extend */
+    uint32_t age_ms; /* age of a stale read; for Reserve and Extend, the hold's remaining time */
     uint16_t asked_count;
     uint8_t function; /* enum event_function */
     uint8_t outcome;  /* enum operation_outcome */
@@ -165,7 +165,8 @@ struct history_row {
     uint32_t stock;
 };
 
-/* The event_terms of an operation. Few operations have any, so they are stored separately. */
+/* The sales channel and purchase limit of an operation. Few operations have them, so they are
+ * stored outside struct operation. */
 struct history_terms {
     uint32_t operation;
     uint32_t channel; /* this member and the next are indexes into history.texts, or NAME_NONE */

@@ -1,4 +1,8 @@
-/* log_order.c - sorts operations by log position (see log_order.h). */
+/*
+ * log_order.c - sorts operations by log position (see log_order.h). An operation's "key" is its log
+ * position, packed into 64 bits. Its "floor" is the highest key among the operations that had
+ * completed when it was invoked.
+ */
 #include "log_order.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /*
- * clocks.c - nemeses that make wall clocks jump, run at the wrong rate, or alternate between two
- * offsets.
+ * clocks.c - nemeses (fault injectors) that make wall clocks jump, run at the wrong rate, or
+ * alternate between two offsets.
  *
  * Only a minority of the nodes is affected. Ledger time follows the clocks of a majority
  * (docs/internals/replication.md), and the guarantees about holds are stated in ledger time. A

@@ -1,10 +1,11 @@
 /*
- * corruption.c - a nemesis that corrupts the state files of up to two nodes, but never of all
- * nodes. It also kills nodes while they detect and repair the damage.
+ * corruption.c - a nemesis (fault injector) that corrupts the state files of up to two nodes, but
+ * never of all nodes. It also kills nodes while they detect and repair the damage.
  *
- * Unlike in flips.c, the nodes are not replaced. Each node's background scrubber has to find the
- * damage, and no node may exit. The repair deletes the corrupted files, so the fault is over
- * when all of them are gone and no node reports damage. Each node must then pass a verification.
+ * The damaged nodes must repair themselves, whereas flips.c replaces them. Each node's background
+ * scrubber has to find the damage, and no node may exit. The repair deletes the corrupted files, so
+ * the fault is over when all of them are gone and no node reports damage. Each node must then pass
+ * a verification.
  */
 #include <glob.h>
 #include <inttypes.h>

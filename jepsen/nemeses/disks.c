@@ -1,6 +1,6 @@
 /*
- * disks.c - nemeses for full, failing and slow disks, and for power cuts. Bit flips are in
- * flips.c.
+ * disks.c - nemeses (fault injectors) for full, failing and slow disks, and for power cuts. Bit
+ * flips are in flips.c.
  *
  * None of these faults loses synced data, so they may hit all nodes at once. A node that cannot
  * write must log the error and exit. It is restarted after the fault, and must still have
@@ -13,8 +13,10 @@
  * - After a full disk, which a node may survive, it waits briefly for nodes to exit. It then
  *   restarts only the nodes that are down.
  *
- * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot
- * be started.
+ * The run ends with an error if a disk fault cannot be injected or removed, or if a node cannot be
+ * started.
+ *
+ * In all functions, `value` receives EDN text that describes the action for the test's history.
  */
 #include "nemesis_helpers.h"
 
@@ -176,7 +178,8 @@ struct full_disks {
 };
 
 /* Returns the path of the file that fills the node's disk, or NULL if the path is too long. The
- * file is next to the data directory, which does not exist until the node first starts. */
+ * file is beside the data directory rather than in it, because that directory does not exist until
+ * the node first starts. */
 static char *filler_path(struct nemesis_context *context, uint32_t id, char path[PATH_MAX])
 {
     const char *data = nodes_data(context->nodes, id);

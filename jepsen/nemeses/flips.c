@@ -1,7 +1,7 @@
 /*
- * flips.c - nemeses that flip bits in a node's files. The log, the state and the manifest are
- * corrupted while the node is down. The state's table files, which snapshots share, are corrupted
- * while it runs.
+ * flips.c - nemeses (fault injectors) that flip bits in a node's files. The log, the state and the
+ * manifest are corrupted while the node is down. The state's table files, which snapshots share,
+ * are corrupted while it runs.
  *
  * A node that reads a corrupted file must not ignore the damage. It may exit, or refuse to start,
  * and it must log where the damage is. Damage that is never read is harmless. The checkers detect
@@ -10,8 +10,9 @@
  * After the fault, the node is always replaced under a new id, because it may have lost data that
  * it acknowledged. These nemeses therefore set `destroys` and run without other faults.
  *
- * The history records the file, the flipped bits and the effect on the node. The effect is either
- * :ended with :exit-status, or the result of a full verification.
+ * The history records the file, the flipped bits and the effect on the node. Each callback writes
+ * its part as EDN text to the buffer `value`. The effect is either :ended with :exit-status, or the
+ * result of a full verification.
  *
  * The run ends with an error if a file cannot be changed or the node cannot be replaced.
  */
@@ -124,6 +125,7 @@ bool flip_bits(const char *path, uint64_t at, uint8_t mask, struct error *error)
     return ok;
 }
 
+/* Flips 1 to FLIPS_MAX random bits in one file of node `id`, whose path contains `path_part`. */
 static bool flip(struct nemesis_context *context, uint32_t id, const char *path_part,
                  struct buffer *value, struct error *error)
 {
@@ -195,8 +197,8 @@ static bool flip_while_down(struct nemesis_context *context, const char *path_pa
            nodes_start(context->nodes, flipped->id, error);
 }
 
-/* Flips bits in a table file of a running node. It first requests a snapshot, which writes table
- * files. Those files are never modified afterwards. */
+/* Flips bits in a table file of a running node. First requests a snapshot, so that the node writes
+ * table files. The node never modifies a table file once it is written. */
 static bool start_tables(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {

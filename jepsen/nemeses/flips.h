@@ -1,5 +1,5 @@
 /*
- * flips.h - changes one byte of a file, for the nemeses that damage disks.
+ * flips.h - changes one byte of a file, for the nemeses (fault injectors) that damage disks.
  */
 #ifndef JEPSEN_FLIPS_H
 #define JEPSEN_FLIPS_H

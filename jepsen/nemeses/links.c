@@ -1,11 +1,11 @@
 /*
- * links.c - nemeses that degrade network links by delaying, reordering, duplicating, dropping or
- * rate-limiting packets.
+ * links.c - nemeses (fault injectors) that degrade network links by delaying, reordering,
+ * duplicating, dropping or rate-limiting packets.
  *
  * Most faults affect all links of some or all nodes, in both directions and including the links to
- * clients. links-late affects only the packets from clients to some nodes. Cuts belong to
- * partitions.c, and neither starting nor stopping a fault here changes them. `stop` records how
- * many packets were affected in each way.
+ * clients. links-late affects only the packets from clients to some nodes. Only partitions.c cuts
+ * links completely. A cut link stays cut when a fault in this file starts or stops. `stop` records
+ * how many packets were affected in each way.
  *
  * These nemeses cannot fail.
  */

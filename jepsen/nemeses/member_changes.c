@@ -1,12 +1,13 @@
 /*
- * member_changes.c - nemeses that add and remove nodes, transfer leadership, and take snapshots,
- * which also trims logs.
+ * member_changes.c - nemeses (fault injectors) that add and remove nodes, transfer leadership, and
+ * take snapshots. A snapshot also trims the node's log.
  *
  * Membership changes proceed during other faults, as far as the cluster accepts them. `finish`
  * completes the remaining steps after all faults have stopped.
  *
  * A node's disk is normally wiped only after the node has been removed from the cluster, so no data
- * is lost. member-lost wipes the disk of a current member, and therefore runs without other faults.
+ * is lost. The nemesis "member-lost" wipes the disk of a current member, and therefore runs without
+ * other faults.
  *
  * The run ends with an error if a disk or process cannot be created, or if the cluster does not
  * accept a change while there are no faults.
@@ -18,6 +19,7 @@
 
 #define TICK_BUDGET_MS 400 /* time that one tick may spend on membership changes */
 
+/* The state of a nemesis that changes the membership. */
 struct members {
     struct member_plan plan;
     /* The number of steps to attempt during the fault. The rest follow after it. */

@@ -25,15 +25,16 @@ struct member_plan {
         uint32_t id; /* node id; 0 for a join whose node has not been created yet */
     } steps[MEMBER_PLAN_STEPS];
     uint32_t count;
-    uint32_t done;
+    uint32_t done;     /* number of completed steps */
     bool added;        /* true once the currently joining node has been added and started */
     char refusal[256]; /* the cluster's most recent error message */
 };
 
-/* Returns true if there are hosts for `joins` more nodes. Otherwise records in `value` that the
- * fault is skipped. Each node id has its own host and is never reused, so a long run eventually
- * reaches nodes_max_id. */
+/* Returns true if there are hosts for `joins` more nodes. Otherwise notes that the fault is skipped
+ * in `value`, the text of the fault's history event. A long run can use up all hosts
+ * (nodes_max_id), because each joining node gets a new id, and each id has its own host. */
 bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value);
+/* These two functions append a step to the plan. */
 void member_plan_join(struct member_plan *plan);
 void member_plan_leave(struct member_plan *plan, uint32_t id);
 /* Works on the plan until `until` steps are done or about `timeout_ms` has passed. A timeout is not
@@ -44,8 +45,8 @@ bool member_plan_advance(struct nemesis_context *context, struct member_plan *pl
 #define MEMBER_PLAN_FINISH_MS 120000
 bool member_plan_finish(struct nemesis_context *context, struct member_plan *plan,
                         struct error *error);
-/* Writes the completed steps and the number of remaining ones, as in {:left ["n1"] :joined ["n4"]
- * :open 1}. */
+/* Writes the nodes that have left and joined, and the number of remaining steps (:open). Example:
+ *   {:left ["n1"] :joined ["n4"] :open 1} */
 void member_plan_write(struct buffer *out, const struct nemesis_context *context,
                        const struct member_plan *plan);
 

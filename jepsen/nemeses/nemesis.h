@@ -15,8 +15,8 @@
  *
  * Faults must never be able to lose a committed entry. At any time, only a minority of the disks
  * may be incomplete. A disk is incomplete if it has lost synced data, or if it is a replacement
- * that has not caught up. A nemesis that can lose synced data sets `destroys`. It runs without
- * other faults, and starts only on a healthy cluster.
+ * that has not caught up. A nemesis that can lose synced data sets `destroys`. Such a nemesis runs
+ * without other faults, and starts only on a healthy cluster.
  */
 #ifndef JEPSEN_NEMESIS_H
 #define JEPSEN_NEMESIS_H

@@ -1,6 +1,6 @@
 /*
- * nemesis_helpers.h - helpers for nemeses: listing nodes, choosing nodes at random, and writing
- * host names to the history.
+ * nemesis_helpers.h - helpers for nemeses (fault injectors): listing nodes, choosing nodes at
+ * random, and writing host names to the history.
  *
  * Only the nemesis thread may call these functions.
  */

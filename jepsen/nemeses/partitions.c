@@ -1,5 +1,5 @@
 /*
- * partitions.c - nemeses that partition the network.
+ * partitions.c - nemeses (fault injectors) that partition the network.
  *
  * A partition is a set of directed cuts between hosts. Most partitions divide the hosts into two
  * sides, and cut the links between the sides. A host that is on both sides keeps all of its links.

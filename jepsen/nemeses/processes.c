@@ -6,6 +6,8 @@
  * down, resumes paused nodes that are still paused, and ignores nodes that are gone.
  *
  * The run ends with an error if a process cannot be killed, paused or started.
+ *
+ * In each callback, `value` receives the EDN text that describes the event in the history.
  */
 #include "nemesis_helpers.h"
 

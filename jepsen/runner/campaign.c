@@ -1,6 +1,6 @@
 /*
- * campaign.c - executes each run in a child process, collects its result through shared memory, and
- * prints the totals at the end.
+ * campaign.c - a campaign is a series of fault-injection test runs. This file executes each run in
+ * a child process, collects its result through shared memory, and prints the totals at the end.
  *
  * SIGINT and SIGTERM are forwarded to the current run, and end the campaign after that run. A run
  * that is killed by a signal counts as RUN_FAILED.
@@ -34,6 +34,7 @@ struct totals {
     uint64_t resumptions;
 };
 
+/* The directories of the most recent valid runs, oldest first. */
 struct retained {
     char *directories[CAMPAIGN_KEPT];
     uint32_t count;
@@ -43,7 +44,7 @@ static volatile sig_atomic_t interrupted;
 static volatile sig_atomic_t child_pid; /* pid of the current run, or 0 */
 
 /* Forwards the signal to the current run. A signal from the terminal also reaches the run directly,
- * and the run treats the two as one (interrupt.h). */
+ * and the run treats both deliveries as one signal (interrupt.h). */
 static void on_signal(int number)
 {
     int saved = errno;
@@ -134,7 +135,8 @@ static void add_result(struct totals *totals, const struct run_result *result)
     }
 }
 
-/* Prints how many of the selected nemeses have run, and names those that have not. */
+/* Prints how many of the selected nemeses (fault injectors) have run, and names those that have
+ * not. */
 static void print_nemesis_coverage(const struct totals *totals, const struct chaos_options *options)
 {
     uint32_t covered = 0;

@@ -1,7 +1,8 @@
 /*
- * compare_digests.c - reads the state digest of every node, with one thread per node. The target
- * index is slightly beyond the highest applied index. All nodes normally respond within a second or
- * two.
+ * compare_digests.c - reads the state digest of every node, with one thread per node. Digests are
+ * comparable only at the same log index, so all nodes are asked for the digest at one target index.
+ * That index is slightly beyond the highest applied index. All nodes normally respond within a
+ * second or two.
  *
  * If a node's records violate the ledger's invariants, a :not-sound event is added to the history,
  * and the `digests` checker reports it as invalid. Comparing digests would not be enough, because

@@ -11,8 +11,10 @@
 
 #include "base/error.h"
 
-/* Creates a run's directory and its parents, and stores its absolute path in `path`. `name`
- * identifies the workload and the nemeses, as in "orders-all". */
+/*
+ * Creates a run's directory and its parents, and stores its absolute path in `path`. `name`
+ * identifies the workload and the nemeses (fault injectors), as in "orders-all".
+ */
 bool directory_make(const char *store, const char *name, char path[PATH_MAX], struct error *error);
 /* Removes a directory recursively, without following symlinks. */
 bool directory_remove(const char *path, struct error *error);

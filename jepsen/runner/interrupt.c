@@ -14,8 +14,8 @@
 
 #include "clock.h"
 
-/* One Ctrl-C can arrive twice, so a signal this soon after the first is ignored. A later one
- * exits the process. */
+/* One Ctrl-C can arrive twice. A signal within this time after the first one is therefore ignored.
+ * A signal after this time exits the process. */
 #define DUPLICATE_SIGNAL_NS INT64_C(250000000)
 
 static int wakeup_fd = -1;

@@ -55,8 +55,9 @@ static void find_faketime(char *out)
     }
 }
 
-/* Returns true if `name` is a known planted bug. A node exits at once if it is given an unknown
- * name, and that failure could be mistaken for the bug being detected. */
+/* Returns true if `name` is a known planted bug, one that is enabled on purpose to test the
+ * checkers. A node exits at once if it is given an unknown name, and that failure could be mistaken
+ * for the bug being detected. */
 static bool is_planted(const char *name)
 {
     static const char *const names[] = {

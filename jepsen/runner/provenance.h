@@ -14,8 +14,8 @@ struct provenance {
     char kernel[256];
 };
 
-/* Fills in `provenance` for the node binary `program`. `planted` names the planted bug, or is NULL
- * for a normal build. */
+/* Fills in `provenance` for the node binary `program`. `planted` names the bug that was
+ * deliberately built in to test the checkers, or is NULL for a normal build. */
 void provenance_find(struct provenance *provenance, const char *program, const char *planted);
 
 #endif

@@ -11,6 +11,9 @@
  * RUN_FAILED and a message. The recorded history is still analyzed, and RUN_INVALID takes
  * precedence over RUN_FAILED. A cluster that does not recover in time is not a testbed error. It is
  * recorded in the history, and makes the run invalid.
+ *
+ * A nemesis injects one kind of fault, and a storm is a group of overlapping faults. The stage
+ * consists of the network, the nodes and the clients that generate the load.
  */
 #include "run.h"
 
@@ -304,7 +307,8 @@ static bool run_phases(struct run *run, struct error *error)
         *error = stop_error;
         end = STORM_BROKEN;
     }
-    /* An unhealthy cluster is already recorded in the history, and its state cannot be read. */
+    /* If the cluster is unhealthy, skip the final reads, which cannot succeed. That is not a
+     * testbed error, and the history already records it. */
     return end == STORM_NOT_HEALTHY || (end == STORM_OVER && finish(run, error));
 }
 
@@ -331,8 +335,8 @@ static void record_history(struct run *run)
 
 /* ---- analysis ---- */
 
-/* Counts how often each nemesis ran. The counts are indexed by the original options, which include
- * the nemeses that this machine cannot run. */
+/* Counts how often each nemesis ran. The counts have the same indexes as the nemeses that the user
+ * selected (run->options->chaos). That list includes the nemeses that this machine cannot run. */
 static void count_faults(struct run *run, const struct history *history)
 {
     const struct chaos_options *chaos = run->options->chaos;

@@ -4,8 +4,8 @@
  *
  * Files are written as early as possible, so that a crashed run still leaves evidence. The order is
  * test.edn, the history and the nodes' logs, the contents of the nodes' disks, and finally the
- * results and plots. The disk contents are deleted if the run is valid. The sandbox removes all
- * processes, mounts and devices.
+ * results and plots. The disk contents are deleted if the checkers find the run valid. When the run
+ * ends, the sandbox removes all processes, mounts and devices.
  *
  * run_execute must be called in a single-threaded process, because the sandbox requires it.
  */
@@ -25,6 +25,7 @@ struct run_result {
     bool interrupted;
     uint64_t operations;
     uint64_t answered; /* operations that succeeded or were refused */
+    /* Operations whose outcome is unknown. */
     uint64_t unknown;
     uint32_t faults;
     int64_t longest_ms;   /* longest recovery time */

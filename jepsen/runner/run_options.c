@@ -28,9 +28,9 @@ enum option_kind {
 
 #define HOUR_MS INT64_C(3600000)
 
-/* TIME_MS is the default for --time. A soak test shortens it, but not below TIME_MIN_MS, so that
- * every workload gets to run. RUN_OVERHEAD_MS estimates a run's overhead for startup and
- * analysis. */
+/* TIME_MS is the default for --time. A soak test shortens the runs so that every workload gets a
+ * turn. TIME_MIN_MS is the minimum for such a run. RUN_OVERHEAD_MS estimates a run's overhead for
+ * startup and analysis. */
 #define TIME_MS         120000
 #define TIME_MIN_MS     15000
 #define RUN_OVERHEAD_MS 15000

@@ -21,6 +21,8 @@ static const struct check *find_check(const struct analysis *analysis, const cha
     return NULL;
 }
 
+/* Prints the number of operations with each outcome. The numbers come from the checker that is
+ * named "enough". */
 static void print_operations(const struct check *enough)
 {
     static const char *const names[] = {"ok", "refused", "failed", "unknown"};

@@ -1,9 +1,10 @@
 /*
  * schedule.c - generates the fault schedule of a run (see schedule.h).
  *
- * A "storm" is a period with one or more overlapping faults, and is followed by a quiet period.
- * A "chapter" is a series of storms that share limits on their length and number of faults. The
- * run is filled with chapters, and each chapter with storms.
+ * A "storm" is a period with one or more overlapping faults, and is followed by a quiet period. A
+ * "chapter" is a series of storms that share limits on their length and number of faults. The run
+ * is filled with chapters, and each chapter with storms. A "nemesis" injects one type of fault. An
+ * "act" is one step of the schedule, such as starting a fault or checking the cluster's health.
  *
  * Generation cannot fail. A schedule that violates an invariant is a bug, and triggers an
  * assertion.
@@ -71,8 +72,8 @@ static void fill_bag(struct bag *bag, const struct nemesis *const *list, uint32_
 }
 
 /* Returns whether the nemesis may overlap those in `chosen`. Its kind must differ from theirs. A
- * nemesis with `destroys` always runs alone. If `chosen` contains such a nemesis, it is
- * therefore chosen[0]. */
+ * nemesis that can lose synced data (`destroys`) always runs alone. If `chosen` contains such a
+ * nemesis, it is therefore chosen[0]. */
 static bool is_compatible(const struct nemesis *nemesis, const struct nemesis *const *chosen,
                           uint32_t count)
 {

@@ -1,19 +1,20 @@
 /*
  * schedule.h - the fault schedule of a run, which is derived from the run's seed.
  *
- * A schedule alternates between quiet periods and storms. A storm consists of one or more nemeses
- * of different kinds, each with its own start and stop time. Consecutive storms are grouped into
- * chapters. Each chapter has its own limits for the number of concurrent faults, the length of
- * storms, and the length of quiet periods.
+ * A nemesis injects one type of fault. A schedule alternates between quiet periods and storms. A
+ * storm consists of one or more nemeses of different kinds, each with its own start and stop time.
+ * Consecutive storms are grouped into chapters. Each chapter has its own limits for the number of
+ * concurrent faults, the length of storms, and the length of quiet periods.
  *
  * Nemeses are drawn from a bag that is refilled only when it is empty, so each runs once before any
- * runs twice. In a campaign, a run starts with the nemeses that have run least often so far.
+ * runs twice. In a campaign (a series of runs), each run starts with the nemeses that have run
+ * least often so far.
  *
  * schedule_make asserts these invariants:
  * - Acts are sorted by time, and none is after the end of the run.
  * - Every fault that starts is stopped, and does not start again before that.
- * - Two faults of the same kind never overlap. A fault with `destroys` overlaps no other, and
- *   starts immediately after a health check.
+ * - Two faults of the same kind never overlap. A fault that can lose synced data (nemesis.destroys)
+ *   overlaps no other, and starts immediately after a health check.
  * - Every storm is followed by a health check.
  *
  * The times are planned times. A long wait for a healthy cluster delays all later acts.
@@ -52,6 +53,7 @@ struct schedule_choice {
     uint32_t first_count;
 };
 
+/* Builds the schedule for a run that lasts time_ms. */
 void schedule_make(struct schedule *schedule, const struct schedule_choice *choice, uint64_t seed,
                    int64_t time_ms);
 void schedule_free(struct schedule *schedule);

@@ -1,5 +1,6 @@
 /*
- * shortfall.c - checks whether a run needs more operations or faults (shortfall.h).
+ * shortfall.c - checks whether a test run has a "shortfall": too few operations or faults so far
+ * for the checkers to reach a verdict.
  */
 #include "shortfall.h"
 
@@ -13,7 +14,7 @@ bool shortfall_find(struct shortfall *shortfall, const char *path,
     /* Ignore an incomplete last line, because a client may be writing it right now. */
     history->torn = false;
 
-    struct check enough;
+    struct check enough; /* result of the checker that requires enough answered operations */
     struct check recovery;
     check_begin(&enough, "enough", history);
     check_enough(&enough, history, options);
@@ -25,6 +26,7 @@ bool shortfall_find(struct shortfall *shortfall, const char *path,
     int64_t answered = check_fact(&enough, "ok") + check_fact(&enough, "refused");
     *shortfall = (struct shortfall){
         .found = worst->verdict == CHECK_UNKNOWN,
+        /* If too small a share was answered, the run needs a period without faults. */
         .needs_quiet = !check_share_suffices(answered, check_fact(&enough, "operations"), options),
     };
     if (shortfall->found) {

@@ -1,6 +1,6 @@
 /*
- * shortfall.h - determines, while the clients are still running, whether the history is too small
- * for a verdict.
+ * shortfall.h - determines, while the clients are still running, whether the recorded history is
+ * too small for a verdict. Such a lack of test data is called a shortfall here.
  *
  * It runs the checkers `enough` and `recovery` on the history so far, so that the decision to
  * extend a run and the final analysis apply the same rules.
@@ -11,7 +11,9 @@
 #include "check.h"
 
 struct shortfall {
-    bool found; /* true if either checker reports unknown and neither reports invalid */
+    /* True if the history is too small: at least one of the two checkers reports "unknown", and
+     * neither reports "invalid". */
+    bool found;
     /* True if the share of answered operations is too low. More faults would lower that share
      * further, so the run needs a period without faults. */
     bool needs_quiet;

@@ -5,7 +5,8 @@
  * host. Clients are spread evenly over their hosts. Every fourth client is given the endpoint of
  * only one node, and finds the leader through it. The other clients are given all endpoints.
  *
- * Only the run's main thread may call these functions. Each thread of the load enters its own host.
+ * Only the run's main thread may call these functions. A host is a network namespace, and each
+ * client thread enters the namespace of its host by itself.
  */
 #ifndef JEPSEN_STAGE_H
 #define JEPSEN_STAGE_H
@@ -31,6 +32,7 @@ struct stage_options {
     const char *directory;
     const char *program;
     const char *disk_faults; /* path of the library to preload, or NULL */
+    /* The path of libfaketime, or NULL. */
     const char *faketime;
     uint64_t seed;
 };

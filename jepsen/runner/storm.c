@@ -1,15 +1,20 @@
 /*
- * storm.c - executes a fault schedule. It waits until each act is due and performs it. Between
- * acts, it calls the periodic callback of each active fault. When the time is up, it stops all
- * faults that are still active.
+ * storm.c - executes a fault schedule. The schedule is a list of timed acts, such as starting a
+ * fault, stopping one, or checking the cluster's health. A storm is a period with active faults,
+ * and a nemesis is the code that injects one kind of fault.
+ *
+ * storm_run performs each act when it is due. Between acts, it calls the periodic callback of each
+ * active fault. When the time is up, it stops all faults that are still active.
  *
  * A slow act delays all later ones, and storms that would then begin after the end of the run
  * are skipped. A fault that has begun keeps its planned length, so that a busy machine does not
- * make it harmless.
+ * make the fault too short to matter.
  *
  * Each fault has its own random generator. It is copied into storm->context before each call of
- * the nemesis, and copied back after `start` and `tick`. The functions here return STORM_OVER to
- * mean that nothing went wrong.
+ * the nemesis, and copied back after `start` and `tick`.
+ *
+ * As a return value in this file, STORM_OVER means only that nothing went wrong. The run may still
+ * continue.
  */
 #include "storm.h"
 

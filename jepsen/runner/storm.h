@@ -46,7 +46,8 @@ struct storm {
     int64_t exited_at_ms; /* time at which that exit was noticed */
 };
 
-/* Executes `schedule`, starting now, and returns after at least `time_ms` unless it ends early. */
+/* Executes `schedule`, starting now, and normally returns after at least `time_ms`. An interrupt or
+ * a failure ends it earlier. */
 enum storm_end storm_run(struct storm *storm, const struct schedule *schedule, int64_t time_ms,
                          struct error *error);
 /* Waits until the cluster is healthy. No fault may be active. If `ignore_interrupt` is true, an

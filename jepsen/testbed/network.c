@@ -7,8 +7,8 @@
  *
  * Invariants:
  * - Faults change only while the switch is not handling a packet, because the switch holds the
- *   mutex for each loop iteration. A cut is therefore in effect as soon as network_set_fault
- *   returns.
+ *   mutex for each loop iteration. A cut, which drops all packets of a link, is therefore in effect
+ *   as soon as network_set_fault returns.
  * - The switch checks for a cut both when a packet is sent and when it is delivered.
  * - The packets of a link stay in order if the link has no jitter and its fault does not change.
  *

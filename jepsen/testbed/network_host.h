@@ -1,10 +1,12 @@
 /*
- * network_host.h - one host of a run's network: a network namespace and its TUN device. The switch
- * holds the device's file descriptor. Only network.c uses this header.
+ * network_host.h - one host of a test run's network: a network namespace and its TUN device. The
+ * test's software switch forwards packets between hosts through the devices' file descriptors. Only
+ * network.c uses this header.
  *
  * Each read or write on the descriptor transfers one packet: a struct virtio_net_hdr followed by
  * the IP packet. The virtio header describes work left for a network card, such as filling in the
- * checksum. The switch passes it on unchanged, so the checksum never has to be computed.
+ * checksum. The switch passes the virtio header on unchanged, so the checksum never has to be
+ * computed.
  */
 #ifndef JEPSEN_NETWORK_HOST_H
 #define JEPSEN_NETWORK_HOST_H

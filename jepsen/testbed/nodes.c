@@ -101,9 +101,12 @@ static bool replace_file(const char *path, const char *text, struct error *error
 
 /* ---- stopping nodes ---- */
 
-/* Returns true if the wait status is the expected result of sending `signal`. Termination by that
- * signal is always expected. After SIGTERM, an exit with status 0 is expected too, and is the usual
- * result: SIGTERM kills only a node that has just started. Anything else is a crash. */
+/*
+ * Returns true if the wait status is the expected result of sending `signal`. Termination by that
+ * signal is always expected. After SIGTERM, an exit with status 0 is expected too. That is the
+ * usual result, because a node handles SIGTERM unless it has only just started. Anything else is a
+ * crash.
+ */
 static bool is_expected_exit(int status, int signal)
 {
     return WIFSIGNALED(status) ? WTERMSIG(status) == signal
@@ -230,6 +233,7 @@ bool nodes_exited_on_its_own(struct nodes *nodes, uint32_t id)
     return nodes_state(nodes, id) == NODE_DOWN && nodes_of(nodes, id)->exited_on_its_own;
 }
 
+/* Sends `signal` to a node that must be in the state `from`, and changes its state to `to`. */
 static bool signal_and_set(struct nodes *nodes, uint32_t id, enum node_process_state from,
                            int signal, enum node_process_state to, struct error *error)
 {
@@ -313,9 +317,12 @@ bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count
                              ids[i]);
         }
     }
-    /* Stop the processes first, because a machine without power sends no more messages. ext4
-     * sometimes reports success for a sync that races with the shutdown, although the data is lost.
-     * A node that kept running would acknowledge that data. */
+    /*
+     * Stop the processes first, because a machine without power sends no more messages. The power
+     * cut is simulated by shutting down the file system. If a sync races with that shutdown, ext4
+     * sometimes reports success although the data is lost. A node that kept running would
+     * acknowledge that data.
+     */
     for (uint32_t i = 0; i < count; i++) {
         struct node *node = nodes_of(nodes, ids[i]);
         poll_exit(nodes, node);
@@ -354,7 +361,10 @@ bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struc
 {
     bool none = offset == NULL || offset[0] == '\0';
     char text[64];
-    /* Always write a rate, because libfaketime keeps the previous rate until it reads a new one. */
+    /*
+     * Always write a clock speed, such as "x1", because libfaketime keeps the previous speed until
+     * it reads a new one.
+     */
     bool has_rate = !none && strchr(offset, 'x') != NULL;
     snprintf(text, sizeof text, "%s%s", none ? "+0" : offset, has_rate ? "" : " x1");
     return nodes->faketime_library == NULL

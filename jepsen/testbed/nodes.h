@@ -29,9 +29,10 @@ struct nodes;
 struct nodes_options {
     struct network *network;
     uint32_t count;
-    const char *directory;        /* holds the logs (n1.log, ...) and the disks (n1/, ...) */
-    const char *program;          /* path of holdfastd */
-    const char *planted;          /* value of HOLDFAST_PLANTED for the nodes, or NULL */
+    const char *directory; /* holds the logs (n1.log, ...) and the disks (n1/, ...) */
+    const char *program;   /* path of holdfastd */
+    /* The deliberate bug to enable in the nodes (the value of HOLDFAST_PLANTED), or NULL. */
+    const char *planted;
     uint32_t election_timeout_ms; /* 0 for holdfastd's default */
     uint32_t end_timeout_ms;      /* time allowed for exiting after SIGTERM; 0 for one minute */
     /* Size of each disk. A quarter of it is passed as --disk-reserve. If 0, the nodes use plain
@@ -69,7 +70,7 @@ enum node_process_state nodes_state(struct nodes *nodes, uint32_t id);
 int nodes_exit_status(const struct nodes *nodes, uint32_t id);
 /* Returns true if the node is down although the testbed did not kill or terminate it. */
 bool nodes_exited_on_its_own(struct nodes *nodes, uint32_t id);
-const char *nodes_data(const struct nodes *nodes, uint32_t id);
+const char *nodes_data(const struct nodes *nodes, uint32_t id);     /* path of the data directory */
 const char *nodes_log(const struct nodes *nodes, uint32_t id);      /* path of the log file */
 const char *nodes_endpoint(const struct nodes *nodes, uint32_t id); /* such as "10.77.0.1:7070" */
 const char *nodes_peer_address(const struct nodes *nodes, uint32_t id);
@@ -102,9 +103,10 @@ bool nodes_cut_power(struct nodes *nodes, uint32_t id, struct error *error);
 bool nodes_cut_power_of(struct nodes *nodes, const uint32_t *ids, uint32_t count,
                         struct error *error);
 /* These two functions write the control files of the preloaded libraries. `rules` has the format of
- * disk_faults.c. `offset` has libfaketime's format, such as "+2.5" or "+0 x1.02", where the rate
- * applies from the start of the process. NULL or "" clears the fault. A node rereads its clock file
- * once per second. */
+ * disk_faults.c. `offset` has libfaketime's format, such as "+2.5" or "+0 x1.02", where "+2.5"
+ * shifts the clock by 2.5 seconds and "x1.02" makes it run 2% fast. The speed applies from the
+ * start of the process. NULL or "" clears the fault. A node rereads its clock file once per
+ * second. */
 bool nodes_set_disk_faults(struct nodes *nodes, uint32_t id, const char *rules,
                            struct error *error);
 bool nodes_set_clock(struct nodes *nodes, uint32_t id, const char *offset, struct error *error);

@@ -32,21 +32,22 @@ struct nodes {
     struct network *network;
     uint32_t initial_members;
     uint32_t election_timeout_ms;
-    uint32_t end_timeout_ms;
+    uint32_t end_timeout_ms; /* time allowed for exiting after SIGTERM */
     uint64_t disk_bytes;
     const hf_tls *tls;
     char *directory; /* all paths are absolute */
-    char *program;
-    char *planted;
+    char *program;   /* path of holdfastd */
+    char *planted;   /* name of the deliberate bug to activate (base/planted.h), or NULL */
     char *disk_faults_library;
     char *faketime_library;
-    char **flags;
-    char cluster_id[32]; /* empty until a node has reported it */
-    uint32_t operator_host;
+    char **flags;           /* extra flags for holdfastd, NULL-terminated */
+    char cluster_id[32];    /* empty until a node has reported it */
+    uint32_t operator_host; /* the host in `network` from which the two clients below connect */
 
-    /* Held to change a node's `process_state`, and by the thread-safe functions to read it. */
+    /* Protects each node's `process_state`. Every write holds it, and so do the reads in
+     * thread-safe functions. */
     pthread_mutex_t mutex;
-    atomic_uint last;
+    atomic_uint last;                 /* highest node id so far */
     struct node nodes[NODES_MAX + 1]; /* indexed by id */
     char *endpoints;                  /* cached endpoint list; NULL if it must be rebuilt */
     char **endpoint_lists;            /* all lists ever returned, kept until nodes_close */
@@ -54,7 +55,7 @@ struct nodes {
 
     hf_client *status_client;   /* client for status queries to single nodes; used by any thread */
     hf_client *operator_client; /* client with the current endpoints; nemesis thread only */
-    char *operator_endpoints;
+    char *operator_endpoints;   /* the endpoints with which operator_client was opened */
 };
 
 struct node *nodes_of(struct nodes *nodes, uint32_t id);

@@ -124,8 +124,8 @@ static void build_environment(const struct nodes *nodes, const struct node *node
         strings_add(strings, memory_strdup("NO_FAKE_STAT=1"));
     }
     /* Give each node its share of this machine's memory, but no more than
-     * FULL_BUFFERS_MEMORY_BYTES. More memory would mean larger write buffers, which a run would
-     * flush less often. The limit is passed in the environment, because an earlier release of
+     * FULL_BUFFERS_MEMORY_BYTES. More memory would mean larger write buffers, so a run would test
+     * fewer flushes. The limit is passed in the environment, because an earlier release of
      * holdfastd would reject the flag. */
     uint64_t memory = machine_default_memory(nodes->initial_members);
     if (memory > FULL_BUFFERS_MEMORY_BYTES) {

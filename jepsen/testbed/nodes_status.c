@@ -1,10 +1,10 @@
 /*
  * nodes_status.c - queries the nodes' status through the client library. The queries come from the
- * operator's host, which has no faults.
+ * operator's host, a network namespace into which no faults are injected.
  *
  * The library opens its connections on its own thread, which inherits the network namespace of the
  * thread that opened the client. A client is therefore opened by a temporary thread that has
- * entered the operator's host. After that, any thread can use it.
+ * entered the operator's host. After that, any thread can use the client.
  *
  * A node that does not respond within CALL_TIMEOUT_MS is treated as having no status.
  */

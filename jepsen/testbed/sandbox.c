@@ -18,9 +18,9 @@
  * arrives only once, through the outside process.
  *
  * clone, unshare and mount fail without root (EPERM), and fork fails if resources run out. Init
- * performs the setup and sends any error message to the caller through a socket pair. The socket
- * also shows init whether its parent died before PR_SET_PDEATHSIG took effect, because the parent's
- * end is closed in that case.
+ * performs the setup and sends any error message to the caller through a socket pair. Init also
+ * uses the socket to detect that its parent died before PR_SET_PDEATHSIG took effect: the parent's
+ * end is then closed.
  */
 #include "sandbox.h"
 
@@ -144,8 +144,8 @@ bool sandbox_enter(struct error *error)
     (void)sigprocmask(SIG_BLOCK, &set, &before);
 
     /* This clone acts as a fork whose child is the first process of a new PID namespace. The
-     * alternative is unshare followed by fork, but if the setup then failed, the caller could
-     * never fork again.
+     * alternative is unshare followed by fork, but unshare puts all of the caller's future children
+     * in the new namespace. If the setup failed and init exited, the caller could never fork again.
      *
      * The raw system call skips the C library's fork handlers, which init does not need. Init
      * creates the run process with a normal fork. */

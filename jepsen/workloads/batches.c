@@ -3,12 +3,14 @@
  * for each SKU of a group, all with the same quantity. The three orders are later deducted,
  * released or cancelled in one batch too.
  *
- * SKUs are restocked one at a time, so the second or third order is often refused after the first
- * was granted. A read of the three SKUs at one log index must show the same reserved quantity for
- * each. Otherwise a batch was applied partially.
+ * SKUs are restocked one at a time, so a group's SKUs run out at different times. The second or
+ * third order is therefore often refused after the first was granted, which must roll back the
+ * batch. A read of the three SKUs at one log index must show the same reserved quantity for each.
+ * Otherwise a batch was applied partially.
  *
- * The contents of a batch derive from an order number (shop.h), with one line per SKU. Any client
- * can therefore repeat a batch with the same request id.
+ * A batch is described by one struct shop_order (shop.h), each of whose lines becomes a separate
+ * order in the ledger. The shop_order is computed from the batch's number alone. Any client can
+ * therefore repeat a batch with the same request id.
  */
 #include <stdio.h>
 

@@ -7,8 +7,8 @@
  * after its effect had been undone, the effect would reappear and the checkers would notice.
  *
  * As in expiry.c, each client returns to its carts around the time they expire. A cart gets only
- * a few commands before it is finished. Every edit, Extend and Cancel has a request id, and the
- * checkers track only a limited number of request ids per order.
+ * a few commands before it is finished, because the checkers track only a limited number of request
+ * ids per order. Every edit, Extend and Cancel uses one of those ids.
  */
 #include "clock.h"
 #include "shop.h"
@@ -28,9 +28,9 @@ static void *checkout_open(const struct workload_options *options)
     return shop_open(&shape, options);
 }
 
-/* Schedules the client's next step for the cart. For 30% of the carts it is due within 300 ms of
- * the hold's expiry, and otherwise within the first third of the TTL. Releases the cart if the
- * client has too many open orders. */
+/* Schedules the client's next step for the cart. For 30% of the carts, the step is due within 300
+ * ms of the hold's expiry, and otherwise within the first third of the TTL. Releases the cart if
+ * the client has too many open orders. */
 static void schedule_next_step(struct shop *shop, struct client *client, uint32_t client_number,
                                const struct shop_order *cart)
 {

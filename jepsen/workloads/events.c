@@ -32,6 +32,7 @@ static bool is_consumer(uint32_t client_number)
     return client_number / 2 % 2 == 1;
 }
 
+/* Reads events from the change feed. `killed` simulates a crash before the events are stored. */
 static enum client_outcome consume_events(const struct shop *shop, struct client *client,
                                           uint32_t client_number, bool killed, int64_t *age_ms)
 {
@@ -62,10 +63,11 @@ static void events_step(void *shared, struct client *client, uint32_t client_num
     }
 }
 
-/* Reads the change feed to its end after all writes have stopped. Each attempt opens a new
- * stream. A stream that has no more events reports the age of its data, `age_ms`. Otherwise
- * `age_ms` is -1. Given an age, the consumer has every change up to the time (requested_ms -
- * age_ms). The consumer has caught up once that time reaches began_ms. */
+/* Reads the change feed to its end, after all writes have stopped.
+ *
+ * Each attempt opens a new stream. While the stream has more events, `age_ms` is -1. At the end of
+ * the stream, `age_ms` says how stale the node's data may be. The consumer then has every change up
+ * to the time (requested_ms - age_ms). It has caught up once that time reaches began_ms. */
 static bool catch_up(const struct shop *shop, struct client *client, uint32_t client_number,
                      struct error *error)
 {

@@ -2,9 +2,10 @@
  * expiry.c - a workload with holds that last a few seconds. Orders are deducted, released and
  * reserved again just as their holds expire.
  *
- * No response reports an expiry directly. It shows only in the next response about the same order.
- * Each client therefore returns to every order soon after its hold has expired. The TTL is long
- * enough that the state of most orders is certain at any time.
+ * No response reports an expiry directly. An expiry shows only in the next response about the same
+ * order. Each client therefore returns to every order soon after its hold has expired. Near its
+ * expiry time, a hold may or may not have expired. The TTL is long enough that few orders are in
+ * this uncertain period at once.
  */
 #include "clock.h"
 #include "shop.h"

@@ -1,7 +1,8 @@
 /*
  * flash.c - a flash sale workload, in which all clients compete for a few scarce SKUs. Most orders
  * are refused. A moment later a release or a restock frees a unit, and the same order would be
- * granted. This exposes a delayed attempt that is executed after its order was refused.
+ * granted. This makes one kind of bug visible: a delayed copy of a request is executed after the
+ * client has already received a refusal.
  */
 #include "trade.h"
 

@@ -1,8 +1,11 @@
 /*
  * fulfilment.c - a workload for commands that involve two orders or let the ledger choose the
- * warehouse. Orders replace carts, orders are sourced from any warehouse with stock, and the units
- * of a failed shipment are held again for a second attempt. Meanwhile other clients pay for or
- * release the same carts, or take the last unit.
+ * warehouse. It covers three cases:
+ * - An order replaces a cart, which is an earlier order that holds units.
+ * - An order takes its units from any warehouse that has stock.
+ * - The units of a failed shipment are held again for a second attempt.
+ *
+ * Meanwhile, other clients pay for or release the same carts, or take the last unit.
  */
 #include <stdlib.h>
 
@@ -78,7 +81,7 @@ static void fill_cart(struct shop *shop, struct client *client, uint32_t client_
     }
 }
 
-/* Simulates a failed shipment. Sends a ReturnOrder for the order's sold units, which also holds
+/* Simulates a failed shipment. Sends a ReturnOrder that takes back the order's sold units and holds
  * them for a second order. Then deducts the second order. */
 static void ship_again(struct shop *shop, struct client *client, uint32_t client_number,
                        const struct shop_order *order)

@@ -4,8 +4,8 @@
  * come from the original client and from others, before and after failovers, and from clients that
  * have been reopened.
  *
- * Restocks are numbered like orders. The request id and the contents of a restock derive from its
- * number, so any client can repeat it.
+ * A restock adds units to a stock level. Restocks are numbered from 1. The request id and the
+ * contents of a restock derive from its number, so any client can repeat it.
  */
 #include <inttypes.h>
 #include <stdatomic.h>
@@ -14,14 +14,14 @@
 
 #include "trade.h"
 
-/* Number of newest restocks that a client may repeat. */
+/* A client repeats only one of the newest RECENT restocks. */
 #define RECENT 32
 #define PARTS  3 /* number of distinct partial Deducts per order, each with its own request id */
 
 struct idempotency {
     struct shop *shop;
     uint64_t seed;
-    atomic_uint_fast64_t restocks;
+    atomic_uint_fast64_t restocks; /* the number of the newest restock */
 };
 
 static void *idempotency_open(const struct workload_options *options)
@@ -83,8 +83,8 @@ static void deduct_part(struct idempotency *idempotency, struct client *client,
     snprintf(request, sizeof request, "d%" PRIx64 "-%" PRIu64 "-%" PRIu32, idempotency->seed,
              order->number, part);
     hf_line line = order->lines[part % order->line_count];
-    /* A normal part deducts between 1 unit and the line's quantity. A conflicting part deducts
-     * the line's quantity plus 1, so the two always differ. */
+    /* With Q units in the order line, a normal Deduct takes 1 to Q units. A conflicting one takes Q
+     * + 1, so the two always differ. */
     line.quantity = 1 + (conflicting ? line.quantity : part % line.quantity);
     hf_command deduct = {.kind = HF_DEDUCT, .lines = &line, .line_count = 1, .request_id = request};
     shop_command(idempotency->shop, client, client_number, order, deduct);

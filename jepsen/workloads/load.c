@@ -1,13 +1,14 @@
 /*
  * load.c - runs the clients of a workload, with one thread per client.
  *
- * Each phase starts a thread for each of its clients. The thread enters its host, opens its client
- * if necessary, and does the work of the phase. The call that ends the phase joins the threads, and
- * reports the error of the first client that failed.
+ * Each phase starts a thread for each of its clients. The thread enters the network namespace of
+ * its client's host, opens its client if necessary, and does the work of the phase. The call that
+ * ends the phase joins the threads, and reports the error of the first client that failed.
  *
- * The rate limit counts operations rather than workload steps. A client that has made n operations
- * begins its next step no earlier than n intervals after its start. A client that was stalled by a
- * fault does not catch up, because that would flood the cluster just as it recovers.
+ * The rate limit counts operations, and one step of a workload may make several. Each client is
+ * allowed one operation per fixed interval. After n operations, it waits until n intervals have
+ * passed since it started. A client that was stalled by a fault does not catch up, because that
+ * would flood the cluster just as it recovers.
  */
 #include "load.h"
 

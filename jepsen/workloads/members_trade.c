@@ -1,8 +1,8 @@
 /*
  * members_trade.c - a moderate order workload for runs with membership changes and snapshots. The
- * rate is high enough that a node that was down falls behind the others' logs, and low enough that
- * a joining node can catch up. There are no partial Deducts or Releases, so the final state of
- * every order is known exactly and the totals can be checked.
+ * rate is high enough for a stopped node to fall behind the logs that the other nodes keep. It is
+ * also low enough for a joining node to catch up. There are no partial Deducts or Releases, so the
+ * final state of every order is known exactly and the totals can be checked.
  */
 #include "trade.h"
 

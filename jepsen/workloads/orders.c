@@ -1,7 +1,7 @@
 /*
  * orders.c - the general order workload. One hot SKU appears in about a third of all lines, and
- * demand for the others follows Zipf's law. Supply is slightly below demand, so refusals are about
- * as common as grants.
+ * demand for the others follows Zipf's law. Supply is slightly below demand, so about as many
+ * orders are refused as succeed.
  */
 #include "trade.h"
 
@@ -18,6 +18,7 @@ static void *orders_open(const struct workload_options *options)
 
 static void orders_step(void *shared, struct client *client, uint32_t client_number)
 {
+    /* These numbers are percentages; see struct trade_mix. */
     static const struct trade_mix mix = {
         .make = 35, .finish = 33, .race = 10, .restock = 5, .parts = 25, .edits = 10};
     trade_step(shared, client, client_number, &mix);

@@ -38,9 +38,11 @@ static void invoke(struct client *client, struct batch *batch, const hf_request 
     }
 }
 
-/* Records the completions, and returns the outcome of the whole batch. The commands are
- * completed in reverse order, so that command 0 comes last. Command 0 runs under the client's
- * own process number, and an :info completion (unknown outcome) gives the client a new number. */
+/* Records the completions, and returns the outcome of the whole batch.
+ *
+ * Command 0 must be completed last, so the loop runs backward. That command runs under the client's
+ * own process number. If its outcome is unknown (:info), completing it gives the client a new
+ * number. */
 static enum client_outcome complete(struct client *client, const struct batch *batch,
                                     const hf_request *requests, const hf_results *results)
 {

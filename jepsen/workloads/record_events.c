@@ -1,9 +1,10 @@
 /*
  * record_events.c - implements client_read_events, a consumer of the change feed.
  *
- * The consumer stores a group of events together with their last position, and records them as one
- * completion. A call fails if no node serves the stream, or if the consumer simulates a crash
- * before storing the events. After a crash, the next call receives the same events again.
+ * The consumer stores a group of events together with their last position, and records them in the
+ * test history as the result of one operation. A call fails if no node serves the stream, or if the
+ * consumer simulates a crash (feed->killed) before storing the events. After a crash, the next call
+ * receives the same events again.
  *
  * A stream reports the age of its data only when it has no more events. client_read_events records
  * that age only in the call that opened the stream. In a later call, the report might have been

@@ -1,8 +1,9 @@
 /*
- * record_reads.c - sends reads to the cluster and records them in the history.
+ * record_reads.c - sends reads to the cluster and records them in the test's history.
  *
  * A read with any response is recorded as :ok, even if the response is "order not found". A read
- * without a response is recorded as :fail. It is never :info, because reads have no effect.
+ * without a response is recorded as :fail. It is never :info (outcome unknown), because reads have
+ * no effect.
  *
  * The library returns a positive verdict for a response, and a negative one if there was none.
  * It allocates a result in both cases. client->answer owns that result until the next operation.
@@ -180,7 +181,7 @@ enum client_outcome client_read_order(struct client *client, const char *order,
     return recording_complete(client, &invocation, &recorded);
 }
 
-/* ---- histories ---- */
+/* ---- the ledger's stock history ---- */
 
 #define PAGE_ROWS 1000
 
@@ -210,8 +211,9 @@ static const struct event_row *set_row_pointers(struct client *client, size_t co
     return rows;
 }
 
-/* History rows are only ever appended, and each page is read at a log index no lower than that of
- * the previous page. Together, the pages therefore equal the history at the last page's index. */
+/* Reads all pages of a stock level's history, and records them as one read. History rows are only
+ * ever appended, and each page is read at a log index no lower than that of the previous page.
+ * Together, the pages therefore equal the history at the last page's index. */
 enum client_outcome client_read_history(struct client *client, const char *sku, uint32_t warehouse,
                                         uint32_t *row_count)
 {

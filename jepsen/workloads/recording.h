@@ -13,11 +13,13 @@
 
 struct client {
     struct recorder *recorder;
+    /* The next free process number, shared by all clients. */
     atomic_uint *processes;
     hf_client *library;
     char *endpoints;
     uint32_t timeout_ms;
     const hf_tls *tls;
+    /* If true, the client library may retry a request. */
     bool resends;
     struct random random;
     uint32_t process;
@@ -39,7 +41,8 @@ void recording_invoke(struct client *client, struct event *invocation);
  * own. */
 void recording_invoke_concurrent(struct client *client, struct event *invocation);
 /* Records the completion of `invocation`, and returns its outcome. The caller sets the type and the
- * response fields of `answer`. The function, process and order are copied from `invocation`. */
+ * response fields of `answer`. The event's function, process number and order id are copied from
+ * `invocation`. */
 enum client_outcome recording_complete(struct client *client, const struct event *invocation,
                                        struct event *answer);
 /* Records that there was no response: as :info if `may_have_executed` is true, otherwise as

@@ -2,9 +2,9 @@
  * recording_client.c - opens and closes recording clients, and writes their operations to the
  * history.
  *
- * An operation consists of recording_invoke, the library call, and recording_complete. As little
- * work as possible happens between the two timestamps, because a wider interval weakens the
- * checkers' conclusions.
+ * An operation consists of recording_invoke, the library call, and recording_complete. The first
+ * and the last of these each record a timestamp. As little work as possible happens between the two
+ * timestamps, because a wider interval weakens the checkers' conclusions.
  *
  * The history has an error text for every operation without a response. The library's messages
  * include varying details, such as addresses and attempt counts, which would only inflate the
@@ -150,8 +150,9 @@ enum client_outcome recording_complete(struct client *client, const struct event
         client->log_index = answer->log_index;
     }
     if (answer->type == EVENT_INFO) {
-        /* An unknown outcome ends its process. The client needs a new one, unless the operation
-         * ran under a single-use process. */
+        /* An operation with an unknown outcome may still be running, so its process number must not
+         * be used again. The client takes a new number, unless the operation had a number of its
+         * own from recording_invoke_concurrent. */
         if (invocation->process == client->process) {
             assign_process_number(client);
         }

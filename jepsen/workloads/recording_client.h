@@ -113,8 +113,9 @@ enum client_outcome client_read_events(struct client *client, const struct clien
 /* Returns true if the client has stored a change feed position. */
 bool client_follows_events(const struct client *client);
 /* Reads one node's digest at exactly `at_index`, or at its applied index if `at_index` is 0. The
- * node recomputes the digest from its records (hf_verify_at). Callers should also check `sound` in
- * the response, because nodes with equal digests may all violate the same invariant. */
+ * node recomputes the digest from its records (hf_verify_at). Callers should also check the
+ * response's `sound` flag, which is true only if the ledger's invariants hold. Equal digests do not
+ * prove that, because all nodes may have the same defect. */
 enum client_outcome client_read_digest(struct client *client, uint32_t node, const char *endpoint,
                                        uint64_t at_index, uint32_t timeout_ms,
                                        const hf_verification **answer);

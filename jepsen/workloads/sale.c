@@ -3,11 +3,12 @@
  * check_sale.c checks it.
  *
  * Buyers arrive in waves, and each wave competes for one SKU. Each SKU has a quota for the channel
- * "app" and one for the channel "store". Its remaining units are public. The public units sell out
- * first, then the app's quota. The store has few buyers, so its quota sells out last. Every wave
- * therefore uses up both quotas and all stock. The purchase limit covers all SKUs. Buyers try to
- * exceed it with further orders, duplicates, edits, and payments for holds that have expired.
- * Meanwhile, stock feeds (SetStock commands) change the quantity on hand.
+ * "app" and one for the channel "store". The units outside both quotas are public, which means that
+ * any buyer can take them. The public units sell out first, then the app's quota. The store has few
+ * buyers, so its quota sells out last. Every wave uses up both quotas and all stock. The purchase
+ * limit covers all SKUs. Buyers try to exceed it with further orders, duplicates, edits, and
+ * payments for holds that have expired. Meanwhile, stock feeds (SetStock commands) change the
+ * quantity on hand.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -16,9 +17,10 @@
 #include "clock.h"
 #include "shop.h"
 
-#define BUYERS          10000 /* a run lasts until this many buyers have got a response */
-#define WAVE_BUYERS     400
-#define PURCHASE_LIMIT  2
+#define BUYERS         10000 /* a run lasts until this many buyers have got a response */
+#define WAVE_BUYERS    400
+#define PURCHASE_LIMIT 2
+/* How long the purchase limit stays in effect. */
 #define LIMIT_LENGTH_MS (INT64_C(30) * 24 * 60 * 60 * 1000)
 #define ON_HAND         180
 #define APP_QUOTA       70
@@ -44,7 +46,8 @@ struct late_payer {
     int64_t due_ms;
 };
 
-/* The state that only one client's thread uses. */
+/* The state of one client, which serves buyers like a shop's till. Only that client's thread uses
+ * it. */
 struct till {
     struct late_payer late[LATE_PAYERS]; /* a queue; both counters index it modulo its size */
     uint32_t queued;
@@ -179,7 +182,8 @@ static bool place_order(const struct visit *visit, enum purchase purchase, hf_co
     return outcome == CLIENT_OK;
 }
 
-/* Edits the first order without naming its channel or limit, which the order must remember. */
+/* Changes the quantity of the buyer's first order. The request names neither the channel nor the
+ * purchase limit, to test that the ledger has stored both with the order. */
 static void edit_order(const struct visit *visit, int64_t quantity)
 {
     char id[SHOP_NAME];

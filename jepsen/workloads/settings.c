@@ -11,8 +11,8 @@
 
 #define HOUR_MS INT64_C(3600000)
 
-/* The settings that the workload changes. A random value is `unit` times a number from `minimum`
- * to `maximum`. `normal` is the ledger's default, and is not multiplied by `unit`. */
+/* The settings that the workload changes. A random value is `unit` times a number from `minimum` to
+ * `maximum`. default_value is the ledger's default, and is not multiplied by `unit`. */
 static const struct setting_range {
     const char *name;
     int64_t unit;
@@ -55,7 +55,7 @@ static int64_t draw_value(struct random *random, const struct setting_range *set
             draw_below(random, setting_range->maximum - setting_range->minimum + 1));
 }
 
-/* Sets every setting to a random value, or to its default if `normal` is true. */
+/* Sets every setting to a random value, or to its default if use_defaults is true. */
 static bool set_all(struct client *client, bool normal, struct error *error)
 {
     for (size_t i = 0; i < SETTING_COUNT; i++) {

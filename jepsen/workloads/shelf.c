@@ -31,14 +31,17 @@ enum {
     /* Initial quantity of each plentiful stock level. */
     UNITS = 1000000,
     SCARCE_UNITS = 6,
-    /* Each client sends its complete feeds to its own warehouse. These warehouses are numbered from
-     * here. The ledger remembers only the newest complete feeds of a warehouse. If clients shared
-     * one, their feeds could displace the feed of a slow client. */
+    /*
+     * Each client sends its complete feeds to its own warehouse. These warehouses are numbered from
+     * here. The ledger remembers only the newest complete feeds of a warehouse. If clients shared a
+     * warehouse, their feeds could displace the feed of a slow client.
+     */
     FIRST_FEED_WAREHOUSE = 100,
     /* Reports are dated about this far in the past. They then do not seem to come from the
      * future, even if the ledger's clock is behind. */
     LAG_MS = 10000,
     CART_TTL_MS = 1000,
+    /* How often an unanswered request is retried at the end of the run. */
     END_ATTEMPTS = 20,
 };
 
@@ -61,7 +64,9 @@ enum stage {
     SPLIT,
     SPLIT_OBSERVED,
     SPLIT_CLOSED,
-    /* The stages of a complete feed. Its stock level is read after each request. */
+    /*
+     * The stages after a complete feed was sent. The task's stock level is read after each request.
+     */
     COMPLETED,
     COMPLETED_AND_REPORTED,
     COMPLETED_AND_UNDONE,
@@ -79,7 +84,7 @@ struct task {
     hf_line line;
     bool is_scarce; /* the line's SKU is often oversold */
     hf_v1_condition condition;
-    int64_t started_ms; /* the time of a mark or of a complete feed */
+    int64_t started_ms; /* the time given in the task's MarkStock or complete feed */
     bool is_unanswered; /* true if `request` must be sent again */
     enum stage next;    /* the stage to enter if `request` succeeds */
     hf_request request;
@@ -119,9 +124,14 @@ static void shelf_close(void *shared)
     free(shelf);
 }
 
-/* Returns a unique timestamp for a report. Timestamps are shuffled within blocks of 256 ms, so that
- * reports arrive out of order. The counter catches up with the clock every second, and the
- * workload's rate limit keeps it from running ahead. */
+/*
+ * Returns a unique timestamp for a report. Timestamps are shuffled within blocks of 256 ms, so that
+ * reports arrive out of order.
+ *
+ * Each call advances shelf->next_ms by 1 ms. If that counter is behind the clock, it first jumps
+ * forward. It does not outrun the clock, because the workload is limited to fewer than 1000
+ * requests per second.
+ */
 static int64_t next_report_time(struct shelf *shelf)
 {
     int_fast64_t next_ms = atomic_load(&shelf->next_ms);
@@ -194,11 +204,14 @@ static hf_request *prepare_with_line(struct task *task, hf_command_kind kind, en
     return request;
 }
 
-/* Picks the condition in which returned or received units arrive: discarded (draw 0), sellable
- * (1), damaged (2) or under inspection (3).
+/*
+ * Picks the condition in which returned or received units arrive: discarded (draw 0), sellable (1),
+ * damaged (2) or under inspection (3).
  *
- * The last two conditions mark the units, so they are not used for a scarce SKU. Its next
- * observation could report fewer units than are marked, and that would remove marks. */
+ * A scarce SKU gets only the first two conditions, because the other two mark the units. The next
+ * observation of a scarce SKU could report fewer units than are marked, and the ledger would then
+ * unmark some.
+ */
 static void draw_condition(const struct task *task, struct random *random, hf_request *request)
 {
     uint32_t draw = draw_below(random, task->is_scarce ? 2 : 4);
@@ -322,8 +335,11 @@ static void continue_complete_feed(struct task *task, struct random *random)
     request->force = true;
 }
 
-/* Prepares the next request of a split order. The steps are to stock the second source, order
- * nearly all units of both sources, observe the first source, and ship or release the order. */
+/*
+ * Prepares the next request of a split order. The steps are to stock the second source, order
+ * nearly all units of both sources, send an observation (a SetStock) for the first source, and ship
+ * or release the order.
+ */
 static void continue_split(struct shelf *shelf, struct task *task, struct random *random)
 {
     hf_request *request;
@@ -394,7 +410,10 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
         request = prepare(task, HF_MARK_STOCK, IDLE);
         request->from_condition = task->condition;
         request->condition = HF_V1_CONDITION_SELLABLE;
-        /* Reuse the time of the mark, because next_report_time might return an earlier one. */
+        /*
+         * The units must not be unmarked before they were marked. next_report_time might return an
+         * earlier time, so reuse the time of the first MarkStock.
+         */
         request->occurred_at_ms = task->started_ms;
         return;
     case PAID:

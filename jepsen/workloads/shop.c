@@ -2,9 +2,9 @@
  * shop.c - generates the SKUs and orders of a shop, sets the initial stock, and does the final
  * reads.
  *
- * The setup fails if any SetStock does not succeed, because one with an unknown outcome would make
- * much of the history undecidable. The final reads fail if the cluster, which should be healthy by
- * then, does not respond in ATTEMPTS tries.
+ * The setup fails if any SetStock does not succeed, because the checkers could not evaluate much of
+ * the test history without knowing the initial stock. The final reads fail if the cluster, which
+ * should be healthy by then, does not respond in ATTEMPTS tries.
  */
 #include "shop_internal.h"
 
@@ -51,6 +51,7 @@ uint32_t shop_client_count(const struct shop *shop)
     return shop->options.client_count;
 }
 
+/* Returns the shop's own copy of the string `sku`, which must be one of the shop's SKUs. */
 const char *shop_known_sku(const struct shop *shop, const char *sku)
 {
     uint32_t at = 0;
@@ -114,8 +115,8 @@ uint64_t shop_order_count(const struct shop *shop)
     return atomic_load(&shop->orders);
 }
 
-/* Gives the order one line for each SKU of a random group, all with the same quantity. The
- * division rounds down to the group's first SKU. */
+/* Gives the order one line for each SKU of a random group, all with the same quantity. A group
+ * consists of shape.group consecutive SKUs. The division rounds down to the group's first SKU. */
 static void draw_group(const struct shop *shop, struct random *random, struct shop_order *order)
 {
     uint32_t first = shop_draw_sku(shop, random) / shop->shape.group * shop->shape.group;

@@ -26,7 +26,7 @@
 #define SHOP_WAREHOUSES 4
 
 struct shop_shape {
-    uint32_t stock_count;
+    uint32_t stock_count;  /* number of SKUs */
     bool even;             /* true for uniform demand, false for Zipf's law */
     uint32_t hot_permille; /* extra share of all lines that goes to the first (hot) SKU */
     uint32_t max_lines;    /* maximum lines per order, at most SHOP_LINES */
@@ -113,9 +113,9 @@ enum client_outcome shop_sell(struct shop *shop, struct client *client, uint32_t
 /* Sends one command, or up to SHOP_PARTS commands as an atomic Execute. If `request_id` is NULL,
  * a new id is generated.
  *
- * Each request is copied for retries. The copy includes its order, transfer or count id, and its
- * lines, of which it may have at most SHOP_LINES. SKU strings are not copied, so they must
- * belong to the shop. */
+ * Each request is copied for retries. The copy includes the request's lines (at most SHOP_LINES),
+ * and its order_id, transfer_id or count_id. SKU strings are not copied, so they must belong to the
+ * shop. */
 enum client_outcome shop_send_requests(struct shop *shop, struct client *client,
                                        uint32_t client_number, const hf_request *requests,
                                        uint32_t count, const char *request_id);
@@ -146,6 +146,7 @@ bool shop_end(void *shared, struct client *client, uint32_t client_number, struc
 /* Like shop_end, but reads only stock levels and histories. */
 bool shop_read_final_stocks(struct shop *shop, struct client *client, uint32_t client_number,
                             struct error *error);
+/* Reads one order at the end of the run, and retries if the read fails. */
 bool shop_read_final_order(struct client *client, const char *order, struct error *error);
 
 #endif

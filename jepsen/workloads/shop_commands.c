@@ -95,8 +95,8 @@ static enum client_outcome send_saved(struct client *client,
 }
 
 /* Resends the saved request, and returns true if there was a response. If a retry also has an
- * unknown outcome, the following calls only read SKU 0 until the cluster responds again. That
- * keeps unknown outcomes from piling up during an outage. */
+ * unknown outcome, later calls of this function only probe the cluster, by reading SKU 0, until it
+ * responds again. That keeps unknown outcomes from piling up during an outage. */
 static bool resolve_by_retry(const struct shop *shop, struct client *client,
                              struct unresolved_command *unresolved_command)
 {
@@ -208,7 +208,7 @@ enum client_outcome shop_release_part(struct shop *shop, struct client *client,
     return shop_command(shop, client, client_number, order, release);
 }
 
-/* Returns a pointer to the field that holds the request's transfer, count or order id. */
+/* Returns a pointer to the field that holds the request's transfer_id, count_id or order_id. */
 static const char **id_field_of(hf_request *request)
 {
     if (request->transfer_id != NULL) {

@@ -9,8 +9,9 @@
 
 #include "shop.h"
 
-/* Maximum number of commands in doubt per client. A step adds at most two, and the client starts no
- * new step until they are resolved. */
+/* The maximum number of unresolved commands per client. A command is unresolved, or "in doubt",
+ * while its outcome is unknown. A workload step adds at most two such commands, and the client
+ * starts no new step until they are resolved. */
 #define UNRESOLVED_MAX 16
 
 /* A copy of a command or batch, saved for retries. */
@@ -25,8 +26,8 @@ struct saved_request {
 
 struct unresolved_command {
     uint64_t order; /* number of the order in doubt, or 0 if `saved_request` must be retried */
-    /* True for a Reserve or DeductNow. A read that does not find the order cannot resolve such a
-     * command, because it may still arrive. */
+    /* True for a Reserve or DeductNow. Such a command stays unresolved if a read does not find the
+     * order, because the command may still be on its way to the ledger. */
     bool creates_order;
     /* True if the attempt to resolve this command also had an unknown outcome. The client then only
      * reads until it gets a response. Otherwise a long outage would pile up unknown commands on one
@@ -39,6 +40,7 @@ struct unresolved_command {
 struct shop_client {
     struct unresolved_command unresolved[UNRESOLVED_MAX];
     uint32_t unresolved_count;
+    /* The reserved orders that this client has yet to finish, each no earlier than due_ns. */
     struct {
         uint64_t order;
         int64_t due_ns;
@@ -50,7 +52,8 @@ struct shop_client {
 struct shop {
     struct shop_shape shape;
     struct workload_options options;
-    const char *part; /* options.part, or "" if that is NULL */
+    /* A tag that keeps names distinct if several workloads run together, or "". */
+    const char *part;
     char sku_prefix[20];
     char (*skus)[SHOP_NAME];
     double *weights; /* cumulative distribution of demand over the SKUs */

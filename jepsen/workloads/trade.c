@@ -1,6 +1,7 @@
 /*
- * trade.c - a general mix of shop activity (trade.h). Any response is acceptable here, and is left
- * to the checkers. The shop resolves commands with an unknown outcome (shop.h).
+ * trade.c - a general mix of shop activity (trade.h). This file accepts any response, because the
+ * checkers validate the responses later. The shop resolves commands with an unknown outcome
+ * (shop.h).
  */
 #include "trade.h"
 
@@ -60,6 +61,8 @@ static enum client_outcome cancel_or_edit(struct shop *shop, struct client *clie
                : outcome;
 }
 
+/* `parts` is the percentage of orders that are finished with partial commands. `edits` is the
+ * percentage that are edited or cancelled first. */
 void trade_finish_order(struct shop *shop, struct client *client, uint32_t client_number,
                         uint32_t parts, uint32_t edits)
 {
@@ -82,7 +85,7 @@ void trade_finish_order(struct shop *shop, struct client *client, uint32_t clien
 }
 
 /* Sends a command for any client's recent order. Partial commands are rare, because each has a
- * request id and the checkers track only a limited number of these per order. */
+ * request id and the checkers track only a limited number of request ids per order. */
 static void race(struct shop *shop, struct client *client, uint32_t client_number, uint32_t parts)
 {
     struct random *random = client_random(client);

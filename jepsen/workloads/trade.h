@@ -17,13 +17,13 @@ struct trade_mix {
     uint32_t race;    /* send a command for any client's recent order */
     uint32_t restock; /* adjust the stock of a SKU */
     uint32_t parts;   /* percentage of orders that are finished with partial commands */
-    /* Percentage of orders that are edited or cancelled first. The same percentage of new orders is
-     * sold without a hold. */
+    /* Percentage of orders that are edited or cancelled before they are finished. The same
+     * percentage of new orders is sold without a hold. */
     uint32_t edits;
 };
 
-/* Executes one step: resolves a command in doubt if there is one, or else picks an action from
- * `mix`. */
+/* Executes one step: if one of the client's commands has an unknown outcome, tries to resolve that
+ * command. Otherwise picks an action from `mix`. */
 void trade_step(struct shop *shop, struct client *client, uint32_t client_number,
                 const struct trade_mix *mix);
 

@@ -5,8 +5,9 @@
  * warehouses can therefore be checked against the expected total.
  *
  * Transfers are numbered like orders, and a transfer's lines and request ids derive from its
- * number. Any client can therefore repeat another client's command, which must have no effect. It
- * can also try to complete a finished transfer under a new request id, which must be refused.
+ * number. Any client can therefore repeat another client's command, which must have no effect. A
+ * client can also try to complete a finished transfer under a new request id, which must be
+ * refused.
  */
 #include <inttypes.h>
 #include <stdatomic.h>

@@ -30,7 +30,9 @@ enum {
     ACTION_COUNT,
 };
 
-#define RECENT 64 /* number of orders whose progress is tracked; at least RECENT in shop.c */
+/* The number of orders whose progress is tracked. It must not be less than the constant of the same
+ * name in shop.c. */
+#define RECENT 64
 
 struct undone {
     struct shop *shop;

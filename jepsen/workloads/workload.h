@@ -4,12 +4,11 @@
  *
  * The load generator (load.h) calls the functions of a workload in this order:
  * 1. `open` creates the state that the clients share.
- * 2. One client calls `begin` on a healthy cluster without faults. It must set every stock level,
- *    because several checkers assume that no SetStock follows. A workload that does send SetStock
- *    later must skip those checkers in `configure_checks`.
- * 3. Every client thread calls `step` repeatedly while faults are injected. Each call is one step,
- *    which makes one operation or a few related ones. It must not block beyond the timeouts of its
- *    calls.
+ * 2. One client calls `begin` on a healthy cluster without faults. `begin` must set every stock
+ *    level, because several checkers assume that no SetStock follows. A workload that does send
+ *    SetStock later must skip those checkers in `configure_checks`.
+ * 3. Every client thread calls `step` repeatedly while faults are injected. A step performs one
+ *    operation or a few related ones. It must not block beyond the timeouts of its requests.
  * 4. After the cluster has recovered, every client thread calls `end` once. It reads the client's
  *    share of all orders, stock levels and histories for the checkers.
  */

@@ -25,9 +25,8 @@
 #include "search.h"
 #include "stock_table.h"
 
-/* A "part" is the input of one search: the items of one stock level, or of one order that has no
- * stock level. Variables named `stock` below often hold an index into partition.parts, and so
- * can refer to either kind of part. */
+/* A "part" is the input of one search. It holds the items of one stock level, or of one order that
+ * has no stock level. A stock level's number is also the index of its part. */
 struct part {
     uint32_t count;
     uint32_t capacity;
@@ -116,9 +115,9 @@ static void leave_out_unmodelled(struct partition *partition)
     }
 }
 
-/* Excludes the stock levels and orders that one command ties together. A command does so if it
- * is in a batch, names a second order (`other`), or names source or destination warehouses
- * (`places`). Must run after find_stocks. */
+/* Excludes the stock levels and orders that one command ties together. Such a command is in a
+ * batch, names a second order (`other`), or lists source or destination warehouses (`places`). Must
+ * run after find_stocks. */
 static void leave_out_tied(struct partition *partition)
 {
     const struct history *history = partition->history;
@@ -155,9 +154,9 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     if (time_ns > history->end_ns) {
         return HISTORY_NEVER;
     }
-    /* Binary search for the first event at or after time_ns. A fault event has no operation to
-     * take a time from, so it is treated as occurring at time_ns. That can only allow an earlier
-     * expiry, and so cannot cause a false violation. */
+    /* Binary search for the first event at or after time_ns. A fault event has no operation to take
+     * a time from, so it is treated as occurring at time_ns. At worst, the result is too early. An
+     * early result only permits more sequences, so it cannot cause a false violation. */
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
         uint32_t at = history->event_operations.items[middle];
@@ -176,8 +175,9 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
     return low;
 }
 
-/* Adds an attempt of the command `at` that may take effect at any time after the call, or never.
- * `before` is the item that the attempt must precede, or NAME_NONE. */
+/* Adds an optional attempt of the command with index `at`. The attempt may take effect at any time
+ * after the command was invoked, or never. `before` is the item that the attempt must precede, or
+ * NAME_NONE. */
 static void add_optional_attempt(struct partition *partition, uint32_t at, uint32_t stock,
                                  uint32_t before)
 {
@@ -206,8 +206,8 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
         return;
     }
     if (command->function == FUNCTION_EXTEND && command->outcome == OUTCOME_UNKNOWN) {
-        /* No response can depend on this Extend, because the model never requires a hold to
-         * expire. */
+        /* An Extend only postpones an expiry, and the model never requires a hold to expire. No
+         * response can therefore depend on whether this Extend took effect. */
         return;
     }
     if (command->function == FUNCTION_RESERVE &&
@@ -230,7 +230,8 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
     /* Two kinds of response add no required item:
      * - A refusal that is outside the model.
      * - A replay of a request id, because the effect belongs to an earlier attempt. If this call
-     *   was retried, that attempt may be one of its own, so an optional item is added. */
+     *   was retried, the earlier attempt may belong to the same call, so an optional item is
+     *   added. */
     if (outside_model || (by_request && command->replayed)) {
         if (command->attempts > 1 && !outside_model) {
             add_optional_attempt(partition, at, stock, NAME_NONE);

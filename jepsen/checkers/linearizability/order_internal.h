@@ -18,9 +18,11 @@ struct order_request_lines {
         int64_t quantity;
     } items[ORDER_LINES];
 };
-/* Fills `requested` with the command's lines. If the ledger chose their source warehouses and no
- * response reported them, `choice` selects one of the possibilities (see order_apply_choice).
- * Returns false if there are more than ORDER_LINES stock levels. */
+/*
+ * Fills `requested` with the command's lines. The warehouses of the lines are unknown if the ledger
+ * picked them and no response reported them. `choice` then selects one of the possible assignments
+ * (see order_apply_choice). Returns false if there are more than ORDER_LINES stock levels.
+ */
 bool order_merge_request_lines(struct order_request_lines *requested, const struct history *history,
                                const struct operation *command, uint32_t choice);
 
@@ -41,12 +43,18 @@ static inline int64_t order_units_left(const struct order_line_state *line)
  * if the order would exceed ORDER_LINES. */
 bool order_hold_new_lines(struct order_state *order, const struct order_request_lines *requested,
                           struct order_effects *effects);
-/* Adds an effect, merging it with any existing effect on the same stock level. */
+/*
+ * Records a command's effect on one stock level, merging it with any existing effect on the same
+ * stock level.
+ */
 void order_add_effect(struct order_effects *effects, struct order_effect effect);
 /* Returns the verdict that refuses a command on this closed order. */
 int order_closed_verdict(const struct order_state *order);
-/* If the order has no open units left, sets its state to `closed_state` (an hf_order_state). May
- * also clear `last` in its lines, as described in order_state.c. */
+/*
+ * If the order has no open units left, sets its state to `closed_state` (an hf_order_state). Each
+ * line's `last` holds the units that a late payment can take back. It is cleared if the order stays
+ * open, or if a Deduct closes an active order.
+ */
 void order_close_if_empty(struct order_state *order, uint8_t closed_state);
 /* Gives up all open units of the order. They count as expired if `expired` is true, and otherwise
  * as released. */

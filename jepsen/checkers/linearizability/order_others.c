@@ -26,8 +26,8 @@ static void replace(struct order_state *order, struct order_answer *answer,
     } else if (order->state == HF_STATE_ACTIVE) {
         order_release_and_close(order, false, effects);
     }
-    /* `last` is the number of units that a late payment could take back. A replaced order has
-     * none. */
+    /* A late payment can normally reacquire the units that an order held when it was closed
+     * (`last`). That is not allowed for a replaced order. */
     for (uint32_t i = 0; i < order->line_count; i++) {
         order->lines[i].last = 0;
     }
@@ -46,7 +46,7 @@ static bool hold_again(struct order_state *order, const struct order_request_lin
         return false;
     }
     for (uint32_t i = 0; i < effects->count; i++) {
-        effects->items[i].need = 0;
+        effects->items[i].need = 0; /* the units that must be available beforehand */
     }
     answer->verdict = HF_OK;
     order->state = HF_STATE_ACTIVE;

@@ -1,6 +1,10 @@
 /*
  * order_reserve.c - models the commands that can create an order: Reserve and DeductNow. Reserve
  * can also add lines to an existing order, or edit it.
+ *
+ * This model does not track stock. Instead, each effect's `need` is the number of units that must
+ * be available for the command to succeed. answer->on_stock is true if the verdict depends on that
+ * condition. A "replay" is a successful response to a command whose work was already done.
  */
 #include "order_internal.h"
 
@@ -17,9 +21,10 @@ static uint32_t request_of(const struct history *history, const struct operation
                : history->texts.count + (uint32_t)(command - history->operations.items);
 }
 
-/* Records a granted request if it may be retried. Nothing is recorded if command_needs_request
- * is true, because the checker that uses the model tracks the retries of those commands itself.
- * Returns false if the order already has ORDER_REQUESTS requests. */
+/* Records a granted request in the order, so that the model can recognize a retry. Skips a request
+ * that cannot be retried. Also skips a command whose retries the ledger can recognize only by
+ * request id (command_needs_request), because the checker tracks those retries itself. Returns
+ * false if the order already has ORDER_REQUESTS requests. */
 static bool note_request(struct order_state *order, const struct history *history,
                          const struct operation *command)
 {
@@ -153,9 +158,9 @@ bool order_reserve(struct order_state *order, const struct order_request_lines *
     answer->verdict = HF_OK;
     answer->replayed = effects->count == 0;
     answer->on_stock = needs_stock(effects);
-    /* Even if the lines are unchanged, the ledger may not report a replay. The command may have
-     * a TTL (`number`) that extends the hold, or it may replace another order (`other`).
-     * may_extend_hold covers both cases. */
+    /* may_extend_hold makes the checker accept either value of `replayed`. A command that changes
+     * no line might still change something else: its TTL (command->number) can extend the hold, or
+     * it can replace another order (command->other). */
     answer->may_extend_hold =
         answer->replayed && (command->number != 0 || command->other != NAME_NONE);
     answer->is_first = true;

@@ -10,7 +10,11 @@
  *
  * `whole` means that a command has no lines, and so applies to the whole order.
  *
- * Some effects below are initialized by position: {stock, on_hand, reserved, need, incoming}.
+ * A "replay" is a successful command that changes nothing, such as a retry.
+ *
+ * An "effect" is a change to one stock level. Some effects below are initialized by position:
+ * {stock, on_hand, reserved, need, incoming}. `need` is the number of units that must be available
+ * before the command.
  */
 #include "order_internal.h"
 
@@ -176,10 +180,8 @@ static void return_units(struct order_state *order, struct order_request_lines *
             }
         }
     }
-    /* Assume a refusal at first. A closed order with nothing to return gets its closed verdict,
-     * and any other order gets HF_QUANTITY_EXCEEDS_OPEN. The first loop below keeps the refusal
-     * if a line asks for too much. The second loop changes the verdict to HF_OK if there is a
-     * line to return. */
+    /* Start with a refusal, which stands if a line asks for too much or there is nothing to return.
+     * Otherwise the second loop below replaces it with HF_OK. */
     answer->verdict = requested->count > 0 || order->state == HF_STATE_ACTIVE
                           ? HF_QUANTITY_EXCEEDS_OPEN
                           : order_closed_verdict(order);
@@ -223,8 +225,8 @@ static void cancel(struct order_state *order, struct order_answer *answer,
     answer->replayed = effects->count == 0;
 }
 
-/* Applies an Extend. Whether it lengthens the hold depends on ledger time, so the answer allows
- * both a replay and a first execution. */
+/* Applies an Extend. Whether it lengthens the hold depends on ledger time, which the model does not
+ * know. may_extend_hold therefore makes the checker accept either value of `replayed`. */
 static void extend(const struct order_state *order, struct order_answer *answer)
 {
     if (order->state == HF_STATE_NONE) {

@@ -1,12 +1,12 @@
 /*
  * order_rules.h - a simple model of one order, for the checkers.
  *
- * The model computes how a command changes the order, and what the command requires of and does to
- * stock levels. It is written from the specification (ledger/verdict_cases.md, ledger version 2)
- * and shares no code with ledger/.
+ * The model computes how a command changes the order, how many units the command needs, and how it
+ * changes stock levels. It is written from the specification (ledger/verdict_cases.md, ledger
+ * version 2) and shares no code with ledger/.
  *
  * A shipped transfer is modelled with the same struct (see transfer_rules.c). The transfer's lines
- * store the units in transit, and its `shipped` flag is set while there are any.
+ * store the units in transit. The `shipped` flag is set while any units are in transit.
  *
  * The model does not track stock levels. It evaluates each command as if there were enough stock,
  * and reports the required units in order_effect.need. If fewer units are available, the caller
@@ -33,8 +33,8 @@ struct order_line_state {
     int64_t released;
     int64_t expired;
     int64_t returned; /* deducted units that were returned */
-    /* Units that were released or expired when the order was closed. A late payment (a Deduct with
-     * `reacquire`) can take them back. */
+    /* The units that the line held last, and that were released or expired when the order was
+     * closed. A late payment (a Deduct with `reacquire`) can take them back. */
     int64_t last;
 };
 
@@ -74,12 +74,15 @@ struct order_effects {
 struct order_answer {
     int verdict; /* hf_verdict */
     bool replayed;
-    bool existed;  /* Release and Cancel only: the order existed */
-    bool on_stock; /* the verdict is OK only if the stock levels meet each effect's `need` */
-    /* The response may have either value of `replayed`. Set for an Extend, and for a Reserve
-     * that holds nothing new but has a TTL or replaces an order. The ledger reports a replay
-     * only if the command changed nothing. Whether a TTL extends the hold depends on ledger
-     * time, which the model does not know. */
+    bool existed; /* Release and Cancel only: the order existed */
+    /* True if the verdict depends on stock. It is then OK only if each effect's stock level has at
+     * least `need` units available. */
+    bool on_stock;
+    /* True if the model cannot predict `replayed`, so that either value is accepted. The ledger
+     * reports a replay only if the command changed nothing. A TTL may or may not extend the hold,
+     * depending on ledger time, which the model does not know. The flag is set for:
+     * - an Extend;
+     * - a Reserve that holds no new units, but has a TTL or replaces another order. */
     bool may_extend_hold;
     bool is_first; /* this request is granted for the first time */
     uint8_t state; /* the hf_order_state that a response would report */
@@ -117,12 +120,12 @@ bool order_apply_choice(struct order_state *order, const struct history *history
 /* Returns the number of possible choices of source warehouses, or 0 if it exceeds
  * ORDER_SOURCE_CHOICES. */
 uint32_t order_source_choices(const struct operation *command);
-/* Applies the command to its second order (operation.other). That is the order that it replaces, or
- * the new order that holds the returned units. */
+/* Applies the command to its second order (operation.other). For a ReturnOrder, this is the new
+ * order that holds the returned units. Otherwise it is the order that the command replaces. */
 bool order_apply_other(struct order_state *order, const struct history *history,
                        const struct operation *command, struct order_answer *answer,
                        struct order_effects *effects);
-/* Applies a transfer command to its transfer. Returns false if it has too many lines. */
+/* Applies a transfer command to its transfer. Returns false if the transfer has too many lines. */
 bool transfer_apply(struct order_state *transfer, const struct history *history,
                     const struct operation *command, struct order_answer *answer,
                     struct order_effects *effects);

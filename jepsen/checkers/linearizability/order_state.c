@@ -1,16 +1,24 @@
-/* order_state.c - shared helpers of the order model, and comparisons of orders and commands. */
+/*
+ * order_state.c - shared helpers of the order model, and comparisons of orders and commands.
+ *
+ * In struct operation, `asked` is the index of the request's first line, and `answered` is the
+ * index of the response's first item.
+ */
 #include "order_internal.h"
 
 /* ---- lines ---- */
 
+/* Returns true if the command lets the ledger choose the source warehouses, and no response has
+ * reported the choice. */
 static bool has_unknown_source(const struct operation *command)
 {
     return operation_is_sourced(command) && !command->placed;
 }
 
-/* `places` is the number of possible source warehouses. Without `split`, one source supplies all
- * lines, so there are `places` choices. With it, each line can come from any source, so there are
- * `places` to the power of the number of lines. */
+/* Returns the number of ways in which the ledger could have chosen the sources, or 0 if there are
+ * too many. command->places is the number of possible source warehouses. Without `split`, one
+ * source supplies all lines, so there are `places` choices. With `split`, each line can come from
+ * any source, so there are `places` to the power of the number of lines. */
 uint32_t order_source_choices(const struct operation *command)
 {
     if (!has_unknown_source(command)) {
@@ -131,7 +139,8 @@ int order_closed_verdict(const struct order_state *order)
     }
 }
 
-/* Clears `last`, the units that a late payment could take back after the order was closed. */
+/* Clears each line's `last`. That member holds the units that a late payment (a Deduct with
+ * `reacquire`) can still take after the order was released or expired. */
 static void clear_reacquirable(struct order_state *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
@@ -139,8 +148,10 @@ static void clear_reacquirable(struct order_state *order)
     }
 }
 
-/* A late payment can take back only the units whose release or expiry closed the order. `last`
- * is therefore cleared in two cases: if the order stays open, and if a Deduct closes an active
+/* Closes the order if it holds no more units.
+ *
+ * A late payment can take back only the units whose release or expiry closed the order. `last` is
+ * therefore cleared in two cases: if the order stays open, and if a Deduct closes an active
  * order. */
 void order_close_if_empty(struct order_state *order, uint8_t closed_state)
 {

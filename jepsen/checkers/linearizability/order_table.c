@@ -3,7 +3,8 @@
 
 #include "order_rules.h"
 
-/* Stores the operation `at` in `*first` if `*first` is NAME_NONE, or if `at` completed earlier. */
+/* Keeps in *first the index of the operation that completed first. `at` is the index of a new
+ * candidate. *first is NAME_NONE until there is one. */
 static void keep_first_completed(const struct history *history, uint32_t at, uint32_t *first)
 {
     const struct operation *operations = history->operations.items;
@@ -82,8 +83,8 @@ static void summarize_command(struct order_facts *facts, const struct history *h
     }
 }
 
-/* Updates the facts of a command's second order: the replaced order, or the new order that holds
- * returned units. */
+/* Updates the facts of the second order that a command names. That is either the order that the
+ * command replaces, or the new order in which a return holds the returned units. */
 static void summarize_second_order(struct order_facts *facts, const struct history *history,
                                    uint32_t at)
 {

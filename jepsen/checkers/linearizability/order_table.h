@@ -23,7 +23,9 @@ struct order_facts {
     /* The order's quantities may differ from those of its first Reserve. Causes include commands on
      * some of its lines, edits, returns, late payments and backorders. */
     bool partial;
-    bool edited; /* its lines may have been replaced, so a stock level may have been held twice */
+    /* The order's lines may have been replaced, so it may have reserved units of the same stock
+     * level twice. */
+    bool edited;
     bool paid_late;     /* a Deduct with `reacquire` may have sold it after it was closed */
     bool may_backorder; /* it may have backordered units */
     bool returns;       /* units may have been returned, which reduces the units sold */
@@ -31,8 +33,8 @@ struct order_facts {
 };
 
 /* Returns an array that is indexed like history.texts. For a string that is not an order id,
- * `reserve` is NAME_NONE. For transfers and counts, only `uncertain` is set. The caller frees the
- * array. */
+ * `reserve` is NAME_NONE. For the id of a transfer or a physical count, only `uncertain` is set.
+ * The caller frees the array. */
 struct order_facts *order_table(const struct history *history, const struct check_options *options);
 
 /* Returns the units of this stock level that the Reserve requested. */

@@ -24,13 +24,13 @@
 #define ORDER_INDETERMINATE 60
 #define NO_NODE             UINT32_MAX
 
-/* In `used` and `kept`, bit i stands for orders.indeterminate[i]. In `done` and `refused`, it
- * stands for orders.requests[i]. */
+/* Four members are bit sets. In `used` and `kept`, bit i stands for orders.indeterminate[i]. In
+ * `done` and `refused`, bit i stands for orders.requests[i]. */
 struct world {
     struct order_state order;
     uint64_t used; /* bit set of the indeterminate operations that have been executed */
     /* A bit set of the indeterminate operations that were refused, and whose refusal the ledger
-     * stored for replay. */
+     * stored in order to answer retries. */
     uint64_t kept;
     uint64_t done;      /* bit set of the request ids that were granted */
     uint64_t refused;   /* bit set of the request ids that were refused */
@@ -39,11 +39,13 @@ struct world {
     uint32_t effects;   /* newest effect, as the head of a linked list in orders.nodes */
 };
 
+/* An element of a linked list of effects. `next` is an index into orders.nodes, or NO_NODE. */
 struct node {
     uint32_t next;
     struct witness_effect effect;
 };
 
+/* The state of the replay. It handles one order at a time, and has `count` worlds. */
 struct orders {
     struct witness *witness;
     const struct history *history;
@@ -62,7 +64,8 @@ struct orders {
     HISTORY_LIST(struct node) nodes;
 };
 
-/* Returns whether the current order is the command's second order (operation.other). */
+/* Returns whether the current order is the command's second order (operation.other). A second order
+ * is one that the command replaces, or a new order that holds returned units. */
 static inline bool orders_is_second_order(const struct orders *orders,
                                           const struct operation *command)
 {
@@ -81,7 +84,7 @@ void order_world_copy(struct world *to, const struct world *from);
 /* Adds a copy of the world, unless an equal world exists. */
 void orders_add_world(struct orders *orders, const struct world *world);
 /* Appends the operation's effects to the world. They take place between the keys `from` and
- * `until`. */
+ * `until`. `expiry` is true if they are caused by the expiry of the hold. */
 void orders_add_effects(struct orders *orders, struct world *world,
                         const struct order_effects *effects, uint32_t operation, uint64_t from,
                         uint64_t until, bool expiry);

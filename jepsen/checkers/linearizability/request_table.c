@@ -36,9 +36,8 @@ struct request_span *request_table(const struct history *history)
             request_span->until = key_of(command);
         }
     }
-    /* A response that is not a replay gives the exact position of its request, which is `until`.
-     * The range excludes `from`, so setting `from` to until - 1 narrows the range to that
-     * position. */
+    /* A request took effect in the range (from, until]. If its first response is not a replay of a
+     * stored result, it took effect exactly at `until`. Narrow the range to that one position. */
     for (uint32_t i = 0; i < texts; i++) {
         struct request_span *request_span = &table[i];
         if (request_span->first_response != NAME_NONE &&

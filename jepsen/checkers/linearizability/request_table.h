@@ -34,15 +34,15 @@ static inline bool request_may_have_succeeded(const struct history *history,
             history->operations.items[request_span->first_response].verdict == HF_OK);
 }
 
-/* Helps to find which of several requests that write the same value can be the latest at `key`.
+/* Helps to find which of several requests that overwrite each other can be the latest at `key`.
  *
- * If a request certainly took effect before `key`, it has overwritten every request that took
- * effect at or before its `from`. The "cutoff" is the largest `from` among the requests that
- * certainly precede `key`. For example, a request with from = 10 and until = 15 gives a cutoff
- * of 10 at key 20. A request with until = 8 then cannot be the latest.
+ * If request A certainly took effect before `key`, then A has overwritten every request that took
+ * effect at or before A's `from`. The "cutoff" is the largest `from` among the requests that
+ * certainly precede `key`. For example, a request with from = 10 and until = 15 gives a cutoff of
+ * 10 at key 20. A request with until = 8 then cannot be the latest.
  *
- * To compute the cutoff, call this once for each request. Pass 0 as `since` in the first call,
- * and the previous result after that. */
+ * To compute the cutoff, call this once for each request. Pass 0 as `since` in the first call, and
+ * the previous result after that. */
 static inline uint64_t
 request_overwrite_cutoff(uint64_t since, const struct request_span *request_span, uint64_t key)
 {

@@ -5,9 +5,9 @@
  * the linearization. An optional item may be left out.
  *
  * A configuration is the set of items linearized so far, plus the resulting state of the stock
- * level and its orders. An item can be linearized next if it was invoked before the earliest return
- * among the remaining items. Configurations are memoized by a 128-bit hash, so that none is
- * explored twice.
+ * level and its orders. Each required item has a call (its invocation) and a return (its response).
+ * An item can be linearized next if its call precedes the earliest return among the remaining
+ * items. Configurations are memoized by a 128-bit hash, so that none is explored twice.
  *
  * The calls and returns of the required items form a linked list in event order. Linearizing an
  * item removes both of its entries, and backtracking reinserts them.
@@ -97,8 +97,8 @@ static bool advance(struct search *search, struct frame *frame, const struct cha
     return ok;
 }
 
-/* Records the deepest point that the search has reached. The operation with the earliest remaining
- * return is reported as the one at which it got stuck. */
+/* Records the deepest point that the search has reached. The report names the operation with the
+ * earliest remaining return as the place where the search got stuck. */
 static void note_progress(struct search *search)
 {
     if (search->depth >= search->report->furthest) {
@@ -164,6 +164,7 @@ static enum search_outcome walk(struct search *search, int64_t deadline_ns)
 
 /* ---- setup and teardown ---- */
 
+/* The call or the return of a required item. */
 struct endpoint {
     uint32_t event;
     uint32_t item;
@@ -216,8 +217,9 @@ static void list_optional(struct search *search)
         if (!item->optional || item->never) {
             continue;
         }
-        /* An optional SetStock or version check commutes with nothing, so sorted chains can miss a
-         * valid sequence, however high the limits are. */
+        /* Chains are tried only in sorted sequence, which assumes that their items commute. An
+         * optional SetStock or version check commutes with nothing. The search can then miss a
+         * valid sequence, and a retry with higher limits would miss it too. */
         search->retry_is_futile |=
             search->order_of[i] == NAME_NONE &&
             (operation->function == FUNCTION_SET_STOCK || operation->has_expected_version);

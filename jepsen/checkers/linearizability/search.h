@@ -46,8 +46,8 @@ struct search_report {
     uint32_t stuck;          /* the operation that could not be linearized at that point */
 };
 
-/* Narrows the intervals of the optional items, or sets `never`, by searching each order
- * separately. */
+/* Reduces the work for search_run, by first searching each order separately. For an optional item,
+ * this may narrow the interval from `begins` to `ends`, or set `never`. */
 void search_refine(const struct history *history, struct search_item *items, uint32_t count);
 
 /* Runs the search, and gives up when clock_cpu_ns() passes `deadline_ns`. The caller keeps

@@ -17,8 +17,8 @@
 
 /* ---- chains of optional items ---- */
 
-/* Returns the event number of the earliest remaining return. Only items that began before it can be
- * linearized now. */
+/* Returns the event number of the earliest response among the required items that are not yet
+ * linearized. Only items that began before that response can be linearized now. */
 static uint32_t first_return(const struct search *search)
 {
     uint32_t at = search->entries[0].next;
@@ -45,7 +45,8 @@ static bool has_same_effect(const struct search *search, uint32_t a, uint32_t b)
     return operation_quantity(search->history, one) == operation_quantity(search->history, other);
 }
 
-/* Returns whether an unused item before search->optional[position] is interchangeable with it. */
+/* Returns whether search->optional[position] is interchangeable with an earlier item of that array
+ * that is not yet linearized. */
 static bool has_interchangeable(const struct search *search, uint32_t position)
 {
     uint32_t item = search->optional[position];
@@ -69,7 +70,8 @@ static bool may_help(const struct search *search, uint32_t item, uint32_t order)
     return search->on_stock || (order != NAME_NONE && search->order_of[item] == order);
 }
 
-/* Returns the key by which chains are sorted: the order number. Items without an order are last. */
+/* Returns the key by which the items within a chain are sorted: the order number. Items without an
+ * order are last. */
 static uint32_t rank_of(const struct search *search, uint32_t item)
 {
     return search->order_of[item] == NAME_NONE ? search->order_count : search->order_of[item];
@@ -79,7 +81,7 @@ static uint32_t rank_of(const struct search *search, uint32_t item)
  * - Never for a read of an order, which does not depend on the stock level.
  * - Always for a SetStock, which commutes with nothing.
  * - Otherwise, only if the model does not already reproduce the item's response.
- * Optional items of the item's own order are tried whatever the result, because their sequence
+ * Optional items of the item's own order are tried in all three cases, because their sequence
  * determines how the order is closed. */
 static bool depends_on_stock(struct search *search, uint32_t item)
 {
@@ -192,8 +194,8 @@ static uint32_t latest_end(const struct search *search, const struct chain *chai
     return latest;
 }
 
-/* Sorts the chains by deadline. A chain whose items must take effect soon is more likely to be
- * right, so it is tried first. */
+/* Sorts the chains by deadline: the event by which all of a chain's items must have taken effect. A
+ * chain whose items must take effect soon is more likely to be right, so it is tried first. */
 static void sort_chains(const struct search *search, struct frame *frame)
 {
     for (uint32_t i = 1; i < frame->chain_count; i++) {

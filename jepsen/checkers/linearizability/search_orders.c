@@ -31,6 +31,7 @@ struct order_search {
     uint32_t count;
     uint32_t required_count; /* number of required items */
     uint64_t done;           /* items linearized so far; bit i stands for item_indexes[i] */
+    /* The number of configurations (partial linearizations) visited so far. */
     uint32_t work;
     uint64_t ever;              /* items that appear in at least one linearization */
     uint64_t always;            /* items that appear in every linearization */
@@ -108,7 +109,8 @@ static void note_found(struct order_search *order_search, const uint64_t *predec
     order_search->found = true;
 }
 
-/* Returns whether the item is an earlier attempt whose final attempt is already linearized. */
+/* Returns whether the item is an earlier attempt of a retried command, and the command's final
+ * attempt (item->before) is already linearized. */
 static bool is_too_late(const struct order_search *order_search, const struct search_item *item)
 {
     if (!item->optional || item->before == NAME_NONE) {
@@ -161,6 +163,7 @@ static void walk(struct order_search *order_search, const struct order_state *or
     }
 }
 
+/* Applies the three rules at the top of this file to the order's optional items. */
 static void narrow(struct order_search *order_search)
 {
     for (uint32_t i = 0; i < order_search->count; i++) {

@@ -18,7 +18,8 @@ const struct operation *search_operation(const struct search *search, uint32_t i
 
 /* ---- hashes ---- */
 
-/* The constant is arbitrary. It makes the two halves differ when `low` equals `high`. */
+/* Hashes two values into a pair. The constant is arbitrary. It makes the two results differ when
+ * `low` equals `high`. */
 static struct hash_pair mix(uint64_t low, uint64_t high)
 {
     struct random one = {low};
@@ -135,7 +136,8 @@ static void set_order(struct search *search, uint32_t number, const struct order
     search_xor_hash(&search->orders_hash, search_hash_of_order(search, number));
 }
 
-/* The removed entries keep their own links, so that relink_item can reinsert them. */
+/* Removes the item's call entry and return entry from the linked list. The removed entries keep
+ * their own links, so that relink_item can reinsert them. */
 void search_unlink(struct search *search, uint32_t item)
 {
     uint32_t both[] = {search->calls[item], search->returns[item]};
@@ -221,8 +223,9 @@ static bool agrees_with_refusal(const struct search *search, const struct operat
     for (uint32_t i = 0; i < command->answered_count; i++) {
         const struct history_failed_line *line =
             &search->history->failed.items[command->answered + i];
-        /* The `available` of a failed line includes the units that this order already holds. The
-         * order holds `requested - need` units, because `need` counts only the additional ones. */
+        /* The `available` of a failed line includes the units that this order already holds. `need`
+         * is the part of the requested units that the order does not hold yet, so it holds
+         * `requested - need`. */
         if (line->reason == HF_SKU_NOT_FOUND) {
             if (search->stock.found) {
                 return false;
@@ -321,8 +324,9 @@ bool search_run_optional(struct search *search, uint32_t at)
     if (number == NAME_NONE) {
         uint64_t version = search->stock.version;
         if (operation->function == FUNCTION_ADJUST_STOCK && !operation->has_expected_version) {
-            /* Skip the checks of stock_run, so the stock level's invariants may be broken for
-             * now. They are checked at the end of the chain of optional items. */
+            /* Apply the change without the checks of stock_run. This may break the stock level's
+             * invariants for now. The search applies several optional items in a row, and checks
+             * the invariants after the last one. */
             search->stock.on_hand += operation_quantity(search->history, operation);
             search->stock.version++;
             return search->stock.found;

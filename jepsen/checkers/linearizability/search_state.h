@@ -2,7 +2,7 @@
  * search_state.h - internal state of the linearizability search. search.c explains the
  * algorithm.
  *
- * The search puts "items" (commands, observations and expiries) in a sequence that explains
+ * The search puts "items" (commands, results of reads, and expiries) in a sequence that explains
  * every response. A required item must appear in the sequence. An optional item, such as a command
  * with an unknown outcome, may be left out. "Order" always means a customer order.
  */
@@ -30,7 +30,7 @@ struct entry {
     uint32_t next;
     uint32_t event;
     uint32_t item;
-    bool call;
+    bool call; /* true for a call, false for a return */
 };
 
 /* The state before `item` was applied. The members from `state` to `line` are those of the
@@ -85,7 +85,7 @@ struct search {
     struct hash_pair orders_hash;     /* XOR of the hashes of all orders */
     struct hash_pair *seen;           /* hash set of the configurations explored so far */
     uint64_t seen_count;
-    uint64_t seen_size;
+    uint64_t seen_size; /* the capacity of `seen` */
     struct undo *undos;
     uint32_t undo_count;
     uint32_t undo_capacity;
@@ -107,7 +107,8 @@ struct search {
 const struct operation *search_operation(const struct search *search, uint32_t item);
 void search_xor_hash(struct hash_pair *hash, struct hash_pair other);
 struct hash_pair search_hash_of_order(const struct search *search, uint32_t number);
-/* Memoizes the current configuration. Returns true if it was not seen before. */
+/* Memoizes the current configuration, which is the set of linearized items together with the
+ * model's state. Returns true if it was not seen before. */
 bool search_memoize(struct search *search);
 /* Pushes the current state onto the undo stack, limited to the parts that the item can change. */
 void search_push_undo(struct search *search, uint32_t item);

@@ -3,8 +3,8 @@
 
 #include "log_order.h"
 
-/* Stores the read `at` as the `reading` of its stock level, unless a read with a higher log
- * index is already stored. */
+/* Remembers the newest read of a stock level's history rows, in stock_facts.reading. `at` is the
+ * index of such a read in history->operations. */
 static void note_history_read(struct stock_facts *table, const struct history *history, uint32_t at)
 {
     const struct operation *read = &history->operations.items[at];
@@ -24,8 +24,9 @@ struct stock_facts *stock_table(const struct history *history)
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = &history->operations.items[i];
-        /* history.lines holds the request's lines, followed by one copy of them for each source
-         * or destination warehouse (`places`). */
+        /* history.lines holds the request's lines, followed by one copy of them for each source or
+         * destination warehouse. `places` is the number of those warehouses, and asked_count is the
+         * number of lines in the request. */
         uint32_t lines = (operation->places + 1u) * operation->asked_count;
         bool is_count = function_is_count((enum event_function)operation->function);
         if (operation->function == FUNCTION_READ_HISTORY && operation->verdict == HF_OK &&

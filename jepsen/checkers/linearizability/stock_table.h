@@ -1,6 +1,9 @@
 /*
- * stock_table.h - a summary of each stock level in a history: the last read of its history rows,
- * and whether backorders, counts or late reports affect it.
+ * stock_table.h - a summary of each stock level (one SKU in one warehouse) in a test's history. The
+ * summary shows whether backorders, physical counts or backdated commands affect the level.
+ *
+ * `struct history` is the test's record of its operations. A stock level's "history rows" are
+ * something else: the ledger's own record of the changes to that level.
  */
 #ifndef JEPSEN_STOCK_TABLE_H
 #define JEPSEN_STOCK_TABLE_H
@@ -14,10 +17,11 @@ struct stock_facts {
     /* An order may backorder this stock level, so the units that one order holds depend on other
      * orders. */
     bool may_be_backordered;
-    /* It is part of a stock count, so it may have fewer units on hand than are reserved. */
+    /* A physical count includes this stock level. A count may leave fewer units on hand than are
+     * reserved. */
     bool counted;
-    /* A backdated command (as_of or occurred_at) names this stock level, so the ledger may have
-     * written corrections that offset its movements. */
+    /* A backdated command (as_of or occurred_at) names this stock level. The ledger may then have
+     * written correction rows that cancel the effect of some stock movements. */
     bool has_late_reports;
 };
 

@@ -5,9 +5,9 @@
  * happened yet. To "place" an effect is to apply it in one world.
  *
  * If a world contradicts a response, open effects are placed immediately before that response to
- * explain it. Only minimal sets are placed, because any further effect can still be placed
- * later. Interchangeable effects form a group and are placed in the order of their deadlines, so
- * the search only chooses how many to take from each group.
+ * explain it. Only minimal sets are placed, because any further effect can still be placed later.
+ * Interchangeable effects form a group and are placed in the order of their deadlines, so the
+ * search only has to choose how many to take from each group.
  *
  * If a limit is exceeded, the least likely possibilities are dropped and stocks->dropped is set.
  */
@@ -96,7 +96,8 @@ static bool agrees_with_command(const struct stocks *stocks, struct world *world
  * units. That may be more than the ledger allows.
  * - An adjustment, which is exempt from the restrictions.
  * - A command that names a second order. Units taken over from that order are exempt.
- * - A Deduct. It is restricted only if its hold had ended, which is unknown here. */
+ * - A Deduct. It is restricted only if the order's hold had ended, and this function cannot tell
+ *   whether it had. */
 static int64_t available_to(const struct stocks *stocks, const struct stock_state *stock,
                             uint32_t at)
 {
@@ -156,8 +157,8 @@ const struct witness_effect *stocks_effect_in(const struct stocks *stocks, uint3
     return &stocks->effects[stocks->open[slot] - 1];
 }
 
-/* Counts the world's inversions. An inversion is a pair of open expiries in which the later one is
- * placed and the one that was due earlier is not. */
+/* Counts the world's inversions. An inversion is a pair of open expiries that is out of order: one
+ * expiry is placed, although the other was due earlier and is not placed. */
 static uint32_t count_inversions(const struct stocks *stocks, const struct world *world)
 {
     uint32_t inversions = 0;
@@ -242,8 +243,8 @@ static bool comes_later(const struct stocks *stocks, const struct witness_effect
     return is_ordered_expiry(stocks, a) ? a->due_ns > b->due_ns : a->until > b->until;
 }
 
-/* Adds the open effect in `slot` to its group, and creates the group if necessary. `kind` is the
- * group's index. The final loop is an insertion sort that keeps the most urgent effect first. */
+/* Adds the open effect in `slot` to its group, and creates the group if necessary. The final loop
+ * is an insertion sort that keeps the most urgent effect first. */
 static void add_to_group(struct stocks *stocks, uint32_t slot)
 {
     const struct witness_effect *effect = stocks_effect_in(stocks, slot);
@@ -298,8 +299,8 @@ static bool includes_known_explanation(const struct stocks *stocks)
     return false;
 }
 
-/* Places those chosen effects whose enum effect_kind is `wanted`. The local variable `kind` is a
- * group index. Returns false if one of the effects cannot take place. */
+/* Places the chosen effects of the kind `wanted`. Returns false if one of the effects cannot take
+ * place. */
 static bool place_chosen(const struct stocks *stocks, struct world *world, enum effect_kind wanted)
 {
     for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
@@ -345,7 +346,7 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
     }
 }
 
-/* Tries every way to choose `left` more effects from the groups numbered `kind` and higher. */
+/* Tries every way to choose `left` more effects from the groups numbered `group` and higher. */
 static void choose(struct stocks *stocks, const struct world *from, uint32_t kind, uint32_t left)
 {
     if (stocks->tries >= stocks->effort->tries ||

@@ -1,14 +1,14 @@
 /*
  * stock_worlds.h - the possible states of one stock level during the witness checker's replay.
  *
- * An effect is a change to the stock level, and a key is a log position. An effect is "open"
- * while the replay is inside the range of keys in which the effect may have taken place. A
- * "world" is one state that agrees with all responses so far, together with the set of open
- * effects that have been applied ("placed") in it. witness_stocks.c explains the replay.
+ * An effect is a change to the stock level, and a key is a log position. An effect is "open" while
+ * the replay is inside the range of keys in which the effect may have taken place. A "world" is one
+ * state that agrees with all responses so far, together with the set of open effects that have been
+ * applied ("placed") in it. witness_stocks.c explains the replay.
  *
- * The numbers of worlds, open effects and combinations to try are limited. Skipping a
- * possibility sets `dropped`, because a failed replay then proves nothing. This header is
- * internal to stock_worlds.c and witness_stocks.c, and its functions are not thread-safe.
+ * The numbers of worlds, open effects and combinations to try are limited. If a limit forces the
+ * replay to skip a possibility, `dropped` is set. A failed replay then proves nothing. This header
+ * is internal to stock_worlds.c and witness_stocks.c, and its functions are not thread-safe.
  */
 #ifndef JEPSEN_STOCK_WORLDS_H
 #define JEPSEN_STOCK_WORLDS_H
@@ -28,8 +28,8 @@ enum in_order { IN_ORDER_ALL, IN_ORDER_SURE, IN_ORDER_NONE };
 /* Limits on one replay of a stock level:
  * - `tries` limits the combinations of open effects that are tried for one response.
  * - `total_tries` limits the combinations for the whole replay.
- * - If the smallest explanation has n effects, no combination of more than n +
- *   `max_extra_effects` is tried. */
+ * - If the smallest combination that explains a response has n effects, no combination of more than
+ *   n + `max_extra_effects` is tried. */
 struct effort {
     enum in_order expiries;
     uint32_t tries;
@@ -40,17 +40,18 @@ struct effort {
 struct world {
     struct stock_state stock;
     uint64_t placed[STOCK_OPEN / 64]; /* bit set of the open effects applied, by slot */
-    uint32_t inversions; /* number of pairs of expiries that are placed out of due order */
+    /* Number of pairs of expiries applied in the opposite order of their due times. */
+    uint32_t inversions;
 };
 
 /* The kinds of step in a replay:
  * - STEP_OPEN and STEP_CLOSE begin and end the range of an effect whose exact key is unknown.
  * - STEP_FACT compares the worlds with a response.
- * - STEP_RELEASE applies an effect that only frees units, and STEP_APPLY any other certain
- *   effect.
+ * - STEP_RELEASE applies an effect that only frees units, and STEP_APPLY applies any other effect
+ *   that certainly took place.
  * - STEP_MAYBE applies an effect that took place either at this key or never.
- * Steps with the same key run in the order of the enum. STEP_RELEASE precedes STEP_APPLY so that
- * a command can take the units that it releases, as when one order replaces another. */
+ * Steps with the same key run in the order of the enum. STEP_RELEASE precedes STEP_APPLY so that a
+ * command can take the units that it releases, as when one order replaces another. */
 enum step_kind { STEP_CLOSE, STEP_FACT, STEP_RELEASE, STEP_APPLY, STEP_MAYBE, STEP_OPEN };
 
 struct step {
@@ -62,9 +63,10 @@ struct step {
 
 struct effect_group {
     uint32_t count;
-    uint32_t slots[STOCK_OPEN]; /* a group of interchangeable open effects, most urgent first */
+    uint32_t slots[STOCK_OPEN]; /* interchangeable open effects, earliest deadline first */
 };
 
+/* The state of the replay. It handles one stock level at a time, and has `count` worlds. */
 struct stocks {
     struct witness *witness;
     const struct history *history;

@@ -15,7 +15,8 @@ static void clear_transfer(struct order_state *transfer)
     *transfer = (struct order_state){.state = HF_STATE_NONE};
 }
 
-/* Adds the effect that removes the units from the source `from`, unless they come from outside. */
+/* Records that the stock level `from` loses `quantity` units, which must be available beforehand
+ * (`need`). Does nothing for a delivery from an outside supplier. */
 static void remove_from_source(struct order_effects *effects, const struct operation *command,
                                uint32_t from, int64_t quantity)
 {
@@ -30,7 +31,8 @@ static void transfer_immediately(const struct history *history, const struct ope
 {
     for (uint32_t i = 0; i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
-        /* A transfer's destination is the command's first extra warehouse (place 0). */
+        /* Find the stock level of this line's SKU in the destination warehouse. A transfer stores
+         * its destination at index 0 of the command's list of warehouses. */
         uint32_t to = operation_stock_at(history, command, 0, i);
         remove_from_source(effects, command, line->stock, line->quantity);
         order_add_effect(effects, (struct order_effect){.stock = to, .on_hand = line->quantity});
@@ -125,7 +127,8 @@ bool transfer_apply(struct order_state *transfer, const struct history *history,
     if (command->function == FUNCTION_TRANSFER) {
         transfer_immediately(history, command, answer, effects);
     } else if (command->function == FUNCTION_SHIP_TRANSFER) {
-        /* Give up if the lines do not fit in the model. This is not a refusal. */
+        /* The model holds at most ORDER_LINES lines. Returning false means that the command cannot
+         * be modeled, not that the ledger would refuse it. */
         if (!transfer->shipped && transfer->line_count + command->asked_count > ORDER_LINES) {
             return false;
         }

@@ -107,8 +107,9 @@ static void check_invocation(struct witness *witness, uint32_t at)
     if (!must_respect_real_time(operation)) {
         return;
     }
-    /* A read may share the key that had been reached, but a command must come after it. A `reached`
-     * of 0 means that nothing had returned yet. */
+    /* `reached` is the largest key that any response had reported when this operation was invoked,
+     * or 0 if there was no response yet. A read may have that same key, but a command must have a
+     * larger one. */
     bool is_too_early = operation_is_command(operation)
                             ? key_of(operation) <= reached && reached != 0
                             : key_of(operation) < reached;
@@ -123,8 +124,8 @@ static void check_invocation(struct witness *witness, uint32_t at)
     }
 }
 
-/* Visits the events in real-time order. Checks each invocation, and records in witness->reached
- * and witness->times_ns each completion that raises the largest key. */
+/* Visits the events in real-time order, and checks each invocation. Whenever a response has the
+ * largest key so far, appends the key to witness->reached and its time to witness->times_ns. */
 static void walk_real_time(struct witness *witness)
 {
     const struct history *history = witness->history;
@@ -255,6 +256,7 @@ static void add_reads(struct witness *witness, const uint32_t *sorted, uint32_t 
     }
 }
 
+/* Returns whether every log index fits in a key. If one does not, the verdict is unknown. */
 static bool keys_fit(struct witness *witness)
 {
     const struct history *history = witness->history;

@@ -1,7 +1,11 @@
-/* witness.h - internal interface of the witness checker. witness.c explains the algorithm.
+/*
+ * witness.h - internal interface of the witness checker. witness.c explains the algorithm.
  *
  * A "key" is a log position packed into 64 bits (see log_order.h). An "effect" is a change to a
- * stock level, and a "fact" is what a response shows about one. */
+ * stock level, and a "fact" is what a response shows about one.
+ *
+ * A key has "completed" once a client has received a response with that log position.
+ */
 #ifndef JEPSEN_WITNESS_H
 #define JEPSEN_WITNESS_H
 
@@ -57,7 +61,8 @@ struct witness {
     const struct history *history;
     const struct check_options *options;
     struct stock_facts *stocks;
-    /* For each operation, the largest key that had completed when it was invoked. */
+    /* For each operation, a lower bound on its log position. This is the largest key that had
+     * completed when the operation was invoked. */
     uint64_t *floors;
     /* For each operation, a lower bound on the time at which it entered the log. This is the latest
      * invocation time among the commands up to its log position. */
@@ -84,7 +89,7 @@ void witness_add_fact(struct witness *witness, struct witness_fact fact);
 /* Returns the largest key that had completed before `time_ns`, or KEY_NEVER if that time is after
  * the end of the history. */
 uint64_t witness_key_at_time(const struct witness *witness, int64_t time_ns);
-/* Records the fact that a failed line shows about its stock level. `held` is the number of units
+/* Records, as a fact, what a failed line shows about its stock level. `held` is the number of units
  * that the order already held, which the response counts as available. */
 void witness_add_failed_line(struct witness *witness, uint32_t operation,
                              const struct history_failed_line *line, int64_t held);
@@ -98,9 +103,10 @@ void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t co
 /* Checks that the calls with one request id take effect only once, and records the effects and
  * facts of stock and warehouse commands. */
 void witness_requests(struct witness *witness, const uint32_t *sorted, uint32_t count);
-/* Returns a copy of the effects in which those without an exact position are moved to their history
- * rows. Uncertain effects that the rows rule out are omitted. The result is only a hint, which the
- * replay must verify. The caller frees the array. */
+/* Returns a copy of the effects, refined with the help of the ledger's history rows. An effect
+ * without an exact position gets the position of its row. An uncertain effect is omitted if the
+ * rows show that it did not take place. The result is only a hint, which the replay must verify.
+ * The caller frees the array. */
 struct witness_effect *witness_effects_from_rows(const struct witness *witness, uint32_t *count);
 /* Replays each stock level separately, and checks the facts against the effects. */
 void witness_stocks(struct witness *witness);

@@ -1,5 +1,5 @@
 /*
- * witness_batches.c - finds the refusals in an atomic Execute that cannot be checked.
+ * witness_batches.c - finds out which refusals of a batch (an atomic Execute) cannot be checked.
  *
  * The ledger evaluates the commands of a batch in sequence, so each one sees the effects of those
  * before it. A refusal rolls all of them back. If the refused command names an order or a stock
@@ -13,8 +13,9 @@ static bool names_order(const struct operation *command, uint32_t order)
     return order != NAME_NONE && (command->order == order || command->other == order);
 }
 
-/* Returns whether the command names the stock level. history.lines holds the command's lines,
- * followed by one copy of them for each source or destination warehouse (`places`). */
+/* Returns whether the command names the stock level. The command's `asked_count` lines begin at
+ * index `asked` of history.lines. They are followed by one copy for each source or destination
+ * warehouse (`places`). */
 static bool names_stock(const struct history *history, const struct operation *command,
                         uint32_t stock)
 {
@@ -38,7 +39,8 @@ static bool lists_all_stocks(const struct operation *command)
            command->function != FUNCTION_RECEIVE_TRANSFER;
 }
 
-/* Returns whether `before` may have changed state on which the verdict of `command` depends. */
+/* Returns whether the earlier command `before` may have changed state on which the verdict of
+ * `command` depends. */
 static bool may_matter(const struct history *history, const struct operation *before,
                        const struct operation *command)
 {
@@ -55,7 +57,8 @@ static bool may_matter(const struct history *history, const struct operation *be
     return false;
 }
 
-/* Sets witness->uncheckable. The commands of one batch are adjacent in `sorted`. */
+/* Flags each such refusal in witness->uncheckable. The commands of one batch are adjacent in
+ * `sorted`. */
 void witness_batches(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct history *history = witness->history;

@@ -3,6 +3,10 @@
  *
  * A refusal reports how many units were available. A choice of source warehouse implies that the
  * skipped sources did not have enough.
+ *
+ * `at` is a command's index in history->operations. command->asked is the index of the first line
+ * of its request, and command->answered is the index of the first item of its response.
+ * command->places is the number of source warehouses that the command lists.
  */
 #include "linearizability/order_worlds.h"
 
@@ -12,8 +16,8 @@ bool orders_is_stock_refusal(int verdict)
            verdict == HF_WAREHOUSE_DISABLED;
 }
 
-/* Stores in `held` the units of this stock level that the order holds. Returns false if the
- * order's possible pasts (orders->worlds) disagree on that number. */
+/* Stores in `held` how many units of this stock level the order holds. The checker may know several
+ * possible states of the order (orders->worlds). Returns false if they disagree on the number. */
 static bool held_units(const struct orders *orders, uint32_t stock, int64_t *held)
 {
     *held = order_held_units(&orders->worlds[0].order, stock);
@@ -32,8 +36,9 @@ static bool reuses_held_units(const struct orders *orders, const struct operatio
     return command->set_lines || orders_is_second_order(orders, command);
 }
 
-/* Records that the line's quantity was available, less any held units that the command reuses.
- * Records nothing if the number of those units is uncertain, or if they cover the whole line. */
+/* Records that enough units were available for the line (FACT_NEED). Held units that the command
+ * reuses are subtracted: a line of 5 that reuses 2 shows only that 3 were available. Records
+ * nothing if the number of reused units is uncertain, or if they cover the whole line. */
 static void add_need(struct orders *orders, uint32_t at, const struct history_line *line)
 {
     const struct operation *command = &orders->history->operations.items[at];
@@ -73,8 +78,8 @@ static void add_refusal(struct orders *orders, uint32_t at)
     }
 }
 
-/* Returns whether the units available to the command depend on the other order that it names. They
- * then cannot be derived from the current order alone. */
+/* Returns whether the command's available units depend on an order other than the one being
+ * checked. If so, no facts can be derived from the checked order alone. */
 static bool depends_on_other_order(const struct orders *orders, const struct operation *command)
 {
     return command->other != NAME_NONE &&
@@ -99,9 +104,9 @@ static uint32_t source_of(const struct history *history, const struct operation 
 /* Records that the sources listed before the chosen one did not have enough units for a line.
  *
  * That conclusion is valid only if each line came from the first source that could supply it. This
- * is known if the command has a single line, or if its lines came from several sources. If one
- * source supplied all of several lines, nothing is recorded: an earlier source may have been
- * skipped because it lacked just one of them. */
+ * is known if the command has a single line, or if its lines came from several sources. If several
+ * lines all came from one source, nothing is recorded. An earlier source may then have been skipped
+ * for lacking just one line, and the response does not show which. */
 static void add_choice(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;

@@ -20,7 +20,8 @@ struct groups {
 enum { GROUP_ORDER, GROUP_SHIPPED_TRANSFER, GROUP_IMMEDIATE_TRANSFER, GROUP_KINDS };
 
 /* Returns the number of the operation's own group, or NAME_NONE. The number is the GROUP_ kind
- * multiplied by `names`, plus the index of the id in history.texts. */
+ * multiplied by the number of strings in history.texts, plus the index of the id in
+ * history.texts. */
 static uint32_t group_of(const struct history *history, const struct operation *operation)
 {
     enum event_function function = (enum event_function)operation->function;
@@ -35,9 +36,10 @@ static uint32_t group_of(const struct history *history, const struct operation *
                                          : names + operation->order;
 }
 
-/* Handles the operation `at` for its own group, and for that of its second order if it has one.
- * If `store` is false, only counts it in next[group]. If `store` is true, next[group] is the
- * group's next free position in groups->items, and the operation is stored there. */
+/* Adds the operation with index `at` to its own group. If the operation names a second order, adds
+ * it to that order's group too. The counting sort calls this in two passes:
+ * - If `store` is false, next[group] only counts the group's operations.
+ * - If `store` is true, the operation is stored at position next[group] of groups->items. */
 static void add_to_groups(struct groups *groups, const struct history *history, uint32_t at,
                           uint32_t *next, bool store)
 {
@@ -88,7 +90,8 @@ static void free_groups(struct groups *groups)
     free(groups->items);
 }
 
-/* Groups the commands that may have taken effect at a log position that no response reports. */
+/* Groups the indeterminate commands. These may have taken effect, but no response reports their log
+ * position. */
 static struct groups group_indeterminate(const struct history *history)
 {
     uint32_t *indeterminate =

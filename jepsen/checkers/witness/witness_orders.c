@@ -2,15 +2,19 @@
  * witness_orders.c - replays one order or transfer, and checks its responses against the model.
  *
  * A "world" is one possible past of the order. It consists of the order's state, the indeterminate
- * operations (see operation_is_indeterminate) that have been executed, and the order's effects so
- * far. The replay starts with a single world, in which the order does not exist, and processes the
- * responses in key order. Before each response, it adds a world for every indeterminate operation
- * or expiry that may have happened by then. It then discards the worlds that would have produced a
- * different response. If none remains, the history is invalid. At the end, an effect is certain
- * only if all remaining worlds have it.
+ * operations that have been executed, and the order's effects on stock levels so far. An operation
+ * is "indeterminate" if it may have been executed at an unknown log position
+ * (operation_is_indeterminate).
  *
- * A command's "second order" is its `other`: the order that it replaces, or the new order that
- * holds its returned units. Such a command is replayed once for each of its two orders.
+ * The replay starts with a single world, in which the order does not exist, and processes the
+ * responses in the order of their log positions, which are called "keys". Before each response, it
+ * adds a world for every indeterminate operation or expiry that may have happened by then. It then
+ * discards the worlds that would have produced a different response. If none remains, the history
+ * is invalid. At the end, an effect is certain only if all remaining worlds have it.
+ *
+ * A command's "second order" is the order in its `other` field. That is either the order that it
+ * replaces, or the new order that holds its returned units. Such a command is replayed once for
+ * each of its two orders.
  *
  * An order without indeterminate operations or possible expiries has one world throughout. If the
  * limit ORDER_WORLDS forces a world to be dropped, the verdict is unknown.
@@ -157,6 +161,7 @@ static void try_choice(struct orders *orders, const struct world *world, uint32_
     struct order_effects effects;
     uint32_t at = orders->indeterminate[candidate];
     const struct operation *command = operation_at(orders, at);
+    /* The operation can have taken effect only after this key. */
     uint64_t floor = orders->witness->floors[at];
     uint64_t request = request_bit(orders, command);
     order_world_copy(&tried, world);
@@ -188,8 +193,8 @@ static void try_choice(struct orders *orders, const struct world *world, uint32_
 }
 
 /* Tries the indeterminate operation `candidate` with every choice of sources. It is skipped in
- * these cases, which are in the order of the conditions below:
- * - The world has already executed it or stored its refusal.
+ * these cases, listed as they appear in the condition below:
+ * - The world has already executed it (world->used), or stored its refusal (world->kept).
  * - It was invoked too late to precede `key`.
  * - Its request id is used up.
  * - It has a response that precedes `key`.
@@ -447,8 +452,9 @@ static bool is_expired_version_of(const struct orders *orders, const struct worl
  *
  * Such a Deduct leaves the same order and the same stock levels whether the hold was still active
  * or had just expired. If two worlds differed only in that expiry, the one with the active hold is
- * redundant. Keeping both would make each of their deductions optional, so the replay of the stock
- * levels would accept a history with no deduction at all.
+ * redundant. It must be removed, because an effect is certain only if all worlds have it. The two
+ * worlds record the deduction as different effects, so neither effect would be certain. The replay
+ * of the stock levels would then accept a history with no deduction at all.
  */
 static bool is_redundant_world(const struct orders *orders, const uint32_t *origins, uint32_t kept,
                                uint32_t candidate, uint32_t at)

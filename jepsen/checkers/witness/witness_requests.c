@@ -3,12 +3,16 @@
  *
  * The first command in the log with a given request id is the original. Each later one must replay
  * the original's verdict, or be refused because its content differs. If the first response is
- * itself a replay, the original must be an indeterminate attempt (see operation_is_indeterminate).
- * That last rule does not apply to an edit, an Extend or a Cancel, because the ledger also reports
- * these as replayed if there was nothing left to do. witness_orders.c checks that case.
+ * itself a replay, the original must be an indeterminate attempt, which is one that may have been
+ * executed at an unknown log position (see operation_is_indeterminate). That last rule does not
+ * apply to an edit, an Extend or a Cancel, because the ledger also reports these as replayed if
+ * there was nothing left to do. witness_orders.c checks that case.
  *
  * This file also records the effects of stock and warehouse commands. The effects of order commands
  * come from witness_orders.c.
+ *
+ * A "key" is a log position. An "effect" is a change to a stock level, and a "fact" is what a
+ * response shows about one (witness.h).
  */
 #include <stdlib.h>
 
@@ -71,7 +75,9 @@ static uint32_t next_stock(const struct requests *requests, const struct operati
     return stock < history_stock_count(requests->history) ? stock : NAME_NONE;
 }
 
-/* Records the effect of a command that is only known to lie between the keys `from` and `until`. */
+/* Records the effect of the command `at`, whose exact log position is unknown. The position lies
+ * between the keys `from` and `until`. `sure` is false if the command may never have taken
+ * effect. */
 static void add_effect(const struct requests *requests, uint32_t at, uint64_t from, uint64_t until,
                        bool sure)
 {
@@ -107,7 +113,8 @@ static void add_fact(const struct requests *requests, uint32_t at)
 }
 
 /* Finds an indeterminate attempt that may have used the request id before the key `before`. If
- * `equal` is true, its content must equal that of `retry`, and otherwise it must differ.
+ * `equal` is true, the attempt must have the same content as `retry`. Otherwise the contents must
+ * differ.
  *
  * An attempt's "floor" is the key after which it must lie in the log (see log_floors). Returns
  * the candidate with the lowest floor and stores that floor, or returns NAME_NONE.

@@ -1,6 +1,9 @@
 /*
- * witness_rows.c - uses history rows to find the log position of effects for which no response
- * reports one.
+ * witness_rows.c - uses the ledger's history rows to find an effect's log position when no response
+ * reports it.
+ *
+ * An "effect" is a change to a stock level. A "key" is a log position packed into 64 bits. Each
+ * effect has an interval of keys, `from` to `until`, in which it may have taken place.
  *
  * An expiry has no response, and the response to a Deduct with `reacquire` does not show whether
  * the order had expired. Both write history rows, which are available if a client read the stock
@@ -8,8 +11,8 @@
  *
  * The rows are not trusted. A row can only narrow an effect within the interval that the order's
  * responses allow, and the replay then verifies the result. If that replay fails, the stock level
- * is replayed without the rows (see witness_stocks.c). Only the second replay can make the history
- * invalid.
+ * is replayed without the rows (see witness_stocks.c). Only a failure of this second replay makes
+ * the test's verdict invalid.
  *
  * The ledger expires holds at the start of a log entry, so an expiry is placed before the commands
  * of its entry. For any other effect, a row determines only the entry.
@@ -18,6 +21,7 @@
 
 #include "witness.h"
 
+/* A history row that belongs to an order. */
 struct recorded {
     uint32_t order;
     uint32_t stock;
@@ -163,8 +167,8 @@ static bool place_at_matching_row(struct recorded_rows *recorded, struct witness
     return true;
 }
 
-/* Returns whether the effect is uncertain and a row could resolve it. A change to only the incoming
- * units writes no row. */
+/* Returns whether the effect is uncertain and a row could resolve it. An effect that changes only
+ * the incoming units has no row. */
 static bool is_undecided(const struct witness_effect *effect)
 {
     return effect->kind == EFFECT_ADD && (effect->on_hand != 0 || effect->reserved != 0) &&

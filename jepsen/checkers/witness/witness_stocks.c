@@ -1,6 +1,9 @@
 /*
  * witness_stocks.c - replays each stock level, and checks it against the facts from the responses.
  *
+ * An "effect" is a change that an operation makes to a stock level. A "fact" is what a response
+ * shows about the stock level. A "key" is a position in the log.
+ *
  * The replay keeps a set of possible states ("worlds", see stock_worlds.h). An effect with an exact
  * key is applied to every world, and a fact is compared with every world. An effect with an
  * interval of keys stays "open" during that interval. If a world contradicts a fact, open effects
@@ -17,7 +20,8 @@
 
 #include "linearizability/stock_worlds.h"
 
-/* A replay that fails after dropping possibilities is repeated with the next, more thorough
+/* Search limits, from the cheapest to the most thorough. A replay that reaches a limit skips some
+ * possibilities, and sets stocks->dropped. If that replay fails, it is repeated with the next
  * limits. The columns are expiries, tries, max_extra_effects and total_tries (see struct
  * effort). */
 static const struct effort efforts[] = {
@@ -27,8 +31,9 @@ static const struct effort efforts[] = {
     {IN_ORDER_NONE, 200000, UINT32_MAX, 10000000},
 };
 #define EFFORTS (sizeof efforts / sizeof *efforts)
-/* Limits for the replay that uses the positions from history rows. It has little left to explain,
- * and if it fails, the replays with `efforts` decide. */
+/* Limits for the first replay, which takes the log positions of effects from the history rows. Few
+ * effects are then open, so low limits are enough. If this replay fails, the stock level is
+ * replayed without the rows, using `efforts`. */
 static const struct effort with_rows_effort = {IN_ORDER_NONE, 2000, 2, 500000};
 
 /* ---- steps ---- */
@@ -64,6 +69,7 @@ static void free_slot(struct stocks *stocks, uint32_t slot)
     }
 }
 
+/* Frees the slots of the open effects that every world has placed. */
 static void free_decided(struct stocks *stocks)
 {
     for (uint32_t slot = 0; slot < STOCK_OPEN; slot++) {
@@ -119,9 +125,9 @@ static bool is_set_stock_step(const struct stocks *stocks)
 }
 
 /* Applies the current step to all worlds. Open effects are normally tried only in a world that
- * contradicts the step, because in other worlds they can still be placed later. Before a SetStock,
- * they are tried in every world: they may have happened already, and the SetStock would hide
- * them. */
+ * contradicts the step. Any other world can still place them later. Before a SetStock, however,
+ * they are tried in every world, because the SetStock overwrites the quantity. An effect that took
+ * place before the SetStock would never show up as a contradiction. */
 static void step_all(struct stocks *stocks)
 {
     bool overwrites = stocks->open_count > 0 && is_set_stock_step(stocks);
@@ -330,6 +336,7 @@ static int by_stock(const void *left, const void *right)
 
 static enum step_kind kind_of(const struct witness_effect *effect)
 {
+    /* `need` is the number of units that must be available for the effect to take place. */
     bool only_frees_units = effect->need == 0 && effect->reserved <= 0 && effect->on_hand >= 0;
     if (!effect->sure) {
         return STEP_MAYBE;
