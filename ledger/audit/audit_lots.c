@@ -91,7 +91,7 @@ bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value
     struct lot_table table;
     struct lot_balance balance;
     struct stock_key level;
-    struct ledger_key other;
+    struct ledger_key related_key;
     struct error why;
     int64_t in_lots = 0;
     if (!ledger_key_read_stock(key, &level) || !lot_table_decode(value, &table, &why)) {
@@ -101,7 +101,7 @@ bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value
     for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &balance);) {
         struct bytes record;
         enum store_result result =
-            get(run, ledger_key_lot(&other, level.sku, balance.lot), &record, error);
+            get(run, ledger_key_lot(&related_key, level.sku, balance.lot), &record, error);
         if (result == STORE_ERROR) {
             return false;
         }
@@ -115,8 +115,9 @@ bool audit_lot_table(struct audit_run *run, struct bytes key, struct bytes value
     }
     run->lots.tables_due += table.due_ms != 0;
     return check_totals(run, level, in_lots, error) &&
-           (table.due_ms == 0 || audit_row(run, ledger_key_lot_due(&other, table.due_ms, level),
-                                           "the lot schedule row", level.sku, error));
+           (table.due_ms == 0 ||
+            audit_row(run, ledger_key_lot_due(&related_key, table.due_ms, level),
+                      "the lot schedule row", level.sku, error));
 }
 
 bool audit_empty_lot(struct audit_run *run, struct bytes key, struct bytes value,

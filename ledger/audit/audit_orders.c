@@ -222,7 +222,7 @@ bool audit_backorder(struct audit_run *run, struct bytes key, struct bytes value
  * verify these totals, the audit compares a checksum of the transfer lines with a checksum of the
  * arrival records. The amount is proportional to the quantity, so lines of 2 and 3 units add the
  * same as one record of 5 units. */
-static uint64_t arrival_weight(struct bytes arrivals_key, int64_t quantity)
+static uint64_t arrival_checksum(struct bytes arrivals_key, int64_t quantity)
 {
     return (uint64_t)quantity * (hash128_of(arrivals_key).low | 1);
 }
@@ -234,13 +234,14 @@ static void sum_line_arrivals(struct audit_run *run, const struct transfer_recor
     struct ledger_key key;
     struct lot_units item;
     ledger_key_arrivals(&key, destination, transfer->expected_ms);
-    run->transfers_hash += arrival_weight(ledger_key_bytes(&key), line->quantity);
+    run->transfers_hash += arrival_checksum(ledger_key_bytes(&key), line->quantity);
     if (transfer->expected_ms == 0 || line->quantity == 0) {
         return;
     }
     for (struct reader in = reader_of(line->lots); lot_units_next(&in, &item);) {
         ledger_key_lot_arrivals(&key, destination, transfer->expected_ms, item.lot);
-        run->transfers_hash += arrival_weight(ledger_key_bytes(&key), item.quantity - item.arrived);
+        run->transfers_hash +=
+            arrival_checksum(ledger_key_bytes(&key), item.quantity - item.arrived);
     }
 }
 
@@ -319,7 +320,7 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
     if (!arrivals_record_decode(value, &quantity, &why)) {
         audit_violation(run, "%s", why.text);
     }
-    run->arrivals_hash += arrival_weight(key, quantity);
+    run->arrivals_hash += arrival_checksum(key, quantity);
     return true;
 }
 
@@ -327,8 +328,8 @@ bool audit_arrivals(struct audit_run *run, struct bytes key, struct bytes value,
  * fields. `record` is either of the two. An id is shared if a user sends a new command under a
  * request id that another user has used. Such a request is stored as a result record and an alias
  * record (shared_ids.h). */
-static bool check_pair(struct audit_run *run, struct bytes key, const struct request_record *record,
-                       struct error *error)
+static bool check_shared_id(struct audit_run *run, struct bytes key,
+                            const struct request_record *record, struct error *error)
 {
     struct ledger_key other_key;
     struct request_record other;
@@ -361,7 +362,7 @@ bool audit_request(struct audit_run *run, struct bytes id, struct bytes value, s
         audit_violation(run, "request %.*s: %s", (int)id.len, (const char *)id.data, why.text);
         return true;
     }
-    if (is_shared && !check_pair(run, id, &request, error)) {
+    if (is_shared && !check_shared_id(run, id, &request, error)) {
         return false;
     }
     if (shared_id_is_alias(id)) {

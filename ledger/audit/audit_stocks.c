@@ -221,9 +221,9 @@ static void check_overcommitted(struct audit_run *run, struct level_totals *tota
      * units back. The correction normally precedes the removal. If that would take on_hand above
      * LIMIT_QUANTITY, the correction comes second, and the stock level may be overcommitted between
      * the two rows. */
-    bool awaits_offset = row->occurred_ms != 0 && row->lots.len != 0 &&
-                         before.on_hand - after.on_hand > LIMIT_QUANTITY - before.on_hand;
-    if (missing > 0 && missing > total->overcommitted && !awaits_offset) {
+    bool awaits_correction = row->occurred_ms != 0 && row->lots.len != 0 &&
+                             before.on_hand - after.on_hand > LIMIT_QUANTITY - before.on_hand;
+    if (missing > 0 && missing > total->overcommitted && !awaits_correction) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the row at index %" PRIu64
                         " leaves on_hand "
@@ -256,7 +256,7 @@ static void check_non_moving_row(struct audit_run *run, struct level_totals *tot
 
 /* Returns whether `total` and `quantities` have the same "marked" units, which are those that are
  * damaged or under inspection. The macro expands to one comparison for each name in STOCK_MARKS. */
-static bool marks_match(const struct level_totals *total, struct stock_quantities quantities)
+static bool marked_units_match(const struct level_totals *total, struct stock_quantities quantities)
 {
 #define X(name, unused) &&total->name == quantities.name
     return true STOCK_MARKS(X, );
@@ -269,8 +269,8 @@ static void check_availability(struct audit_run *run, struct level_totals *total
                                struct stock_key level, const struct history_record *row,
                                uint64_t index)
 {
-    if (total->has_available &&
-        (row->available_before != total->available || !marks_match(total, history_before(row)))) {
+    if (total->has_available && (row->available_before != total->available ||
+                                 !marked_units_match(total, history_before(row)))) {
         audit_violation(run,
                         "history of " STOCK_KEY_FORMAT ": the available or marked units changed "
                         "without a row before index %" PRIu64,
@@ -457,7 +457,7 @@ static void check_end(struct audit_run *run, const struct level_totals *total,
                         STOCK_KEY_ARGUMENTS(level), stock->backordered, total->backordered);
     }
     if (total->has_available && (stock_available_if_enabled(stock) != total->available ||
-                                 !marks_match(total, stock_quantities_of(stock)))) {
+                                 !marked_units_match(total, stock_quantities_of(stock)))) {
         audit_violation(run,
                         "stock " STOCK_KEY_FORMAT
                         ": the available or marked units differ from its last history row",

@@ -126,7 +126,7 @@ static const ledger_field_set HASHED_ALWAYS =
  * command has `sources` or a pool of warehouses, because the ledger then chooses each missing
  * warehouse. The checksum is a sum of quantities weighted by SKU, so it does not depend on the
  * order of the lines. */
-static void write_unplaced(struct buffer *fields, const struct ledger_command *command)
+static void write_no_warehouse_checksum(struct buffer *fields, const struct ledger_command *command)
 {
     uint64_t units = 0;
     for (uint32_t i = 0; i < command->line_count; i++) {
@@ -169,7 +169,7 @@ static struct hash128 hash_command_fields(struct ledger *ledger,
                                 ledger_command_later_fields(command) &
                                     ~(HASHED_ALWAYS | LEDGER_FIELD_SET(metadata)));
     if (ledger_command_has_sources(command)) {
-        write_unplaced(fields, command);
+        write_no_warehouse_checksum(fields, command);
     }
     return hash128_of(buffer_bytes(fields));
 }

@@ -13,10 +13,10 @@
 
 #include "records/store_access.h"
 
-#define MARK "\xff"
+#define SECONDARY_KEY_MARK "\xff"
 
 enum {
-    PREFIX_BYTES = 1 + 32, /* MARK and the hash of the id */
+    PREFIX_BYTES = 1 + 32, /* SECONDARY_KEY_MARK and the hash of the id */
     RESULT_KEY_BYTES = PREFIX_BYTES + 1 + 16,
     ALIAS_KEY_BYTES = PREFIX_BYTES + 1 + 32,
 };
@@ -32,7 +32,8 @@ uint64_t shared_id_owner(struct bytes user)
 static void make_prefix(char prefix[PREFIX_BYTES + 1], struct bytes request_id)
 {
     struct hash128 hash = hash128_of(request_id);
-    snprintf(prefix, PREFIX_BYTES + 1, MARK "%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
+    snprintf(prefix, PREFIX_BYTES + 1, SECONDARY_KEY_MARK "%016" PRIx64 "%016" PRIx64, hash.high,
+             hash.low);
 }
 
 static void make_result_key(struct ledger_key *key, const char *prefix, uint64_t owner)
@@ -61,13 +62,14 @@ void shared_id_result_key(struct ledger_key *key, struct bytes request_id, uint6
 
 bool shared_id_is_result(struct bytes key)
 {
-    return key.len == RESULT_KEY_BYTES && bytes_begin_with(key, BYTES_LITERAL(MARK)) &&
+    return key.len == RESULT_KEY_BYTES &&
+           bytes_begin_with(key, BYTES_LITERAL(SECONDARY_KEY_MARK)) &&
            key.data[PREFIX_BYTES] == 'u';
 }
 
 bool shared_id_is_alias(struct bytes key)
 {
-    return key.len == ALIAS_KEY_BYTES && bytes_begin_with(key, BYTES_LITERAL(MARK)) &&
+    return key.len == ALIAS_KEY_BYTES && bytes_begin_with(key, BYTES_LITERAL(SECONDARY_KEY_MARK)) &&
            key.data[PREFIX_BYTES] == 'f';
 }
 
@@ -117,8 +119,8 @@ void ledger_look_for_shared_ids(struct ledger *ledger)
 {
     if (!ledger->has_looked_for_shared_ids &&
         ledger_version(ledger) >= LEDGER_VERSION_REQUEST_OWNERS) {
-        ledger_scan(ledger, LEDGER_KIND_REQUEST, BYTES_LITERAL(MARK), bytes_of(NULL, 0), find_any,
-                    &ledger->may_have_shared_ids);
+        ledger_scan(ledger, LEDGER_KIND_REQUEST, BYTES_LITERAL(SECONDARY_KEY_MARK),
+                    bytes_of(NULL, 0), find_any, &ledger->may_have_shared_ids);
     }
     ledger->has_looked_for_shared_ids = true;
 }

@@ -194,9 +194,9 @@ static bool search_span(struct history_search *search, struct span span,
     }
     /* The change feed stores its rows in batches, and each iteration lists one batch. An iteration
      * that examines no row has reached the end of the feed. */
-    uint32_t before;
+    uint32_t examined_before;
     do {
-        before = search->examined;
+        examined_before = search->examined;
         bool ok =
             search->filter->newest_first
                 ? ledger_list_changes_back(search->ledger, &at, visit_change, &in, search->error)
@@ -204,7 +204,7 @@ static bool search_span(struct history_search *search, struct span span,
         if (!ok) {
             return false;
         }
-    } while (search->examined > before && !in.is_past_span && !must_stop(search));
+    } while (search->examined > examined_before && !in.is_past_span && !must_stop(search));
     return true;
 }
 

@@ -287,7 +287,7 @@ static void compare_lots(struct line_list *list, struct stock_slot *level,
 static bool visit_line(struct line_list *list, struct bytes sku)
 {
     struct ledger *ledger = list->ledger;
-    uint32_t touched = ledger->touched;
+    uint32_t touched_before = ledger->touched;
     record_cache_clear(&ledger->cache); /* this invalidates the strings in list->count */
     struct stock_slot *level =
         ledger_load_stock(ledger, (struct stock_key){sku, list->count.warehouse});
@@ -303,7 +303,7 @@ static bool visit_line(struct line_list *list, struct bytes sku)
     }
     if (level->record.has_lots != 0) {
         /* ledger->touched is a running total of the ledger's work. */
-        list->lot_cost += ledger->touched - touched;
+        list->lot_cost += ledger->touched - touched_before;
     }
     if (!ledger_take_error(ledger, list->error)) {
         return false;

@@ -25,12 +25,12 @@ struct sum_query {
     /* True if a row of the current stock level has been added to `kinds`. */
     bool has_rows;
     /* The work done so far: the number of history rows and stock levels read. */
-    uint64_t rows;
+    uint64_t records_read;
     bool failed;
 };
 
 /* Adds `value` to *sum, saturating on overflow. */
-static void add(int64_t *sum, int64_t value)
+static void add_saturating(int64_t *sum, int64_t value)
 {
     if (__builtin_add_overflow(*sum, value, sum)) {
         *sum = value > 0 ? INT64_MAX : INT64_MIN;
@@ -47,17 +47,17 @@ static void add_row(struct ledger_kind_sum *sum, const struct history_record *ro
         sum->largest = units;
     }
     sum->count++;
-    add(&sum->units, units);
-    add(&sum->on_hand_change, row->on_hand_after - row->on_hand_before);
-    add(&sum->reserved_change, row->reserved_after - row->reserved_before);
+    add_saturating(&sum->units, units);
+    add_saturating(&sum->on_hand_change, row->on_hand_after - row->on_hand_before);
+    add_saturating(&sum->reserved_change, row->reserved_after - row->reserved_before);
 }
 
 /* Counts one history row or stock level as work done, and periodically calls the `yield_hook`
  * callback. Returns false if the query was cancelled. */
 static bool record_progress(struct sum_query *sums)
 {
-    sums->rows++;
-    if (sums->yield_hook == NULL || sums->rows % ROWS_BETWEEN_YIELDS != 0 ||
+    sums->records_read++;
+    if (sums->yield_hook == NULL || sums->records_read % ROWS_BETWEEN_YIELDS != 0 ||
         sums->yield_hook->call(sums->yield_hook->context)) {
         return true;
     }
@@ -124,7 +124,7 @@ static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
             return false;
         }
     }
-    if (sums->rows >= LIMIT_SUMMED_ROWS) {
+    if (sums->records_read >= LIMIT_SUMMED_ROWS) {
         buffer_append_bytes(sums->next_cursor, cursor);
     }
     return sums->next_cursor->len == 0;

@@ -64,8 +64,8 @@ static bool test_adjustment(struct extent *extent, struct bytes value)
     }
     /* Undoing the import would withdraw its pending SetStock commands. Other adjustments do not
      * matter. */
-    bool is_withdrawn = record.is_set && bytes_equal(record.import_id, extent->import_id);
-    return !is_withdrawn || test_level(extent, record.sku, record.warehouse);
+    bool would_be_withdrawn = record.is_set && bytes_equal(record.import_id, extent->import_id);
+    return !would_be_withdrawn || test_level(extent, record.sku, record.warehouse);
 }
 
 /* Collects an adjustment's number from the PENDING index. Scanning this index is cheaper than

@@ -211,8 +211,8 @@ static bool load_match(struct search *search, struct bytes key, struct bytes *sk
 
 /* Visits the matching items. Returns true if it stopped at the work limit, in which case `cursor`
  * refers to the last key examined. */
-static bool walk(struct search *search, ledger_item_visit visit, void *context,
-                 struct buffer *cursor)
+static bool visit_matches(struct search *search, ledger_item_visit visit, void *context,
+                          struct buffer *cursor)
 {
     for (uint32_t left = ITEM_SEARCH_CANDIDATES; left > 0; left -= search->key_count) {
         collect_keys(search, left < BATCH_KEYS ? left : BATCH_KEYS);
@@ -244,7 +244,7 @@ bool ledger_search_items(struct ledger *ledger, const struct item_filter *filter
 {
     struct search search = {.ledger = ledger, .filter = filter};
     bool started = start_search(&search, cursor, error);
-    if (started && !walk(&search, visit, context, next_cursor)) {
+    if (started && !visit_matches(&search, visit, context, next_cursor)) {
         buffer_clear(next_cursor);
     }
     buffer_free(&search.prefix);

@@ -15,7 +15,7 @@
 #include "commands/stock/stock.h"
 #include "records/store_access.h"
 
-static bool is_id(struct bytes id)
+static bool is_valid_id(struct bytes id)
 {
     struct error why;
     return ledger_id_check("id", id, &why);
@@ -25,7 +25,7 @@ bool ledger_get_stock(struct ledger *ledger, struct bytes sku, uint32_t warehous
                       struct stock_record *stock, bool *found, struct error *error)
 {
     struct stock_slot slot = {0};
-    if (is_id(sku)) {
+    if (is_valid_id(sku)) {
         ledger_read_stock(ledger, (struct stock_key){sku, ledger_warehouse(warehouse)}, &slot);
     }
     *found = slot.found;
@@ -72,7 +72,7 @@ bool ledger_get_order(struct ledger *ledger, struct bytes order_id, struct order
     struct bytes value;
     *order = (struct order_record){0};
     *found = false;
-    if (!is_id(order_id)) {
+    if (!is_valid_id(order_id)) {
         return true;
     }
     struct ledger_key key;
@@ -141,7 +141,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
                                   .result = result,
                                   .order = &new_order,
                                   .lines = ledger_command_lines(ledger, reserve)};
-    if (is_id(reserve->replaces)) { /* an invalid id cannot match any order */
+    if (is_valid_id(reserve->replaces)) { /* an invalid id cannot match any order */
         ledger_load_replaced(&check);
     }
     check.confirmed_ms = ledger_confirmation_ms(&check);
@@ -570,7 +570,7 @@ bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t wareh
     if (cursor.len != 0 && !is_history_cursor(cursor, level)) {
         return refuse_cursor(error);
     }
-    if (!is_id(sku)) {
+    if (!is_valid_id(sku)) {
         return true;
     }
     struct ledger_key begin;

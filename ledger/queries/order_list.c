@@ -226,14 +226,14 @@ bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter 
                               .next_cursor = next_cursor,
                               .error = error};
     struct buffer from = {0};
-    bool is_open = filter->state == ORDER_ACTIVE || filter->confirmed_only;
+    bool lists_open_orders = filter->state == ORDER_ACTIVE || filter->confirmed_only;
     buffer_clear(next_cursor);
-    uint8_t list_type = is_open ? EXPIRY_CURSOR : ORDER_CURSOR;
+    uint8_t list_type = lists_open_orders ? EXPIRY_CURSOR : ORDER_CURSOR;
     bool ok;
     if (!read_cursor(list_type, cursor, &from)) {
         ok = error_refuse(error, ERROR_ARGUMENT,
                           "invalid page token for this list; omit it to start from the first page");
-    } else if (is_open) {
+    } else if (lists_open_orders) {
         ok = list_open(&list, buffer_bytes(&from));
     } else {
         ok = list_all(&list, buffer_bytes(&from));

@@ -18,7 +18,7 @@
 #include "ledger/allocation.h"
 
 /* Adds a non-negative amount to *sum, saturating at INT64_MAX. */
-static void add(int64_t *sum, int64_t amount)
+static void add_saturating(int64_t *sum, int64_t amount)
 {
     *sum = amount > INT64_MAX - *sum ? INT64_MAX : *sum + amount;
 }
@@ -193,25 +193,26 @@ static int64_t promisable(struct query *query, struct bytes sku,
 {
     const struct ledger *ledger = query->ledger;
     int64_t by_ms = query->by->by_ms;
-    struct stock_record then = place->stock;
-    if (then.has_lots != 0) {
-        project_lots(query, (struct stock_key){sku, place->warehouse}, &then);
+    struct stock_record projected = place->stock;
+    if (projected.has_lots != 0) {
+        project_lots(query, (struct stock_key){sku, place->warehouse}, &projected);
     }
-    project_arriving_lots(query, (struct stock_key){sku, place->warehouse}, &then);
+    project_arriving_lots(query, (struct stock_key){sku, place->warehouse}, &projected);
     if (!ledger_has(ledger, FEATURE_SIGNED_STOCK) || place->arriving == 0) {
-        then.on_hand += place->arriving;
-        return stock_available(&then);
+        projected.on_hand += place->arriving;
+        return stock_available(&projected);
     }
     /* Simulate the arrival on a copy of the stock level, with the rules for a real arrival
      * (signed_stock.h). signed_stock_cap takes the remaining shortfall, and computes the quantities
      * that readers would see. */
     const struct movement arrival = {.change.on_hand = place->arriving, .time_ms = by_ms};
-    struct signed_stock level = signed_stock_of(&then);
-    struct stock_quantities after = stock_quantities_of(&then);
+    struct signed_stock level = signed_stock_of(&projected);
+    struct stock_quantities after = stock_quantities_of(&projected);
     (void)signed_stock_move(&level, &arrival);
-    signed_stock_cap(&level, larger(then.observed.shortfall - place->arriving, 0), by_ms, &after);
-    stock_set_quantities(&then, after);
-    return stock_available(&then);
+    signed_stock_cap(&level, larger(projected.observed.shortfall - place->arriving, 0), by_ms,
+                     &after);
+    stock_set_quantities(&projected, after);
+    return stock_available(&projected);
 }
 
 static bool sum_places(struct query *query, struct bytes sku, struct ledger_stock_sum *sum)
@@ -226,14 +227,14 @@ static bool sum_places(struct query *query, struct bytes sku, struct ledger_stoc
         arrivals += place->arrival_count;
         place->disabled = place->stock.disabled = ledger_is_disabled(ledger, place->warehouse);
         place->promisable = query->by != NULL ? promisable(query, sku, place) : 0;
-        add(&sum->on_hand, place->stock.on_hand);
-        add(&sum->reserved, place->stock.reserved);
-        add(&sum->available, stock_available(&place->stock));
-        add(&sum->incoming, place->stock.incoming);
-        add(&sum->arriving, place->arriving);
-        add(&sum->overdue, place->overdue);
-        add(&sum->undated, place->undated);
-        add(&sum->promisable, place->promisable);
+        add_saturating(&sum->on_hand, place->stock.on_hand);
+        add_saturating(&sum->reserved, place->stock.reserved);
+        add_saturating(&sum->available, stock_available(&place->stock));
+        add_saturating(&sum->incoming, place->stock.incoming);
+        add_saturating(&sum->arriving, place->arriving);
+        add_saturating(&sum->overdue, place->overdue);
+        add_saturating(&sum->undated, place->undated);
+        add_saturating(&sum->promisable, place->promisable);
     }
     sum->places = ledger->places.items;
     sum->place_count = count;

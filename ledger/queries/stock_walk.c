@@ -13,19 +13,19 @@ enum { BATCH_LEVELS = 128 };
 struct batch {
     struct buffer records; /* alternating keys and values */
     uint32_t count;
-    bool more;
+    bool has_more;
 };
 
 static bool copy_stock(void *context, struct bytes key, struct bytes value)
 {
     struct batch *batch = context;
-    batch->more = batch->count == BATCH_LEVELS;
-    if (!batch->more) {
+    batch->has_more = batch->count == BATCH_LEVELS;
+    if (!batch->has_more) {
         write_bytes16(&batch->records, key);
         write_bytes16(&batch->records, value);
         batch->count++;
     }
-    return !batch->more;
+    return !batch->has_more;
 }
 
 /* Visits a batch of records, and sets `next` to the smallest key after the last one visited.
@@ -74,16 +74,16 @@ static bool read_cursor(uint8_t list_type, struct bytes cursor, struct buffer *n
 bool ledger_walk_stocks(struct stock_walk *walk, uint8_t list_type, struct bytes cursor)
 {
     const struct ledger_store *store = &walk->ledger->store;
-    struct batch batch = {.more = true};
+    struct batch batch = {.has_more = true};
     struct buffer next = {0};
     bool ok =
         read_cursor(list_type, cursor, &next) ||
         error_refuse(walk->error, ERROR_ARGUMENT,
                      "invalid page token for this list; omit it to start from the first page");
-    while (ok && batch.more && !walk->ended) {
+    while (ok && batch.has_more && !walk->ended) {
         buffer_clear(&batch.records);
         batch.count = 0;
-        batch.more = false;
+        batch.has_more = false;
         ok = store->ops->scan(store->store, LEDGER_KIND_STOCK, buffer_bytes(&next),
                               bytes_of(NULL, 0), copy_stock, &batch, walk->error) &&
              visit_batch(walk, list_type, &batch, &next);

@@ -75,7 +75,7 @@ enum {
     STOCK_UNEXPLAINED = 32,
     STOCK_USED = 64,
     STOCK_EXTENSION = 128,
-    STOCK_EARLIER_FORMAT = STOCK_SINCE - 1, /* the mask of the format number */
+    EMBEDDED_FORMAT_MASK = STOCK_SINCE - 1, /* the mask of the format number */
 };
 
 /* The flags of format 2. */
@@ -219,7 +219,7 @@ static void read_signed_format(struct reader *in, struct stock_record *stock)
     /* The low three bits of this byte are the embedded format (1 to 3). The other bits are
      * flags. */
     unsigned flags = read_u8(in);
-    uint8_t format = flags & STOCK_EARLIER_FORMAT;
+    uint8_t format = flags & EMBEDDED_FORMAT_MASK;
     flags -= format;
     stock_fields_read(in, format, stock);
     /* The encoder uses format 4 only if there is a flag, and sets a flag only for a nonzero

@@ -217,25 +217,25 @@ void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct h
 }
 
 /* Returns the constant value of an index row, whose information is all in its key. */
-static struct bytes row_mark(void)
+static struct bytes index_row_value(void)
 {
     return bytes_of(ledger_row_mark, sizeof ledger_row_mark);
 }
 
 void ledger_put_row(struct ledger *ledger, const struct ledger_key *key)
 {
-    ledger_put(ledger, key, NULL, row_mark(), NULL);
+    ledger_put(ledger, key, NULL, index_row_value(), NULL);
 }
 
 void ledger_remove_row(struct ledger *ledger, const struct ledger_key *key)
 {
-    ledger_remove(ledger, key, ledger_record_hash(key, row_mark()));
+    ledger_remove(ledger, key, ledger_record_hash(key, index_row_value()));
 }
 
 void ledger_schedule_purge(struct ledger *ledger, enum ledger_kind kind, struct bytes id,
                            int64_t when_ms)
 {
-    ledger_schedule_purge_with(ledger, kind, id, when_ms, row_mark());
+    ledger_schedule_purge_with(ledger, kind, id, when_ms, index_row_value());
 }
 
 void ledger_schedule_purge_with(struct ledger *ledger, enum ledger_kind kind, struct bytes id,

@@ -72,11 +72,12 @@ void abc_classify(struct abc *abc, struct report_class classes[REPORT_CLASSES])
      * and keep a running sum of the sales. The class ends once that sum reaches the class's
      * percentage of the total. */
     for (int k = 0; k < REPORT_CLASSES - 1; k++) {
-        double before = 0;
+        double cumulative_sales = 0;
         abc->minimum[k] = INT64_MAX;
-        for (size_t i = 0; i < count && 100 * before < percent_before_next_class[k] * total; i++) {
+        for (size_t i = 0;
+             i < count && 100 * cumulative_sales < percent_before_next_class[k] * total; i++) {
             abc->minimum[k] = sales[i].net_sold;
-            before += (double)sales[i].net_sold * (double)sales[i].skus;
+            cumulative_sales += (double)sales[i].net_sold * (double)sales[i].skus;
         }
     }
     abc->is_classified = true;

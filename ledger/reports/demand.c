@@ -32,7 +32,7 @@ enum step_kind { STEP_NONE, STEP_BACKORDER, STEP_SALE, STEP_RELEASE, STEP_RETURN
 
 struct order_step {
     /* A hash of the order's id. */
-    uint64_t order;
+    uint64_t order_hash;
     int64_t units;
     /* The step's position in the history. It keeps an order's steps in sequence when sorting. */
     uint32_t position;
@@ -112,8 +112,8 @@ static int compare_steps(const void *a, const void *b)
 {
     const struct order_step *first = a;
     const struct order_step *second = b;
-    if (first->order != second->order) {
-        return first->order < second->order ? -1 : 1;
+    if (first->order_hash != second->order_hash) {
+        return first->order_hash < second->order_hash ? -1 : 1;
     }
     return (first->position > second->position) - (first->position < second->position);
 }
@@ -125,20 +125,20 @@ static void shorten_pass(struct demand *demand)
     const struct order_step *steps = demand->steps;
     uint32_t kept = demand->step_count * 3 / 4;
     qsort(demand->steps, demand->step_count, sizeof *steps, compare_steps);
-    while (kept > 0 && steps[kept - 1].order == steps[kept].order) {
+    while (kept > 0 && steps[kept - 1].order_hash == steps[kept].order_hash) {
         kept--;
     }
     if (kept == 0) { /* one order has most of the steps, and cannot be divided */
         demand->max_steps *= 2;
     } else {
-        demand->end_order = steps[kept].order;
+        demand->end_order = steps[kept].order_hash;
         demand->step_count = kept;
     }
 }
 
 static void keep_step(struct demand *demand, struct order_step step)
 {
-    if (step.order < demand->first_order || step.order >= demand->end_order) {
+    if (step.order_hash < demand->first_order || step.order_hash >= demand->end_order) {
         return;
     }
     demand->steps = array_grow(demand->steps, &demand->step_capacity, demand->step_count + 1,
@@ -156,7 +156,7 @@ void demand_add_row(struct demand *demand, const struct history_record *row)
     if (step.kind == STEP_NONE || time_ms >= demand->until_ms) {
         return;
     }
-    step.order = hash128_of(row->order_id).low % ORDER_HASH_END;
+    step.order_hash = hash128_of(row->order_id).low % ORDER_HASH_END;
     step.position = demand->position++;
     step.day = (uint16_t)day_of(demand, time_ms);
     keep_step(demand, step);
@@ -232,7 +232,7 @@ static void add_orders(struct demand *demand)
         qsort(steps, demand->step_count, sizeof *steps, compare_steps);
     }
     for (uint32_t first = 0, end = 0; first < demand->step_count; first = end) {
-        while (end < demand->step_count && steps[end].order == steps[first].order) {
+        while (end < demand->step_count && steps[end].order_hash == steps[first].order_hash) {
             end++;
         }
         add_order(demand, steps + first, end - first);

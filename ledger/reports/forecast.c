@@ -90,7 +90,7 @@ static int64_t suggest_policy(const struct reorder_rule *rule, const struct dema
     return reorder_point;
 }
 
-static bool has_units(const struct demand *demand)
+static bool has_any_demand(const struct demand *demand)
 {
     for (uint32_t week = 0; week < demand->week_count; week++) {
         if (demand->weeks[week] > 0) {
@@ -117,7 +117,7 @@ void reorder_advise(const struct reorder_rule *rule, const struct stock_record *
     figures->suggested_low_stock_threshold = stock->low_stock_threshold;
     if (demand->week_count > 0 && demand->history_ms < SHORTEST_HISTORY_MS) {
         figures->short_history_levels = 1;
-    } else if (has_units(demand)) {
+    } else if (has_any_demand(demand)) {
         reorder_point = suggest_policy(rule, demand, figures);
     }
     /* Order enough to reach the reorder point, plus one week of demand. */

@@ -24,7 +24,7 @@ struct late_search {
 
 /* Handles a row that was booked after the posting. Adds it to the result if it is a movement that
  * is dated after query->after_ms, and no later than the count. */
-static void add_later_row(struct late_search *search, const struct history_record *row)
+static void visit_after_posting(struct late_search *search, const struct history_record *row)
 {
     struct late_movements *found = &search->found;
     int64_t change = row->on_hand_after - row->on_hand_before;
@@ -45,7 +45,7 @@ static void add_later_row(struct late_search *search, const struct history_recor
  * SetStock or another count), which may already include some of the late movements. Returns false
  * to stop the scan: when that observation is found, or when the rows are older than all late
  * movements. */
-static bool add_earlier_row(struct late_search *search, const struct history_record *row)
+static bool visit_up_to_posting(struct late_search *search, const struct history_record *row)
 {
     const struct late_query *query = search->query;
     struct late_movements *found = &search->found;
@@ -70,9 +70,9 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         return false;
     }
     if (search->version <= search->query->version) {
-        return add_earlier_row(search, &row);
+        return visit_up_to_posting(search, &row);
     }
-    add_later_row(search, &row);
+    visit_after_posting(search, &row);
     return true;
 }
 

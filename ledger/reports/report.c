@@ -119,7 +119,7 @@ static void end_sku(struct builder *builder)
 
 /* Adds the reorder advice to the stock level's figures. Skips a level that is retired or was
  * created after the period. */
-static void advise(const struct builder *builder, struct scanned *level)
+static void add_reorder_advice(const struct builder *builder, struct scanned *level)
 {
     if (level->stock->retired || level->since_ms >= builder->scan.until_ms) {
         return;
@@ -134,7 +134,7 @@ static void visit(void *context, struct scanned *scanned)
     enum report_kind kind = builder->request->kind;
     const struct report_figures *figures = &scanned->figures;
     if (kind == REPORT_REORDER) {
-        advise(builder, scanned);
+        add_reorder_advice(builder, scanned);
     }
     add_figures(&builder->report->totals, figures);
     if (kind == REPORT_REORDER || kind == REPORT_ACCURACY || kind == REPORT_STOCK) {

@@ -62,14 +62,14 @@ struct level_scan {
     uint64_t first_index; /* entries before this log index precede first_ms */
     struct batch_level *levels;
     uint32_t count;
-    uint32_t at;            /* the level whose history is being read */
-    uint32_t skipped;       /* consecutive rows that were not needed */
-    bool wants_seek;        /* the scan of the history stopped to skip or reread rows */
-    bool is_rereading;      /* this is not the first pass over the history of levels[at] */
-    uint64_t unselected;    /* consecutive levels that the warehouse filter skipped */
-    struct scanned current; /* the result for levels[at] */
-    int64_t covered_ms;     /* the end of that level's last closed interval */
-    double unit_ms;         /* the integral of that level's on_hand over time */
+    uint32_t at;             /* the level whose history is being read */
+    uint32_t skipped;        /* consecutive rows that were not needed */
+    bool wants_seek;         /* the scan of the history stopped to skip or reread rows */
+    bool is_rereading;       /* this is not the first pass over the history of levels[at] */
+    uint64_t unselected;     /* consecutive levels that the warehouse filter skipped */
+    struct scanned current;  /* the result for levels[at] */
+    int64_t covered_ms;      /* the end of that level's last closed interval */
+    double on_hand_integral; /* the integral of that level's on_hand over time */
     struct occurrence occurrence;
 };
 
@@ -84,7 +84,7 @@ static void set_level_start(struct level_scan *walk, int64_t start_ms)
 static void begin_level(struct level_scan *walk)
 {
     const struct batch_level *level = &walk->levels[walk->at];
-    walk->unit_ms = 0;
+    walk->on_hand_integral = 0;
     walk->is_rereading = false;
     walk->current = (struct scanned){.id = level->sku,
                                      .warehouse = level->warehouse,
@@ -110,7 +110,7 @@ static void close_interval(void *context, int64_t end_ms, struct level_state sta
     }
     double length_ms = (double)(end_ms - walk->covered_ms);
     walk->covered_ms = end_ms;
-    walk->unit_ms += length_ms * (double)state.on_hand;
+    walk->on_hand_integral += length_ms * (double)state.on_hand;
     if (!walk->current.stock->retired) {
         walk->current.figures.on_sale_ms += length_ms;
         walk->current.figures.sold_out_ms += state.available > 0 ? 0 : length_ms;
@@ -173,7 +173,7 @@ static void end_level(struct level_scan *walk, struct level_state last)
         double days = existed_ms / (double)SETTING_DAY_MS;
         figures->on_hand = last.on_hand;
         figures->sellable = last.sellable;
-        figures->average_on_hand = walk->unit_ms / existed_ms;
+        figures->average_on_hand = walk->on_hand_integral / existed_ms;
         figures->daily_sales = (double)report_net_sold(figures) / (days > 1 ? days : 1);
     }
     figures->available = stock_available(stock);

@@ -202,7 +202,7 @@ bool ledger_accepts_request_time(const struct ledger *ledger, int64_t requested_
  * in the future can be retried for longer. The extra time is requested_at - margin - now, where
  * "now" is ledger time minus any accepted lead. The result is at least 0, and at most the known
  * difference between ledger time and the voters' clocks. */
-static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_command *command)
+static int64_t extra_retention_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     int64_t lead_ms = accepted_lead_ms(ledger);
     int64_t voters_now_ms = ledger_now_ms(ledger) - lead_ms;
@@ -213,13 +213,13 @@ static int64_t request_lead_ms(const struct ledger *ledger, const struct ledger_
 int64_t ledger_request_purge_ms(const struct ledger *ledger, const struct ledger_command *command)
 {
     return ledger_retention_now_ms(ledger) + ledger->state.settings.request_retention +
-           request_lead_ms(ledger, command);
+           extra_retention_ms(ledger, command);
 }
 
 bool ledger_request_outlasts_order(const struct ledger *ledger,
                                    const struct ledger_command *command)
 {
-    return request_lead_ms(ledger, command) > ledger_order_spare_ms(ledger);
+    return extra_retention_ms(ledger, command) > ledger_order_spare_ms(ledger);
 }
 
 int64_t ledger_order_purge_ms(const struct ledger *ledger, int64_t created_ms)

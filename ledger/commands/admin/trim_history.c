@@ -243,9 +243,9 @@ static void remove_oldest(struct ledger *ledger, const struct oldest *oldest)
     ledger_remove(ledger, &key, hash128_add(hash, reader.summary.rows_hash));
 }
 
-/* Purges due records, oldest first, within a budget of `left` rows. The first record is purged even
- * if it exceeds the budget. Returns whether any were purged. */
-static bool purge_due_records(struct ledger *ledger, uint32_t left)
+/* Purges due records, oldest first, within a budget of `rows_left` rows. The first record is purged
+ * even if it exceeds the budget. Returns whether any were purged. */
+static bool purge_due_records(struct ledger *ledger, uint32_t rows_left)
 {
     struct oldest oldest;
     uint32_t count = 0;
@@ -261,13 +261,13 @@ static bool purge_due_records(struct ledger *ledger, uint32_t left)
         }
         /* The record is due but exceeds the budget. A due time of 0 makes the next entry
          * continue. */
-        if (has_trimmed && count > left) {
+        if (has_trimmed && count > rows_left) {
             ledger->history_due_ms = 0;
             return true;
         }
         ledger_touch(ledger, count);
         remove_oldest(ledger, &oldest);
-        left -= count < left ? count : left;
+        rows_left -= count < rows_left ? count : rows_left;
         ledger->history_progress.last = oldest.last;
         ledger->history_progress.last_ms = time_ms;
         has_trimmed = true;

@@ -185,30 +185,30 @@ static const char *check_line(struct count_command *post, struct summed_line *li
     if (!counted.is_counted || counted.is_posted) {
         return NULL;
     }
-    const char *stale =
+    const char *stale_message =
         ledger_review_count_line(post->ledger, &post->count->record, level, &counted);
     struct observation observation = observation_of(post, &counted, &level->record);
     bool overflows = observation_overflows(&observation, &level->record);
-    if (stale == NULL && !overflows) {
+    if (stale_message == NULL && !overflows) {
         observation.signed_change = observation.difference + level->record.observed.shortfall;
-        stale = ledger_check_later_returns(post->ledger, level, &observation);
+        stale_message = ledger_check_later_returns(post->ledger, level, &observation);
     }
-    if (stale == NULL && !overflows) {
-        stale = ledger_measure_lots(post->ledger, level, post->command, &observation);
+    if (stale_message == NULL && !overflows) {
+        stale_message = ledger_measure_lots(post->ledger, level, post->command, &observation);
     }
-    if (stale != NULL) {
+    if (stale_message != NULL) {
         line->reason = LEDGER_COUNT_STALE;
     } else if (overflows) {
         line->reason = LEDGER_OVERFLOW;
     } else if (needs_other_approver(post, level, &counted, observation.largest_lot_change)) {
         line->reason = LEDGER_NOT_APPROVED;
     }
-    return stale;
+    return stale_message;
 }
 
 static enum ledger_verdict check(struct count_command *post)
 {
-    const char *stale = NULL;
+    const char *stale_message = NULL;
     enum ledger_verdict verdict = count_check_open(post);
     if (verdict != LEDGER_OK) {
         return verdict;
@@ -220,12 +220,12 @@ static enum ledger_verdict check(struct count_command *post)
     }
     for (uint32_t i = 0; i < post->lines->count; i++) {
         const char *message = check_line(post, &post->lines->items[i]);
-        stale = stale != NULL ? stale : message;
+        stale_message = stale_message != NULL ? stale_message : message;
     }
     verdict = ledger_lines_verdict(post->ledger, post->lines, post->result);
     post->result->message =
         verdict == LEDGER_SKU_NOT_FOUND ? "a line specifies a SKU that was not counted"
-        : verdict == LEDGER_COUNT_STALE ? stale
+        : verdict == LEDGER_COUNT_STALE ? stale_message
         : verdict == LEDGER_NOT_APPROVED
             ? "a line's difference exceeds the setting largest_adjustment: it must be posted by "
               "someone other than the people who counted it, and all of them must set actor"

@@ -34,17 +34,17 @@ struct submission {
 
 /* ---- lines ---- */
 
-/* Checks that two shelves of the same SKU can be added up. `earlier` is the stored line, and `line`
- * is the new one. Widens the period from line->counted_ms to line->until_ms to include both times
- * of counting. Returns NULL, or a message that explains the refusal. */
+/* Checks that two shelves of the same SKU can be added up. `existing` is the stored line, and
+ * `line` is the new one. Widens the period from line->counted_ms to line->until_ms to include both
+ * times of counting. Returns NULL, or a message that explains the refusal. */
 static const char *add_shelf(struct count_command *submit, const struct stock_slot *level,
-                             struct count_line earlier, struct count_line *line)
+                             struct count_line existing, struct count_line *line)
 {
     bool moved = false;
-    struct row_link from = earlier.counted_ms <= line->counted_ms ? earlier.from : line->from;
+    struct row_link from = existing.counted_ms <= line->counted_ms ? existing.from : line->from;
     line->counted_ms =
-        earlier.counted_ms < line->counted_ms ? earlier.counted_ms : line->counted_ms;
-    line->until_ms = earlier.until_ms > line->until_ms ? earlier.until_ms : line->until_ms;
+        existing.counted_ms < line->counted_ms ? existing.counted_ms : line->counted_ms;
+    line->until_ms = existing.until_ms > line->until_ms ? existing.until_ms : line->until_ms;
     const char *refusal =
         ledger_moved_between(submit->ledger, level, line->counted_ms, from, line->until_ms, &moved);
     if (refusal == NULL && moved) {
@@ -54,21 +54,23 @@ static const char *add_shelf(struct count_command *submit, const struct stock_sl
     }
     /* If the stored line is stale (it can no longer be posted), so is the sum. A version of 0 makes
      * PostCount refuse the new line. */
-    if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &earlier) != NULL) {
+    if (ledger_review_count_line(submit->ledger, &submit->count->record, level, &existing) !=
+        NULL) {
         line->version = 0;
     }
     return refusal;
 }
 
-/* Sets the line's expected quantity from the history. `earlier` is the stored line that this one
+/* Sets the line's expected quantity from the history. `existing` is the stored line that this one
  * adds to, or a zeroed line. Returns NULL, or a message that explains the refusal. */
-static const char *observe_line(struct count_command *submit, const struct stock_slot *level,
-                                const struct count_line *earlier, struct count_line *line)
+static const char *set_expected_quantity(struct count_command *submit,
+                                         const struct stock_slot *level,
+                                         const struct count_line *existing, struct count_line *line)
 {
     assert(submit->count->record.observes && level->found);
     line->from = ledger_next_row(submit->ledger);
     line->until_ms = line->counted_ms;
-    const char *refusal = earlier->is_counted ? add_shelf(submit, level, *earlier, line) : NULL;
+    const char *refusal = existing->is_counted ? add_shelf(submit, level, *existing, line) : NULL;
     if (refusal == NULL) {
         refusal = ledger_expected_at(submit->ledger, level, line->counted_ms, 0, &line->expected);
     }
@@ -81,19 +83,20 @@ static const char *observe_line(struct count_command *submit, const struct stock
 
 /* Records the names of everyone who counted a part of the line, because a large difference must be
  * posted by someone else. Returns NULL, or a message that explains the refusal. */
-static const char *add_contributor(struct ledger *ledger, const struct count_line *earlier,
+static const char *add_contributor(struct ledger *ledger, const struct count_line *existing,
                                    struct count_line *line)
 {
     /* line->actor names the current submitter, and line->contributors lists the previous ones. Add
      * the stored line's actor to that list, unless the line already has that name in either
      * place. */
-    bool is_listed = bytes_equal(earlier->actor, line->actor);
+    bool is_listed = bytes_equal(existing->actor, line->actor);
     /* The length of the list once the stored line's actor is added. */
     uint32_t count = 1;
-    for (struct reader names = reader_of(earlier->contributors); reader_left(&names) > 0; count++) {
-        is_listed = bytes_equal(read_bytes16(&names), earlier->actor) || is_listed;
+    for (struct reader names = reader_of(existing->contributors); reader_left(&names) > 0;
+         count++) {
+        is_listed = bytes_equal(read_bytes16(&names), existing->actor) || is_listed;
     }
-    line->contributors = earlier->contributors;
+    line->contributors = existing->contributors;
     if (is_listed) {
         return NULL;
     }
@@ -102,8 +105,8 @@ static const char *add_contributor(struct ledger *ledger, const struct count_lin
                "the line";
     }
     struct buffer *names = ledger_encode_buffer(ledger);
-    buffer_append_bytes(names, earlier->contributors);
-    write_bytes16(names, earlier->actor);
+    buffer_append_bytes(names, existing->contributors);
+    write_bytes16(names, existing->actor);
     line->contributors = record_cache_copy(&ledger->cache, buffer_bytes(names));
     return NULL;
 }
@@ -116,22 +119,22 @@ static const char *make_line(struct submission *submit, uint32_t i, const struct
     struct count_command *base = &submit->base;
     const struct summed_line *given = &base->lines->items[i];
     const struct stock_slot *level = given->stock;
-    const struct count_line earlier = base->command->add ? *stored : (struct count_line){0};
+    const struct count_line existing = base->command->add ? *stored : (struct count_line){0};
     *line = (struct count_line){
         .is_counted = true,
-        .counted = earlier.counted + given->quantity,
+        .counted = existing.counted + given->quantity,
         .version = level->record.version,
         .counted_ms = submit->counted_ms,
         .actor = base->command->actor,
     };
     if (base->count->record.observes) {
-        const char *refusal = observe_line(base, level, &earlier, line);
+        const char *refusal = set_expected_quantity(base, level, &existing, line);
         bool has_contributors =
-            earlier.is_counted && ledger_has(base->ledger, FEATURE_EXACT_COUNT_LINES);
-        return refusal == NULL && has_contributors ? add_contributor(base->ledger, &earlier, line)
+            existing.is_counted && ledger_has(base->ledger, FEATURE_EXACT_COUNT_LINES);
+        return refusal == NULL && has_contributors ? add_contributor(base->ledger, &existing, line)
                                                    : refusal;
     }
-    legacy_count_complete_line(base, level, submit->later_index, &earlier, line);
+    legacy_count_complete_line(base, level, submit->later_index, &existing, line);
     return NULL;
 }
 
@@ -148,12 +151,12 @@ static enum ledger_verdict check_time(struct submission *submit)
     int64_t now_ms = ledger_now_ms(ledger);
     int64_t opened_ms = submit->base.count->record.opened_ms;
     int64_t given_ms = submit->base.command->counted_at_ms;
-    bool keeps_time =
+    bool uses_exact_time =
         submit->base.count->record.observes && ledger_has(ledger, FEATURE_EXACT_COUNT_LINES);
     submit->counted_ms = ledger_time_or_now(ledger, given_ms);
     /* Under the rules of older ledger versions, a counted_at from before the count was opened is
      * replaced with the opening time. */
-    if (given_ms != 0 && given_ms <= now_ms && !keeps_time) {
+    if (given_ms != 0 && given_ms <= now_ms && !uses_exact_time) {
         submit->counted_ms = larger(given_ms, opened_ms);
     }
     if (given_ms == 0) {
@@ -204,7 +207,7 @@ static enum ledger_verdict check(struct count_command *base)
 {
     struct submission *submit = (struct submission *)base;
     struct ledger *ledger = base->ledger;
-    const char *stale = NULL;
+    const char *stale_message = NULL;
     enum ledger_verdict verdict = count_check_open(base);
     verdict = verdict == LEDGER_OK ? check_time(submit) : verdict;
     if (verdict != LEDGER_OK) {
@@ -213,14 +216,14 @@ static enum ledger_verdict check(struct count_command *base)
     count_load_lines(base);
     for (uint32_t i = 0; i < base->lines->count; i++) {
         const char *message = base->lines->items[i].stock->found ? check_line(submit, i) : NULL;
-        stale = stale != NULL ? stale : message;
+        stale_message = stale_message != NULL ? stale_message : message;
     }
     if (!base->count->record.observes) {
         submit->later_index =
             legacy_count_later_index(ledger, &base->count->record, submit->counted_ms);
     }
     verdict = ledger_lines_verdict(ledger, base->lines, base->result);
-    base->result->message = verdict == LEDGER_COUNT_STALE ? stale : NULL;
+    base->result->message = verdict == LEDGER_COUNT_STALE ? stale_message : NULL;
     return verdict;
 }
 

@@ -29,7 +29,7 @@ static bool read_first_change(void *context, struct bytes sku, uint32_t warehous
 
 /* The cost of the search below, which is charged to the log entry's work limit. The unit is the
  * work of processing one order line. */
-enum { SEARCH_LINES = 50 };
+enum { SEARCH_COST_LINES = 50 };
 
 /* Returns the first log index whose history rows are later than counted_ms. Uses a binary search in
  * the change feed, starting at the index where the count was opened. */
@@ -42,7 +42,7 @@ uint64_t legacy_count_later_index(struct ledger *ledger, const struct count_reco
     if (counted_ms >= ledger_now_ms(ledger)) {
         return to;
     }
-    ledger_touch(ledger, SEARCH_LINES);
+    ledger_touch(ledger, SEARCH_COST_LINES);
     while (from < to && !ledger_failed(ledger)) {
         uint64_t middle = from + (to - from) / 2;
         struct ledger_position at = {middle, 0};

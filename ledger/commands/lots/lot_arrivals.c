@@ -92,7 +92,7 @@ static int64_t take_assumed(struct receiving *receiving, bool blocked, int64_t u
 /* Returns how many of the line's units have already arrived in an assumed lot, or in a lot that
  * this command names. Those earlier arrivals may have been booked to the wrong lot. match_named
  * therefore tolerates a mismatch of this many units. */
-static int64_t taken_earlier(struct receiving *receiving)
+static int64_t possibly_misassigned_units(struct receiving *receiving)
 {
     int64_t units = 0;
     for (uint32_t i = 0; i < receiving->line.count; i++) {
@@ -140,14 +140,14 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
 {
     int64_t unmatched[LIMIT_LISTED_LOTS];
     uint32_t named_count = receiving->arriving.count;
-    int64_t excused = taken_earlier(receiving);
+    int64_t tolerated = possibly_misassigned_units(receiving);
     /* The named units that have no match yet. The first `unassigned` of them are matched with the
      * units that were shipped without a lot. */
-    int64_t left = -unassigned;
+    int64_t still_unmatched = -unassigned;
     for (uint32_t i = 0; i < named_count; i++) {
         const struct lot_units *item = &receiving->arriving.items[i];
         unmatched[i] = item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
-        left += unmatched[i];
+        still_unmatched += unmatched[i];
     }
     /* If the ledger assumed the wrong lot at shipping, it reduced the wrong lot at the source.
      * Returning the units to that same lot cancels the error. This no longer holds if a count or a
@@ -156,18 +156,18 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
     bool cancels_guess = posting->returns_to_source &&
                          posting->stock->record.observed.lots_ms < larger(away.since_ms, 1);
     bool keeps_blocked = cancels_guess || posting->op == HISTORY_RETURN;
-    left -= take_assumed(receiving, false, left, cancels_guess);
-    int64_t blocked = take_assumed(receiving, true, left, keeps_blocked);
-    left -= blocked;
-    if (left > excused) {
+    still_unmatched -= take_assumed(receiving, false, still_unmatched, cancels_guess);
+    int64_t blocked = take_assumed(receiving, true, still_unmatched, keeps_blocked);
+    still_unmatched -= blocked;
+    if (still_unmatched > tolerated) {
         ledger_refuse(receiving->ledger, refusal_of(away.source, LEDGER_LOT_CONFLICT),
                       "other lots of " STOCK_KEY_FORMAT
                       " were reported when the units left; name those or none, and if they were "
                       "wrong, count by lot afterwards",
                       STOCK_KEY_ARGUMENTS(away.source));
     }
-    left -= take_shipped(receiving, true, left, &receiving->kept);
-    (void)take_shipped(receiving, false, left, &receiving->kept);
+    still_unmatched -= take_shipped(receiving, true, still_unmatched, &receiving->kept);
+    (void)take_shipped(receiving, false, still_unmatched, &receiving->kept);
     move_to_kept_lots(receiving, unmatched, named_count);
     return keeps_blocked ? 0 : blocked;
 }
@@ -181,9 +181,9 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
 static int64_t exchangeable_units(const struct receiving *receiving, const struct posting *posting,
                                   struct units_away away, int64_t blocked)
 {
-    bool chooses = receiving->arriving.count != 0 || posting->command->discard ||
-                   ledger_is_backdated(receiving->ledger, posting->command);
-    if (!chooses || posting->command->kind == LEDGER_TRANSFER) {
+    bool selects_units = receiving->arriving.count != 0 || posting->command->discard ||
+                         ledger_is_backdated(receiving->ledger, posting->command);
+    if (!selects_units || posting->command->kind == LEDGER_TRANSFER) {
         return 0;
     }
     int64_t units = smaller(smaller(blocked, away.units - blocked),

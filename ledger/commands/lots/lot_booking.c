@@ -44,7 +44,8 @@ enum lot_inclusion lot_inclusion_of(const struct level_lots *lots, const struct 
 
 /* Returns whether an observation after the movement has set or reduced the number of marked units.
  * If so, it is unknown which lots the remaining marked units belong to. */
-static bool are_marks_observed(const struct stock_record *stock, const struct movement_plan *plan)
+static bool were_marks_observed_later(const struct stock_record *stock,
+                                      const struct movement_plan *plan)
 {
     struct stock_quantities change = plan->movement.change;
     int64_t observed_ms = 0;
@@ -75,9 +76,9 @@ static struct lot_balance balance_after(struct ledger *ledger, const struct post
         int64_t owed =
             stock->observed.shortfall +
             (posting->returns_to_source ? larger(stock->in_lots - stock->on_hand, 0) : 0);
-        bool is_earlier = movement->is_late && movement->time_ms <= balance.deficit_ms;
+        bool precedes_deficit = movement->is_late && movement->time_ms <= balance.deficit_ms;
         int64_t repaid = smaller(units, balance.deficit);
-        repaid = is_earlier ? repaid : smaller(repaid, owed);
+        repaid = precedes_deficit ? repaid : smaller(repaid, owed);
         balance.deficit -= repaid;
         units -= repaid;
         if (balance.quantity == 0 || movement->time_ms < balance.arrived_ms) {
@@ -90,8 +91,9 @@ static struct lot_balance balance_after(struct ledger *ledger, const struct post
     if (movement->is_late && movement->time_ms <= balance.unsettled_ms) {
         lot_balance_settle_marks(&balance);
     }
-    balance.marked += are_marks_observed(&lots->level->record, plan) ? smaller(change->marked, 0)
-                                                                     : change->marked;
+    balance.marked += were_marks_observed_later(&lots->level->record, plan)
+                          ? smaller(change->marked, 0)
+                          : change->marked;
     lot_balance_add(&balance, units, ledger_now_ms(ledger));
     return balance;
 }
@@ -341,7 +343,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
 {
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
     /* For each lot, the correction that cancels the part of the movement that is not applied. */
-    struct lot_list offsets;
+    struct lot_list corrections;
     struct lot_units change;
     /* A return can add units to a lot without raising on_hand, because it first repays any
      * shortfall. Only the units that do raise on_hand are exempt from the allowance. */
@@ -354,18 +356,18 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
     bool may_be_unnamed = plan->effect.is_included && plan->observed.unnamed_units != 0;
     /* True if a departure lowers the quantity by less than its full amount. The ledger has then
      * assumed that a net figure had already left out the departing marked units. */
-    bool is_assumed =
+    bool is_assumed_left_out =
         !plan->effect.is_included && posting->change.on_hand < smaller(plan->effect.quantity, 0);
-    if (is_assumed) {
+    if (is_assumed_left_out) {
         exempt = larger(-plan->effect.quantity, 0);
     }
-    lot_list_clear(&offsets);
+    lot_list_clear(&corrections);
     for (struct reader in = reader_of(posting->lots); lot_units_next(&in, &change);) {
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         struct lot_balance after = balance_after(ledger, posting, lot, &change, plan);
         enum lot_inclusion inclusion = lot_inclusion_of(lots, lot, plan);
-        int64_t offset = inclusion == LOT_INCLUDED ? change.quantity : 0;
-        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_assumed ||
+        int64_t unapplied = inclusion == LOT_INCLUDED ? change.quantity : 0;
+        if (inclusion == LOT_INCLUDED_IN_TOTAL || is_plain_return || is_assumed_left_out ||
             is_late_departure || may_be_unnamed) {
             /* A return must be booked to its blocked lot, because otherwise the units would become
              * sellable once the shortfall ends. */
@@ -373,7 +375,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
             int64_t excess = limit_reassignment(
                 ledger, posting, after.quantity - lot->balance.quantity, must_book, &exempt);
             lot_balance_add(&after, -excess, ledger_now_ms(ledger));
-            offset += excess;
+            unapplied += excess;
         }
         if (is_late_departure && lot_is_blocked(ledger, lots, lot)) {
             /* Limit the growth of the deficit too. A deficit absorbs later arrivals, so it also
@@ -381,9 +383,9 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
             int64_t excess = limit_reassignment(
                 ledger, posting, lot->balance.deficit - after.deficit, false, &exempt);
             after.deficit += excess;
-            offset += excess;
+            unapplied += excess;
         }
-        lot_list_item(&offsets, change.lot)->quantity -= offset;
+        lot_list_item(&corrections, change.lot)->quantity -= unapplied;
         note_surprises(ledger, posting, lot, &after);
         lot->balance = after;
         lot->is_balance_changed = true;
@@ -392,11 +394,11 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         ledger_note_lots(ledger, LOT_NOTE_NO_HISTORY);
     }
     flag_guessed_marks(ledger, posting, &plan->movement);
-    if (are_marks_observed(&posting->stock->record, plan)) {
+    if (were_marks_observed_later(&posting->stock->record, plan)) {
         level_lots_forget_marks(lots, -plan->effect.marked);
     }
     ledger_report_lots(ledger, posting->stock->key, posting->lots);
-    return lot_list_encode(ledger, &offsets);
+    return lot_list_encode(ledger, &corrections);
 }
 
 /* Refuses a sale of blocked lots, or reports it with an event if it is forced. Also refuses to let

@@ -28,7 +28,7 @@ enum lot_source {
     MARKED,
     /* The units that this order line has pinned. */
     OWN_PINS,
-    SELLABLE_THEN, /* unpinned lots that were present and not blocked when the units left */
+    SELLABLE_AT_DEPARTURE, /* unpinned lots that were present and not blocked when the units left */
     /* Unassigned units are taken at this point. The sources below are a last resort. */
     UNPINNED,
     NOT_BLOCKED,
@@ -118,7 +118,7 @@ static int64_t units_in_source(struct picking *picking, const struct level_lot *
         return lot->balance.marked;
     case OWN_PINS:
         return own_pins(picking, lot);
-    case SELLABLE_THEN:
+    case SELLABLE_AT_DEPARTURE:
         if (lot->balance.arrived_ms > time_ms || lot_was_blocked_at(picking->lots, lot, time_ms)) {
             return 0;
         }
@@ -142,7 +142,7 @@ static void assume_from(struct picking *picking, enum lot_source source)
         int64_t units =
             clamp(units_in_source(picking, lot, source) - quantity_in(&picking->picked, lot), 0,
                   picking->left);
-        if (source == SELLABLE_THEN &&
+        if (source == SELLABLE_AT_DEPARTURE &&
             lot_inclusion_of(picking->lots, lot, &picking->plan) == LOT_INCLUDED_IN_TOTAL) {
             /* An observation has already corrected the total, but not this lot. Units taken from
              * the lot therefore become unassigned. Take no more than went missing. */
@@ -167,7 +167,7 @@ static void assume_departing(struct picking *picking)
         load_observed_differences(picking);
     }
     assume_from(picking, OWN_PINS);
-    assume_from(picking, SELLABLE_THEN);
+    assume_from(picking, SELLABLE_AT_DEPARTURE);
     if (!is_included) {
         picking->left -= clamp(stock->on_hand - stock->in_lots, 0, picking->left);
         assume_from(picking, UNPINNED);
@@ -230,13 +230,13 @@ static void add_to_line(struct picking *picking)
         struct level_lot *lot = level_lots_get(picking->ledger, picking->lots, item->lot);
         check_pins(picking, lot, item);
         struct lot_units *shipped = lot_list_item(&picking->line, item->lot);
-        int64_t unpinned = smaller(shipped->pinned, item->quantity);
+        int64_t used_pins = smaller(shipped->pinned, item->quantity);
         int64_t reported = lot_reported_away(shipped) + lot_reported_away(item);
         shipped->quantity += item->quantity;
         shipped->is_assumed |= item->is_assumed;
         shipped->reported = shipped->is_assumed != 0 ? reported : 0;
-        shipped->pinned -= unpinned;
-        lot->balance.pinned -= unpinned;
+        shipped->pinned -= used_pins;
+        lot->balance.pinned -= used_pins;
     }
     ledger_check_lot_list(picking->ledger, picking->lots->level->key, &picking->line);
     *picking->posting->line_lots = lot_list_encode(picking->ledger, &picking->line);
@@ -245,14 +245,14 @@ static void add_to_line(struct picking *picking)
 void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting)
 {
     struct stock_slot *level = posting->stock;
-    int64_t marked = STOCK_UNSELLABLE(&posting->change);
+    int64_t marked_change = STOCK_UNSELLABLE(&posting->change);
     bool leaves = posting->change.on_hand < 0;
     struct picking picking; /* too large to be zeroed for every line */
     picking.ledger = ledger;
     picking.posting = posting;
     picking.plan = ledger_plan_movement(ledger, posting);
     picking.lots = ledger_load_lots(ledger, level);
-    picking.takes_marked = marked < 0;
+    picking.takes_marked = marked_change < 0;
     lot_list_clear(&picking.observed);
     lot_list_decode(&picking.line,
                     posting->line_lots != NULL ? *posting->line_lots : bytes_of(NULL, 0));
@@ -277,7 +277,7 @@ void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting
         struct lot_units *item = &picking.picked.items[i];
         check_marks(&picking, item);
         item->reported = 0;
-        item->marked = clamp(marked, -item->quantity, item->quantity);
+        item->marked = clamp(marked_change, -item->quantity, item->quantity);
         item->quantity = leaves ? -item->quantity : 0;
     }
     posting->lots = lot_list_encode(ledger, &picking.picked);

@@ -113,13 +113,13 @@ size_t lot_list_maximum_bytes(struct bytes encoded)
     /* An item's encoding has a fixed part, the lot id, and a varint for each of `quantity`,
      * `pinned` and `arrived`. A nonzero `reported` is a fourth varint. None of these can grow
      * beyond quantity + pinned, and each needs one byte per 7 bits. */
-    enum { FIXED_BYTES = 9, QUANTITIES = 3 };
+    enum { FIXED_BYTES = 9, VARINTS_PER_ITEM = 3 };
     struct lot_units item;
     size_t bytes = 0;
     for (struct reader in = reader_of(encoded); lot_units_next(&in, &item);) {
         bytes += FIXED_BYTES + item.lot.len;
         for (int64_t units = item.quantity + item.pinned; units > 0; units /= 128) {
-            bytes += QUANTITIES + (item.reported != 0 ? 1U : 0U);
+            bytes += VARINTS_PER_ITEM + (item.reported != 0 ? 1U : 0U);
         }
     }
     return bytes;

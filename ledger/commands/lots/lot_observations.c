@@ -43,7 +43,7 @@ static const char *load_later_movements(struct measuring *measuring)
  * subtracted both marked and blocked units, and the marked units have already been added back.
  * Units that may be both marked and blocked must not be added twice. They are left out of the
  * result, and their number is stored in overlap_units. */
-static int64_t blocked_then(struct measuring *measuring)
+static int64_t blocked_units_to_add(struct measuring *measuring)
 {
     struct observation *observation = measuring->observation;
     struct unsellable_units sum = {.unknown_marks = observation->reported_marks};
@@ -161,7 +161,8 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
     if (refusal != NULL) {
         return refusal;
     }
-    int64_t left_out = is_net ? blocked_then(&measuring) : plan_quantities(&measuring, command);
+    int64_t left_out =
+        is_net ? blocked_units_to_add(&measuring) : plan_quantities(&measuring, command);
     observation->found += left_out;
     observation->difference += left_out;
     if (observation->is_by_lot) {
@@ -196,8 +197,8 @@ bool ledger_preview_counted_lots(struct ledger *ledger, struct stock_slot *level
 
 /* Applies the plan to one lot. Returns true if the change is lossy: it overwrites a value that the
  * history does not record, and that an undo therefore cannot restore. */
-static bool state_lot(const struct ledger *ledger, struct level_lot *lot, int64_t stated_ms,
-                      int64_t previous_observation_ms)
+static bool apply_lot_plan(const struct ledger *ledger, struct level_lot *lot, int64_t stated_ms,
+                           int64_t previous_observation_ms)
 {
     const struct lot_balance before = lot->balance;
     lot->balance.deficit = 0;
@@ -227,7 +228,7 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
         if (lot->is_stated) {
             int64_t stated_ms = overrules ? time_ms : larger(lot->balance.stated_ms, time_ms);
-            is_lossy = state_lot(ledger, lot, stated_ms, observed->lots_ms) || is_lossy;
+            is_lossy = apply_lot_plan(ledger, lot, stated_ms, observed->lots_ms) || is_lossy;
         }
     }
     observed->lossy_lot_observations += is_lossy;

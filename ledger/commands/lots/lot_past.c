@@ -74,7 +74,7 @@ bool removes_unnamed_marks(struct stock_quantities change, struct bytes lots)
 }
 
 /* Returns false, which ends the visit, if the row is a movement that removes unnamed marks. */
-static bool names_removed_marks(void *context, const struct history_record *row)
+static bool stop_at_unnamed_removal(void *context, const struct history_record *row)
 {
     (void)context;
     return !history_op_moves_units(row->op) || history_op_is_correction(row->op) ||
@@ -89,7 +89,7 @@ bool ledger_removed_unnamed_marks_since(struct ledger *ledger, const struct stoc
      * if its visitor returns false. The answer is true in all of these cases. */
     return ledger_booked_at(ledger, level, time_ms, (struct row_link){0}, &booked) != NULL ||
            (booked.next_row.index != 0 &&
-            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, names_removed_marks,
+            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, stop_at_unnamed_removal,
                               NULL) != NULL);
 }
 

@@ -63,7 +63,8 @@ void ledger_schedule_lot_refresh(struct ledger *ledger, struct bytes sku)
 
 /* Finds the earliest LOT_DUE row, and sets ledger->first_lot_ms to its time. `level` points into
  * `row`. */
-static bool find_first_row(struct ledger *ledger, struct ledger_key *row, struct stock_key *level)
+static bool find_earliest_due_row(struct ledger *ledger, struct ledger_key *row,
+                                  struct stock_key *level)
 {
     struct ledger_key from;
     int64_t time_ms;
@@ -85,7 +86,7 @@ void ledger_load_lot_due(struct ledger *ledger)
     struct ledger_key row;
     struct stock_key level;
     ledger->first_lot_ms = 0;
-    (void)find_first_row(ledger, &row, &level);
+    (void)find_earliest_due_row(ledger, &row, &level);
 }
 
 /* ---- the sweep ---- */
@@ -160,7 +161,7 @@ void ledger_sweep_lots(struct ledger *ledger)
     const struct lot_sweep sweep = {ledger, NULL, ledger->touched};
     struct ledger_key row;
     struct stock_key level;
-    while (has_budget(&sweep) && find_first_row(ledger, &row, &level) &&
+    while (has_budget(&sweep) && find_earliest_due_row(ledger, &row, &level) &&
            ledger->first_lot_ms <= ledger_now_ms(ledger)) {
         if (ledger->first_lot_ms >= LOT_DUE_FIRST_TIME_MS) {
             refresh_level(&sweep, level); /* also reschedules the level's LOT_DUE row */

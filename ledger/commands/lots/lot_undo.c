@@ -39,12 +39,12 @@ static bool may_change_overlap(const struct stock_observed *restored,
 {
     const struct stock_quantities change = history_change(row);
     struct lot_units item;
-    int64_t unknown_marks = STOCK_UNSELLABLE(&change);
+    int64_t marks_without_lot = STOCK_UNSELLABLE(&change);
     for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item);) {
-        unknown_marks -= item.marked;
+        marks_without_lot -= item.marked;
     }
     return (restored->net_of & NET_OF_UNSELLABLE) != 0 && row->occurred_ms <= basis_ms(restored) &&
-           (restored->overlap_units != 0 || unknown_marks != 0);
+           (restored->overlap_units != 0 || marks_without_lot != 0);
 }
 
 /* Adds a history row to undo->included or undo->corrections, if it belongs in either. Returns false
@@ -60,8 +60,8 @@ static bool add_dated_row(void *context, const struct history_record *row)
     /* A correction without an import id was written to cancel a late movement, because an
      * observation already included that movement. Keep the correction if the restored observation
      * by lot (at lots_ms) includes the movement too. Reverse all other corrections. */
-    bool stays_offset = row->import_id.len == 0 && row->occurred_ms <= undo->restored->lots_ms;
-    return stays_offset || lot_list_add_row(undo->ledger, &undo->corrections, row);
+    bool keeps_correction = row->import_id.len == 0 && row->occurred_ms <= undo->restored->lots_ms;
+    return keeps_correction || lot_list_add_row(undo->ledger, &undo->corrections, row);
 }
 
 /* Returns whether a late movement changed a lot that the restored observation may have left out

@@ -27,10 +27,10 @@ static bool check_item(const struct ledger_command *command, const struct lot_un
     if (named->expires != 0 && command->order_id.len != 0) {
         return error_set(error, "an order cannot set expires; use a receipt or PutLot");
     }
-    bool is_elsewhere =
+    bool names_other_level =
         (named->sku.len != 0 && !bytes_equal(named->sku, command->sku)) ||
         (named->warehouse != 0 && named->warehouse != ledger_warehouse(command->warehouse));
-    if (command->sku.len != 0 && is_elsewhere) {
+    if (command->sku.len != 0 && names_other_level) {
         return error_set(error, "sku or warehouse differs from that of the command; omit them");
     }
     return named_lot_check(named, error);
@@ -40,8 +40,8 @@ static bool check_list(const struct ledger_command *command, struct error *error
 {
     struct reader in = reader_of(command->lots);
     struct lot_units named;
-    bool is_set = command->kind == LEDGER_SET_STOCK;
-    uint32_t maximum = is_set ? LIMIT_LISTED_LOTS : LIMIT_COMMAND_LOTS;
+    bool is_set_stock = command->kind == LEDGER_SET_STOCK;
+    uint32_t maximum = is_set_stock ? LIMIT_LISTED_LOTS : LIMIT_COMMAND_LOTS;
     int64_t total = 0;
     for (uint32_t i = 0; lot_units_next(&in, &named); i++) {
         if (i == maximum) {
@@ -52,7 +52,7 @@ static bool check_list(const struct ledger_command *command, struct error *error
         }
         total = smaller(total + named.quantity, LIMIT_QUANTITY + 1);
     }
-    if (is_set && total > larger(command->quantity, 0)) {
+    if (is_set_stock && total > larger(command->quantity, 0)) {
         return error_set(error,
                          "lots add up to %" PRId64 ", but on_hand is %" PRId64
                          "; on_hand must include them",

@@ -60,7 +60,8 @@ static int64_t mistaken_release_ms(const struct order_context *deduct,
  * - The order was confirmed and open at the time of the observation, and the reported quantity
  *   excluded the units of confirmed orders. That quantity is the same whether or not the goods had
  *   left. */
-static bool may_be_observed(const struct order_context *deduct, const struct summed_line *line)
+static bool on_hand_may_reflect_shipment(const struct order_context *deduct,
+                                         const struct summed_line *line)
 {
     const struct order_record *order = &deduct->order->record;
     const struct stock_record *stock = &line->stock->record;
@@ -68,8 +69,8 @@ static bool may_be_observed(const struct order_context *deduct, const struct sum
     if (order->state == ORDER_ACTIVE) {
         return line->quantity <= order_line_held(line->selected) && !is_omitted;
     }
-    bool was_open_then = mistaken_release_ms(deduct, line) > stock_basis_ms(stock);
-    return !(is_omitted && was_open_then);
+    bool was_open_at_observation = mistaken_release_ms(deduct, line) > stock_basis_ms(stock);
+    return !(is_omitted && was_open_at_observation);
 }
 
 /* Checks each line against its stock level. Held units must be physically present, and reacquired
@@ -94,7 +95,8 @@ static void check_stock_levels(struct order_context *deduct, bool reacquires)
             }
             ledger_check_line_available(line, smaller(order_line_held(line->selected), present));
         }
-        if (line->reason == LEDGER_INSUFFICIENT_STOCK && may_be_observed(deduct, line)) {
+        if (line->reason == LEDGER_INSUFFICIENT_STOCK &&
+            on_hand_may_reflect_shipment(deduct, line)) {
             ledger_allow_observed_departure(deduct->ledger, deduct->command, line);
         }
     }

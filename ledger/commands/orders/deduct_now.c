@@ -49,8 +49,8 @@ static enum ledger_verdict check_existing(struct order_context *sale)
  * These units stopped being confirmed when the sale occurred, not now. The sale's backdated history
  * row therefore subtracts them from the stock level's `confirmed`, and the release of the replaced
  * order does not. */
-static int64_t confirmed_until_sold(const struct order_context *sale,
-                                    const struct order_line *order_line, int64_t quantity)
+static int64_t backdated_confirmed_units(const struct order_context *sale,
+                                         const struct order_line *order_line, int64_t quantity)
 {
     int64_t occurred_ms = sale->command->occurred_at_ms;
     if (sale->replaced->record.confirmed_ms == 0 || occurred_ms == 0 ||
@@ -68,7 +68,7 @@ static void check_line(const struct order_context *sale, struct summed_line *lin
     const struct stock_record *stock = &line->stock->record;
     ledger_allow_named_units(sale->ledger, line);
     if (replaced != NULL) {
-        line->confirmed = confirmed_until_sold(sale, replaced, line->quantity);
+        line->confirmed = backdated_confirmed_units(sale, replaced, line->quantity);
     }
     /* The replaced order's held units were treated as available, but a stocktake may have found
      * them missing. Only units that are present can be sold. */

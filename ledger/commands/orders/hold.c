@@ -44,7 +44,7 @@ static struct own_units units_of(struct order_slot *order, uint32_t *at,
 }
 
 /* Returns the held units if the order is confirmed, and 0 otherwise. `order` may be NULL. */
-static int64_t confirmed_of(const struct order_slot *order, struct own_units units)
+static int64_t confirmed_units_of(const struct order_slot *order, struct own_units units)
 {
     return order != NULL && order->record.confirmed_ms != 0 ? units.held : 0;
 }
@@ -105,8 +105,8 @@ void ledger_check_availability(struct order_context *context, struct order_slot 
             ledger_keep_backorder(line, kept.backordered);
         }
         if (context->confirmed_ms != 0) {
-            check_presence(line,
-                           confirmed_of(context->replaced, freed) + confirmed_of(edited, kept));
+            check_presence(line, confirmed_units_of(context->replaced, freed) +
+                                     confirmed_units_of(edited, kept));
         }
     }
 }
@@ -119,7 +119,7 @@ enum ledger_verdict ledger_check_confirmable(struct order_context *context)
     for (uint32_t i = 0; i < context->lines->count; i++) {
         struct summed_line *line = &context->lines->items[i];
         struct own_units freed = units_of(context->replaced, &at, line);
-        check_presence(line, confirmed_of(context->replaced, freed));
+        check_presence(line, confirmed_units_of(context->replaced, freed));
     }
     enum ledger_verdict verdict =
         ledger_lines_verdict(context->ledger, context->lines, context->result);

@@ -36,9 +36,9 @@ static void update_line(struct order_line *line, const struct line_change *chang
 
 /* Adds the details that postings have from ledger version 5 on: when the order was confirmed, and
  * when the line's units left the warehouse. */
-static inline void describe_order(const struct ledger *ledger, const struct order_slot *order,
-                                  struct order_line *line, const struct line_change *change,
-                                  struct posting *posting)
+static inline void add_order_details(const struct ledger *ledger, const struct order_slot *order,
+                                     struct order_line *line, const struct line_change *change,
+                                     struct posting *posting)
 {
     if ((posting->change.confirmed | posting->change.backordered) != 0) {
         posting->confirmed_ms =
@@ -63,17 +63,19 @@ static bool restocks_line(const struct ledger_command *command, const struct ord
 
 /* Updates the used units of the channel's quota, and the counters of the order's purchase limits.
  * Selling held units changes neither. */
-static void count_under_terms(struct ledger *ledger, const struct order_terms *terms,
-                              struct order_line *line, const struct line_change *change)
+static void update_quota_and_limits(struct ledger *ledger, const struct order_terms *terms,
+                                    struct order_line *line, const struct line_change *change)
 {
-    int64_t kept = change->ordered - change->released - change->expired - change->returned;
-    int64_t limited = PLANTED(PURCHASE_NOT_COUNTED) ? kept - change->deducted : kept;
-    if (terms->channel.len != 0 && kept != 0) {
+    int64_t kept_change = change->ordered - change->released - change->expired - change->returned;
+    int64_t purchased_change =
+        PLANTED(PURCHASE_NOT_COUNTED) ? kept_change - change->deducted : kept_change;
+    if (terms->channel.len != 0 && kept_change != 0) {
         bool stays_used = change->returned != 0 && !restocks_line(change->command, line);
-        ledger_count_in_quota(ledger, terms->channel, line, kept, stays_used);
+        ledger_count_in_quota(ledger, terms->channel, line, kept_change, stays_used);
     }
-    if (terms->limits.len != 0 && limited != 0) {
-        ledger_count_purchase(ledger, terms->limits, bytes_of(NULL, 0), line->sku, limited);
+    if (terms->limits.len != 0 && purchased_change != 0) {
+        ledger_count_purchase(ledger, terms->limits, bytes_of(NULL, 0), line->sku,
+                              purchased_change);
     }
 }
 
@@ -99,7 +101,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
     int64_t held_before = order_line_held(line);
     update_line(line, change);
     if ((order->record.terms.channel.len | order->record.terms.limits.len) != 0) {
-        count_under_terms(ledger, &order->record.terms, line, change);
+        update_quota_and_limits(ledger, &order->record.terms, line, change);
     }
     if (change->backordered < 0 && line->backordered == 0) {
         ledger_leave_queue(ledger, order, line);
@@ -107,7 +109,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
 
     /* If the order is confirmed, the stock level's `confirmed` changes along with the held
      * units. */
-    int64_t held = order_line_held(line) - held_before;
+    int64_t held_change = order_line_held(line) - held_before;
     struct stock_key level = STOCK_KEY_OF(line);
     if (change->returned != 0) {
         level.warehouse = ledger_destination(change->command, level.warehouse);
@@ -116,9 +118,10 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         .stock = change->stock != NULL ? change->stock : ledger_load_stock(ledger, level),
         .op = change->op,
         .change = {.on_hand = change->returned - change->deducted,
-                   .reserved = held,
+                   .reserved = held_change,
                    .backordered = change->backordered,
-                   .confirmed = change->confirmed + (order->record.confirmed_ms != 0 ? held : 0)},
+                   .confirmed =
+                       change->confirmed + (order->record.confirmed_ms != 0 ? held_change : 0)},
         .document = order->id,
         .line_lots = &line->lots,
         .command = change->command,
@@ -127,14 +130,14 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
     };
     assert(!quantities_are_zero(posting.change));
     if (ledger_has(ledger, FEATURE_SIGNED_STOCK)) {
-        describe_order(ledger, order, line, change, &posting);
+        add_order_details(ledger, order, line, change, &posting);
     }
     if (change->returned != 0) {
         post_return(ledger, line, &posting);
         return;
     }
     ledger_post(ledger, &posting);
-    if (line->lots.len != 0 && held < 0) {
+    if (line->lots.len != 0 && held_change < 0) {
         ledger_limit_pins(ledger, line, order_line_held(line));
     }
     if (change->deducted != 0) {

@@ -13,7 +13,7 @@ static int64_t expired_units(const struct order_line *line)
     return line->expired;
 }
 
-static int64_t released_units(const struct order_line *line)
+static int64_t units_released_on_close(const struct order_line *line)
 {
     return line->released_last;
 }
@@ -65,7 +65,7 @@ enum ledger_verdict ledger_check_closed(const struct order_context *context, boo
         ledger_order_has_units(order, expired_units)) {
         return LEDGER_ORDER_EXPIRED;
     }
-    return ledger_order_has_units(order, released_units) ? LEDGER_ORDER_RELEASED : verdict;
+    return ledger_order_has_units(order, units_released_on_close) ? LEDGER_ORDER_RELEASED : verdict;
 }
 
 /* The reacquirable units of a line are either all expired or all released, because a hold ends only

@@ -131,8 +131,9 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
     const struct stock_record *stock = &arrival->posting.stock->record;
     const struct stock_record *source = &ledger_load_stock(ledger, arrival->source)->record;
     struct match match = {.departure = *arrival->departure};
-    bool is_observed = stock_shortfall_basis_ms(source) >= match.departure.first_ms;
-    if (!is_observed && arrival->posting.op == HISTORY_RETURN && match.departure.unmatched != 0) {
+    bool is_observed_since_departure = stock_shortfall_basis_ms(source) >= match.departure.first_ms;
+    if (!is_observed_since_departure && arrival->posting.op == HISTORY_RETURN &&
+        match.departure.unmatched != 0) {
         /* Treat all unmatched units as debt. Only an observation after the sale could offset them,
          * and the source has none. If it once had one, that observation was undone, and the sale
          * has lowered the recorded quantity after all. */
@@ -191,8 +192,8 @@ static struct match match_with_departure(struct ledger *ledger, const struct arr
 
 /* Charges the unmatched units to the allowance of the stock level that they affect. Destroyed units
  * are charged to the source, and all others to the target. */
-static void count_match(struct ledger *ledger, const struct arrival *arrival,
-                        const struct match *match)
+static void charge_unmatched(struct ledger *ledger, const struct arrival *arrival,
+                             const struct match *match)
 {
     const struct ledger_command *command = arrival->posting.command;
     struct stock_slot *target = arrival->posting.stock;
@@ -266,7 +267,7 @@ static void post_from_source(struct ledger *ledger, struct arrival *arrival)
         plan = ledger_plan_movement(ledger, &arrival->posting);
         match = match_with_departure(ledger, arrival, &plan);
     }
-    count_match(ledger, arrival, &match);
+    charge_unmatched(ledger, arrival, &match);
     ledger_write_movement(ledger, &arrival->posting, &plan);
 }
 

@@ -50,8 +50,8 @@ static bool is_in_force(struct ledger *ledger, const struct cutoff *cutoff)
 /* Returns whether the ledger must add a feed row with 0 units for this stock level. It does so only
  * for levels that did not exist when the cutoff was booked. For the levels that did exist, the
  * client that imported the feed sends those rows. */
-static bool left_out(const struct ledger *ledger, const struct cutoff *cutoff,
-                     const struct stock_slot *level)
+static bool needs_zero_row(const struct ledger *ledger, const struct cutoff *cutoff,
+                           const struct stock_slot *level)
 {
     int64_t booked_ms = time_from_stored(&ledger->times, cutoff->booked_ms);
     return bytes_begin_with(level->key.sku, cutoff->sku_prefix) &&
@@ -67,8 +67,8 @@ const struct cutoff *ledger_find_cutoff(struct ledger *ledger, const struct stoc
     for (uint32_t i = 0; cutoffs != NULL && i < cutoffs->count; i++) {
         const struct cutoff *cutoff = &cutoffs->items[i];
         if (time_from_stored(&ledger->times, cutoff->as_of_ms) >= time_ms &&
-            left_out(ledger, cutoff, level) && import_tag(cutoff->import_id) != ignored_import &&
-            is_in_force(ledger, cutoff)) {
+            needs_zero_row(ledger, cutoff, level) &&
+            import_tag(cutoff->import_id) != ignored_import && is_in_force(ledger, cutoff)) {
             return cutoff;
         }
     }

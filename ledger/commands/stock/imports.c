@@ -191,8 +191,8 @@ static void inherit_removed_record(struct imported_level *imported,
  * `observation`. It is needed if the feed row reported marks or lots that `observation` does not
  * report again. For those values, the feed row remains the newest report, and still decides whether
  * a backdated movement changes them. */
-static bool outlasts_observation(const struct stock_record *stock, const struct imported_level *row,
-                                 const struct observation *observation)
+static bool is_needed_for_undo(const struct stock_record *stock, const struct imported_level *row,
+                               const struct observation *observation)
 {
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         int64_t stated_ms = stock->observed.marks[i].stated_ms;
@@ -220,7 +220,7 @@ static void remove_unchanged_feed_record(struct ledger *ledger, const struct sto
     struct imported_level_slot slot = ledger_load_imported(ledger, tag, level);
     struct ledger_key key;
     if (!slot.found || !imported_is_unchanged_feed_row(&slot.record) ||
-        outlasts_observation(stock, &slot.record, observation)) {
+        is_needed_for_undo(stock, &slot.record, observation)) {
         return;
     }
     ledger_remove(ledger, ledger_key_imported(&key, tag, level->key), slot.hash);
@@ -308,14 +308,15 @@ static bool can_undo_repeated_policy(struct ledger *ledger, struct stock_slot *l
     }
     int64_t tag = level->record.policy_import[policy];
     for (int imports = 1; tag != 0 && imports < LIMIT_POLICY_IMPORTS; imports++) {
-        const struct imported_level earlier = ledger_load_imported(ledger, tag, level).record;
-        if ((earlier.flags & IMPORTED_POLICY << policy) == 0) {
+        const struct imported_level earlier_import =
+            ledger_load_imported(ledger, tag, level).record;
+        if ((earlier_import.flags & IMPORTED_POLICY << policy) == 0) {
             return false; /* that import was purged */
         }
-        if (earlier.policies[policy] != *stock_policy(&level->record, policy)) {
+        if (earlier_import.policies[policy] != *stock_policy(&level->record, policy)) {
             return true;
         }
-        tag = earlier.policy_import[policy];
+        tag = earlier_import.policy_import[policy];
     }
     return false;
 }

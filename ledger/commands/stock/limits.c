@@ -112,20 +112,20 @@ void limits_count_movement(struct ledger *ledger, const struct posting *posting,
 {
     struct stock_record *stock = &posting->stock->record;
     struct departure *departure = posting->departure;
-    int64_t offset = plan->effect.quantity - posting->change.on_hand;
-    int64_t seen_ms = plan->movement.time_ms;
+    int64_t offsetting_change = plan->effect.quantity - posting->change.on_hand;
+    int64_t occurred_ms = plan->movement.time_ms;
     /* A posting that leaves on_hand unchanged may be the release of a confirmed order. The release
      * cannot have occurred before the confirmation, so use the later of the two times. */
     if (posting->change.on_hand == 0) {
-        seen_ms = larger(seen_ms, posting->confirmed_ms);
+        occurred_ms = larger(occurred_ms, posting->confirmed_ms);
     }
-    int64_t explained = limits_explained_units(stock, -offset, seen_ms);
+    int64_t explained = limits_explained_units(stock, -offsetting_change, occurred_ms);
     limits_use_explanation(stock, explained);
     if (departure != NULL) {
         int64_t shortfall = plan->observed.shortfall - stock->observed.shortfall;
         int64_t marked =
             observed_hidden_marks(&plan->observed) - observed_hidden_marks(&stock->observed);
-        departure->unmatched += larger(offset - explained, 0);
+        departure->unmatched += larger(offsetting_change - explained, 0);
         departure->marked += larger(marked, 0);
         departure_add_debt(departure, stock, larger(shortfall, 0), plan->movement.time_ms);
     }

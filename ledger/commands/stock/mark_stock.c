@@ -26,7 +26,8 @@ static struct posting posting_of(struct ledger *ledger, const struct ledger_comm
 }
 
 /* Returns how many units the command can take out of its from_condition. */
-static int64_t units_to_take(const struct stock_record *stock, const struct ledger_command *command)
+static int64_t takeable_units(const struct stock_record *stock,
+                              const struct ledger_command *command)
 {
     int64_t units = condition_units(stock, command->from_condition);
     if (command->from_condition <= LEDGER_SELLABLE) {
@@ -82,7 +83,7 @@ static enum ledger_verdict check(struct ledger *ledger, const struct posting *po
         /* Units that the command takes by name from blocked lots need no sellable stock. */
         units -= ledger_named_blocked_units(ledger, posting->stock, units);
     }
-    if (units > units_to_take(stock, command)) {
+    if (units > takeable_units(stock, command)) {
         result->message =
             stock->blocked != 0 && command->from_condition <= LEDGER_SELLABLE
                 ? "the stock level has fewer sellable units; to take blocked units, name their lot"

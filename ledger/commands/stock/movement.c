@@ -93,8 +93,9 @@ struct movement_plan ledger_plan_movement(struct ledger *ledger, const struct po
     /* Ledger version 4 could leave a stock level with both units on hand and a shortfall.
      * Subtracting that shortfall from on_hand now would make a departure remove more than its own
      * units. The shortfall is therefore kept until arrivals repay it. */
-    int64_t unpaid = larger(stock->observed.shortfall - larger(plan.effect.quantity, 0), 0);
-    signed_stock_cap(&level, unpaid, now_ms, &plan.after);
+    int64_t remaining_shortfall =
+        larger(stock->observed.shortfall - larger(plan.effect.quantity, 0), 0);
+    signed_stock_cap(&level, remaining_shortfall, now_ms, &plan.after);
     plan.observed = level.observed;
     return plan;
 }
@@ -137,9 +138,9 @@ static struct stock_quantities start_of_row(struct stock_quantities before,
                                             struct stock_quantities after)
 {
     const struct stock_quantities ending_at_result = quantities_subtract(after, change);
-    bool fits_now = quantities_are_valid(quantities_add(before, change));
+    bool is_valid_from_before = quantities_are_valid(quantities_add(before, change));
     if (quantities_are_valid(ending_at_result) &&
-        (ending_at_result.on_hand > before.on_hand || !fits_now)) {
+        (ending_at_result.on_hand > before.on_hand || !is_valid_from_before)) {
         return ending_at_result;
     }
     const struct stock_quantities raised = raised_for(before, change);
@@ -172,7 +173,7 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
     struct stock_record *stock = &posting->stock->record;
     const struct stock_quantities before = stock_quantities_of(stock);
     const struct stock_quantities start = start_of_row(before, posting->change, plan->after);
-    const struct stock_quantities rest =
+    const struct stock_quantities final_correction =
         quantities_subtract(plan->after, quantities_add(start, posting->change));
     int64_t time_ms = plan->movement.time_ms;
     struct posting row = *posting;
@@ -187,14 +188,15 @@ void ledger_write_movement(struct ledger *ledger, const struct posting *posting,
 
     row.more_follows = true;
     write_correction(ledger, row, quantities_subtract(start, before), lots_before, time_ms);
-    row.more_follows = posting->more_follows || !quantities_are_zero(rest) || lots_after.len != 0;
+    row.more_follows =
+        posting->more_follows || !quantities_are_zero(final_correction) || lots_after.len != 0;
     /* A RESERVE row gets here only if it restores a hold that was released by mistake. Such a hold
      * may exceed the stock. The audit accepts the excess only in a row that has occurred_ms, so a
      * RESERVE row always gets that field. */
-    bool is_taken_back = posting->op == HISTORY_RESERVE;
-    row.occurred_ms = plan->movement.is_late || is_taken_back ? time_ms : 0;
+    bool restores_hold = posting->op == HISTORY_RESERVE;
+    row.occurred_ms = plan->movement.is_late || restores_hold ? time_ms : 0;
     ledger_apply_posting(ledger, &row);
-    write_correction(ledger, *posting, rest, lots_after, time_ms);
+    write_correction(ledger, *posting, final_correction, lots_after, time_ms);
 
     /* A late movement can reveal that a feed row, which seemed to agree with the ledger, in fact
      * differs. That row then supersedes pending adjustments, like any observation that corrects the

@@ -137,8 +137,8 @@ static int64_t backordered_in(const struct order_record *order, struct stock_key
 
 /* Adds the units that known orders currently have on backorder. Returns NULL, or an error message
  * if the queue is too long. */
-static const char *add_queue(struct ledger *ledger, const struct stock_slot *level,
-                             struct order_units *sum)
+static const char *add_queued_backorders(struct ledger *ledger, const struct stock_slot *level,
+                                         struct order_units *sum)
 {
     struct queue_walk walk = {0};
     struct ledger_key first;
@@ -181,7 +181,7 @@ const char *ledger_net_order_units(struct ledger *ledger, const struct stock_slo
         return NULL;
     }
     if (sum.has_backorders && level->record.backordered != 0) {
-        refusal = add_queue(ledger, level, &sum);
+        refusal = add_queued_backorders(ledger, level, &sum);
     }
     bool has_later_rows = booked.next_row.index != 0;
     if (refusal == NULL && has_later_rows) {

@@ -99,8 +99,9 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
                                          : 0;
         observed.orders_until_ms = observation->orders_until_ms;
         observed.shortfall = correction - observation->difference;
-        bool has_time = observed.shortfall != 0 && !ledger_has(ledger, FEATURE_SIGNED_STOCK);
-        observed.shortfall_ms = has_time ? ledger_now_ms(ledger) : 0;
+        bool stores_shortfall_time =
+            observed.shortfall != 0 && !ledger_has(ledger, FEATURE_SIGNED_STOCK);
+        observed.shortfall_ms = stores_shortfall_time ? ledger_now_ms(ledger) : 0;
     }
     observed.time_ms = is_unchanged_feed_row ? stock_observed_ms(stock) : time_ms;
     observed.newest_ms = larger(observed.newest_ms, time_ms);
@@ -129,8 +130,9 @@ static struct stock_observed next_observed_state(const struct ledger *ledger,
  *   all older observations are stale.
  * - The observation needed no approval.
  * - `observed` has no import, net_of or shortfall, and uses no member added in ledger version 5. */
-static bool is_plain(const struct ledger *ledger, const struct observation *observation,
-                     const struct posting *correction)
+static bool can_omit_observed_state(const struct ledger *ledger,
+                                    const struct observation *observation,
+                                    const struct posting *correction)
 {
     const struct stock_observed *observed = &correction->stock->record.observed;
     return observation->time_ms == ledger_now_ms(ledger) &&
@@ -144,48 +146,48 @@ void ledger_observe(struct ledger *ledger, const struct observation *observation
 {
     struct stock_slot *slot = correction.stock;
     struct stock_record *stock = &slot->record;
-    bool is_dated = ledger_has(ledger, FEATURE_OBSERVATIONS);
+    bool keeps_observation_times = ledger_has(ledger, FEATURE_OBSERVATIONS);
     bool is_count = correction.op == HISTORY_COUNT;
     assert(is_count || correction.op == HISTORY_SET);
     assert(observation->change.on_hand == observation_correction(observation, stock));
     correction.change = observation->change;
     correction.lots = observation->lot_changes;
-    bool has_row =
+    bool needs_history_row =
         !quantities_are_zero(correction.change) || correction.lots.len != 0 || !slot->found;
     bool is_unchanged_feed_row =
         observation->is_feed && slot->found && !observation_changes(observation);
     if (ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT)) {
         limits_renew_allowance(slot, observation);
     }
-    if (is_dated) {
+    if (keeps_observation_times) {
         stock->observed = next_observed_state(ledger, stock, observation, is_unchanged_feed_row);
         correction.occurred_ms = observation->time_ms;
     }
     if (stock->has_lots != 0 || observation->is_by_lot) {
         ledger_observe_lots(ledger, slot, observation);
     }
-    if (has_row && is_plain(ledger, observation, &correction)) {
+    if (needs_history_row && can_omit_observed_state(ledger, observation, &correction)) {
         stock->observed = (struct stock_observed){0};
         stock->last_dated = (struct row_link){0};
         correction.occurred_ms = 0;
     }
-    if (slot->found && (has_row || is_count)) {
+    if (slot->found && (needs_history_row || is_count)) {
         ledger_note_counted(ledger, slot, correction.change.on_hand != 0);
     }
-    if (has_row) {
+    if (needs_history_row) {
         ledger_post(ledger, &correction);
     } else if (is_count) {
         ledger_save_stock(ledger, slot);
-    } else if (is_dated) {
+    } else if (keeps_observation_times) {
         ledger_save_stock_bookkeeping(ledger, slot);
     }
-    if (!has_row && observation->marks_change < 0 && stock->has_lots != 0) {
+    if (!needs_history_row && observation->marks_change < 0 && stock->has_lots != 0) {
         /* The number of damaged or in-inspection units fell, but only in the part that exceeded
          * on_hand. Such a change does not go through ledger_post, which normally updates the
          * lots. */
         ledger_refresh_lots(ledger, slot, correction.command);
     }
-    if (is_dated) {
+    if (keeps_observation_times) {
         ledger_supersede_pending(ledger, slot, observation->time_ms, is_unchanged_feed_row,
                                  correction.command);
     }

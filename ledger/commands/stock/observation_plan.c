@@ -109,7 +109,7 @@ static void find_past_marks(struct ledger *ledger, const struct stock_slot *leve
 }
 
 /* Applies each mark that the observation states, unless a newer observation has stated it. */
-static void state_marks(struct mark_plan *plan)
+static void apply_stated_marks(struct mark_plan *plan)
 {
     for (int i = 0; i < STOCK_MARK_COUNT; i++) {
         struct mark_state *state = &plan->stock->observed.marks[i];
@@ -205,21 +205,21 @@ static void plan_marks(struct ledger *ledger, const struct stock_slot *level,
 {
     struct mark_plan plan = {
         .observation = observation, .stated = stated_marks_of(command), .stock = stock};
-    bool remembers = observation->is_feed && !plan.stated.has_any &&
-                     ledger->state.settings.keep_missing_marks != 0;
-    if (!remembers) {
+    bool keeps_marks_restorable = observation->is_feed && !plan.stated.has_any &&
+                                  ledger->state.settings.keep_missing_marks != 0;
+    if (!keeps_marks_restorable) {
         stock->observed.restorable_marks = 0;
     }
     if (!plan.stated.has_any && !has_marks(stock)) {
         return;
     }
     find_past_marks(ledger, level, &plan);
-    state_marks(&plan);
+    apply_stated_marks(&plan);
     observation->removed_marks = remove_missing_marks(&plan);
     if ((observation->net_of & NET_OF_UNSELLABLE) == 0) {
         restore_marks(&plan, observation->signed_change);
     }
-    if (remembers) {
+    if (keeps_marks_restorable) {
         stock->observed.restorable_marks += observation->removed_marks;
     }
 }

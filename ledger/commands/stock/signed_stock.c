@@ -26,8 +26,8 @@
 
 /* Returns whether the observation excluded an order that was confirmed at confirmed_ms, so that the
  * ledger added the order's units back. */
-static bool added_order(const struct stock_observed *observed, int64_t basis_ms,
-                        int64_t confirmed_ms)
+static bool order_was_added_back(const struct stock_observed *observed, int64_t basis_ms,
+                                 int64_t confirmed_ms)
 {
     int64_t until_ms = observed->orders_until_ms != 0 ? observed->orders_until_ms : basis_ms;
     return (observed->net_of & NET_OF_CONFIRMED) != 0 && confirmed_ms <= until_ms;
@@ -35,7 +35,8 @@ static bool added_order(const struct stock_observed *observed, int64_t basis_ms,
 
 bool stock_observation_added_order(const struct stock_record *stock, int64_t confirmed_ms)
 {
-    return confirmed_ms != 0 && added_order(&stock->observed, stock_basis_ms(stock), confirmed_ms);
+    return confirmed_ms != 0 &&
+           order_was_added_back(&stock->observed, stock_basis_ms(stock), confirmed_ms);
 }
 
 struct signed_stock signed_stock_from(struct stock_quantities visible,
@@ -101,7 +102,7 @@ static void assume(struct signed_stock *stock, int mark, int64_t change)
  * An observation that finds too few units does not show which mark lost them, so the ledger had to
  * guess. The units that are still missing after this movement are therefore distributed over the
  * marks again. */
-static void explain_assumptions(struct signed_stock *stock, const int64_t *changes)
+static void withdraw_explained_assumptions(struct signed_stock *stock, const int64_t *changes)
 {
     int64_t missing = signed_stock_missing_marks(stock);
     int64_t total_change = 0;
@@ -162,7 +163,7 @@ static int64_t move_marks(struct signed_stock *stock, const struct movement *mov
     }
     if (movement->is_late && movement->time_ms <= stock->observed.assumed_ms &&
         quantities_have_marks(change)) {
-        explain_assumptions(stock, changes);
+        withdraw_explained_assumptions(stock, changes);
     }
     (void)raise_negative_marks(stock);
     return marked_units(stock) - before;
@@ -175,7 +176,7 @@ static int64_t change_of_added_units(const struct stock_observed *observed, int6
                                      const struct movement *movement, int64_t marked)
 {
     int64_t change = (observed->net_of & NET_OF_UNSELLABLE) != 0 ? marked : 0;
-    if (added_order(observed, basis_ms, movement->confirmed_ms)) {
+    if (order_was_added_back(observed, basis_ms, movement->confirmed_ms)) {
         change += movement->change.confirmed;
         if ((observed->net_of & NET_OF_BACKORDERED) != 0 && movement->confirmed_ms != 0) {
             change += movement->change.backordered;
@@ -193,8 +194,8 @@ struct movement_effect signed_stock_move(struct signed_stock *stock,
     struct movement_effect effect = {.is_included = movement->is_late &&
                                                     movement->time_ms <= included_until_ms};
     effect.marked = move_marks(stock, movement, effect.is_included);
-    int64_t if_included = change_of_added_units(observed, basis_ms, movement, effect.marked);
-    effect.quantity = effect.is_included ? if_included : movement->change.on_hand;
+    int64_t change_if_included = change_of_added_units(observed, basis_ms, movement, effect.marked);
+    effect.quantity = effect.is_included ? change_if_included : movement->change.on_hand;
     if (!effect.is_included && (observed->net_of & NET_OF_UNSELLABLE) != 0) {
         /* The observation excluded unsellable units, so the quantity is the reported figure plus
          * the marks. A mark that changes by assumption therefore changes the quantity too. */
@@ -207,7 +208,7 @@ struct movement_effect signed_stock_move(struct signed_stock *stock,
      * approved. */
     bool precedes_unchanged_feed = movement->is_late && movement->time_ms > stock->observed_ms &&
                                    movement->time_ms <= observed->basis_ms;
-    if (precedes_unchanged_feed && if_included != movement->change.on_hand) {
+    if (precedes_unchanged_feed && change_if_included != movement->change.on_hand) {
         effect.promotes_feed = !movement->is_approved;
         observed_resolve_feed_conflict(observed, effect.promotes_feed);
         stock->observed_ms = observed->time_ms;

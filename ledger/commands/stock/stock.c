@@ -38,7 +38,7 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
  * a command is running (ledger->result is set), that first read also brings the level's lots up to
  * date. The guard records those writes, so that they can be rolled back (guard.h). */
 static inline struct stock_slot *load_stock(struct ledger *ledger, struct stock_key level,
-                                            bool refreshes)
+                                            bool refreshes_lots)
 {
     struct ledger_key key;
     ledger_key_stock(&key, level);
@@ -49,7 +49,7 @@ static inline struct stock_slot *load_stock(struct ledger *ledger, struct stock_
                                        level.warehouse};
         slot->record_key = entry.key;
         read_stock(ledger, &key, slot);
-        if (slot->record.has_lots != 0 && refreshes && ledger->result != NULL) {
+        if (slot->record.has_lots != 0 && refreshes_lots && ledger->result != NULL) {
             ledger_begin_guard(ledger);
             ledger_refresh_lots(ledger, slot, NULL);
         }

@@ -205,9 +205,9 @@ static bool restores_backorders_under_quotas(struct undo *undo, const struct sto
     return trial.record.backorder_limit != 0;
 }
 
-static void leave_level_alone(struct undo *undo, struct stock_key key,
-                              const struct stock_record *stock,
-                              const struct imported_level *imported)
+static void report_quota_conflict(struct undo *undo, struct stock_key key,
+                                  const struct stock_record *stock,
+                                  const struct imported_level *imported)
 {
     ledger_add_failed_line(undo->ledger, undo->result,
                            (struct ledger_failed_line){key.sku, key.warehouse,
@@ -235,7 +235,7 @@ static void undo_level(struct undo *undo, struct bytes key, struct bytes value)
         return;
     }
     if (restores_backorders_under_quotas(undo, level, &imported)) {
-        leave_level_alone(undo, level_key, &before, &imported);
+        report_quota_conflict(undo, level_key, &before, &imported);
         return;
     }
     struct withdrawal withdrawal = {.verdict = LEDGER_OK};
@@ -374,7 +374,7 @@ static void dry_run(struct undo *undo)
 
 /* Sets the result's message if pending adjustments are withdrawn, or if a dry run finds that the
  * undo needs approval. */
-static void explain(const struct undo *undo)
+static void set_undo_message(const struct undo *undo)
 {
     struct ledger *ledger = undo->ledger;
     bool is_dry_run = undo->command->dry_run;
@@ -418,7 +418,7 @@ void ledger_execute_undo_import(struct ledger *ledger, const struct ledger_comma
         } else {
             (void)apply(&undo);
         }
-        explain(&undo);
+        set_undo_message(&undo);
     } else if (result->verdict == LEDGER_OK && command->dry_run) {
         undo.import.record.undo = (struct undo_totals){.done = true};
         result->message = "the import has already been undone";

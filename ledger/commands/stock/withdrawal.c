@@ -61,15 +61,16 @@ static struct imported_level removed_record_of(const struct imported_level *impo
 
 /* Loads the level record of the import that preceded `imported`. Returns true only if that
  * preceding import has been undone. */
-static bool load_earlier(struct ledger *ledger, const struct stock_slot *level,
-                         const struct imported_level *imported, struct imported_level *earlier)
+static bool load_preceding_undone(struct ledger *ledger, const struct stock_slot *level,
+                                  const struct imported_level *imported,
+                                  struct imported_level *preceding)
 {
     if ((imported->flags & IMPORTED_REPLACED_RECORD) != 0) {
-        *earlier = removed_record_of(imported);
+        *preceding = removed_record_of(imported);
         return is_undone(ledger, imported->before.import);
     }
-    return ledger_load_undone(ledger, imported->before.import, level, IMPORTED_STOCK, earlier) &&
-           !row_is_before(imported->from, earlier->from);
+    return ledger_load_undone(ledger, imported->before.import, level, IMPORTED_STOCK, preceding) &&
+           !row_is_before(imported->from, preceding->from);
 }
 
 /* Moves withdrawal->oldest back to the oldest observation that must be withdrawn. Preceding imports
@@ -81,14 +82,15 @@ static int64_t find_oldest(struct ledger *ledger, const struct stock_slot *level
                            struct withdrawal *withdrawal)
 {
     struct imported_level *oldest = &withdrawal->oldest;
-    struct imported_level earlier;
+    struct imported_level preceding;
     int64_t skipped_ms = larger(level->record.observed.skipped_ms, oldest->before.skipped_ms);
     withdrawal->retires = (oldest->flags & IMPORTED_REVIVAL) != 0;
-    for (int depth = 0; depth < MAX_UNDO_CHAIN && load_earlier(ledger, level, oldest, &earlier);
+    for (int depth = 0;
+         depth < MAX_UNDO_CHAIN && load_preceding_undone(ledger, level, oldest, &preceding);
          depth++) {
-        *oldest = earlier;
-        withdrawal->retires = withdrawal->retires || (earlier.flags & IMPORTED_REVIVAL) != 0;
-        skipped_ms = larger(skipped_ms, earlier.before.skipped_ms);
+        *oldest = preceding;
+        withdrawal->retires = withdrawal->retires || (preceding.flags & IMPORTED_REVIVAL) != 0;
+        skipped_ms = larger(skipped_ms, preceding.before.skipped_ms);
     }
     return skipped_ms;
 }
@@ -206,16 +208,16 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct import_slo
     const char *refusal = ledger_visit_dated(ledger, level, oldest->from, collect_dated_row, &rows);
     *stock = signed_stock_from(quantities_subtract(stock_quantities_of(&level->record), rows.sum),
                                &oldest->before, oldest->before.time_ms);
-    uint32_t left = rows.count;
-    while (refusal == NULL && left > 0 && is_within_bounds(stock)) {
-        (void)signed_stock_move(stock, &rows.movements[--left]);
-        *earliest_ms = smaller(*earliest_ms, rows.movements[left].time_ms);
+    uint32_t remaining = rows.count;
+    while (refusal == NULL && remaining > 0 && is_within_bounds(stock)) {
+        (void)signed_stock_move(stock, &rows.movements[--remaining]);
+        *earliest_ms = smaller(*earliest_ms, rows.movements[remaining].time_ms);
     }
     free(rows.movements);
     if (refusal != NULL) {
         return LEDGER_TIME_OUT_OF_RANGE;
     }
-    if (left != 0 || llabs(stock->quantity) > LIMIT_QUANTITY) {
+    if (remaining != 0 || llabs(stock->quantity) > LIMIT_QUANTITY) {
         return LEDGER_OVERFLOW;
     }
     return exceeds_allowance(ledger, &rows, stock->quantity) ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
@@ -223,8 +225,9 @@ static enum ledger_verdict replay(struct ledger *ledger, const struct import_slo
 
 /* Fills in `withdrawal`, whose member `oldest` is already set. `skipped_ms` is the result of
  * find_oldest. */
-static void plan(struct ledger *ledger, const struct import_slot *import, struct stock_slot *level,
-                 int64_t skipped_ms, struct withdrawal *withdrawal)
+static void plan_complete_undo(struct ledger *ledger, const struct import_slot *import,
+                               struct stock_slot *level, int64_t skipped_ms,
+                               struct withdrawal *withdrawal)
 {
     const struct stock_record *record = &level->record;
     struct stock_quantities after = stock_quantities_of(record);
@@ -250,8 +253,9 @@ static void plan(struct ledger *ledger, const struct import_slot *import, struct
      *
      * The feed rows that find_oldest skipped cannot be applied again. They agreed with the recorded
      * quantity, so losing them matters only if the undo changes the stock level. */
-    bool changes = withdrawal->signed_change != 0 || withdrawal_corrects(withdrawal);
-    bool passes_lost_rows = changes && skipped_ms > larger(observed->time_ms, observed->basis_ms);
+    bool changes_level = withdrawal->signed_change != 0 || withdrawal_corrects(withdrawal);
+    bool skips_feed_rows =
+        changes_level && skipped_ms > larger(observed->time_ms, observed->basis_ms);
     /* The restored observation may itself come from this import, or from an undone one. For
      * example, this import may have set the quantity twice, with another import in between. */
     bool is_still_imported =
@@ -269,7 +273,7 @@ static void plan(struct ledger *ledger, const struct import_slot *import, struct
     bool lacks_cutoff_row = larger(before->time_ms, before->newest_ms) == NEVER_OBSERVED_MS &&
                             ledger_find_cutoff(ledger, level, earliest_ms, import->tag) != NULL;
     withdrawal->is_incomplete = withdrawal->is_incomplete ||
-                                observed->stale_ms >= observed->time_ms || passes_lost_rows ||
+                                observed->stale_ms >= observed->time_ms || skips_feed_rows ||
                                 is_still_imported || has_unknown_row || lacks_cutoff_row;
 }
 
@@ -319,7 +323,7 @@ struct withdrawal ledger_plan_withdrawal(struct ledger *ledger, const struct imp
     struct withdrawal withdrawal = {.oldest = *imported};
     int64_t skipped_ms = find_oldest(ledger, level, &withdrawal);
     if (ledger_has(ledger, FEATURE_COMPLETE_UNDO)) {
-        plan(ledger, import, level, skipped_ms, &withdrawal);
+        plan_complete_undo(ledger, import, level, skipped_ms, &withdrawal);
     } else {
         legacy_plan(ledger, level, &withdrawal);
     }

@@ -61,14 +61,15 @@ static struct transfer_slot *load_transfer(struct ledger *ledger, struct bytes i
 static void store_closed_transfer(struct ledger *ledger, struct bytes id,
                                   struct transfer_record *transfer)
 {
-    struct transfer_record earlier;
+    struct transfer_record previous_transfer;
     struct ledger_key key;
     struct ledger_key purge;
     struct bytes value;
     ledger_key_of(&key, LEDGER_KIND_CLOSED_TRANSFER, id);
     if (ledger_get(ledger, &key, &value) &&
-        transfer_record_decode(value, &earlier, &ledger->decoded_transfer_lines, &ledger->error)) {
-        ledger_key_purge(&purge, earlier.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
+        transfer_record_decode(value, &previous_transfer, &ledger->decoded_transfer_lines,
+                               &ledger->error)) {
+        ledger_key_purge(&purge, previous_transfer.purge_ms, LEDGER_KIND_CLOSED_TRANSFER, id);
         ledger_remove_row(ledger, &purge);
     }
     transfer->closed_ms = ledger_now_ms(ledger);
@@ -114,8 +115,8 @@ static void save_transfer(struct ledger *ledger, struct bytes id, struct transfe
 }
 
 /* Builds the command's context. If the command has no lines, selects all units in transit. */
-static struct shipment begin(struct ledger *ledger, const struct ledger_command *command,
-                             struct ledger_result *result)
+static struct shipment begin_shipment(struct ledger *ledger, const struct ledger_command *command,
+                                      struct ledger_result *result)
 {
     struct transfer_slot *transfer = load_transfer(ledger, command->transfer_id);
     struct line_set *lines = ledger_command_lines(ledger, command);
@@ -148,8 +149,8 @@ static enum ledger_verdict refuse_unknown(struct shipment *shipment)
 }
 
 /* Builds a posting (a change of one stock level) that adds `units` to on_hand. */
-static struct posting movement(const struct shipment *shipment, struct stock_key level,
-                               enum history_op op, int64_t units)
+static struct posting make_posting(const struct shipment *shipment, struct stock_key level,
+                                   enum history_op op, int64_t units)
 {
     return (struct posting){.stock = ledger_load_stock(shipment->ledger, level),
                             .op = op,
@@ -164,9 +165,9 @@ static void post_arrival(struct shipment *shipment, struct transfer_line *shippe
                          uint32_t warehouse, int64_t units)
 {
     const struct transfer_record *transfer = &shipment->transfer->record;
-    struct arrival arrival = {.posting =
-                                  movement(shipment, (struct stock_key){shipped->sku, warehouse},
-                                           HISTORY_TRANSFER_IN, units),
+    struct arrival arrival = {.posting = make_posting(shipment,
+                                                      (struct stock_key){shipped->sku, warehouse},
+                                                      HISTORY_TRANSFER_IN, units),
                               .condition = shipment->command->condition};
     if (arrival.condition == LEDGER_CONDITION_UNSPECIFIED) {
         arrival.condition = (enum ledger_condition)transfer->condition;
@@ -194,7 +195,7 @@ static void change_incoming(struct shipment *shipment, struct bytes sku, int64_t
         ledger_save_stock(ledger, target);
         return;
     }
-    const struct posting creation = movement(
+    const struct posting creation = make_posting(
         shipment, level,
         ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY) ? HISTORY_CREATE : HISTORY_TRANSFER_IN, 0);
     ledger_post(ledger, &creation);
@@ -253,7 +254,7 @@ static void apply_ship(struct shipment *shipment)
 void ledger_execute_ship_transfer(struct ledger *ledger, const struct ledger_command *command,
                                   struct ledger_result *result)
 {
-    struct shipment shipment = begin(ledger, command, result);
+    struct shipment shipment = begin_shipment(ledger, command, result);
     result->verdict = check_ship(&shipment);
     if (ledger_should_apply(ledger, result)) {
         apply_ship(&shipment);
@@ -331,7 +332,7 @@ static void apply_receive(struct shipment *shipment)
 void ledger_execute_receive_transfer(struct ledger *ledger, const struct ledger_command *command,
                                      struct ledger_result *result)
 {
-    struct shipment shipment = begin(ledger, command, result);
+    struct shipment shipment = begin_shipment(ledger, command, result);
     result->verdict = check_receive(&shipment);
     if (ledger_should_apply(ledger, result)) {
         apply_receive(&shipment);
@@ -388,7 +389,7 @@ static void apply_cancel(struct shipment *shipment)
 void ledger_execute_cancel_transfer(struct ledger *ledger, const struct ledger_command *command,
                                     struct ledger_result *result)
 {
-    struct shipment shipment = begin(ledger, command, result);
+    struct shipment shipment = begin_shipment(ledger, command, result);
     result->verdict = check_cancel(&shipment);
     if (ledger_should_apply(ledger, result)) {
         apply_cancel(&shipment);
