@@ -80,8 +80,8 @@ static void fail(struct connection *connection, const char *reason)
     const struct connection_handler *handler = connection->handler;
     struct buffer *out = &connection->tls->out;
     if (out->len > 0 && !connection->writing) {
-        uv_buf_t last = uv_buf_init((char *)out->data, (unsigned)out->len);
-        (void)uv_try_write((uv_stream_t *)&connection->tcp, &last, 1);
+        uv_buf_t alert = uv_buf_init((char *)out->data, (unsigned)out->len);
+        (void)uv_try_write((uv_stream_t *)&connection->tcp, &alert, 1);
     }
     connection->discards_input = true;
     buffer_clear(out);

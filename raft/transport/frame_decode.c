@@ -146,7 +146,7 @@ static bool decode_clock(const Clock *proto, struct peer_clock *clock, struct er
 }
 
 /* Returns true if a Unix time is within the supported range. */
-static bool is_time(int64_t time_ms)
+static bool is_valid_time(int64_t time_ms)
 {
     return time_ms >= 0 && time_ms <= LIMIT_TIME_MS;
 }
@@ -199,7 +199,7 @@ static bool decode_append_entries(const AppendEntries *proto, struct bytes body,
         !decode_clock(proto->clock, &message->append_entries.clock, error)) {
         return false;
     }
-    if (!is_time(proto->ledger_time_ms)) {
+    if (!is_valid_time(proto->ledger_time_ms)) {
         return error_set(error, "an AppendEntries has the invalid ledger time %" PRId64 " ms",
                          proto->ledger_time_ms);
     }
