@@ -98,8 +98,8 @@ const struct log_place *log_index_find(const struct log_index *index, uint64_t e
         return NULL;
     }
     /* The entry is in the last batch that begins at or before it. */
-    size_t before = count_batches_before(index, entry_index + 1);
-    return before == 0 ? NULL : &index->places[before - 1];
+    size_t batch_count = count_batches_before(index, entry_index + 1);
+    return batch_count == 0 ? NULL : &index->places[batch_count - 1];
 }
 
 void log_index_free(struct log_index *index)

@@ -33,9 +33,9 @@ void backup_description_encode(const struct backup_description *description, str
 
 static bool has_valid_checksum(struct bytes encoded)
 {
-    size_t summed = encoded.len - sizeof(uint32_t);
-    struct reader sum = reader_of(bytes_of(encoded.data + summed, sizeof(uint32_t)));
-    return read_u32(&sum) == crc32c(0, encoded.data, summed);
+    size_t covered_bytes = encoded.len - sizeof(uint32_t);
+    struct reader stored_crc = reader_of(bytes_of(encoded.data + covered_bytes, sizeof(uint32_t)));
+    return read_u32(&stored_crc) == crc32c(0, encoded.data, covered_bytes);
 }
 
 bool backup_description_decode(struct bytes encoded, struct backup_description *description,

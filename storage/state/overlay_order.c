@@ -29,7 +29,7 @@
  * of the next eight bytes. For example, if the common prefix is "order-", the sort prefix of
  * "order-1234567890" is "12345678". A key without the common prefix gets 0 if it sorts before the
  * keys that have it, and UINT64_MAX if it sorts after them. */
-static uint64_t prefix_of(const struct overlay_order *order, struct bytes key)
+static uint64_t sort_prefix_of(const struct overlay_order *order, struct bytes key)
 {
     size_t len = key.len < order->common_len ? key.len : order->common_len;
     int comparison = len > 0 ? memcmp(key.data, order->common, len) : 0;
@@ -203,7 +203,7 @@ void order_sort_pending(struct overlay_order *order)
         choose_common_prefix(order);
         for (size_t i = 0; i < unsorted->count; i++) {
             unsorted->items[i].prefix =
-                prefix_of(order, overlay_entry_key(unsorted->items[i].entry));
+                sort_prefix_of(order, overlay_entry_key(unsorted->items[i].entry));
         }
     }
     struct order_item *sorted =
@@ -248,7 +248,7 @@ void order_add(struct overlay_order *order, const struct overlay_entry *entry)
     /* Compute the sort prefix now, while the key is in the CPU cache. Before the first run
      * exists, there is no common prefix yet, so order_sort_pending computes the sort prefix
      * later. */
-    uint64_t prefix = order->run_count > 0 ? prefix_of(order, overlay_entry_key(entry)) : 0;
+    uint64_t prefix = order->run_count > 0 ? sort_prefix_of(order, overlay_entry_key(entry)) : 0;
     unsorted->items[unsorted->count++] = (struct order_item){prefix, entry};
 }
 
@@ -304,8 +304,8 @@ void order_walk_begin(struct order_walk *walk, struct overlay_order *order,
     order_sort_pending(order);
     walk->back = range->back;
     walk->cursor_count = 0;
-    uint64_t from = prefix_of(order, range->from);
-    uint64_t to = prefix_of(order, range->to);
+    uint64_t from = sort_prefix_of(order, range->from);
+    uint64_t to = sort_prefix_of(order, range->to);
     for (size_t i = 0; i < order->run_count; i++) {
         const struct order_run *run = &order->runs[i];
         size_t first = count_below(run, from, range->from, range->after_from);

@@ -18,9 +18,9 @@ enum {
     WINDOW_RECORDS = 1024,
     WINDOW_BYTES = 128 << 10,
     IMPORT_PREFIX_BYTES = 1 + 8, /* the kind byte and a hash of the import's id */
-    /* A window is read after a run of ascending keys. The required length starts at FIRST_RUN. It
+    /* A window is read after a run of ascending keys. The required length starts at INITIAL_RUN. It
      * drops to MIN_RUN after a window that paid off, and otherwise doubles, up to MAX_RUN. */
-    FIRST_RUN = 256,
+    INITIAL_RUN = 256,
     MIN_RUN = 16,
     MAX_RUN = 16384,
     /* A window pays off once it has answered as many gets as it cost to read. The seek costs as
@@ -136,7 +136,7 @@ static struct sequence *sequence_of(struct sequential_gets *gets, struct bytes b
     assign(&oldest->bound, bound);
     buffer_clear(&oldest->to);
     oldest->run = 0;
-    oldest->required_run = FIRST_RUN;
+    oldest->required_run = INITIAL_RUN;
     return oldest;
 }
 

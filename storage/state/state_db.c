@@ -202,10 +202,10 @@ static bool check_space(const char *path, size_t write_buffer_bytes, struct erro
  * damaged or come from another release. A caller sets the pointer options->is_foreign only when it
  * opens a state that came from elsewhere. If such a state is unusable, the error gives no recovery
  * advice, because the node's own state is unaffected. */
-static void report_open_failure(const struct state_db_options *options, bool is_foreign,
+static void report_open_failure(const struct state_db_options *options, bool is_unusable,
                                 char *message, struct error *error)
 {
-    if (is_foreign && options->is_foreign != NULL) {
+    if (is_unusable && options->is_foreign != NULL) {
         error_set(error, "the state database %s cannot be opened: %s", options->path, message);
         rocksdb_free(message);
     } else {

@@ -30,9 +30,9 @@
 #define STALLING_FILES (2 * (int)THROTTLE_STOP_FILES)
 /* Size ratio between levels, for states of up to 40 GiB. In each level, a record is rewritten about
  * LEVEL_MULTIPLIER / 2 times. Obsolete records add a third to the disk usage. */
-#define LEVEL_MULTIPLIER 4
-#define LEVELS           7
-#define READ_BYTES       (256u << 10) /* read-ahead size for compaction */
+#define LEVEL_MULTIPLIER           4
+#define LEVELS                     7
+#define COMPACTION_READAHEAD_BYTES (256u << 10) /* read-ahead size for compaction */
 /* Options that the C API has no setters for:
  * - sst_partitioner_factory splits files by the first key byte, which is the kind of record. Some
  *   kinds have ever-increasing keys. Their new files then overlap no older files, and move down the
@@ -73,10 +73,10 @@ static unsigned char is_filtered_key(void *context, const char *key, size_t len)
 /* The prefix extractor, which returns the whole key as the prefix. The aim is a Bloom filter that
  * holds only some keys (is_filtered_key). RocksDB allows such a selection for prefix filters, but
  * not for whole-key filters. */
-static char *whole_key(void *context, const char *key, size_t len, size_t *whole)
+static char *whole_key(void *context, const char *key, size_t len, size_t *prefix_len)
 {
     (void)context;
-    *whole = len;
+    *prefix_len = len;
     return (char *)(uintptr_t)key;
 }
 
@@ -152,7 +152,7 @@ static void set_levels(rocksdb_options_t *options, uint64_t node_id, size_t writ
     rocksdb_options_set_max_bytes_for_level_base(options, BASE_LEVEL_BUFFERS * buffer +
                                                               stagger_offset(buffer, node_id));
     rocksdb_options_set_max_bytes_for_level_multiplier(options, LEVEL_MULTIPLIER);
-    rocksdb_options_compaction_readahead_size(options, READ_BYTES);
+    rocksdb_options_compaction_readahead_size(options, COMPACTION_READAHEAD_BYTES);
     /* All levels use the same compression, so that a file can move to the next level without being
      * rewritten. LZ4 shrinks the data to between a quarter and a half, which reduces writes to the
      * disk that also holds the log. */

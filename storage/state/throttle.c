@@ -50,12 +50,12 @@ uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us)
     if (files < THROTTLE_SLOWDOWN_FILES) {
         return 0;
     }
-    unsigned long beyond =
+    unsigned long excess_files =
         (files < THROTTLE_STOP_FILES ? files : THROTTLE_STOP_FILES) - THROTTLE_SLOWDOWN_FILES;
     /* The time that these bytes would take at the allowed rate, which halves for every two files
      * beyond THROTTLE_SLOWDOWN_FILES. The commit waits for the part of that time that has not
      * passed yet. */
-    uint64_t required_us = (uint64_t)bytes * 1000000 / (INITIAL_RATE >> (beyond / 2));
+    uint64_t required_us = (uint64_t)bytes * 1000000 / (INITIAL_RATE >> (excess_files / 2));
     uint64_t wait_us = required_us > took_us ? required_us - took_us : 0;
     return wait_us < THROTTLE_MAX_DELAY_US ? wait_us : THROTTLE_MAX_DELAY_US;
 }
