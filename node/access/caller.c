@@ -23,7 +23,7 @@ struct caller *caller_new(struct bytes name)
 }
 
 /* Returns the bit set of the needs that a role satisfies. */
-static unsigned needs_of(enum access_need role)
+static unsigned needs_satisfied_by(enum access_need role)
 {
     unsigned reading = BIT(NEED_READ) | BIT(NEED_ANY) | BIT(NEED_STATUS);
     switch (role) {
@@ -62,7 +62,7 @@ static void add_grant(struct caller *caller, enum access_need role, struct bytes
         return; /* these roles apply to the whole cluster and cannot be scoped */
     }
     struct caller_grant grant = {
-        .needs = needs_of(is_in_effect ? role : NEED_READ),
+        .needs = needs_satisfied_by(is_in_effect ? role : NEED_READ),
         .prefix = caller->sku_prefixes.len,
         .prefix_len = sku_prefix.len,
         .warehouse = warehouse,
@@ -73,7 +73,7 @@ static void add_grant(struct caller *caller, enum access_need role, struct bytes
     caller->grants =
         memory_realloc(caller->grants, (caller->grant_count + 1) * sizeof *caller->grants);
     caller->grants[caller->grant_count++] = grant;
-    caller->needs |= needs_of(role);
+    caller->needs |= needs_satisfied_by(role);
     caller->unscoped_needs |= is_unscoped ? grant.needs : 0;
     caller->has_channel_grants |= channel.len != 0;
 }

@@ -90,26 +90,26 @@ enum scope_answer scope_charge_lines(struct scope_call *call, uint32_t lines, st
 /* Returns the bit set of the needs that this call has already verified for the document. The call
  * caches only the last document that passed a check, so the result is 0 for any other document.
  * Caching is safe because the ledger does not change between the checks of one call. */
-static uint32_t known_needs(const struct scope_call *call, enum claim_subject subject,
-                            struct bytes id)
+static uint32_t verified_needs(const struct scope_call *call, enum claim_subject subject,
+                               struct bytes id)
 {
     const struct known_document *known = &call->known_document;
     bool is_same = known->subject == subject && bytes_equal(id, bytes_of(known->id, known->id_len));
     return is_same ? known->needs : 0;
 }
 
-static bool is_known(const struct scope_call *call, enum claim_subject subject, struct bytes id,
-                     enum access_need need)
+static bool is_verified(const struct scope_call *call, enum claim_subject subject, struct bytes id,
+                        enum access_need need)
 {
-    return (known_needs(call, subject, id) & (1U << need)) != 0;
+    return (verified_needs(call, subject, id) & (1U << need)) != 0;
 }
 
-static void remember(struct scope_call *call, enum claim_subject subject, struct bytes id,
-                     enum access_need need)
+static void remember_verified(struct scope_call *call, enum claim_subject subject, struct bytes id,
+                              enum access_need need)
 {
     struct known_document *known = &call->known_document;
     if (id.len <= sizeof known->id) {
-        known->needs = known_needs(call, subject, id) | (1U << need);
+        known->needs = verified_needs(call, subject, id) | (1U << need);
         known->subject = subject;
         known->id_len = id.len;
         memcpy(known->id, id.data, id.len);
@@ -139,7 +139,7 @@ enum scope_answer scope_order(struct scope_call *call, enum access_need need, st
     struct order_record order;
     struct error why;
     bool found;
-    if (is_known(call, CLAIM_ORDER, order_id, need)) {
+    if (is_verified(call, CLAIM_ORDER, order_id, need)) {
         return SCOPE_WITHIN;
     }
     if (call->ledger == NULL || !ledger_get_order(call->ledger, order_id, &order, &found, &why)) {
@@ -154,7 +154,7 @@ enum scope_answer scope_order(struct scope_call *call, enum access_need need, st
     if (!may_touch_order(call->caller, need, &order)) {
         return scope_refuse_unknown("order", order_id, error);
     }
-    remember(call, CLAIM_ORDER, order_id, need);
+    remember_verified(call, CLAIM_ORDER, order_id, need);
     return SCOPE_WITHIN;
 }
 
@@ -261,7 +261,7 @@ static enum scope_answer check_counted_skus(struct scope_call *call, enum access
 {
     struct error why;
     bool is_within;
-    if (is_known(call, CLAIM_COUNT, count_id, need)) {
+    if (is_verified(call, CLAIM_COUNT, count_id, need)) {
         return SCOPE_WITHIN;
     }
     /* The scan ends after LIMIT_LINES records. */
@@ -276,7 +276,7 @@ static enum scope_answer check_counted_skus(struct scope_call *call, enum access
     if (!is_within) {
         return scope_refuse_unknown("count", count_id, error);
     }
-    remember(call, CLAIM_COUNT, count_id, need);
+    remember_verified(call, CLAIM_COUNT, count_id, need);
     return SCOPE_WITHIN;
 }
 

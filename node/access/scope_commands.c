@@ -352,8 +352,8 @@ static enum scope_answer check_new_levels(const struct scope_check *scope_check)
  * A backdated command, a return or a Cancel can move units without a matching change of on_hand.
  * For example, a sale subtracts nothing if a stocktake already reflects it. The ledger limits such
  * "unmatched" units if the flag is set. */
-static enum scope_answer note_stock_role(const struct scope_check *scope_check,
-                                         struct ledger_command *command)
+static enum scope_answer set_lacks_stock_role(const struct scope_check *scope_check,
+                                              struct ledger_command *command)
 {
     const struct scope_call *call = scope_check->call;
     bool may_be_limited = command->occurred_at_ms != 0 || command->kind == LEDGER_RETURN_ORDER ||
@@ -565,7 +565,7 @@ static enum scope_answer authorize_import(const struct scope_check *scope_check)
 }
 
 /* Decodes the command of a pending adjustment, and runs `check` on that command. */
-static enum scope_answer check_waiting_command(const struct scope_check *scope_check,
+static enum scope_answer check_pending_command(const struct scope_check *scope_check,
                                                struct adjustment_record adjustment,
                                                command_check check)
 {
@@ -605,7 +605,7 @@ static enum scope_answer authorize_adjustment(const struct scope_check *scope_ch
         return SCOPE_WITHIN; /* the command can change nothing, but it may be a retry */
     }
     enum scope_answer answer =
-        found ? check_waiting_command(scope_check, adjustment, apply_rule) : SCOPE_OUTSIDE;
+        found ? check_pending_command(scope_check, adjustment, apply_rule) : SCOPE_OUTSIDE;
     if (answer == SCOPE_OUTSIDE && !is_over_limit(scope_check, answer)) {
         error_set(scope_check->error,
                   "adjustment %" PRIu64 " does not exist, or its command affects stock levels that "
@@ -627,7 +627,7 @@ static enum scope_answer claim_approval(const struct scope_check *scope_check)
                                                  &adjustment, &found, &has_ended, &why)) {
         return scope_unavailable(scope_check->error);
     }
-    return found ? check_waiting_command(scope_check, adjustment, claim_extension) : SCOPE_WITHIN;
+    return found ? check_pending_command(scope_check, adjustment, claim_extension) : SCOPE_WITHIN;
 }
 
 /* ---- other commands ---- */
@@ -680,7 +680,7 @@ static enum scope_answer authorize(struct scope_call *call, enum access_need nee
     if (answer == SCOPE_WITHIN && command->order_id.len != 0) {
         answer = command->force ? authorize_force(&scope_check) : SCOPE_WITHIN;
         answer = answer == SCOPE_WITHIN ? check_new_levels(&scope_check) : answer;
-        answer = answer == SCOPE_WITHIN ? note_stock_role(&scope_check, command) : answer;
+        answer = answer == SCOPE_WITHIN ? set_lacks_stock_role(&scope_check, command) : answer;
     }
     if (answer == SCOPE_WITHIN && adds_to_import(command)) {
         answer = check_extended_import(&scope_check);

@@ -234,8 +234,8 @@ static enum scope_answer authorize_lines(const struct scope_check *scope_check)
 
 /* Returns `answer`. If it is a refusal, extends the error message with `hint`, which says how to
  * narrow the request. */
-static enum scope_answer narrow(const struct scope_check *scope_check, enum scope_answer answer,
-                                const char *hint)
+static enum scope_answer add_narrowing_hint(const struct scope_check *scope_check,
+                                            enum scope_answer answer, const char *hint)
 {
     if (answer == SCOPE_OUTSIDE && hint[0] != '\0') {
         struct error why = *scope_check->error;
@@ -305,7 +305,7 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
     const struct scope_check scope_check = {&call, request, error};
     for (size_t i = 0; i < sizeof reads / sizeof reads[0]; i++) {
         if (reads[i].type == type) {
-            return narrow(&scope_check, reads[i].rule(&scope_check), reads[i].narrow);
+            return add_narrowing_hint(&scope_check, reads[i].rule(&scope_check), reads[i].narrow);
         }
     }
     return authorize_all(&scope_check);

@@ -22,7 +22,7 @@ static bool is_busy(void *context)
 }
 
 /* Returns the permission (enum access_need) that a role grants. */
-static enum access_need role_of(enum ledger_role role)
+static enum access_need permission_of(enum ledger_role role)
 {
     switch (role) {
     case LEDGER_ROLE_READ:
@@ -55,7 +55,7 @@ static bool grant(void *context, struct bytes name, struct caller *to)
         return false;
     }
     for (uint32_t i = 0; found && i < user.grants.count; i++) {
-        caller_grant_in_channel(to, role_of(grants[i].role), grants[i].sku_prefix,
+        caller_grant_in_channel(to, permission_of(grants[i].role), grants[i].sku_prefix,
                                 grants[i].warehouse, grants[i].channel);
     }
     return found;

@@ -43,7 +43,7 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     if (write_buffer > MAX_WRITE_BUFFER_BYTES) {
         write_buffer = MAX_WRITE_BUFFER_BYTES;
     }
-    size_t growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;
+    size_t write_buffer_growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;
     uint64_t long_reads = caches / 4 < MAX_LONG_READ_BYTES ? caches / 4 : MAX_LONG_READ_BYTES;
     caches -= long_reads;
     return (struct memory_plan){
@@ -58,7 +58,7 @@ struct memory_plan memory_plan_of(uint64_t bytes)
         /* The stock cache gets two thirds of `caches`. The block cache gets the rest, minus the
          * growth of all write buffers, including the spare one. */
         .stock_cache = caches / 3 * 2,
-        .block_cache = caches / 3 - (STATE_WRITE_BUFFERS + 1) * growth,
+        .block_cache = caches / 3 - (STATE_WRITE_BUFFERS + 1) * write_buffer_growth,
         .audit = long_reads / 8,
         .report_rows = long_reads / 2 / LIMIT_VIEW_READS,
         .report_cache = long_reads / 8 * 3,

@@ -157,18 +157,20 @@ static bool parse_tls(struct node_options *options, struct raw_options *raw_opti
                       struct error *error)
 {
     /* The values of --tls, in the order of enum tls_step. */
-    static const char *const steps[] = {"off", "accept", "dial", "require", NULL};
-    static const char *const needs[] = {"none", "require", NULL};
-    int step;
-    int need;
-    if (!parse_choice(raw_options, OPTION_TLS, steps, &step, error) ||
-        !parse_choice(raw_options, OPTION_CLIENT_CERTS, needs, &need, error)) {
+    static const char *const tls_modes[] = {"off", "accept", "dial", "require", NULL};
+    static const char *const client_cert_modes[] = {"none", "require", NULL};
+    int tls_mode;
+    int client_cert_mode;
+    if (!parse_choice(raw_options, OPTION_TLS, tls_modes, &tls_mode, error) ||
+        !parse_choice(raw_options, OPTION_CLIENT_CERTS, client_cert_modes, &client_cert_mode,
+                      error)) {
         return false;
     }
-    options->tls = (enum tls_step)step;
-    options->needs_client_certs = strcmp(needs[need], "require") == 0;
-    raw_options_set_default(raw_options, OPTION_TLS, steps[step], "default");
-    raw_options_set_default(raw_options, OPTION_CLIENT_CERTS, needs[need], "default");
+    options->tls = (enum tls_step)tls_mode;
+    options->needs_client_certs = strcmp(client_cert_modes[client_cert_mode], "require") == 0;
+    raw_options_set_default(raw_options, OPTION_TLS, tls_modes[tls_mode], "default");
+    raw_options_set_default(raw_options, OPTION_CLIENT_CERTS, client_cert_modes[client_cert_mode],
+                            "default");
     if (options->tls == TLS_STEP_OFF) {
         return !options->needs_client_certs ||
                error_set(error, "%s requires --tls accept, dial or require",
@@ -192,11 +194,11 @@ static bool parse_tls(struct node_options *options, struct raw_options *raw_opti
         return error_set(
             error,
             "%s %s requires --node-cert and --node-key. Create them with: holdfast cert node HOST",
-            raw_options->where[OPTION_TLS], steps[step]);
+            raw_options->where[OPTION_TLS], tls_modes[tls_mode]);
     }
     return options->tls_ca != NULL ||
            error_set(error, "%s %s requires --tls-ca, the CA that issues the node certificates",
-                     raw_options->where[OPTION_TLS], steps[step]);
+                     raw_options->where[OPTION_TLS], tls_modes[tls_mode]);
 }
 
 /* ---- directories ---- */

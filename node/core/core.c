@@ -137,7 +137,7 @@ void core_set_fenced(struct core *core, bool is_fenced)
 
 /* Requests an empty entry (a "tick") if an audit of the state is waiting for a future log index.
  * Without such entries, an idle cluster would never reach that index. */
-static void want_audited_entry(struct core *core)
+static void request_tick_for_audit(struct core *core)
 {
     struct replica_status status;
     if (core->waiting_audit == NULL || !core_leads(core)) {
@@ -151,9 +151,9 @@ static void want_audited_entry(struct core *core)
 }
 
 /* Submits the waiting proposals. */
-static bool flush(struct core *core, struct error *error)
+static bool flush_proposals(struct core *core, struct error *error)
 {
-    want_audited_entry(core);
+    request_tick_for_audit(core);
     return proposer_flush(core->proposer, error);
 }
 
@@ -190,7 +190,7 @@ bool core_upkeep(struct core *core, struct error *error)
         status.applied_index == status.last_index) {
         proposer_want_tick(core->proposer);
     }
-    return flush(core, error);
+    return flush_proposals(core, error);
 }
 
 /* Answers the reads that are ready, for up to LOOP_ANSWER_BUDGET_MS. The time is checked only after
@@ -216,7 +216,7 @@ static bool answer_reads(struct core *core, struct error *error)
 bool core_end_iteration(struct core *core, struct error *error)
 {
     bool ended = core_checked(core, replica_tick(core->replica, core_now_ms(core), error), error) &&
-                 answer_reads(core, error) && flush(core, error);
+                 answer_reads(core, error) && flush_proposals(core, error);
     if (ended && core_is_halted(core) && !PLANTED(HALTED_TAKES_COMMANDS)) {
         core_fail_pending(core);
     }

@@ -257,7 +257,7 @@ static void raise_alarm(struct digests *digests, const struct comparison *compar
     }
 }
 
-struct count {
+struct tally {
     size_t voters;
     size_t reported;  /* voters that have reported */
     bool differ;      /* the voters reported more than one digest */
@@ -361,21 +361,21 @@ static size_t count_votes(const struct ballot *ballot, struct hash128 digest)
     return votes;
 }
 
-static struct count count_reports(const struct digests *digests,
+static struct tally tally_reports(const struct digests *digests,
                                   const struct comparison *comparison)
 {
     struct ballot ballot = ballot_at(digests, comparison);
-    struct count count = {.voters = ballot.voters, .reported = ballot.count};
+    struct tally tally = {.voters = ballot.voters, .reported = ballot.count};
     for (size_t i = 0; i < ballot.count; i++) {
         size_t votes = count_votes(&ballot, ballot.reports[i]->digest);
-        if (votes > count.max_votes) {
-            count.max_votes = votes;
-            count.digest = ballot.reports[i]->digest;
+        if (votes > tally.max_votes) {
+            tally.max_votes = votes;
+            tally.digest = ballot.reports[i]->digest;
         }
-        count.differ =
-            count.differ || !hash128_equal(ballot.reports[i]->digest, ballot.reports[0]->digest);
+        tally.differ =
+            tally.differ || !hash128_equal(ballot.reports[i]->digest, ballot.reports[0]->digest);
     }
-    return count;
+    return tally;
 }
 
 /* Accepts a digest, raises an alarm, or waits for more reports.
@@ -386,12 +386,12 @@ static struct count count_reports(const struct digests *digests,
  *   reported, or until DIGEST_UPKEEPS upkeeps have passed. */
 static void evaluate(struct digests *digests, struct comparison *comparison)
 {
-    struct count count = count_reports(digests, comparison);
-    size_t needed = PLANTED(ONE_VOTE_STOPS) ? 1 : count.voters / 2 + 1;
-    bool have_all = count.reported == count.voters;
-    if (count.max_votes >= needed || (have_all && count.max_votes > 0 && !count.differ)) {
-        decide(digests, comparison, count.digest);
-    } else if (count.differ && (have_all || comparison->age_in_upkeeps >= DIGEST_UPKEEPS)) {
+    struct tally tally = tally_reports(digests, comparison);
+    size_t needed = PLANTED(ONE_VOTE_STOPS) ? 1 : tally.voters / 2 + 1;
+    bool have_all = tally.reported == tally.voters;
+    if (tally.max_votes >= needed || (have_all && tally.max_votes > 0 && !tally.differ)) {
+        decide(digests, comparison, tally.digest);
+    } else if (tally.differ && (have_all || comparison->age_in_upkeeps >= DIGEST_UPKEEPS)) {
         raise_alarm(digests, comparison);
     }
 }
@@ -526,7 +526,7 @@ void digests_receive(struct digests *digests, uint64_t peer_id, const struct pee
     }
 }
 
-static void report(struct digests *digests, const struct record *record)
+static void report_digest(struct digests *digests, const struct record *record)
 {
     struct peer_message message = {.type = PEER_DIGEST_REPORT, .sent_term = digests->term};
     if (is_leader(digests)) {
@@ -549,7 +549,7 @@ static void report_new_digests(struct digests *digests)
     for (; index <= digests->last_recorded; index += digests->interval) {
         const struct record *record = recorded_digest_at(digests, index);
         if (record != NULL && index > digests->last_reported) {
-            report(digests, record);
+            report_digest(digests, record);
         }
     }
     digests->last_reported = digests->last_recorded;

@@ -152,7 +152,7 @@ static size_t voters_with_space(const struct core *core, const struct contacts_v
  * - in a new round, all reachable voters;
  * - if the last target did not take over or is unreachable, the voters after that target;
  * - if the last target took over and this node leads again, the voters that report enough space. */
-static size_t successors(const struct disk_watch *watch, uint64_t *ids)
+static size_t list_successors(const struct disk_watch *watch, uint64_t *ids)
 {
     const struct core *core = watch->core;
     struct replica_member members[LIMIT_NODES];
@@ -181,7 +181,7 @@ static void transfer_leadership(struct disk_watch *watch)
     if (!core_leads(core) || status.transferring_to != 0) {
         return;
     }
-    size_t count = successors(watch, ids);
+    size_t count = list_successors(watch, ids);
     bool accepted = false;
     for (size_t i = 0; i < count && !accepted; i++) {
         /* If the transfer is refused, try the next candidate. A later upkeep may retry the refused

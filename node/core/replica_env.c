@@ -77,9 +77,9 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
         return;
     }
     if (message->type == PEER_APPEND_ENTRIES_RESULT) {
-        struct peer_message with_disk = *message;
-        with_disk.append_entries_result.capacity = disk_watch_report(core->disk_watch);
-        core->env.send(core->env.context, peer_id, &with_disk);
+        struct peer_message with_disk_status = *message;
+        with_disk_status.append_entries_result.capacity = disk_watch_report(core->disk_watch);
+        core->env.send(core->env.context, peer_id, &with_disk_status);
         return;
     }
     core->env.send(core->env.context, peer_id, message);
@@ -87,7 +87,7 @@ static void replica_send_to(void *context, uint64_t peer_id, const struct peer_m
 
 /* Returns true if applying the entry should wait for a pending log write (answer_first.h). The
  * entry is not delayed while reads are waiting, because they may need it. */
-static bool applies_later(const struct core *core, const struct entry *entry)
+static bool waits_for_log_write(const struct core *core, const struct entry *entry)
 {
     return core->env.applies_later != NULL && reads_waiting(core->reads) == 0 &&
            core->env.applies_later(core->env.context, entry->index);
@@ -95,7 +95,7 @@ static bool applies_later(const struct core *core, const struct entry *entry)
 
 /* Returns true if applying the entry must wait while its records are loaded into the cache
  * (stock_prefetch.h). */
-static bool prefetches(const struct core *core, const struct entry *entry)
+static bool waits_for_prefetch(const struct core *core, const struct entry *entry)
 {
     return core->env.prefetches != NULL && core_is_working(core) && !core_is_halted(core) &&
            core->env.prefetches(core->env.context, entry);
@@ -108,7 +108,7 @@ static enum replica_apply replica_apply(void *context, struct entry *entry, stru
         *error = core->failure;
         return REPLICA_APPLY_FAILED;
     }
-    if (applies_later(core, entry) || prefetches(core, entry)) {
+    if (waits_for_log_write(core, entry) || waits_for_prefetch(core, entry)) {
         return REPLICA_APPLY_LATER;
     }
     if (PLANTED(LOCAL_CLOCK_EXPIRY) && entry->type == ENTRY_COMMAND) {

@@ -93,21 +93,22 @@ bool enrollment_check(const enrollment_plan *plan, const char *peer_address, str
 
 bool enrollment_load(const char *data, enrollment_plan **plan, struct error *error)
 {
-    struct buffer note = {0};
+    struct buffer encoded_plan = {0};
     bool found;
-    bool loaded = empty_directory_load_plan(data, &note, &found, error);
-    *plan =
-        found ? holdfast__v1__prepare_enrollment_request__unpack(NULL, note.len, note.data) : NULL;
-    buffer_free(&note);
+    bool loaded = empty_directory_load_plan(data, &encoded_plan, &found, error);
+    *plan = found ? holdfast__v1__prepare_enrollment_request__unpack(NULL, encoded_plan.len,
+                                                                     encoded_plan.data)
+                  : NULL;
+    buffer_free(&encoded_plan);
     return loaded;
 }
 
 bool enrollment_store(const char *data, const enrollment_plan *plan, struct error *error)
 {
-    struct buffer note = {0};
-    reply_pack(&note, &plan->base);
-    bool stored = empty_directory_store_plan(data, buffer_bytes(&note), error);
-    buffer_free(&note);
+    struct buffer encoded_plan = {0};
+    reply_pack(&encoded_plan, &plan->base);
+    bool stored = empty_directory_store_plan(data, buffer_bytes(&encoded_plan), error);
+    buffer_free(&encoded_plan);
     return stored;
 }
 

@@ -16,7 +16,7 @@ void report_cache_release(struct cached_report *entry)
 }
 
 /* Removes the entry at index `at`, and passes the cache's reference to the caller. */
-static struct cached_report *take(struct report_cache *cache, size_t at)
+static struct cached_report *detach_entry(struct report_cache *cache, size_t at)
 {
     assert(at < cache->count);
     struct cached_report *entry = cache->entries[at];
@@ -44,7 +44,7 @@ void report_cache_add(struct report_cache *cache, struct cached_report report, u
         return;
     }
     while (cache->count == REPORT_CACHE_ENTRIES || cache->bytes + bytes > cache->max_bytes) {
-        report_cache_release(take(cache, 0));
+        report_cache_release(detach_entry(cache, 0));
     }
     struct cached_report *entry = memory_alloc(sizeof *entry);
     *entry = report;
@@ -57,7 +57,7 @@ struct cached_report *report_cache_find(struct report_cache *cache,
 {
     for (size_t i = cache->count; i > 0; i--) {
         if (report_result_has_page(cache->entries[i - 1]->result, request)) {
-            struct cached_report *entry = take(cache, i - 1);
+            struct cached_report *entry = detach_entry(cache, i - 1);
             append(cache, entry, now_ms);
             entry->references++;
             return entry;
@@ -70,7 +70,7 @@ void report_cache_remove(struct report_cache *cache, const struct cached_report 
 {
     for (size_t i = 0; i < cache->count; i++) {
         if (cache->entries[i] == entry) {
-            report_cache_release(take(cache, i));
+            report_cache_release(detach_entry(cache, i));
             return;
         }
     }
@@ -79,13 +79,13 @@ void report_cache_remove(struct report_cache *cache, const struct cached_report 
 void report_cache_expire(struct report_cache *cache, uint64_t now_ms)
 {
     while (cache->count > 0 && now_ms >= cache->entries[0]->used_ms + cache->kept_ms) {
-        report_cache_release(take(cache, 0));
+        report_cache_release(detach_entry(cache, 0));
     }
 }
 
 void report_cache_clear(struct report_cache *cache)
 {
     while (cache->count > 0) {
-        report_cache_release(take(cache, cache->count - 1));
+        report_cache_release(detach_entry(cache, cache->count - 1));
     }
 }

@@ -16,7 +16,7 @@
 #include "storage/file_check.h"
 #include "storage/state_db.h"
 
-#define CHECK_NICE 10
+#define CHECK_NICENESS 10
 
 static char *join_path(const char *directory, const char *name)
 {
@@ -201,7 +201,7 @@ bool backup_check(const char *path)
     struct backup_copy copy;
     struct error error;
     /* Lower the priority, because the check keeps a CPU busy that a running node may need. */
-    setpriority(PRIO_PROCESS, 0, CHECK_NICE);
+    setpriority(PRIO_PROCESS, 0, CHECK_NICENESS);
     bool ok = backup_open(path, &copy, &error) && backup_read_all(&copy, NULL, NULL, &error) &&
               file_check_state(copy.state, &error) == CHECK_SOUND &&
               audit_in_place(&copy, &findings, &error);

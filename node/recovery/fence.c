@@ -2,7 +2,7 @@
  * fence.c - keeps a node from serving once its cluster has been replaced by a recovered one, the
  * successor. Such a node is fenced. See fence.h.
  *
- * A note is a small file in the data directory. There are two:
+ * A note is a small file in the data directory. Fencing uses two notes:
  * - "replacement" is empty. It exists on the nodes of a successor that is meant to replace the old
  *   cluster.
  * - "fence" exists on a node that has been fenced. It has these little-endian fields: format u32
@@ -29,7 +29,7 @@ bool fence_declare_replacement(const struct data_directory *directory, struct er
     return data_directory_store_note(directory, FENCE_REPLACEMENT_NOTE, bytes_of_string(""), error);
 }
 
-static void store(const struct fence *fence)
+static void store_fence_note(const struct fence *fence)
 {
     struct buffer note = {0};
     struct error error;
@@ -44,7 +44,7 @@ static void store(const struct fence *fence)
 }
 
 /* Loads the note "fence". A missing or malformed note leaves the node unfenced. */
-static bool load(struct fence *fence, struct error *error)
+static bool load_fence_note(struct fence *fence, struct error *error)
 {
     struct buffer note = {0};
     bool is_found = false;
@@ -77,7 +77,7 @@ bool fence_open(struct fence *fence, const struct data_directory *directory, str
     *fence = (struct fence){.directory = directory};
     bool loaded = data_directory_load_note(directory, FENCE_REPLACEMENT_NOTE, &empty,
                                            &fence->is_replacement, error) &&
-                  load(fence, error);
+                  load_fence_note(fence, error);
     buffer_free(&empty);
     log_fence(fence);
     return loaded;
@@ -127,7 +127,7 @@ void fence_saw_successor(struct fence *fence, const struct fence_sighting *node,
         fence->successor_id = node->cluster_id;
         fence->fenced_ms = wall_ms;
         fence->is_lifted = false;
-        store(fence);
+        store_fence_note(fence);
         log_fence(fence);
     }
     note_sighting(fence, node);
@@ -139,7 +139,7 @@ bool fence_lift(struct fence *fence)
         return false;
     }
     fence->is_lifted = true;
-    store(fence);
+    store_fence_note(fence);
     log_warning("fence-lifted", LOG_TEXT("message", "an operator has lifted the fence"));
     return true;
 }

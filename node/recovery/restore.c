@@ -64,8 +64,9 @@ static bool has_disk_space(const struct restore *restore, struct error *error)
 
 static bool make_directory(struct restore *restore, struct error *error)
 {
-    uint64_t random;
-    if (!new_cluster_random(&restore->timeline.id, error) || !new_cluster_random(&random, error)) {
+    uint64_t incarnation_seed;
+    if (!new_cluster_random(&restore->timeline.id, error) ||
+        !new_cluster_random(&incarnation_seed, error)) {
         return false;
     }
     const struct data_directory_options options = {
@@ -73,7 +74,7 @@ static bool make_directory(struct restore *restore, struct error *error)
         .path = restore->options->data,
         .cluster_id = restore->timeline.id,
         .node_id = restore->options->id,
-        .new_incarnation = core_new_incarnation(random, build_ledger_version_known()),
+        .new_incarnation = core_new_incarnation(incarnation_seed, build_ledger_version_known()),
     };
     restore->directory = data_directory_open(&options, error);
     return restore->directory != NULL;

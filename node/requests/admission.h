@@ -30,6 +30,7 @@ struct command_hook {
  * commands back to back in the log's format. */
 struct admitted {
     /* Inputs: set the members up to and including `times` before admitting the call. */
+
     /* If true, the call counts as a retry even if the message's own `resent` field is not set. */
     bool resent;
     uint32_t queue_key;      /* the client's fair-queuing key, from call_queue_key */

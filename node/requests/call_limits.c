@@ -45,8 +45,8 @@ struct limit {
 struct account {
     struct hash128 key;
     bool is_used;
-    bool has_loaded_limits; /* true once a user's limits have been loaded from the ledger */
-    uint64_t changes;       /* facts.users_changed at the time of that load */
+    bool has_loaded_limits;         /* true once a user's limits have been loaded from the ledger */
+    uint64_t users_changed_at_load; /* facts.users_changed at the time of that load */
     uint64_t last_ms;
     uint32_t calls; /* number of calls in flight */
     uint32_t count; /* number of entries in `limits` */
@@ -194,7 +194,8 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
     struct user_record user;
     struct error error = {.text = "cannot decode a user's limits"};
     bool found;
-    if ((account->has_loaded_limits && account->changes == applier->facts.users_changed) ||
+    if ((account->has_loaded_limits &&
+         account->users_changed_at_load == applier->facts.users_changed) ||
         applier_is_busy(applier)) {
         return;
     }
@@ -204,7 +205,7 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
         return;
     }
     account->has_loaded_limits = true;
-    account->changes = applier->facts.users_changed;
+    account->users_changed_at_load = applier->facts.users_changed;
     set_limits(limits, account, own, found ? user.limits.count : 0);
 }
 
@@ -240,7 +241,7 @@ static struct account *account_of(struct call_limits *limits, const struct rpc_c
 
 /* ---- calls ---- */
 
-static const char *name_of(const struct call_limits *limits, size_t method)
+static const char *name_of_method(const struct call_limits *limits, size_t method)
 {
     return method == ALL_METHODS ? "" : strrchr(limits->service->info[method].path, '/') + 1;
 }
@@ -248,7 +249,7 @@ static const char *name_of(const struct call_limits *limits, size_t method)
 static bool refuse(const struct call_limits *limits, const struct limit *limit,
                    bool is_concurrency_limit, struct error *error)
 {
-    const char *name = name_of(limits, limit->method);
+    const char *name = name_of_method(limits, limit->method);
     const char *verb = is_concurrency_limit ? "have" : "send";
     uint32_t maximum = is_concurrency_limit ? limit->at_once : limit->per_second;
     const char *space = name[0] != '\0' ? " " : "";

@@ -20,7 +20,7 @@
 /* Maps each field of a request, in descriptor order, to its index in ledger_fields. */
 struct field_map {
     const ProtobufCMessageDescriptor *descriptor; /* NULL if clients cannot send this kind */
-    uint8_t numbers[LEDGER_FIELD_COUNT];
+    uint8_t ledger_indexes[LEDGER_FIELD_COUNT];
 };
 
 struct command_reader {
@@ -62,8 +62,9 @@ static struct field_map make_field_map(const ProtobufCFieldDescriptor *member)
     struct field_map field_map = {.descriptor = member->descriptor};
     ledger_field_set unmatched = row->fields | LEDGER_COMMON_FIELDS;
     for (unsigned i = 0; i < field_map.descriptor->n_fields; i++) {
-        field_map.numbers[i] = (uint8_t)find_field(unmatched, field_map.descriptor->fields[i].name);
-        unmatched &= ~LEDGER_FIELD_BIT(field_map.numbers[i]);
+        field_map.ledger_indexes[i] =
+            (uint8_t)find_field(unmatched, field_map.descriptor->fields[i].name);
+        unmatched &= ~LEDGER_FIELD_BIT(field_map.ledger_indexes[i]);
     }
     assert(unmatched == 0 && "command_table.h has a field that ledger.proto does not have");
     return field_map;
@@ -403,7 +404,7 @@ static bool read_field(void *context, struct message_reading *reading,
     /* `field` points into the descriptor's array, so the subtraction gives its position there. `to`
      * describes the member of the command that receives the value. */
     const struct ledger_field *to =
-        &ledger_fields[field_map->numbers[field - field_map->descriptor->fields]];
+        &ledger_fields[field_map->ledger_indexes[field - field_map->descriptor->fields]];
     void *member = (char *)decoding->command + to->offset;
     /* An optional field also has a flag in the command that records its presence. */
     if (to->has_offset != 0) {

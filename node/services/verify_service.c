@@ -240,7 +240,7 @@ static void scan_stepped(struct disk_scan *scan)
  *   and the call is answered once both have ended.
  * - The audit has started. The call then fails at once, and the verification continues without
  *   it. */
-static void cancelled(void *context, struct rpc_call *call)
+static void on_call_cancelled(void *context, struct rpc_call *call)
 {
     struct verify *verify = context;
     if (verify->service->requests->core->waiting_audit == &verify->audit) {
@@ -267,7 +267,7 @@ static void resume(struct verify *verify, struct rpc_call *call)
 {
     verify->call = call;
     if (is_running(verify)) {
-        rpc_call_set_cancelled(call, cancelled, verify);
+        rpc_call_set_cancelled(call, on_call_cancelled, verify);
     } else {
         finish_call(verify);
         verify_service_clear(verify->service);
@@ -297,7 +297,7 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     }
     verify_service_clear(service);
     service->latest = verify;
-    rpc_call_set_cancelled(call, cancelled, verify);
+    rpc_call_set_cancelled(call, on_call_cancelled, verify);
     if (verify->is_auditing) {
         disk_scan_begin(&verify->scan, service->requests->core, NULL, scan_stepped);
         continue_scan(verify);

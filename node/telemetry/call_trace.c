@@ -37,10 +37,10 @@ static struct call_trace *new_trace(struct call_traces *traces, const struct rpc
 
 struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call *call)
 {
-    struct trace_context found;
+    struct trace_context span_context;
     uint8_t parent_span[TRACE_SPAN_BYTES];
     const char *parent = rpc_call_metadata(call, TRACE_PARENT);
-    if (!tracer_begin(traces->tracer, bytes_of_string(parent != NULL ? parent : ""), &found,
+    if (!tracer_begin(traces->tracer, bytes_of_string(parent != NULL ? parent : ""), &span_context,
                       parent_span)) {
         return NULL;
     }
@@ -49,9 +49,9 @@ struct call_trace *call_trace_begin(struct call_traces *traces, struct rpc_call 
     }
     struct call_trace *trace = new_trace(traces, call);
     if (trace != NULL) {
-        trace->context = found;
+        trace->context = span_context;
         memcpy(trace->parent_span, parent_span, sizeof parent_span);
-        trace_id_format(&found, trace->trace_id);
+        trace_id_format(&span_context, trace->trace_id);
         log_set_trace(trace->trace_id);
     }
     return trace;

@@ -90,14 +90,15 @@ static void export_steps(const struct span_batch *span_batch,
         const struct trace_step *step = &trace->steps[i];
         /* Under the call's own span, a step keeps its recorded span id. Under a command that has a
          * separate trace, the step is a copy, and needs a new id. */
-        bool is_own = parent_span == &trace->context;
+        bool is_under_call_span = parent_span == &trace->context;
         bool is_last = i + 1 == trace->step_count;
         struct attributes attributes = {.count = 0};
         if (command != NULL && strcmp(step->name, "apply") == 0) {
             add_statement(&attributes, command);
         }
         struct trace_span span = {
-            .context = is_own ? step->context : tracer_span(trace->traces->tracer, parent_span),
+            .context = is_under_call_span ? step->context
+                                          : tracer_span(trace->traces->tracer, parent_span),
             .parent = parent_span->span_id,
             .name = step->name,
             .kind = strcmp(step->name, "forward") == 0 ? TRACE_CLIENT : TRACE_INTERNAL,

@@ -20,7 +20,7 @@ struct slot {
 
 struct hot_skus {
     struct slot slots[SETS][SLOTS_PER_SET];
-    uint64_t begun_ms;
+    uint64_t window_start_ms;
     struct hot_sku hottest[HOT_SKUS]; /* the result of the last full window */
     size_t count;
 };
@@ -88,10 +88,10 @@ static void insert_if_hot(struct hot_skus *hot, const struct slot *slot)
 
 void hot_skus_upkeep(struct hot_skus *hot, uint64_t now_ms)
 {
-    if (now_ms - hot->begun_ms < HOT_SKUS_WINDOW_MS) {
+    if (now_ms - hot->window_start_ms < HOT_SKUS_WINDOW_MS) {
         return;
     }
-    hot->begun_ms = now_ms;
+    hot->window_start_ms = now_ms;
     hot->count = 0;
     for (size_t i = 0; i < SETS; i++) {
         for (size_t j = 0; j < SLOTS_PER_SET; j++) {

@@ -305,7 +305,7 @@ static void write_damage(const struct metrics *metrics, struct metrics_text *tex
 
 /* Returns true for the kinds of rows that the history stores. The kinds from EXPIRING to
  * BACK_IN_STOCK occur only in Watch events. */
-static bool is_change(int op)
+static bool is_stored_in_history(int op)
 {
     return op != HOLDFAST__V1__HISTORY_ROW__OP__OP_UNSPECIFIED &&
            (op < HOLDFAST__V1__HISTORY_ROW__OP__EXPIRING ||
@@ -314,7 +314,7 @@ static bool is_change(int op)
 
 static bool has_units(int op)
 {
-    return is_change(op) && !history_op_is_alarm((enum history_op)op) &&
+    return is_stored_in_history(op) && !history_op_is_alarm((enum history_op)op) &&
            !history_op_is_edit((enum history_op)op);
 }
 
@@ -338,7 +338,7 @@ static void write_stock_and_orders(const struct metrics *metrics, struct metrics
     size_t hot_count = hot_skus_get(admission_hot_skus(metrics->ledger->admission), &hot);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_changes_total",
                  "Stock changes applied by this node, by history kind.");
-    write_kinds(tally->moves.changes, is_change, text);
+    write_kinds(tally->moves.changes, is_stored_in_history, text);
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_units_total",
                  "Units in the stock changes applied by this node, by history kind.");
     write_kinds(tally->moves.units, has_units, text);

@@ -32,7 +32,7 @@
 
 /* ---- stream callbacks ---- */
 
-static void on_ready(void *context, struct rpc_call *call)
+static void on_stream_writable(void *context, struct rpc_call *call)
 {
     struct watch *watch = context;
     (void)call;
@@ -195,7 +195,8 @@ static bool on_read_ready(struct state_read *read, struct error *error)
     (void)error;
     if (!is_authorized(watch->requests, watch->call, watch->request) ||
         refuse_if_version_1(watch->requests, watch->call) || refuse_if_unindexed(watch) ||
-        !set_start_position(watch, &oldest) || !rpc_call_stream(watch->call, on_ready, watch)) {
+        !set_start_position(watch, &oldest) ||
+        !rpc_call_stream(watch->call, on_stream_writable, watch)) {
         watch_free(watch);
         return true;
     }
@@ -205,7 +206,7 @@ static bool on_read_ready(struct state_read *read, struct error *error)
     return true;
 }
 
-static void begin_failed(struct state_read *read, enum read_failure failure)
+static void on_read_failed(struct state_read *read, enum read_failure failure)
 {
     struct watch *watch = (struct watch *)read;
     switch (failure) {
@@ -252,7 +253,7 @@ static Holdfast__V1__WatchRequest *decode(struct requests *requests, struct rpc_
 
 void watch_service_begin(void *context, struct rpc_call *call, struct bytes message)
 {
-    static const struct state_read_ops ops = {.answer = on_read_ready, .failed = begin_failed};
+    static const struct state_read_ops ops = {.answer = on_read_ready, .failed = on_read_failed};
     struct watches *watches = context;
     struct requests *requests = watches->requests;
     int64_t expiring_lead_ms;
@@ -274,7 +275,7 @@ void watch_service_begin(void *context, struct rpc_call *call, struct bytes mess
     if (!requests->core->is_fenced && core_read(requests->core, &watch->read)) {
         requests_flag_on_cancel(call, &watch->read.cancelled);
     } else {
-        begin_failed(&watch->read, READ_UNANSWERED);
+        on_read_failed(&watch->read, READ_UNANSWERED);
     }
 }
 

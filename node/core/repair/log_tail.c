@@ -213,9 +213,9 @@ static void update_mark(struct core *core)
     /* After each start, store one mark as soon as a leader is known, even if the log has not grown.
      * The write raises the sequence number, so peers can recognize a copy of the directory that was
      * made before this start. */
-    bool is_first_due =
+    bool needs_startup_mark =
         watch->stored_sequence == watch->found_sequence && core_has_leader_contact(core);
-    if (watch->is_marking || (end.batch == stored.batch && !is_first_due) ||
+    if (watch->is_marking || (end.batch == stored.batch && !needs_startup_mark) ||
         core_now_ms(core) - watch->marked_ms < LOG_MARK_INTERVAL_MS) {
         return;
     }

@@ -23,7 +23,7 @@
 /* Sets how long to pause if the copy does not fit on the disk. The pause is this factor times
  * config.checkpoint_kept_ms, the time for which an unused checkpoint is kept. The node then asks
  * again, in case the state has shrunk. */
-#define FULL_DISK_PAUSE 30
+#define FULL_DISK_PAUSE_FACTOR 30
 /* Maximum length of the list of members' answers in a status message. The limit leaves space for
  * the advice that follows the list. */
 #define MAX_REASONS_BYTES 240
@@ -184,7 +184,7 @@ void repair_note_full_disk(struct core *core, uint64_t free_bytes, uint64_t miss
     struct error status;
     core->repair.needed_bytes = free_bytes + missing_bytes;
     core->repair.next_ask_ms =
-        core_now_ms(core) + FULL_DISK_PAUSE * core->config.checkpoint_kept_ms;
+        core_now_ms(core) + FULL_DISK_PAUSE_FACTOR * core->config.checkpoint_kept_ms;
     error_set(&status,
               "the repair is paused: not enough disk space for a copy of the state. Free %" PRIu64
               " MiB more on the file system of %s, and the repair continues",

@@ -15,18 +15,18 @@
 #include "repair_internal.h"
 
 /* The next three durations are counted in election timeouts. */
-#define SWITCH_TIMEOUT 4 /* maximum time that a staged copy waits for a new leader */
+#define STAGED_COPY_MAX_WAIT 4 /* maximum time that a staged copy waits for a new leader */
 /* After this leader has refused to send a snapshot, it tries for this long to transfer leadership.
  * If the follower still needs the snapshot, Raft requests it again within this time. */
 #define SNAPSHOT_REQUEST_LIFETIME 8
 /* Minimum gap between leadership transfers made for a follower that needs a snapshot. Each transfer
  * delays commands. */
-#define SNAPSHOT_PAUSE 10
+#define MIN_TRANSFER_GAP 10
 
 _Static_assert(SNAPSHOT_REQUEST_LIFETIME > REPLICA_OFFER_ELECTION_TIMEOUTS,
                "a snapshot request must outlast the offer interval");
 
-static uint64_t timeouts_ms(const struct core *core, unsigned count)
+static uint64_t election_timeouts_ms(const struct core *core, unsigned count)
 {
     return (uint64_t)count * core->config.election_timeout_ms;
 }
@@ -97,7 +97,7 @@ bool repair_postpones_switch(struct core *core)
         repair->staged_ms = core_now_ms(core);
     }
     return core_leads(core) && !core_is_halted(core) && choose_successor(core) != 0 &&
-           core_now_ms(core) - repair->staged_ms < timeouts_ms(core, SWITCH_TIMEOUT);
+           core_now_ms(core) - repair->staged_ms < election_timeouts_ms(core, STAGED_COPY_MAX_WAIT);
 }
 
 /* Returns true if leadership should move because this leader recently had to refuse a follower a
@@ -107,7 +107,8 @@ static bool blocks_a_follower(const struct core *core)
     const struct repair *repair = &core->repair;
     uint64_t now_ms = core_now_ms(core);
     return repair->refused_snapshot_ms != 0 && now_ms >= repair->next_transfer_ms &&
-           now_ms - repair->refused_snapshot_ms < timeouts_ms(core, SNAPSHOT_REQUEST_LIFETIME) &&
+           now_ms - repair->refused_snapshot_ms <
+               election_timeouts_ms(core, SNAPSHOT_REQUEST_LIFETIME) &&
            fetching_is_idle(core->fetching);
 }
 
@@ -137,6 +138,6 @@ void repair_leader_upkeep(struct core *core)
     if (!ok) {
         core_fail(core, &error);
     } else if (accepted) {
-        repair->next_transfer_ms = core_now_ms(core) + timeouts_ms(core, SNAPSHOT_PAUSE);
+        repair->next_transfer_ms = core_now_ms(core) + election_timeouts_ms(core, MIN_TRANSFER_GAP);
     }
 }

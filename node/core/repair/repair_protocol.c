@@ -15,8 +15,8 @@
 #include "base/codec.h"
 #include "repair_internal.h"
 
-static const struct hash128 copy_name = {.low = 1};
-static const struct hash128 entry_name = {.low = 2};
+static const struct hash128 copy_request_name = {.low = 1};
+static const struct hash128 entry_request_name = {.low = 2};
 
 static void send_request(struct core *core, uint64_t peer_id, struct hash128 name, uint64_t offset)
 {
@@ -31,7 +31,7 @@ static void send_request(struct core *core, uint64_t peer_id, struct hash128 nam
 
 void repair_request_copy(struct core *core, uint64_t peer_id, uint64_t min_index)
 {
-    send_request(core, peer_id, copy_name, min_index);
+    send_request(core, peer_id, copy_request_name, min_index);
 }
 
 /* Proposes a "tick", an empty log entry, if this node is the leader and has caught up. */
@@ -47,7 +47,7 @@ void repair_request_entry(struct core *core)
     if (core_leads(core)) {
         append_entry(core);
     } else if (core->leader_id != 0) {
-        send_request(core, core->leader_id, entry_name, 0);
+        send_request(core, core->leader_id, entry_request_name, 0);
     }
 }
 
@@ -84,7 +84,7 @@ static void answer(struct core *core, uint64_t peer_id, uint64_t min_index)
     write_u64(&data, reply.checkpoint.high);
     struct peer_message part = {
         .type = PEER_CHECKPOINT_PART,
-        .checkpoint_part = {.checkpoint = copy_name, .offset = min_index, .size = data.len},
+        .checkpoint_part = {.checkpoint = copy_request_name, .offset = min_index, .size = data.len},
     };
     part.checkpoint_part.data = entry_new_take(ENTRY_COMMAND, &data);
     core->env.send_bulk(core->env.context, peer_id, &part);
@@ -121,13 +121,13 @@ bool repair_receive(struct core *core, uint64_t peer_id, const struct peer_messa
     bool is_request = message->type == PEER_CHECKPOINT_ASK;
     struct hash128 name =
         is_request ? message->checkpoint_ask.checkpoint : message->checkpoint_part.checkpoint;
-    if (hash128_equal(name, entry_name)) {
+    if (hash128_equal(name, entry_request_name)) {
         if (is_request) {
             append_entry(core);
         }
         return true;
     }
-    if (!hash128_equal(name, copy_name)) {
+    if (!hash128_equal(name, copy_request_name)) {
         return false;
     }
     if (is_request) {

@@ -55,7 +55,8 @@ struct backups {
     struct hash128 name;
     struct progress *progress; /* one element per file */
     struct checkpoint_reader *reader;
-    struct buffer finished; /* encoded description with checksums; empty until backups_finish */
+    struct buffer
+        final_description; /* encoded description with checksums; empty until backups_finish */
     uint64_t last_request_ms;
 
     /* Arguments and results of the job in the pool. */
@@ -90,7 +91,7 @@ static void clear_backup(struct backups *backups)
     checkpoint_list_free(&backups->description.list);
     free(backups->progress);
     backups->progress = NULL;
-    buffer_free(&backups->finished);
+    buffer_free(&backups->final_description);
     backups->description = (struct backup_description){0};
     backups->name = (struct hash128){0};
 }
@@ -386,7 +387,7 @@ bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *
         return refuse_gone(why);
     }
     /* The first call builds the description. A retry returns the same bytes. */
-    if (backups->finished.len == 0) {
+    if (backups->final_description.len == 0) {
         for (size_t i = 0; i < list->count; i++) {
             if (backups->progress[i].offset < list->files[i].size) {
                 return backups->reader == NULL
@@ -396,9 +397,9 @@ bool backups_finish(struct backups *backups, struct hash128 name, struct bytes *
             }
             list->files[i].crc = backups->progress[i].sum;
         }
-        backup_description_encode(&backups->description, &backups->finished);
+        backup_description_encode(&backups->description, &backups->final_description);
     }
-    *description = buffer_bytes(&backups->finished);
+    *description = buffer_bytes(&backups->final_description);
     return true;
 }
 
@@ -451,7 +452,7 @@ static void remove_done(struct pool_work *work)
 void backups_upkeep(struct backups *backups)
 {
     struct error ignored; /* if the pool refuses the job, the next upkeep retries */
-    bool is_needed = is_client_active(backups) && backups->finished.len == 0 &&
+    bool is_needed = is_client_active(backups) && backups->final_description.len == 0 &&
                      !disk_watch_is_low(backups->core->disk_watch);
     if (backups->phase == BACKUPS_HELD && !is_needed) {
         close_reader(backups);

@@ -465,7 +465,7 @@ static void write_part_done(struct pool_work *work)
 
 /* Computes how much more disk space is needed to fetch the remaining bytes and open the state.
  * Returns false if the free space cannot be measured. */
-static bool measure(struct fetching *fetching, struct error *error)
+static bool measure_missing_space(struct fetching *fetching, struct error *error)
 {
     const struct core *core = fetching->core;
     const struct file_system *files = core->config.files;
@@ -484,7 +484,7 @@ static void open_receiver(struct pool_work *work)
     struct fetching *fetching = (struct fetching *)work;
     fetching->receiver = checkpoint_receiver_open(fetching->core->config.files, fetching->path,
                                                   &fetching->list, &fetching->error);
-    fetching->ok = fetching->receiver != NULL && measure(fetching, &fetching->error);
+    fetching->ok = fetching->receiver != NULL && measure_missing_space(fetching, &fetching->error);
 }
 
 static void open_receiver_done(struct pool_work *work)

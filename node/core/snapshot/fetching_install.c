@@ -57,7 +57,7 @@ static void persist_repair(struct pool_work *work)
 }
 
 /* Lets the replica continue from the new state. */
-static bool resume(struct fetching *fetching, struct error *error)
+static bool resume_replica(struct fetching *fetching, struct error *error)
 {
     struct core *core = fetching->core;
     if (!fetching->offer.is_repair) {
@@ -101,7 +101,7 @@ static void finish_install(struct pool_work *work)
             .took_ms = core_now_ms(core) - fetching->begun_ms,
         };
         fetching->has_switched = true;
-        if (!resume(fetching, &error)) {
+        if (!resume_replica(fetching, &error)) {
             core_fail(core, &error);
         }
         fetching_clean(fetching);

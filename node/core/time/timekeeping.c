@@ -125,7 +125,7 @@ static struct wall_time observe_clocks(struct core *core)
 /* Returns the wall time to compare with ledger time. If a majority of the clocks agree, this is
  * their time. Otherwise any clock may be the correct one, so the clock that is furthest ahead is
  * used. The comparison then shows the largest amount by which ledger time may be behind. */
-static int64_t candidate_ms(const struct wall_time *wall)
+static int64_t comparison_time_ms(const struct wall_time *wall)
 {
     return wall->is_agreed ? wall->ms : wall->latest_ms;
 }
@@ -161,7 +161,7 @@ static int64_t entry_offset_ms(const struct core *core, const struct wall_time *
     if (!wall->is_known || (!wall->is_agreed && lead_ms != 0)) {
         return rewound_ms(core) == core->applier.facts.rewound_ms ? -lead_ms : 0;
     }
-    int64_t offset_ms = candidate_ms(wall) - stamp_ms;
+    int64_t offset_ms = comparison_time_ms(wall) - stamp_ms;
     return llabs(offset_ms) > LIMIT_CLOCK_STEP_MS ? offset_ms : 0;
 }
 
@@ -243,19 +243,19 @@ bool core_wants_tick(const struct core *core)
 /* ---- steps ---- */
 
 /* Returns how far the wall clocks are ahead of ledger time, or 0 if either is unknown. */
-static int64_t offset_of(const struct core *core, const struct wall_time *wall)
+static int64_t wall_ahead_ms(const struct core *core, const struct wall_time *wall)
 {
     int64_t ledger_ms = clock_steps_time(&core->clock_steps, core_now_ms(core));
     if (!wall->is_known || ledger_ms == 0) {
         return 0;
     }
-    return candidate_ms(wall) - ledger_ms;
+    return comparison_time_ms(wall) - ledger_ms;
 }
 
 int64_t core_wall_offset_ms(const struct core *core)
 {
     struct wall_time wall = wall_time(core);
-    return offset_of(core, &wall);
+    return wall_ahead_ms(core, &wall);
 }
 
 /* Returns the range of client timestamps that the leader replaces with ledger time. timekeeping.h
@@ -455,7 +455,7 @@ static void describe_step(const struct core *core, int64_t offset_ms,
 void core_clock_warning(const struct core *core, char text[CLOCK_WARNING_BYTES])
 {
     struct wall_time wall = wall_time(core);
-    int64_t offset_ms = offset_of(core, &wall);
+    int64_t offset_ms = wall_ahead_ms(core, &wall);
     char span[SPAN_BYTES];
     text[0] = '\0';
     if (!wall.is_known) {

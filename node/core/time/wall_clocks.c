@@ -16,7 +16,7 @@
 #include "base/planted.h"
 
 /* Returns the peer's slot, or assigns it a free one. Returns NULL if the table is full. */
-static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
+static struct wall_clock *find_or_assign_slot(struct wall_clocks *clocks, uint64_t id)
 {
     struct wall_clock *free_slot = NULL;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
@@ -34,12 +34,13 @@ static struct wall_clock *slot(struct wall_clocks *clocks, uint64_t id)
     return free_slot;
 }
 
-/* Like `slot`, but evicts the least recently pinged peer if the table is full. The table has more
- * slots than the cluster has members, and members are pinged every second. The evicted peer is
- * therefore either a non-member, or a member that was never pinged and has no reading to lose. */
+/* Like `find_or_assign_slot`, but evicts the least recently pinged peer if the table is full. The
+ * table has more slots than the cluster has members, and members are pinged every second. The
+ * evicted peer is therefore either a non-member, or a member that was never pinged and has no
+ * reading to lose. */
 static struct wall_clock *slot_or_evict(struct wall_clocks *clocks, uint64_t id)
 {
-    struct wall_clock *peer = slot(clocks, id);
+    struct wall_clock *peer = find_or_assign_slot(clocks, id);
     if (peer != NULL) {
         return peer;
     }
@@ -65,7 +66,7 @@ const struct wall_clock *wall_clocks_of(const struct wall_clocks *clocks, uint64
 
 void wall_clocks_connected(struct wall_clocks *clocks, uint64_t id)
 {
-    struct wall_clock *peer = slot(clocks, id);
+    struct wall_clock *peer = find_or_assign_slot(clocks, id);
     if (peer != NULL) {
         *peer = (struct wall_clock){.id = id};
     }
@@ -91,7 +92,7 @@ void wall_clocks_record_reply(struct wall_clocks *clocks, uint64_t id, uint64_t 
                               int64_t peer_wall_ms, uint32_t ledger_version_known,
                               uint64_t monotonic_ms)
 {
-    struct wall_clock *peer = slot(clocks, id);
+    struct wall_clock *peer = find_or_assign_slot(clocks, id);
     /* Ignore a reply that is out of order, or whose echo lies in the future. Such an echo can come
      * from an earlier process with a different monotonic clock. */
     if (peer == NULL || echo_ms > monotonic_ms || echo_ms < peer->echo_ms) {
