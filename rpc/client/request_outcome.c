@@ -32,7 +32,7 @@ static enum rpc_status status_of_http(int http_status)
 /* Identifies an error from an old server. A current server marks its errors with the
  * RPC_SERVER_MARK header, but releases up to 0.1 do not. Their error messages contain this phrase
  * if the request had no effect. No proxy uses the phrase. */
-#define UNMARKED_PROMISE "nothing was executed"
+#define NOT_EXECUTED_PHRASE "nothing was executed"
 
 /* Returns whether the status counts as the server's own, rather than a proxy's. From the server,
  * UNAVAILABLE and RESOURCE_EXHAUSTED guarantee that nothing was executed. From a proxy they do not,
@@ -43,7 +43,7 @@ static bool is_from_server(const struct rpc_request *request, enum rpc_status st
 {
     bool implies_not_executed = status == RPC_UNAVAILABLE || status == RPC_RESOURCE_EXHAUSTED;
     return !implies_not_executed || request->has_server_mark ||
-           strstr(message, UNMARKED_PROMISE) != NULL;
+           strstr(message, NOT_EXECUTED_PHRASE) != NULL;
 }
 
 /* Returns whether a unary reply is complete, or a stream ended at a message boundary. */

@@ -95,7 +95,7 @@ static bool deliver(struct rpc_request *request, struct bytes data, size_t *used
 
 /* Gives the server flow-control credit for `bytes`, unless the request is no longer attached to an
  * HTTP/2 session. */
-static void consume(struct rpc_request *request, size_t bytes)
+static void grant_credit(struct rpc_request *request, size_t bytes)
 {
     if (request->session != NULL && bytes != 0) {
         http2_client_session_consume(request, bytes);
@@ -136,7 +136,7 @@ static void deliver_buffered(struct deferred_item *item)
     if (stream->waiting.len == 0) {
         buffer_free(&stream->waiting);
     }
-    consume(request, used);
+    grant_credit(request, used);
     conclude_if_delivered(request);
 }
 
@@ -155,7 +155,7 @@ void request_stream_feed(struct rpc_request *request, struct bytes data)
         return;
     }
     buffer_append(&stream->waiting, data.data + used, data.len - used);
-    consume(request, used);
+    grant_credit(request, used);
 }
 
 void request_stream_finish(struct rpc_request *request)

@@ -181,12 +181,12 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
     size_t ready = call_answer_available_bytes(session->call);
     bool is_chunk = session->answer == HTTP1_CHUNKS;
     size_t limit = is_chunk && space > LARGEST_CHUNK ? LARGEST_CHUNK : space;
-    size_t before = is_chunk ? CHUNK_HEAD_BYTES : 0;
+    size_t chunk_head_bytes = is_chunk ? CHUNK_HEAD_BYTES : 0;
     if (ready < limit) {
         limit = ready;
     }
     uint8_t *at = buffer_reserve(out, limit + CHUNK_FRAME_BYTES);
-    size_t len = call_answer_read(session->call, at + before, limit);
+    size_t len = call_answer_read(session->call, at + chunk_head_bytes, limit);
     if (is_chunk && len != 0) {
         /* The chunk's length as four hexadecimal digits, and CRLF. */
         static const char digits[] = "0123456789abcdef";
@@ -197,7 +197,7 @@ static size_t append_body_part(struct http1_server_session *session, struct buff
                                                 '\r',
                                                 '\n'};
         (void)put(at, bytes_of(head, sizeof head));
-        (void)put(at + before + len, BYTES_LITERAL("\r\n"));
+        (void)put(at + chunk_head_bytes + len, BYTES_LITERAL("\r\n"));
         out->len += CHUNK_FRAME_BYTES;
     }
     out->len += len;

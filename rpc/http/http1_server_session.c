@@ -327,11 +327,11 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     assert(!base->disconnected);
     /* Parse the input left over from earlier calls first, followed by `data`. Whatever remains
      * unparsed goes back into `pending` below. */
-    struct buffer earlier = session->pending;
+    struct buffer leftover = session->pending;
     struct bytes input = data;
-    if (earlier.len != 0) {
-        buffer_append_bytes(&earlier, data);
-        input = buffer_bytes(&earlier);
+    if (leftover.len != 0) {
+        buffer_append_bytes(&leftover, data);
+        input = buffer_bytes(&leftover);
     }
     session->pending = (struct buffer){0};
     base->has_input = false;
@@ -344,7 +344,7 @@ static bool receive(struct server_session *base, struct bytes data, struct error
     if (used < input.len && !session->discards_input && !session->will_close) {
         buffer_append(&session->pending, input.data + used, input.len - used);
     }
-    buffer_free(&earlier);
+    buffer_free(&leftover);
     if (session->is_half_closed && !session->is_paused) {
         session->discards_input = true; /* a partial request can never be completed */
     }

@@ -167,7 +167,7 @@ static size_t plain_len(struct bytes text, uint8_t *bits)
 
 /* Decodes the rest of a string that contains escapes. On entry, `text` is the part before the
  * first escape. On return, it is the whole decoded string. */
-static bool take_escaped(struct json_input *input, struct bytes *text, uint8_t *bits)
+static bool take_rest_with_escapes(struct json_input *input, struct bytes *text, uint8_t *bits)
 {
     struct buffer *decoded = &input->decoded;
     /* Earlier strings point into `decoded`, so it must never be reallocated. Decoding never
@@ -197,7 +197,8 @@ static bool take_text(struct json_input *input, struct bytes *text)
     uint8_t bits = 0;
     *text = bytes_of(begin.data, plain_len(begin, &bits));
     skip(input, text->len);
-    if (input->left.len > 0 && input->left.data[0] == '\\' && !take_escaped(input, text, &bits)) {
+    if (input->left.len > 0 && input->left.data[0] == '\\' &&
+        !take_rest_with_escapes(input, text, &bits)) {
         return false;
     }
     if (input->left.len == 0 || input->left.data[0] != '"') {

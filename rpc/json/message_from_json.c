@@ -23,11 +23,11 @@ static bool read_text(struct decoder decoder, const ProtobufCMessageDescriptor *
                       struct bytes json)
 {
     struct json_input input = json_input_of(json);
-    size_t before = decoder.out->len;
+    size_t original_len = decoder.out->len;
     decoder.input = &input;
     bool ok = read_document(&decoder, type);
     if (!ok) {
-        decoder.out->len = before;
+        decoder.out->len = original_len;
     }
     json_input_close(&input);
     return ok;

@@ -192,12 +192,13 @@ static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescript
 static bool is_required(const struct decoder *enclosing, const ProtobufCMessageDescriptor *type,
                         const ProtobufCFieldDescriptor *field)
 {
-    for (const struct json_requirement *need = enclosing->needs; need != NULL && need->type != NULL;
-         need++) {
-        bool is_here = need->list == NULL ? need->type == type
-                                          : need->type == enclosing->type &&
-                                                strcmp(need->list, enclosing->field->name) == 0;
-        if (is_here && strcmp(need->field, field->name) == 0) {
+    for (const struct json_requirement *requirement = enclosing->needs;
+         requirement != NULL && requirement->type != NULL; requirement++) {
+        bool applies_to_message = requirement->list == NULL
+                                      ? requirement->type == type
+                                      : requirement->type == enclosing->type &&
+                                            strcmp(requirement->list, enclosing->field->name) == 0;
+        if (applies_to_message && strcmp(requirement->field, field->name) == 0) {
             return true;
         }
     }

@@ -67,7 +67,7 @@ static bool accepts_wire_type(const ProtobufCFieldDescriptor *field, enum wire_t
 bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes message,
                       struct wire_field *fields)
 {
-    size_t location = 0; /* index of the previous field, where the next search starts */
+    size_t field_index = 0; /* index of the previous field, where the next search starts */
     struct wire_record record;
     memset(fields, 0, type->n_fields * sizeof *fields);
     while (message.len > 0) {
@@ -75,7 +75,7 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
         if (!wire_take_record(&message, &record)) {
             return false;
         }
-        const ProtobufCFieldDescriptor *field = wire_field_by_id(type, record.id, location);
+        const ProtobufCFieldDescriptor *field = wire_field_by_id(type, record.id, field_index);
         if (field == NULL) {
             continue; /* an unknown field, perhaps from a later release */
         }
@@ -85,8 +85,8 @@ bool wire_find_fields(const ProtobufCMessageDescriptor *type, struct bytes messa
         if ((field->flags & PROTOBUF_C_FIELD_FLAG_ONEOF) != 0) {
             clear_oneof_siblings(type, fields, field);
         }
-        location = (size_t)(field - type->fields);
-        struct wire_field *field_state = &fields[location];
+        field_index = (size_t)(field - type->fields);
+        struct wire_field *field_state = &fields[field_index];
         bool last_value_wins =
             field->label != PROTOBUF_C_LABEL_REPEATED && field->type != PROTOBUF_C_TYPE_MESSAGE;
         if (field_state->count == 0 || last_value_wins) {

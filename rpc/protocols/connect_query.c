@@ -43,19 +43,19 @@ void connect_query_read(struct bytes query, struct connect_query *out)
 
 bool connect_query_message(const struct connect_query *query, struct buffer *out)
 {
-    struct buffer spaced = {0};
+    struct buffer with_spaces = {0};
     struct buffer decoded = {0};
-    buffer_append_bytes(&spaced, query->message);
-    for (size_t i = 0; i < spaced.len; i++) {
-        if (spaced.data[i] == '+') {
-            spaced.data[i] = ' '; /* in a query string, '+' stands for a space */
+    buffer_append_bytes(&with_spaces, query->message);
+    for (size_t i = 0; i < with_spaces.len; i++) {
+        if (with_spaces.data[i] == '+') {
+            with_spaces.data[i] = ' '; /* in a query string, '+' stands for a space */
         }
     }
     /* Plain text is percent-decoded straight into `out`. Base64 text goes into `decoded` first,
      * and is then base64-decoded into `out`. */
-    grpc_percent_decode(query->is_base64 ? &decoded : out, buffer_bytes(&spaced));
+    grpc_percent_decode(query->is_base64 ? &decoded : out, buffer_bytes(&with_spaces));
     bool ok = !query->is_base64 || base64_decode(out, buffer_bytes(&decoded));
-    buffer_free(&spaced);
+    buffer_free(&with_spaces);
     buffer_free(&decoded);
     return ok;
 }

@@ -122,18 +122,19 @@ void call_ending_append_details(const struct rpc_call *call, struct buffer *out)
         return;
     }
     struct bytes details = buffer_bytes(&call->ending->details);
-    const char *begin = ",\"details\":["; /* precedes the first detail; later ones get a comma */
+    const char *separator =
+        ",\"details\":["; /* precedes the first detail; later ones get a comma */
     /* Each detail is an Any with two fields, in the order in which rpc_call_add_detail wrote them.
      */
     while (wire_take_record(&details, &detail) && wire_take_record(&detail.part, &type) &&
            wire_take_record(&detail.part, &value)) {
         size_t prefix = sizeof TYPE_PREFIX - 1;
-        buffer_printf(out, "%s{\"type\":", begin);
+        buffer_printf(out, "%s{\"type\":", separator);
         json_append_text(out, bytes_of(type.part.data + prefix, type.part.len - prefix));
         buffer_printf(out, ",\"value\":\"");
         append_base64(out, value.part);
         buffer_printf(out, "\"}");
-        begin = ",";
+        separator = ",";
     }
     buffer_printf(out, "]");
 }

@@ -75,7 +75,7 @@ void call_refuse_request(struct rpc_call *call, const struct call_refusal *why)
     call_abandon(call);
 }
 
-#define IS(bytes, wanted) bytes_equal(bytes, BYTES_LITERAL(wanted))
+#define EQUALS_LITERAL(bytes, wanted) bytes_equal(bytes, BYTES_LITERAL(wanted))
 
 /* Looks up the target. Returns true if the path must be stored, because it has a query or is not a
  * known target. */
@@ -89,36 +89,36 @@ static bool parse_path(struct rpc_call *call, struct bytes path)
 
 static void parse_method(struct rpc_call *call, struct bytes method)
 {
-    call->headers.is_post = IS(method, "POST");
-    call->headers.is_head = IS(method, "HEAD");
-    call->headers.is_get = call->headers.is_head || IS(method, "GET");
+    call->headers.is_post = EQUALS_LITERAL(method, "POST");
+    call->headers.is_head = EQUALS_LITERAL(method, "HEAD");
+    call->headers.is_get = call->headers.is_head || EQUALS_LITERAL(method, "GET");
 }
 
 /* Handles a pseudo-header. Returns true if it must be stored. */
 static bool parse_pseudo_header(struct rpc_call *call, struct bytes name, struct bytes value)
 {
-    if (IS(name, ":path")) {
+    if (EQUALS_LITERAL(name, ":path")) {
         return parse_path(call, value);
     }
-    if (IS(name, ":method")) {
+    if (EQUALS_LITERAL(name, ":method")) {
         parse_method(call, value);
         /* Store any method other than GET and POST, because the lookup of REST routes needs its
          * name. */
         return !call->headers.is_post && !call->headers.is_get;
     }
-    return IS(name, ":authority");
+    return EQUALS_LITERAL(name, ":authority");
 }
 
 static void parse_regular_header(struct rpc_call *call, struct bytes name, struct bytes value)
 {
     call->headers.count++;
-    if (IS(name, "content-type")) {
+    if (EQUALS_LITERAL(name, "content-type")) {
         call->headers.is_grpc = grpc_content_type_matches(value);
         call->headers.format_unknown = call->headers.is_grpc && !grpc_content_type_is_proto(value);
-    } else if (IS(name, "grpc-timeout")) {
+    } else if (EQUALS_LITERAL(name, "grpc-timeout")) {
         call->headers.timeout_malformed = !grpc_timeout_parse(value, &call->headers.timeout_ms);
-    } else if (IS(name, "grpc-encoding")) {
-        call->headers.encoding_unknown = !IS(value, "identity");
+    } else if (EQUALS_LITERAL(name, "grpc-encoding")) {
+        call->headers.encoding_unknown = !EQUALS_LITERAL(value, "identity");
     }
 }
 

@@ -7,14 +7,14 @@
 
 #include <stdlib.h>
 
-/* This enum exists only to count the statuses. Its last member, STATUSES, is the number of status
- * columns. The verdict columns follow the status columns. An OK call with a verdict is recorded
- * under its verdict only. */
+/* This enum exists only to count the statuses. Its last member, STATUS_COLUMNS, is the number of
+ * status columns. The verdict columns follow the status columns. An OK call with a verdict is
+ * recorded under its verdict only. */
 enum {
 #define X(name, number, http, text) PLACE_OF_##name,
     RPC_STATUSES(X)
 #undef X
-        STATUSES
+        STATUS_COLUMNS
 };
 
 struct call_times {
@@ -28,7 +28,7 @@ struct call_times *call_times_new(const struct rpc_method *methods, size_t count
 {
     struct call_times *times = memory_zalloc(sizeof *times);
     times->method_count = count;
-    times->column_count = STATUSES + verdicts;
+    times->column_count = STATUS_COLUMNS + verdicts;
     times->cells = memory_zalloc(count * times->column_count * sizeof *times->cells);
     times->paths = memory_zalloc(count * sizeof *times->paths);
     for (size_t i = 0; i < count; i++) {
@@ -49,7 +49,7 @@ void call_times_add(struct call_times *times, const struct rpc_call_outcome *out
 {
     /* Verdict 0 means that the call has none. Such a call is recorded under its status, as is a
      * failed call or one with an unknown verdict. */
-    size_t column = STATUSES + verdict;
+    size_t column = STATUS_COLUMNS + verdict;
     if (outcome->status != RPC_OK || verdict == 0 || column >= times->column_count) {
         column = outcome->status;
     }
@@ -66,7 +66,7 @@ void call_times_write_metrics(const struct call_times *times,
                  "Call latency, from receipt of the complete request to the reply.");
     for (size_t i = 0; i < times->method_count * times->column_count; i++) {
         size_t column = i % times->column_count;
-        bool has_verdict = column >= STATUSES;
+        bool has_verdict = column >= STATUS_COLUMNS;
         if (durations_count(&times->cells[i]) == 0) {
             continue;
         }
@@ -74,7 +74,7 @@ void call_times_write_metrics(const struct call_times *times,
         metric_label(text, "method", times->paths[i / times->column_count] + 1);
         metric_label(text, "status",
                      rpc_status_name(has_verdict ? RPC_OK : (enum rpc_status)column));
-        metric_label(text, "verdict", has_verdict ? verdict_name(column - STATUSES) : "");
+        metric_label(text, "verdict", has_verdict ? verdict_name(column - STATUS_COLUMNS) : "");
         metric_durations(text, &times->cells[i]);
     }
 }

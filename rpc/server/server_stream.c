@@ -54,13 +54,13 @@ uint64_t server_stream_stall_deadline_ms(const struct rpc_call *call)
 
 /* ---- ending a stream ---- */
 
-/* Accounts for newly buffered data. `held` is the number of bytes that were buffered before. If
- * `held` is 0, the stall timeout starts. */
-static void account_buffered(struct rpc_call *call, size_t held)
+/* Accounts for newly buffered data. `buffered` is the number of bytes that were buffered before. If
+ * `buffered` is 0, the stall timeout starts. */
+static void account_buffered(struct rpc_call *call, size_t buffered)
 {
     struct server_stream *stream = call->stream;
-    call->registry->stats.stream_bytes += server_stream_held_bytes(stream) - held;
-    if (held == 0) {
+    call->registry->stats.stream_bytes += server_stream_held_bytes(stream) - buffered;
+    if (buffered == 0) {
         stream->progress_ms = call->registry->now_ms;
         call_update_timeout(call);
     }
@@ -78,9 +78,9 @@ static void set_final_status(struct rpc_call *call, enum rpc_status status,
     stream->status = status;
     stream->status_message = memory_strdup(status_message);
     if (call->protocol->append_final_status != NULL) {
-        size_t held = server_stream_held_bytes(stream);
+        size_t buffered = server_stream_held_bytes(stream);
         call->protocol->append_final_status(call, &stream->waiting);
-        account_buffered(call, held);
+        account_buffered(call, buffered);
     }
 }
 
@@ -224,8 +224,8 @@ static void run_task(struct stream_task *task)
 size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
 {
     struct server_stream *stream = call->stream;
-    size_t held = server_stream_held_bytes(stream);
-    size_t part = held < length ? held : length;
+    size_t buffered = server_stream_held_bytes(stream);
+    size_t part = buffered < length ? buffered : length;
     if (part == 0) {
         return 0;
     }
@@ -233,8 +233,8 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
     stream->sent += part;
     stream->progress_ms = call->registry->now_ms;
     call->registry->stats.stream_bytes -= part;
-    held -= part;
-    if (held == 0) {
+    buffered -= part;
+    if (buffered == 0) {
         buffer_free(&stream->waiting); /* keep idle streams cheap */
         stream->sent = 0;
         call_uncharge(call, stream->excess_bytes);
@@ -244,7 +244,8 @@ size_t server_stream_read(struct rpc_call *call, uint8_t *out, size_t length)
      * fits. Also wait until half of the buffer is free, so that the handler is not woken for
      * each message. */
     size_t limit = call->registry->limits.stream_bytes;
-    if (stream->wanted_bytes != 0 && held <= limit / 2 && held + stream->wanted_bytes <= limit) {
+    if (stream->wanted_bytes != 0 && buffered <= limit / 2 &&
+        buffered + stream->wanted_bytes <= limit) {
         stream->wanted_bytes = 0;
         stream_task_add(call->registry, &stream->task);
     }
@@ -328,8 +329,8 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     if (!client_is_connected(call) || stream->ending) {
         return false;
     }
-    size_t held = server_stream_held_bytes(stream);
-    if (held != 0 && held + len > limit) {
+    size_t buffered = server_stream_held_bytes(stream);
+    if (buffered != 0 && buffered + len > limit) {
         /* Record how much free space the message needs. An oversized message is recorded as needing
          * the whole buffer, so the `ready` callback runs once the buffer is empty. */
         stream->wanted_bytes = len < limit ? len : limit;
@@ -346,7 +347,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
     }
     /* The encoded message may be larger than estimated, so check the space again. */
     len = stream->waiting.len - before;
-    if (held != 0 && held + len > limit) {
+    if (buffered != 0 && buffered + len > limit) {
         stream->waiting.len = before;
         stream->wanted_bytes = len < limit ? len : limit;
         return false;
@@ -356,7 +357,7 @@ bool rpc_call_send(struct rpc_call *call, struct bytes message)
         server_stream_abort(call, RPC_RESOURCE_EXHAUSTED, CALL_BYTES_EXHAUSTED);
         return true;
     }
-    account_buffered(call, held);
+    account_buffered(call, buffered);
     resume(call);
     return true;
 }
