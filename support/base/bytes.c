@@ -94,15 +94,15 @@ size_t bytes_character_len(struct bytes text)
 
 uint32_t bytes_character(struct bytes text, size_t *len)
 {
-    size_t found = bytes_character_len(text);
-    *len = found > 0 ? found : 1;
-    if (found <= 1) {
-        return found == 1 ? text.data[0] : 0xfffd;
+    size_t valid_len = bytes_character_len(text);
+    *len = valid_len > 0 ? valid_len : 1;
+    if (valid_len <= 1) {
+        return valid_len == 1 ? text.data[0] : 0xfffd;
     }
     /* The lead byte of an n-byte character starts with n + 1 marker bits. Each continuation byte
      * adds six bits. */
-    uint32_t character = text.data[0] & (0xffu >> (found + 1));
-    for (size_t i = 1; i < found; i++) {
+    uint32_t character = text.data[0] & (0xffu >> (valid_len + 1));
+    for (size_t i = 1; i < valid_len; i++) {
         character = character << 6 | (text.data[i] & 0x3fu);
     }
     return character;

@@ -92,10 +92,10 @@ void metric_durations(struct metrics_text *text, const struct durations *duratio
     /* Prometheus buckets are cumulative: each counts all samples up to its bound, the label
      * "le". */
     for (unsigned i = 0; i < DURATION_BOUNDS; i++) {
-        char end[24];
-        snprintf(end, sizeof end, "le=\"%g\"", duration_bounds_us[i] / 1e6);
+        char bound_label[24];
+        snprintf(bound_label, sizeof bound_label, "le=\"%g\"", duration_bounds_us[i] / 1e6);
         count += durations->counts[i];
-        begin_sample(text, "_bucket", end);
+        begin_sample(text, "_bucket", bound_label);
         buffer_printf(text->out, "%" PRIu64 "\n", count);
     }
     count += durations->counts[DURATION_BOUNDS];

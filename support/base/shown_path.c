@@ -45,10 +45,10 @@ static bool first_component_exists(const char *path)
 
 bool path_may_be_shown(const char *path)
 {
-    int code = errno;
+    int saved_errno = errno;
     bool is_path = path[0] == '\0' || has_extension(path) || first_component_exists(path) ||
                    (path[0] == '/' && strlen(path) < MIN_SECRET_BYTES);
-    errno = code;
+    errno = saved_errno;
     return is_path;
 }
 

@@ -102,7 +102,7 @@ void raw_options_print(const struct raw_options *raw_options)
 
 /* ---- reloading ---- */
 
-static void add(struct buffer *list, const char *text)
+static void append_list_item(struct buffer *list, const char *text)
 {
     buffer_printf(list, "%s%s", list->len > 0 ? ", " : "", text);
 }
@@ -110,7 +110,7 @@ static void add(struct buffer *list, const char *text)
 static void add_change(struct buffer *list, const struct option_row *row, const char *before,
                        const char *after)
 {
-    add(list, row->name);
+    append_list_item(list, row->name);
     if (!is_hidden(row, before) && !is_hidden(row, after)) {
         buffer_printf(list, ": %s -> %s", before[0] != '\0' ? before : "none",
                       after[0] != '\0' ? after : "none");
@@ -147,7 +147,7 @@ void raw_options_reload(struct raw_options *running, struct raw_options *fresh,
         if (!is_same && row->reloads) {
             add_change(&changes->changed, row, before, after);
         } else if (!is_same) {
-            add(&changes->waiting, row->name);
+            append_list_item(&changes->waiting, row->name);
         }
         if (row->reloads) {
             swap_option(running, fresh, i);

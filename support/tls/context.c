@@ -204,8 +204,8 @@ static SSL_TICKET_RETURN validate_ticket(SSL *ssl, SSL_SESSION *ticket,
     (void)key_name;
     (void)key_name_len;
     (void)unused;
-    bool is_read = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
-    if (!is_read || certificate_has_expired(SSL_SESSION_get0_peer(ticket))) {
+    bool is_decrypted = status == SSL_TICKET_SUCCESS || status == SSL_TICKET_SUCCESS_RENEW;
+    if (!is_decrypted || certificate_has_expired(SSL_SESSION_get0_peer(ticket))) {
         return SSL_TICKET_RETURN_IGNORE_RENEW;
     }
     return status == SSL_TICKET_SUCCESS ? SSL_TICKET_RETURN_USE : SSL_TICKET_RETURN_USE_RENEW;

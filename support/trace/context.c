@@ -64,9 +64,9 @@ bool trace_context_parse(struct bytes text, struct trace_context *context)
     }
     context->is_sampled = (flags & 1) != 0;
     /* Only versions after 0 may have further fields. */
-    bool is_whole =
+    bool has_valid_end =
         text.len == TRACE_PARENT_BYTES || (version > 0 && at[TRACE_PARENT_BYTES] == '-');
-    return is_whole && version != 0xff && !is_zero(context->trace_id, TRACE_ID_BYTES) &&
+    return has_valid_end && version != 0xff && !is_zero(context->trace_id, TRACE_ID_BYTES) &&
            !is_zero(context->span_id, TRACE_SPAN_BYTES);
 }
 
