@@ -46,28 +46,28 @@ void job_refuse(struct job *job, hf_verdict verdict, const char *message)
  * exceptions:
  * - A pending adjustment gets a different text, because the ledger's message mentions settings
  *   that the shop's services do not know.
- * - An order conflict with failed lines (`conflicts`) gets the verdict's generic text, to which
- *   the caller appends the lines. */
-static const char *message_of(const hf_result *result, bool conflicts)
+ * - An order conflict with failed lines (`is_order_conflict`) gets the verdict's generic text, to
+ *   which the caller appends the lines. */
+static const char *message_of(const hf_result *result, bool is_order_conflict)
 {
     if (result->verdict == HF_AWAITS_APPROVAL) {
         return "the adjustment is pending: a change of this size requires approval by a second "
                "person. Do not send it again";
     }
-    return conflicts ? hf_verdict_text(result->verdict) : result->message;
+    return is_order_conflict ? hf_verdict_text(result->verdict) : result->message;
 }
 
 /* For HF_ORDER_CONFLICT, `available` in a failed line is the quantity in the existing order. */
 void job_refuse_result(struct job *job, const hf_result *result)
 {
     struct buffer text = {0};
-    bool conflicts = result->verdict == HF_ORDER_CONFLICT && result->failed_line_count > 0;
-    buffer_printf(&text, "%s", message_of(result, conflicts));
+    bool is_order_conflict = result->verdict == HF_ORDER_CONFLICT && result->failed_line_count > 0;
+    buffer_printf(&text, "%s", message_of(result, is_order_conflict));
     for (size_t i = 0; i < result->failed_line_count; i++) {
         const hf_failed_line *line = &result->failed_lines[i];
         buffer_printf(&text, "%s%s: %lld wanted, %lld %s", i == 0 ? ": " : "; ", line->sku,
                       (long long)line->requested, (long long)line->available,
-                      conflicts ? "in the order" : "available");
+                      is_order_conflict ? "in the order" : "available");
     }
     buffer_append(&text, "", 1);
     job_refuse(job, result->verdict, (const char *)text.data);

@@ -70,11 +70,12 @@ void traces_end(struct tracer *tracer, void *trace)
 bool traces_parent(const struct rpc_call *call, char out[TRACE_PARENT_BYTES + 1])
 {
     const struct traced_call *traced = rpc_call_trace(call);
-    const char *caller = traced == NULL ? rpc_call_metadata(call, TRACE_PARENT) : NULL;
+    const char *caller_header = traced == NULL ? rpc_call_metadata(call, TRACE_PARENT) : NULL;
     struct trace_context context;
     if (traced != NULL) {
         context = traced->context;
-    } else if (caller == NULL || !trace_context_parse(bytes_of_string(caller), &context) ||
+    } else if (caller_header == NULL ||
+               !trace_context_parse(bytes_of_string(caller_header), &context) ||
                !context.is_sampled) {
         return false;
     }

@@ -209,7 +209,7 @@ static struct curl_slist *make_headers(struct order_service *service)
 }
 
 /* Sets the options that are the same for all requests. */
-static void set_destination(struct order_service *service, CURL *handle)
+static void set_common_options(struct order_service *service, CURL *handle)
 {
     const struct curl_library *curl = service->curl;
     curl->set(handle, CURLOPT_URL, service->options->url);
@@ -237,7 +237,7 @@ bool order_service_ask(struct order_service_connection *connection, struct bytes
     char failure[CURL_ERROR_SIZE] = "";
     long status = 0;
 
-    set_destination(connection->service, handle);
+    set_common_options(connection->service, handle);
     curl->set(handle, CURLOPT_HTTPHEADER, headers);
     curl->set(handle, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)question.len);
     curl->set(handle, CURLOPT_POSTFIELDS, question.data);

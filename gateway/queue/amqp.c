@@ -263,33 +263,34 @@ static enum broker_outcome receive(struct broker *connection, int timeout_ms,
 
 /* ---- publishing ---- */
 
-static bool publish(struct amqp *broker, const struct broker_outgoing_message *post,
+static bool publish(struct amqp *broker, const struct broker_outgoing_message *outgoing,
                     amqp_basic_properties_t *properties, struct error *error)
 {
     properties->_flags |= AMQP_BASIC_DELIVERY_MODE_FLAG;
     properties->delivery_mode = AMQP_DELIVERY_PERSISTENT;
     /* The exchange "" sends the message directly to the queue named by the key. With the mandatory
      * flag, the broker returns the message if that queue is missing. */
-    bool is_mandatory = *post->exchange == '\0';
-    amqp_bytes_t body = {post->body.len, (void *)(uintptr_t)post->body.data};
-    int status = amqp_basic_publish(broker->connection, CHANNEL, text(post->exchange),
-                                    short_text(post->key), is_mandatory, false, properties, body);
+    bool is_mandatory = *outgoing->exchange == '\0';
+    amqp_bytes_t body = {outgoing->body.len, (void *)(uintptr_t)outgoing->body.data};
+    int status =
+        amqp_basic_publish(broker->connection, CHANNEL, text(outgoing->exchange),
+                           short_text(outgoing->key), is_mandatory, false, properties, body);
     buffer_append(&broker->unconfirmed, "\1", 1);
     broker->unconfirmed_count++;
     return status == AMQP_STATUS_OK || amqp_fail(error, "cannot publish a message", status);
 }
 
-static bool publish_post(struct broker *connection, const struct broker_outgoing_message *post,
-                         struct error *error)
+static bool publish_outgoing(struct broker *connection,
+                             const struct broker_outgoing_message *outgoing, struct error *error)
 {
     struct amqp *broker = (struct amqp *)connection;
     amqp_basic_properties_t properties = {
         ._flags = AMQP_BASIC_CONTENT_TYPE_FLAG | AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_TYPE_FLAG,
-        .content_type = text(post->content_type),
-        .message_id = short_text(post->id),
-        .type = short_text(post->type),
+        .content_type = text(outgoing->content_type),
+        .message_id = short_text(outgoing->id),
+        .type = short_text(outgoing->type),
     };
-    return publish(broker, post, &properties, error);
+    return publish(broker, outgoing, &properties, error);
 }
 
 static amqp_table_entry_t header(const char *name, const char *value)
@@ -319,7 +320,7 @@ static bool dead_letter(struct broker *connection, const struct broker_message *
 {
     struct amqp *broker = (struct amqp *)connection;
     const struct amqp_message *amqp_message = (const struct amqp_message *)message;
-    const struct broker_outgoing_message post = {
+    const struct broker_outgoing_message outgoing = {
         .exchange = "", .key = queue, .body = buffer_bytes(&message->body)};
     /* Space for the original headers and the two that are added. */
     amqp_table_entry_t *entries =
@@ -345,7 +346,7 @@ static bool dead_letter(struct broker *connection, const struct broker_message *
     if (!fits_frame(&properties)) {
         properties.headers.num_entries = added_count;
     }
-    bool published = publish(broker, &post, &properties, error);
+    bool published = publish(broker, &outgoing, &properties, error);
     free(entries);
     return published;
 }
@@ -523,7 +524,7 @@ const struct broker_protocol amqp_protocol = {
     .mark_published = mark_published,
     .close = close_amqp,
     .receive = receive,
-    .publish = publish_post,
+    .publish = publish_outgoing,
     .dead_letter = dead_letter,
     .confirm = confirm,
     .acknowledge = acknowledge,

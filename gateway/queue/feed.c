@@ -65,13 +65,14 @@ struct feed {
 static bool publish_position(struct feed *feed, const char *position, const char *id,
                              struct error *error)
 {
-    const struct broker_outgoing_message post = {.exchange = "",
-                                                 .key = feed->worker->options->position_queue,
-                                                 .type = POSITION_TYPE,
-                                                 .id = id,
-                                                 .content_type = "text/plain",
-                                                 .body = bytes_of_string(position)};
-    return broker_publish(feed->broker, &post, error);
+    const struct broker_outgoing_message outgoing_message = {
+        .exchange = "",
+        .key = feed->worker->options->position_queue,
+        .type = POSITION_TYPE,
+        .id = id,
+        .content_type = "text/plain",
+        .body = bytes_of_string(position)};
+    return broker_publish(feed->broker, &outgoing_message, error);
 }
 
 static char *text_of(const struct broker_message *message)
@@ -177,8 +178,9 @@ static bool report_gap(struct feed *feed, const char *why, struct error *error)
     worker_gap(feed->worker);
     feed->is_after_gap = true;
     outgoing_from_gap(&feed->outgoing, why, options->cloud_events);
-    const struct broker_outgoing_message post = outgoing_post(&feed->outgoing, options->exchange);
-    return broker_publish(feed->broker, &post, error) &&
+    const struct broker_outgoing_message outgoing_message =
+        outgoing_post(&feed->outgoing, options->exchange);
+    return broker_publish(feed->broker, &outgoing_message, error) &&
            worker_confirm(feed->worker, feed->broker, NULL, error);
 }
 
@@ -299,9 +301,9 @@ static bool handle_watch_event(struct feed *feed, const hf_event *event, struct 
     /* A watch event that is not a change only reports the watch's position. That position is needed
      * only as a starting point, so it is ignored if the feed already has a usable position, whether
      * confirmed or pending. */
-    bool is_first =
+    bool needs_start_position =
         (*feed->position == '\0' || feed->is_after_gap) && feed->pending_position.len == 0;
-    if (!outgoing_is_change(event) && (!is_first || *event->position == '\0')) {
+    if (!outgoing_is_change(event) && (!needs_start_position || *event->position == '\0')) {
         return true;
     }
     buffer_clear(&feed->pending_position);
@@ -311,9 +313,10 @@ static bool handle_watch_event(struct feed *feed, const hf_event *event, struct 
     }
     const struct queue_options *options = feed->worker->options;
     outgoing_from_change(&feed->outgoing, event, options->cloud_events);
-    const struct broker_outgoing_message post = outgoing_post(&feed->outgoing, options->exchange);
+    const struct broker_outgoing_message outgoing_message =
+        outgoing_post(&feed->outgoing, options->exchange);
     feed->published++;
-    return broker_publish(feed->broker, &post, error);
+    return broker_publish(feed->broker, &outgoing_message, error);
 }
 
 /* Reopens the watch after its stream has ended. If the stream cannot resume from the position,

@@ -400,26 +400,26 @@ static void add_header(rd_kafka_headers_t *headers, const char *name, const char
     rd_kafka_header_add(headers, name, -1, value, -1);
 }
 
-static bool publish(struct broker *broker, const struct broker_outgoing_message *post,
+static bool publish(struct broker *broker, const struct broker_outgoing_message *outgoing,
                     struct error *error)
 {
     struct kafka *kafka = (struct kafka *)broker;
-    bool is_to_queue = *post->exchange == '\0';
+    bool is_to_queue = *outgoing->exchange == '\0';
     if (is_to_queue && !confirm_all(broker, error)) {
         return false;
     }
-    const char *topic = post->key;
-    const char *subject = post->key;
+    const char *topic = outgoing->key;
+    const char *subject = outgoing->key;
     if (!is_to_queue) {
-        kafka_stream_name(&kafka->name, post->exchange, post->stream);
+        kafka_stream_name(&kafka->name, outgoing->exchange, outgoing->stream);
         topic = (const char *)kafka->name.data;
-        subject = post->subject;
+        subject = outgoing->subject;
     }
     rd_kafka_headers_t *headers = rd_kafka_headers_new(3);
-    add_header(headers, "type", post->type);
-    add_header(headers, "id", post->id);
-    add_header(headers, "content-type", post->content_type);
-    return produce(kafka, topic, bytes_of_string(subject), post->body, headers, error);
+    add_header(headers, "type", outgoing->type);
+    add_header(headers, "id", outgoing->id);
+    add_header(headers, "content-type", outgoing->content_type);
+    return produce(kafka, topic, bytes_of_string(subject), outgoing->body, headers, error);
 }
 
 static size_t headers_size(const rd_kafka_headers_t *headers)

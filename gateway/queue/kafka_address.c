@@ -8,13 +8,14 @@
 
 #include "broker_url.h"
 
-#define PORT ":9092"
+#define DEFAULT_KAFKA_PORT ":9092"
 
 bool kafka_address_parse(struct broker_address *address, const char *url, struct error *error)
 {
     /* The configuration is built only to validate the URL's properties. */
-    rd_kafka_conf_t *trial_conf =
-        broker_url_parse(address, url, PORT, error) ? kafka_conf(address, error) : NULL;
+    rd_kafka_conf_t *trial_conf = broker_url_parse(address, url, DEFAULT_KAFKA_PORT, error)
+                                      ? kafka_conf(address, error)
+                                      : NULL;
     if (trial_conf != NULL) {
         rd_kafka_conf_destroy(trial_conf);
     }
@@ -68,7 +69,7 @@ static bool set_query_properties(rd_kafka_conf_t *conf, const char *settings, st
         char *decoded = broker_url_decode(value);
         ok = decoded_name != NULL && decoded != NULL
                  ? kafka_conf_set(conf, decoded_name, decoded, error)
-                 : broker_url_refuse("kafka", PORT, error);
+                 : broker_url_refuse("kafka", DEFAULT_KAFKA_PORT, error);
         free(decoded_name);
         free(decoded);
     }

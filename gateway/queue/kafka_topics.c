@@ -232,17 +232,18 @@ bool kafka_topics_create(rd_kafka_t *handle, const struct broker_topology *topol
 static rd_kafka_topic_partition_list_t *partitions_of(const rd_kafka_topic_partition_list_t *topics,
                                                       const rd_kafka_metadata_t *cluster_metadata)
 {
-    rd_kafka_topic_partition_list_t *all = rd_kafka_topic_partition_list_new(16);
+    rd_kafka_topic_partition_list_t *all_partitions = rd_kafka_topic_partition_list_new(16);
     for (int i = 0; i < cluster_metadata->topic_cnt; i++) {
         const rd_kafka_metadata_topic_t *topic = &cluster_metadata->topics[i];
         if (rd_kafka_topic_partition_list_find((rd_kafka_topic_partition_list_t *)topics,
                                                topic->topic, RD_KAFKA_PARTITION_UA) != NULL) {
             for (int k = 0; k < topic->partition_cnt; k++) {
-                rd_kafka_topic_partition_list_add(all, topic->topic, topic->partitions[k].id);
+                rd_kafka_topic_partition_list_add(all_partitions, topic->topic,
+                                                  topic->partitions[k].id);
             }
         }
     }
-    return all;
+    return all_partitions;
 }
 
 rd_kafka_resp_err_t kafka_commit(rd_kafka_t *consumer,
@@ -307,16 +308,17 @@ static rd_kafka_resp_err_t fetch_watermarks(rd_kafka_t *consumer, const char *to
 /* Sets each partition's offset to its end. The exception is the position topic, whose last message
  * stores the gateway's position in the change feed. That message must still be consumed, so its
  * offset is used instead. */
-static bool fetch_start_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_list_t *all,
+static bool fetch_start_offsets(rd_kafka_t *consumer,
+                                rd_kafka_topic_partition_list_t *all_partitions,
                                 bool is_position_topic, struct error *error)
 {
     rd_kafka_resp_err_t status = 0;
-    for (int i = 0; i < all->cnt && status == 0; i++) {
+    for (int i = 0; i < all_partitions->cnt && status == 0; i++) {
         int64_t first = 0;
         int64_t end = 0;
-        status =
-            fetch_watermarks(consumer, all->elems[i].topic, all->elems[i].partition, &first, &end);
-        all->elems[i].offset = is_position_topic && end > first ? end - 1 : end;
+        status = fetch_watermarks(consumer, all_partitions->elems[i].topic,
+                                  all_partitions->elems[i].partition, &first, &end);
+        all_partitions->elems[i].offset = is_position_topic && end > first ? end - 1 : end;
     }
     return status == 0 || fail(error, "cannot fetch start offsets from Kafka", status);
 }
@@ -324,15 +326,17 @@ static bool fetch_start_offsets(rd_kafka_t *consumer, rd_kafka_topic_partition_l
 /* Commits the initial offsets. The group's own topic is committed last, because its offset marks
  * the group as initialized. So if the commit for the other topics is denied, the group stays
  * uninitialized. */
-static bool commit_start_offsets(rd_kafka_t *consumer, const rd_kafka_topic_partition_list_t *all,
+static bool commit_start_offsets(rd_kafka_t *consumer,
+                                 const rd_kafka_topic_partition_list_t *all_partitions,
                                  const char *group_topic, struct error *error)
 {
     rd_kafka_resp_err_t status = 0;
     for (int pass = 0; pass < 2 && status == 0; pass++) {
         const bool wants_group_topic = pass == 1;
-        rd_kafka_topic_partition_list_t *subset = rd_kafka_topic_partition_list_new(all->cnt);
-        for (int i = 0; i < all->cnt; i++) {
-            const rd_kafka_topic_partition_t *entry = &all->elems[i];
+        rd_kafka_topic_partition_list_t *subset =
+            rd_kafka_topic_partition_list_new(all_partitions->cnt);
+        for (int i = 0; i < all_partitions->cnt; i++) {
+            const rd_kafka_topic_partition_t *entry = &all_partitions->elems[i];
             const bool is_group_topic = strcmp(entry->topic, group_topic) == 0;
             if (is_group_topic == wants_group_topic) {
                 rd_kafka_topic_partition_list_add(subset, entry->topic, entry->partition)->offset =
@@ -363,15 +367,16 @@ static bool init_at_end(rd_kafka_t *consumer, const struct broker_topology *topo
         return fail(error, "no response from Kafka", status);
     }
     rd_kafka_topic_partition_list_t *topics = kafka_subscribed_topics(topology);
-    rd_kafka_topic_partition_list_t *all = partitions_of(topics, cluster_metadata);
+    rd_kafka_topic_partition_list_t *all_partitions = partitions_of(topics, cluster_metadata);
     bool is_initialized = false;
     bool ok =
-        (rd_kafka_topic_partition_list_find(all, topology->queue, 0) != NULL ||
+        (rd_kafka_topic_partition_list_find(all_partitions, topology->queue, 0) != NULL ||
          error_set(error, "topic %s has not propagated to all brokers yet", topology->queue)) &&
-        fetch_start_offsets(consumer, all, kafka_queue_is_topic(topology), error) &&
+        fetch_start_offsets(consumer, all_partitions, kafka_queue_is_topic(topology), error) &&
         check_initialized(consumer, topology->queue, &is_initialized, error);
-    ok = ok && (is_initialized || commit_start_offsets(consumer, all, topology->queue, error));
-    rd_kafka_topic_partition_list_destroy(all);
+    ok = ok &&
+         (is_initialized || commit_start_offsets(consumer, all_partitions, topology->queue, error));
+    rd_kafka_topic_partition_list_destroy(all_partitions);
     rd_kafka_topic_partition_list_destroy(topics);
     rd_kafka_metadata_destroy(cluster_metadata);
     return ok;

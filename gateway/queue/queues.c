@@ -57,7 +57,7 @@ static bool is_stable(const struct worker *worker)
 }
 
 /* Returns true if the worker has reported progress within the last BROKER_TIMEOUT_MS. */
-static bool is_working(const struct worker *worker)
+static bool has_recent_progress(const struct worker *worker)
 {
     return worker->progress_ms != 0 && worker_now_ms() - worker->progress_ms < BROKER_TIMEOUT_MS;
 }
@@ -239,8 +239,8 @@ void queues_write_metrics(struct queues *queues, struct metrics_text *text)
 {
     uv_mutex_lock(&queues->lock);
     bool is_connected = all_are_connected(queues);
-    const bool is_consuming = is_working(&queues->workers[INTAKE]);
-    const bool is_publishing = is_working(&queues->workers[FEED]);
+    const bool is_consuming = has_recent_progress(&queues->workers[INTAKE]);
+    const bool is_publishing = has_recent_progress(&queues->workers[FEED]);
     const uint64_t last_gap_unix_s = queues->workers[FEED].last_gap_unix_s;
     const struct worker_counts events = queues->workers[INTAKE].counts;
     const struct worker_counts changes = queues->workers[FEED].counts;

@@ -83,7 +83,7 @@ void inventory_batch_get_inventory(struct job *job, const void *input)
     job_read(job, keys, in->n_product_ids, on_inventories);
 }
 
-static void on_count(struct job *job, const hf_stock_list *stocks)
+static void on_get_stock(struct job *job, const hf_stock_list *stocks)
 {
     if (shop_check_stocks(job, stocks)) {
         inventory_reply_count(job, &stocks->items[0].stock);
@@ -94,7 +94,7 @@ void inventory_get_stock(struct job *job, const void *input)
 {
     const Inventory__GetStockRequest *in = input;
     const hf_stock_key key = {shop_sku(job, in->product_id), 0};
-    job_read(job, &key, 1, on_count);
+    job_read(job, &key, 1, on_get_stock);
 }
 
 /* ---- methods that take a goods id and a warehouse id ---- */

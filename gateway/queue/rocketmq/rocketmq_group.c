@@ -19,8 +19,8 @@
 /* Interval between group heartbeats. A broker removes a member after 120 seconds without one.
  * Heartbeats are kept rare because a broker may process one after its connection has closed, and
  * the dead member then stays in the group for those 120 seconds. */
-#define HEARTBEAT_S 40
-#define LOST        "lost" /* a deliberately invalid feed position; see begin_position_queue */
+#define HEARTBEAT_S   40
+#define LOST_POSITION "lost" /* a deliberately invalid feed position; see begin_position_queue */
 
 static const struct bytes empty_body;
 
@@ -204,15 +204,15 @@ static bool init_source_offset(struct rocketmq *mq, struct source *source, struc
 
 /* Starts consuming the position queue. Once it has been written to, that queue should always hold
  * an unacknowledged position. But brokers delete old messages, so the position may be gone. In that
- * case this publishes the invalid position LOST, which makes the feed report a gap. */
+ * case this publishes the invalid position LOST_POSITION, which makes the feed report a gap. */
 static bool begin_position_queue(struct rocketmq *mq, struct error *error)
 {
     struct source *source = &mq->sources[0];
     const struct broker_outgoing_message lost = {.exchange = "",
                                                  .key = mq->topics[source->topic].key,
                                                  .type = "position",
-                                                 .id = LOST,
-                                                 .body = BYTES_LITERAL(LOST)};
+                                                 .id = LOST_POSITION,
+                                                 .body = BYTES_LITERAL(LOST_POSITION)};
     int64_t end;
     if (!init_source_offset(mq, source, error) ||
         !rocketmq_count_messages(mq, source->topic, &end, error)) {

@@ -23,8 +23,8 @@
 #include "base/address.h"
 #include "base/limits.h"
 
-#define FRAME_BYTES (20u << 20) /* maximum size of an incoming frame */
-#define READ_BYTES  65536
+#define MAX_FRAME_BYTES (20u << 20) /* maximum size of an incoming frame */
+#define READ_BYTES      65536
 /* The client version that requests report. 395 stands for RocketMQ 4.9.3. Brokers check the version
  * only to detect consumers older than 3.x. */
 #define VERSION 395
@@ -259,7 +259,7 @@ static enum broker_outcome buffer_next_frame(struct rocketmq_link *link, int tim
 {
     for (;;) {
         uint32_t len = link->in.len >= 4 ? get_u32(link->in.data) : 0;
-        if (len > FRAME_BYTES) {
+        if (len > MAX_FRAME_BYTES) {
             error_set(error, "%s does not use the RocketMQ protocol", link->server);
             return BROKER_LOST;
         }

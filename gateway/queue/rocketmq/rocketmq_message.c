@@ -16,7 +16,7 @@
 #define STORE_HOST_IPV6  0x20
 #define COMPRESSION_KIND 0x700
 #define KIND_ZLIB        0x300
-#define BODY_BYTES       (4u << 20) /* maximum size of a decompressed body */
+#define MAX_BODY_BYTES   (4u << 20) /* maximum size of a decompressed body */
 
 struct reader {
     struct bytes rest;
@@ -52,7 +52,7 @@ static void decompress_body(struct bytes packed, uint32_t flags, struct buffer *
 {
     uint32_t kind = flags & COMPRESSION_KIND;
     struct buffer scratch = {0};
-    uLongf len = BODY_BYTES;
+    uLongf len = MAX_BODY_BYTES;
     if ((flags & COMPRESSED) != 0 && (kind == 0 || kind == KIND_ZLIB) &&
         uncompress(buffer_reserve(&scratch, len), &len, packed.data, packed.len) == Z_OK) {
         buffer_append(body, scratch.data, len);
