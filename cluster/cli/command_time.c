@@ -120,8 +120,9 @@ static bool check_destinations(struct cli *cli, const hf_request *transfer, stru
 bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement)
 {
     struct day day;
-    bool leaves = takes_units_away(movement);
-    if (!parse_time_argument(cli, "--occurred-at", text, leaves ? MOMENT_DEPARTURE : MOMENT_PAST,
+    bool removes_units = takes_units_away(movement);
+    if (!parse_time_argument(cli, "--occurred-at", text,
+                             removes_units ? MOMENT_DEPARTURE : MOMENT_PAST,
                              &movement->occurred_at_ms)) {
         return false;
     }
@@ -140,7 +141,7 @@ bool parse_occurred_at(struct cli *cli, const char *text, hf_request *movement)
      * would then date the movement before the newest observation. Send 0 instead, which makes the
      * ledger use its own clock. A MarkStock with --force keeps its time, because omitting the time
      * changes that command's meaning. */
-    bool is_now = leaves && movement->occurred_at_ms < day.end_ms;
+    bool is_now = removes_units && movement->occurred_at_ms < day.end_ms;
     if (is_now && !(kind == HF_MARK_STOCK && movement->force)) {
         movement->occurred_at_ms = 0;
     }

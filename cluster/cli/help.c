@@ -56,16 +56,16 @@ void help_default(const struct command_option *option, struct buffer *out)
 
 static void append_option(struct buffer *out, const struct command_option *option)
 {
-    struct buffer form = {0};
+    struct buffer synopsis = {0};
     struct buffer help = {0};
     struct buffer default_text = {0};
     if (option->letter != '\0') {
-        buffer_printf(&form, "  -%c, --%s", option->letter, option->name);
+        buffer_printf(&synopsis, "  -%c, --%s", option->letter, option->name);
     } else {
-        buffer_printf(&form, "      --%s", option->name);
+        buffer_printf(&synopsis, "      --%s", option->name);
     }
     if (option->value_name != NULL) {
-        buffer_printf(&form, " %s", option->value_name);
+        buffer_printf(&synopsis, " %s", option->value_name);
     }
     help_default(option, &default_text);
     buffer_printf(&help, "%s", option->help);
@@ -74,15 +74,15 @@ static void append_option(struct buffer *out, const struct command_option *optio
                       (const char *)default_text.data);
     }
     buffer_append(&help, "", 1);
-    buffer_append_bytes(out, buffer_bytes(&form));
+    buffer_append_bytes(out, buffer_bytes(&synopsis));
     /* The description starts on a new line unless at least two spaces fit before it. */
-    if (form.len + 2 > HELP_COLUMN) {
+    if (synopsis.len + 2 > HELP_COLUMN) {
         buffer_printf(out, "\n%*s", HELP_COLUMN, "");
     } else {
-        buffer_printf(out, "%*s", (int)(HELP_COLUMN - form.len), "");
+        buffer_printf(out, "%*s", (int)(HELP_COLUMN - synopsis.len), "");
     }
     append_wrapped(out, HELP_COLUMN, LINE_COLUMNS, (const char *)help.data);
-    buffer_free(&form);
+    buffer_free(&synopsis);
     buffer_free(&help);
     buffer_free(&default_text);
 }

@@ -224,7 +224,7 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
                   struct error *error)
 {
     char timestamp[TIMESTAMP_BYTES];
-    struct time_readings before;
+    struct time_readings until_yesterday;
     if (!moment_parse_option("--since", period->since, MOMENT_PAST, now_ms, since_ms, error) ||
         !moment_parse_option("--until", period->until, MOMENT_END, now_ms, until_ms, error)) {
         return false;
@@ -236,9 +236,9 @@ bool period_parse(const struct period *period, int64_t now_ms, int64_t *since_ms
      * yesterday if that is still after --since. For example, at noon, --since 17:00 --until 18:00
      * means one hour yesterday, not 25 hours. */
     if (is_time_of_day(period->since) && is_time_of_day(period->until) &&
-        parse_time_on_day(period->until, now_ms, -1, timestamp, &before) &&
-        before.later_ms > *since_ms) {
-        *until_ms = before.later_ms;
+        parse_time_on_day(period->until, now_ms, -1, timestamp, &until_yesterday) &&
+        until_yesterday.later_ms > *since_ms) {
+        *until_ms = until_yesterday.later_ms;
     }
     return *until_ms > *since_ms ||
            error_set(error,

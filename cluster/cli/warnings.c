@@ -193,8 +193,8 @@ static void warn_about_damage(struct cli *cli, const hf_command *command, const 
 static void warn_about_backorders(struct cli *cli, const hf_v1_stock *stock)
 {
     /* The number of units that can still be backordered. */
-    int64_t accepted = stock->backorder_limit - stock->backordered - stock->overcommitted;
-    if (stock->on_hand == 0 && accepted > 0) {
+    int64_t backorderable = stock->backorder_limit - stock->backordered - stock->overcommitted;
+    if (stock->on_hand == 0 && backorderable > 0) {
         cli_note(cli,
                  "warning: the stock level is empty, but still accepts backorders (limit: %" PRId64
                  "). To stop selling it, run: holdfast stock policy %s --warehouse %" PRIu32

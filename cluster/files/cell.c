@@ -99,7 +99,7 @@ static bool split_number(struct bytes text, struct parts *parts)
 }
 
 /* Appends decimal digits to *sum, so that 12 and "34" give 1234. Returns false on overflow. */
-static bool add_digits(struct bytes digits, int64_t *sum)
+static bool accumulate_digits(struct bytes digits, int64_t *sum)
 {
     for (size_t i = 0; i < digits.len; i++) {
         if (__builtin_mul_overflow(*sum, (int64_t)10, sum) ||
@@ -125,7 +125,7 @@ static bool all_zeros(struct bytes digits)
 static bool apply_exponent(struct parts *parts, struct bytes *moved, struct error *error)
 {
     int64_t places = 0;
-    if (!add_digits(parts->exponent, &places) || (parts->exponent_negative && places > 0)) {
+    if (!accumulate_digits(parts->exponent, &places) || (parts->exponent_negative && places > 0)) {
         return error_set(error, "is not a whole number");
     }
     if ((uint64_t)places > parts->fraction.len) {
@@ -244,7 +244,7 @@ static bool refuse_ambiguous(const struct parts *parts, struct error *error)
                         whole, fraction, len, whole, fraction);
 }
 
-static enum decimal_mark mark_of(uint8_t point)
+static enum decimal_mark decimal_mark_of(uint8_t point)
 {
     return point == '.' ? DECIMAL_POINT : DECIMAL_COMMA;
 }
@@ -300,7 +300,7 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
         return refuse_ambiguous(&parts, error);
     }
     /* A separator that is not the decimal mark separates thousands. */
-    if (is_ambiguous(&parts) && mark != mark_of(parts.point)) {
+    if (is_ambiguous(&parts) && mark != decimal_mark_of(parts.point)) {
         moved = parts.fraction;
         parts.fraction.len = 0;
     }
@@ -310,7 +310,7 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
     if (!all_zeros(parts.fraction)) {
         return error_set(error, "is not a whole number");
     }
-    bool fits = add_digits(parts.whole, &sum) && add_digits(moved, &sum);
+    bool fits = accumulate_digits(parts.whole, &sum) && accumulate_digits(moved, &sum);
     if (parts.negative) {
         sum = -sum;
     }

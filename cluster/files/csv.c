@@ -226,7 +226,7 @@ static bool on_text(struct csv_reader *csv, int byte, enum field_state *state, s
 
 /* Returns the byte that a backslash followed by `next` stands for, or 0 if this is not an escape
  * sequence. */
-static int escaped(const struct csv_reader *csv, int next)
+static int unescape(const struct csv_reader *csv, int next)
 {
     switch (next) {
     case 't':
@@ -248,7 +248,7 @@ static int escaped(const struct csv_reader *csv, int next)
 static bool on_escape(struct csv_reader *csv, enum field_state *state, struct error *error)
 {
     int next = peek_byte(csv, error);
-    int byte = escaped(csv, next);
+    int byte = unescape(csv, next);
     if (*state == FIELD_START) {
         *state = FIELD_PLAIN;
     }

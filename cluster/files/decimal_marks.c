@@ -2,20 +2,23 @@
 #include "decimal_marks.h"
 
 /* `seen` has a bit for each notation that occurs in a column. */
-static bool has(unsigned seen, enum notation notation)
+static bool has_notation(unsigned seen, enum notation notation)
 {
     return (seen & (1U << notation)) != 0;
 }
 
 static enum decimal_mark mark_of_column(unsigned seen)
 {
-    bool shows_point = has(seen, NOTATION_POINT_DECIMALS) || has(seen, NOTATION_COMMA_GROUPS);
-    bool shows_comma = has(seen, NOTATION_COMMA_DECIMALS) || has(seen, NOTATION_POINT_GROUPS);
-    bool has_groups = has(seen, NOTATION_COMMA_GROUPS) || has(seen, NOTATION_POINT_GROUPS);
+    bool shows_point =
+        has_notation(seen, NOTATION_POINT_DECIMALS) || has_notation(seen, NOTATION_COMMA_GROUPS);
+    bool shows_comma =
+        has_notation(seen, NOTATION_COMMA_DECIMALS) || has_notation(seen, NOTATION_POINT_GROUPS);
+    bool has_groups =
+        has_notation(seen, NOTATION_COMMA_GROUPS) || has_notation(seen, NOTATION_POINT_GROUPS);
     /* The decimal mark is unknown if the column shows both a point and a comma in that role, or
      * neither. If no value has thousands separators, the only evidence comes from values such as
      * 1250.000. That evidence is trusted only if every number in the column has three decimals. */
-    if (shows_point == shows_comma || (!has_groups && has(seen, NOTATION_FEW_DECIMALS))) {
+    if (shows_point == shows_comma || (!has_groups && has_notation(seen, NOTATION_FEW_DECIMALS))) {
         return DECIMAL_UNKNOWN;
     }
     return shows_point ? DECIMAL_POINT : DECIMAL_COMMA;

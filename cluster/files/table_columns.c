@@ -342,7 +342,8 @@ static bool has_marks(const struct table_layout *layout, struct column_names nam
 
 /* Returns a cell that `match` requires and `other` does not read, or TABLE_NO_CELL if there is
  * none. */
-static size_t unexplained_cell(const struct layout_match *match, const struct layout_match *other)
+static size_t unread_required_cell(const struct layout_match *match,
+                                   const struct layout_match *other)
 {
     for (size_t i = 0; match->layout->columns[i].name != NULL; i++) {
         bool is_read = match->layout->columns[i].optional;
@@ -380,8 +381,8 @@ static void keep_better_match(struct layout_match *best, const struct layout_mat
     /* The layouts have the same rank, no marks and different kinds. One wins if it reads every cell
      * that the other requires. If neither does, the header is ambiguous, and `next` is recorded as
      * the rival. */
-    size_t own_cell = unexplained_cell(best, next);
-    size_t rival_cell = unexplained_cell(next, best);
+    size_t own_cell = unread_required_cell(best, next);
+    size_t rival_cell = unread_required_cell(next, best);
     if (rival_cell != TABLE_NO_CELL && own_cell == TABLE_NO_CELL) {
         *best = *next;
     } else if (rival_cell != TABLE_NO_CELL) {

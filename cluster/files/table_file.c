@@ -341,7 +341,8 @@ static bool select_named_sheet(struct table_file *file, struct error *error)
 /* Rates the header of the selected sheet. Lower is better: 0 if it fits a layout, 1 if it fits only
  * a fallback layout, and otherwise 1 plus the number of missing columns. Returns SIZE_MAX if the
  * sheet is blank or no layout is a candidate. */
-static size_t distance_of_sheet(struct table_file *file, const struct table_layout *const *layouts)
+static size_t sheet_mismatch_score(struct table_file *file,
+                                   const struct table_layout *const *layouts)
 {
     struct error ignored;
     const struct layout_match *match = &file->header.match;
@@ -362,23 +363,23 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
     struct buffer list = {0};
     size_t fitting = 0;
     size_t best = 0;
-    size_t min_distance = SIZE_MAX;
+    size_t best_score = SIZE_MAX;
     bool good = true;
     for (size_t i = 0; good && i < xlsx_sheet_count(file->workbook); i++) {
         if (xlsx_sheet_is_hidden(file->workbook, i)) {
             continue;
         }
         good = select_sheet(file, i, XLSX_READ_GLANCE, error);
-        size_t distance = distance_of_sheet(file, layouts);
-        if (distance < min_distance) {
+        size_t score = sheet_mismatch_score(file, layouts);
+        if (score < best_score) {
             best = i;
-            min_distance = distance;
+            best_score = score;
             fitting = 0;
             buffer_clear(&list);
             remedies_free(file->form->offered);
         }
-        /* Only sheets that fit a layout (distance 0 or 1) can tie. */
-        if (distance == min_distance && distance <= 1) {
+        /* Only sheets that fit a layout (score 0 or 1) can tie. */
+        if (score == best_score && score <= 1) {
             fitting++;
             append_sheet(&list, file, i);
         }

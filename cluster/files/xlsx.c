@@ -46,8 +46,8 @@ static bool is_true(const char *value)
     return strcmp(value, "1") == 0 || strcmp(value, "true") == 0;
 }
 
-static bool start_in_workbook(void *user, const char *name, const char **attributes,
-                              struct error *error)
+static bool on_workbook_element(void *user, const char *name, const char **attributes,
+                                struct error *error)
 {
     struct xlsx *xlsx = user;
     if (strcmp(name, "workbookPr") == 0 && is_true(xml_attribute(attributes, "date1904"))) {
@@ -68,8 +68,8 @@ static bool start_in_workbook(void *user, const char *name, const char **attribu
     return true;
 }
 
-static bool start_in_package(void *user, const char *name, const char **attributes,
-                             struct error *error)
+static bool on_package_element(void *user, const char *name, const char **attributes,
+                               struct error *error)
 {
     struct xlsx *xlsx = user;
     (void)error;
@@ -79,8 +79,8 @@ static bool start_in_package(void *user, const char *name, const char **attribut
     return true;
 }
 
-static bool start_relationship(void *user, const char *name, const char **attributes,
-                               struct error *error)
+static bool on_relationship_element(void *user, const char *name, const char **attributes,
+                                    struct error *error)
 {
     struct xlsx *xlsx = user;
     const char *id = xml_attribute(attributes, "Id");
@@ -117,8 +117,8 @@ static bool read_all(struct buffer *data, text_source source, void *user, struct
 /* Finds the main part, and reads its list of sheets. */
 static bool read_sheet_list(struct xlsx *xlsx, struct error *error)
 {
-    static const struct xml_handlers package = {.start = start_in_package};
-    static const struct xml_handlers workbook = {.start = start_in_workbook};
+    static const struct xml_handlers package = {.start = on_package_element};
+    static const struct xml_handlers workbook = {.start = on_workbook_element};
     char path[XLSX_PATH_BYTES];
     snprintf(xlsx->workbook_path, sizeof xlsx->workbook_path, USUAL_WORKBOOK_PATH);
     xlsx_relationships_path("", path);
@@ -137,7 +137,7 @@ static bool read_sheet_list(struct xlsx *xlsx, struct error *error)
 
 static bool load(struct xlsx *xlsx, struct error *error)
 {
-    static const struct xml_handlers relationships = {.start = start_relationship};
+    static const struct xml_handlers relationships = {.start = on_relationship_element};
     char path[XLSX_PATH_BYTES];
     xlsx->archive = xlsx_archive_open(buffer_bytes(&xlsx->data), error);
     if (xlsx->archive == NULL || !read_sheet_list(xlsx, error)) {

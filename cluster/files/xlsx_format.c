@@ -17,7 +17,7 @@
 /* A whole number may be shown with decimals, such as 2 shown as 2.00. Below this limit, such an id
  * is ambiguous: the decimals may belong to it, as in the numbering 1.99, 2.00. Any other whole
  * number is taken to be an article number whose column got decimals by accident. */
-#define NUMBERING_BELOW 1000
+#define AMBIGUOUS_BELOW 1000
 #define DECIMALS_MAX    15
 
 struct pattern {
@@ -133,9 +133,9 @@ enum xlsx_id_form xlsx_format_id(const char *code, double value, struct buffer *
     if (pattern.has_condition) {
         return XLSX_ID_UNCLEAR;
     }
-    /* The value is whole, but the format has a decimal point. See NUMBERING_BELOW. */
+    /* The value is whole, but the format has a decimal point. See AMBIGUOUS_BELOW. */
     if (pattern.point < pattern.count && value == floor(value)) {
-        return pattern.decimals > 0 && value < NUMBERING_BELOW ? XLSX_ID_UNCLEAR : XLSX_ID_STORED;
+        return pattern.decimals > 0 && value < AMBIGUOUS_BELOW ? XLSX_ID_UNCLEAR : XLSX_ID_STORED;
     }
     snprintf(number, sizeof number, "%.*f", pattern.decimals, value);
     /* Use the stored number if the format has no placeholder before the point, or if the format

@@ -36,7 +36,7 @@ struct xlsx_part {
     const struct xml_handlers *handlers;
     void *user;
     unsigned depth;
-    size_t pending; /* the bytes parsed since the last element or text */
+    size_t bytes_since_callback; /* the bytes parsed since the last element or text */
     bool failed;
     struct error error;
 };
@@ -112,11 +112,11 @@ const char *xml_attribute(const char **attributes, const char *name)
     return "";
 }
 
-/* Every parser callback calls this last. Resets part->pending, and stops parsing if `good` is
- * false. */
-static void stop_unless(struct xlsx_part *part, bool good)
+/* Every parser callback calls this last. Resets part->bytes_since_callback, and stops parsing if
+ * `good` is false. */
+static void finish_callback(struct xlsx_part *part, bool good)
 {
-    part->pending = 0;
+    part->bytes_since_callback = 0;
     if (!good) {
         part->failed = true;
         XML_StopParser(part->parser, XML_FALSE);
@@ -132,7 +132,7 @@ static void on_start(void *user, const char *name, const char **attributes)
             part->depth > DEPTH_MAX
                 ? refuse_damaged(&part->error, "XML is nested too deeply")
                 : part->handlers->start(part->user, without_prefix(name), attributes, &part->error);
-        stop_unless(part, good);
+        finish_callback(part, good);
     }
 }
 
@@ -141,8 +141,9 @@ static void on_end(void *user, const char *name)
     struct xlsx_part *part = user;
     if (!part->failed) {
         part->depth--;
-        stop_unless(part, part->handlers->end == NULL ||
-                              part->handlers->end(part->user, without_prefix(name), &part->error));
+        finish_callback(part,
+                        part->handlers->end == NULL ||
+                            part->handlers->end(part->user, without_prefix(name), &part->error));
     }
 }
 
@@ -150,7 +151,7 @@ static void on_text(void *user, const char *text, int len)
 {
     struct xlsx_part *part = user;
     if (!part->failed) {
-        stop_unless(
+        finish_callback(
             part, part->handlers->text == NULL ||
                       part->handlers->text(part->user, bytes_of(text, (size_t)len), &part->error));
     }
@@ -164,7 +165,7 @@ static void on_doctype(void *user, const char *name, const char *system_id, cons
     (void)system_id;
     (void)public_id;
     (void)has_subset;
-    stop_unless(part, refuse_damaged(&part->error, "XML has a document type"));
+    finish_callback(part, refuse_damaged(&part->error, "XML has a document type"));
 }
 
 /* ---- parts ---- */
@@ -204,12 +205,12 @@ bool xlsx_part_step(struct xlsx_part *part, bool *is_done, struct error *error)
         return refuse_damaged(error, zip_file_strerror(part->file));
     }
     *is_done = len == 0;
-    part->pending += (size_t)len;
+    part->bytes_since_callback += (size_t)len;
     part->archive->expanded += (uint64_t)len;
     if (part->archive->expanded > part->archive->limit) {
         return refuse_expansion(part->archive, error);
     }
-    if (part->pending > TAG_BYTES_MAX) {
+    if (part->bytes_since_callback > TAG_BYTES_MAX) {
         return refuse_damaged(error, "an XML tag exceeds the limit of 1 MiB");
     }
     if (XML_Parse(part->parser, block, (int)len, *is_done) == XML_STATUS_OK) {

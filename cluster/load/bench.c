@@ -64,13 +64,13 @@ struct bench {
     int64_t rate; /* commands per second; 0 for no limit */
     int64_t reads_percent;
     bool reads_stale;
-    bool keeps_stock;
+    bool reuses_stock;
     int64_t ttl_ms; /* 0 selects the workload's default */
     int workload;
     int distribution_kind;
     struct distribution distribution;
-    uint64_t stocks_index; /* the log index by which all stock levels had been set */
-    uint64_t run_id;       /* a random number that keeps the order ids of runs distinct */
+    uint64_t setup_log_index; /* the log index by which all stock levels had been set */
+    uint64_t run_id;          /* a random number that keeps the order ids of runs distinct */
     uint64_t start_ns;
     uint64_t end_ns;
 
@@ -243,7 +243,7 @@ static int submit_reads(struct caller *caller)
     size_t count = (size_t)caller->bench->batch;
     draw_skus(caller, count);
     const hf_call_options stale = {.consistency = HF_STALE,
-                                   .min_log_index = caller->bench->stocks_index};
+                                   .min_log_index = caller->bench->setup_log_index};
     return hf_submit_get_stocks(caller->bench->cli->client, caller->keys, count,
                                 caller->bench->reads_stale ? &stale : NULL, on_reads_done, caller);
 }
@@ -358,7 +358,7 @@ static bool set_stock_batch(struct bench *bench, size_t first, size_t count)
         cli_fail(bench->cli, EXIT_CODE_REFUSED, "cannot set the initial stock: %s: %s",
                  hf_verdict_name(verdict), hf_verdict_text(verdict));
     }
-    bench->stocks_index = verdict == HF_OK ? results->items[count - 1].log_index : 0;
+    bench->setup_log_index = verdict == HF_OK ? results->items[count - 1].log_index : 0;
     hf_free(results);
     free(commands);
     free(skus);
@@ -485,7 +485,7 @@ static void run(struct bench *bench)
         cli_fail(cli, EXIT_CODE_USAGE, "cannot generate a run id: %s", strerror(errno));
         return;
     }
-    if (!cli_connect(cli) || (!bench->keeps_stock && !set_stocks(bench))) {
+    if (!cli_connect(cli) || (!bench->reuses_stock && !set_stocks(bench))) {
         return;
     }
     distribution_make(&bench->distribution, (enum distribution_kind)bench->distribution_kind,
@@ -552,7 +552,7 @@ const struct subcommand bench_subcommand = {
                       "Concurrent calls per client"),
         NUMBER_OPTION("skus", &bench.sku_count, "N", 1, LIMIT_LOAD_SKUS,
                       "Number of SKUs to order from"),
-        FLAG_OPTION("keep-stock", &bench.keeps_stock, "Use the stock that an earlier run has set"),
+        FLAG_OPTION("keep-stock", &bench.reuses_stock, "Use the stock that an earlier run has set"),
         DURATION_OPTION("ttl", &bench.ttl_ms, 1000, INT64_C(86400000) * LIMIT_TTL_DAYS,
                         "Duration of each hold (default: 20s for a checkout, else default_ttl)"),
         CHOICE_OPTION("distribution", &bench.distribution_kind, "D", distribution_names,

@@ -18,7 +18,7 @@
 /* The number of stock levels that one call reads or sets. */
 #define STOCKS_PER_CALL 1000
 
-static void found_add(struct replay_found *found, const char *id)
+static void add_found_id(struct replay_found *found, const char *id)
 {
     if (found->count < REPLAY_MAX_LISTED_IDS) {
         found->names[found->count] = id;
@@ -42,7 +42,7 @@ static void note_stocks(const struct replay *replay, uint32_t first, const hf_st
         if (list->items[i].verdict != HF_OK) {
             continue;
         }
-        found_add(&existing->stocks, sku);
+        add_found_id(&existing->stocks, sku);
         if (list->items[i].stock.reserved > replay->stock && existing->held_sku == NULL) {
             existing->held_sku = sku;
             existing->held = list->items[i].stock.reserved;
@@ -116,7 +116,7 @@ static bool look_for_orders(const struct replay *replay, uint64_t log_index,
     bool answered = order_search_run(&search);
     for (size_t i = 0; i < count; i++) {
         if (invoices.exist[i]) {
-            found_add(found, replay_invoice_id(replay, i));
+            add_found_id(found, replay_invoice_id(replay, i));
         }
     }
     free(invoices.exist);

@@ -85,15 +85,15 @@ static void *tick(void *argument)
 {
     struct ticker *ticker = argument;
     uint64_t start_ns = clock_now_ns();
-    bool delayed = false; /* true once INITIAL_DELAY_MS has passed */
+    bool is_past_delay = false; /* true once INITIAL_DELAY_MS has passed */
     pthread_mutex_lock(&ticker->completion.lock);
     while (!completion_wait_ms(&ticker->completion, TICK_MS)) {
         uint64_t waited_ms = (clock_now_ns() - start_ns) / 1000000;
-        if (waited_ms >= INITIAL_DELAY_MS && !delayed && ticker->on_delay != NULL) {
+        if (waited_ms >= INITIAL_DELAY_MS && !is_past_delay && ticker->on_delay != NULL) {
             ticker->on_delay(ticker->user);
         }
-        delayed = waited_ms >= INITIAL_DELAY_MS;
-        if (delayed) {
+        is_past_delay = waited_ms >= INITIAL_DELAY_MS;
+        if (is_past_delay) {
             show_tick(ticker, waited_ms / 1000);
         }
         if (ticker->on_tick != NULL && progress_is_visible()) {

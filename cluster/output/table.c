@@ -10,10 +10,10 @@
 
 #include "readable.h"
 
-/* If a wrapping cell would be narrower than MIN_COLUMNS characters, its text moves below the row
+/* If a wrapping cell would be narrower than MIN_WRAP_WIDTH characters, its text moves below the row
  * and is indented by BELOW_INDENT. */
-#define MIN_COLUMNS  12
-#define BELOW_INDENT 4
+#define MIN_WRAP_WIDTH 12
+#define BELOW_INDENT   4
 /* The number of spaces between two columns. */
 #define COLUMN_GAP 2
 
@@ -235,7 +235,7 @@ static size_t start_of(const struct table *table, size_t column)
 }
 
 /* Returns true if `text` can be shown from position `start` of the line. Either it fits without
- * wrapping, or at least MIN_COLUMNS characters are left and its longest word fits. */
+ * wrapping, or at least MIN_WRAP_WIDTH characters are left and its longest word fits. */
 static bool text_fits(const struct table *table, size_t start, const char *text)
 {
     size_t left = table->line_width > start ? table->line_width - start : 0;
@@ -248,7 +248,7 @@ static bool text_fits(const struct table *table, size_t start, const char *text)
         }
         word += len;
     }
-    return width_of(bytes_of_string(text)) <= left || (left >= MIN_COLUMNS && longest <= left);
+    return width_of(bytes_of_string(text)) <= left || (left >= MIN_WRAP_WIDTH && longest <= left);
 }
 
 /* Writes a cell of a wrapping column. If the text does not fit beside the other cells, it goes on

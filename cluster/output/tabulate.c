@@ -262,7 +262,7 @@ const char *const change_headings[] = {
     NULL};
 
 /* Adds the warehouse, or an empty cell for warehouse 1, which is the default. */
-static void tabulate_other_warehouse(struct table *table, uint32_t warehouse)
+static void tabulate_nondefault_warehouse(struct table *table, uint32_t warehouse)
 {
     if (warehouse > 1) {
         table_uint(table, warehouse);
@@ -387,7 +387,7 @@ void tabulate_history_row(struct table *table, bool with_stock, const hf_v1_hist
     table_text(table, row->time_ms != 0 ? readable_local_time(row->time_ms, time) : "");
     if (with_stock) {
         table_text(table, row->sku);
-        tabulate_other_warehouse(table, row->warehouse);
+        tabulate_nondefault_warehouse(table, row->warehouse);
     }
     table_text(table, hf_history_op_name(row->op));
     table_change(table, row->on_hand_change);
@@ -455,16 +455,16 @@ void tabulate_kind_sum(struct table *table, const hf_v1_stock_movements *stock,
                        const hf_v1_kind_sum *kind)
 {
     char mean[READABLE_BYTES];
-    const char *what = unmoved_units_label(kind->op);
+    const char *units_label = unmoved_units_label(kind->op);
     table_text(table, stock->sku);
-    tabulate_other_warehouse(table, stock->warehouse);
+    tabulate_nondefault_warehouse(table, stock->warehouse);
     table_text(table, hf_history_op_name(kind->op));
     table_int(table, (int64_t)kind->count);
     /* Add the ON HAND and HELD cells. An operation that moves no units shows its labelled total
      * under HELD. `mean` serves as a scratch buffer here. */
-    if (what != NULL) {
+    if (units_label != NULL) {
         char units[READABLE_BYTES + 16];
-        snprintf(units, sizeof units, "%s %s", readable_number(kind->units, mean), what);
+        snprintf(units, sizeof units, "%s %s", readable_number(kind->units, mean), units_label);
         table_text(table, "");
         table_text(table, units);
     } else {

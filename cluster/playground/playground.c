@@ -424,8 +424,8 @@ static int64_t gateway_port;
 static bool has_gateway;
 static bool nodes_given;
 static bool port_given;
-static const char *const counts[] = {"1", "3", NULL};
-static int count_choice = 1; /* an index into `counts` */
+static const char *const node_counts[] = {"1", "3", NULL};
+static int count_choice = 1; /* an index into `node_counts` */
 
 static void run_playground(struct cli *cli)
 {
@@ -474,7 +474,7 @@ const struct subcommand playground_subcommand = {
                 "holdfast playground --nodes 3 --dir ./playground --gateway\n"
                 "holdfast playground --dir ./playground --access --detach\n",
     .options = OPTIONS(
-        CHOICE_OPTION("nodes", &count_choice, "1|3", counts, "Number of nodes",
+        CHOICE_OPTION("nodes", &count_choice, "1|3", node_counts, "Number of nodes",
                       .given = &nodes_given),
         TEXT_OPTION(
             "dir", &directory, "DIR", PATH_MAX,

@@ -247,8 +247,8 @@ enum cost {
 
 static enum cost cost_of(const struct backup_run *run, const hf_status *status)
 {
-    const hf_status *authority = nodes_most_current(&run->nodes);
-    const hf_member *member = member_of(authority, status->node_id);
+    const hf_status *most_current = nodes_most_current(&run->nodes);
+    const hf_member *member = member_of(most_current, status->node_id);
     if (member == NULL || (status->remote && run->node_id == 0)) {
         /* A remote standby (one at another site) refuses backups. It is tried only if --node
          * selects it, so that the user sees the node's own explanation. */

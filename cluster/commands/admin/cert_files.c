@@ -16,10 +16,10 @@
 bool cert_files_paths(const char *directory, const char *name, struct cert_paths *paths,
                       struct error *error)
 {
-    int certificate =
+    int certificate_len =
         snprintf(paths->certificate, sizeof paths->certificate, "%s/%s.crt", directory, name);
-    int key = snprintf(paths->key, sizeof paths->key, "%s/%s.key", directory, name);
-    return (certificate < PATH_MAX && key < PATH_MAX) ||
+    int key_len = snprintf(paths->key, sizeof paths->key, "%s/%s.key", directory, name);
+    return (certificate_len < PATH_MAX && key_len < PATH_MAX) ||
            error_set(error, "the directory path is too long");
 }
 

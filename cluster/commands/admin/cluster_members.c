@@ -34,7 +34,7 @@
  * whether it is remote (at another site), and whether it is still applying entries. The standby's
  * client port may be unreachable from here, so the standby is promoted anyway after this many
  * unanswered polls. */
-#define UNANSWERED_POLLS 5
+#define MAX_UNANSWERED_POLLS 5
 /* The largest lag, in entries, at which a standby counts as caught up. The leader refuses a
  * promotion if the lag exceeds LIMIT_PROMOTION_LAG. Using half of that leaves a margin for the lag
  * to grow before the request arrives. */
@@ -125,7 +125,7 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
 }
 
 /* The value of --node: the client address of a node that runs with --join and has no data yet. */
-static const char *empty_node;
+static const char *new_node_address;
 
 static void run_add(struct cli *cli)
 {
@@ -134,8 +134,8 @@ static void run_add(struct cli *cli)
         return;
     }
     const char *peer_address = cli->arguments.operands[1];
-    if (empty_node != NULL) {
-        members_add_empty(cli, id, peer_address, empty_node);
+    if (new_node_address != NULL) {
+        members_add_empty(cli, id, peer_address, new_node_address);
     } else {
         hf_membership *membership;
         hf_verdict verdict =
@@ -160,7 +160,7 @@ const struct subcommand cluster_add_subcommand = {
         "starts the node. PEER_ADDRESS is the address at which the other nodes reach it.",
     .examples = "holdfast cluster add 4 db4.example.com:7071\n",
     .options = OPTIONS(
-        TEXT_OPTION("node", &empty_node, "HOST:PORT", LIMIT_ADDRESS_BYTES,
+        TEXT_OPTION("node", &new_node_address, "HOST:PORT", LIMIT_ADDRESS_BYTES,
                     "Client address of the new node, if it is already running with --join")),
     .run = run_add,
 };
@@ -306,10 +306,10 @@ static bool wait_until_caught_up(struct cli *cli, uint64_t id, uint64_t end_ms, 
         }
         if (standby == STANDBY_READY && !has_answered) {
             /* The leader considers the standby ready, but the standby itself has not answered. Give
-             * it up to UNANSWERED_POLLS polls. Stop waiting earlier if the deadline is less than
-             * four poll timeouts away. The standby is then promoted without its answer. */
+             * it up to MAX_UNANSWERED_POLLS polls. Stop waiting earlier if the deadline is less
+             * than four poll timeouts away. The standby is then promoted without its answer. */
             unanswered++;
-            if (unanswered < UNANSWERED_POLLS &&
+            if (unanswered < MAX_UNANSWERED_POLLS &&
                 now_ms() + UINT64_C(4) * POLL_TIMEOUT_MS <= end_ms) {
                 members_pause();
                 continue;

@@ -127,10 +127,10 @@ static void warn(const struct node_answer *answer, const char *before, const cha
  * once. */
 static void report_read_only(const struct nodes *nodes)
 {
-    const hf_status *authority = nodes_most_current(nodes);
+    const hf_status *most_current = nodes_most_current(nodes);
     struct buffer line = {0};
-    if (authority->read_only[0] != '\0') {
-        append_printable(&line, bytes_of_string(authority->read_only));
+    if (most_current->read_only[0] != '\0') {
+        append_printable(&line, bytes_of_string(most_current->read_only));
         fprintf(stderr, "%.*s\n", (int)line.len, (const char *)line.data);
     }
     buffer_free(&line);
@@ -173,17 +173,17 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
  * promoted. */
 static void warn_of_even_voters(const struct nodes *nodes)
 {
-    const hf_status *authority = nodes_most_current(nodes);
+    const hf_status *most_current = nodes_most_current(nodes);
     size_t voters = 0;
     uint64_t standby = 0;
-    for (size_t i = 0; i < authority->member_count; i++) {
-        if (authority->members[i].role == HF_ROLE_VOTER) {
+    for (size_t i = 0; i < most_current->member_count; i++) {
+        if (most_current->members[i].role == HF_ROLE_VOTER) {
             voters++;
-        } else if (!nodes_is_remote(nodes, authority->members[i].node_id)) {
-            standby = authority->members[i].node_id;
+        } else if (!nodes_is_remote(nodes, most_current->members[i].node_id)) {
+            standby = most_current->members[i].node_id;
         }
     }
-    if (is_non_member(authority) || voters == 0 || voters % 2 != 0) {
+    if (is_non_member(most_current) || voters == 0 || voters % 2 != 0) {
         return;
     }
     if (voters == 2) {

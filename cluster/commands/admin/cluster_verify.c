@@ -113,9 +113,9 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
         }
         return false;
     }
-    const hf_status *authority = nodes_most_current(&run->known);
+    const hf_status *most_current = nodes_most_current(&run->known);
     const hf_status *leader = nodes_leader(&run->known);
-    if (is_non_member(authority)) {
+    if (is_non_member(most_current)) {
         struct buffer line = {0};
         leadership_append(&line, &run->known);
         cli_fail(run->cli, EXIT_CODE_UNREACHED, "cannot reach any member. %.*s", (int)line.len,
@@ -124,8 +124,8 @@ static bool find_members(struct verify_run *run, const struct endpoints *endpoin
         return false;
     }
     run->leader = leader != NULL ? nodes_endpoint_of(&run->known, leader->node_id) : "";
-    for (size_t i = 0; i < authority->member_count && i < LIMIT_NODES; i++) {
-        uint64_t id = authority->members[i].node_id;
+    for (size_t i = 0; i < most_current->member_count && i < LIMIT_NODES; i++) {
+        uint64_t id = most_current->members[i].node_id;
         run->nodes[run->count++] = (struct verified_node){
             .run = run, .id = id, .endpoint = nodes_endpoint_of(&run->known, id)};
     }

@@ -70,7 +70,8 @@ static void ask_status(void *item)
 }
 
 /* Requests the status of the nodes from position `first` on. Skips nodes without an address. */
-static void ask_from(struct nodes *nodes, size_t first, hf_client *client, uint32_t timeout_ms)
+static void ask_status_from(struct nodes *nodes, size_t first, hf_client *client,
+                            uint32_t timeout_ms)
 {
     struct node_query queries[NODES_MAX];
     size_t count = 0;
@@ -193,7 +194,7 @@ static void ask_members(struct nodes *nodes, size_t first, const char *cluster_i
     for (size_t i = first; i < nodes->count; i++) {
         member_ids[i] = nodes->items[i].node_id;
     }
-    ask_from(nodes, first, client, timeout_ms);
+    ask_status_from(nodes, first, client, timeout_ms);
     for (size_t i = first; i < nodes->count; i++) {
         struct node_answer *answer = &nodes->items[i];
         if (node_answered(answer) && strcmp(answer->status->cluster_id, cluster_id) != 0) {
@@ -213,7 +214,7 @@ void nodes_ask(struct nodes *nodes, hf_client *client, const struct endpoints *e
     for (size_t i = 0; i < endpoints->count; i++) {
         add_node(nodes, endpoints->each[i], 0);
     }
-    ask_from(nodes, 0, client, timeout_ms);
+    ask_status_from(nodes, 0, client, timeout_ms);
     /* Each round adds the members that the most current node lists, and queries them. The last
      * round only adds them. */
     for (int round = 1; round <= ROUNDS && nodes_most_current(nodes) != NULL; round++) {

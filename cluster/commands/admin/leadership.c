@@ -11,10 +11,10 @@
 
 static size_t count_voters(const struct nodes *nodes, bool only_answered)
 {
-    const hf_status *authority = nodes_most_current(nodes);
+    const hf_status *most_current = nodes_most_current(nodes);
     size_t count = 0;
-    for (size_t i = 0; i < authority->member_count; i++) {
-        const hf_member *member = &authority->members[i];
+    for (size_t i = 0; i < most_current->member_count; i++) {
+        const hf_member *member = &most_current->members[i];
         if (member->role == HF_ROLE_VOTER &&
             (!only_answered || nodes_status_of(nodes, member->node_id) != NULL)) {
             count++;
@@ -27,12 +27,12 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
 {
     const hf_status *leader = nodes_leader(nodes);
     /* The status to rely on: the leader's, or else that of the most up-to-date node. */
-    const hf_status *authority = nodes_most_current(nodes);
+    const hf_status *most_current = nodes_most_current(nodes);
     size_t voters = count_voters(nodes, false);
     size_t answered = count_voters(nodes, true);
-    if (authority->fenced) {
+    if (most_current->fenced) {
         buffer_printf(line, "Node %" PRIu64 " is fenced: a recovery has replaced this cluster",
-                      authority->node_id);
+                      most_current->node_id);
     } else if (leader != NULL && leader->transferring_to != 0) {
         buffer_printf(line,
                       "Node %" PRIu64 " is transferring leadership to node %" PRIu64
@@ -42,19 +42,20 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
         bool refuses = leader->refuses[0] != '\0' || leader->read_only[0] != '\0';
         buffer_printf(line, "Node %" PRIu64 " is the leader; commands are %s", leader->node_id,
                       refuses ? "refused" : "accepted");
-    } else if (is_non_member(authority)) {
+    } else if (is_non_member(most_current)) {
         buffer_printf(line, "Node %" PRIu64 " %s; query a current member instead",
-                      authority->node_id,
-                      authority->removed_index != 0 ? "was removed from the cluster"
-                                                    : "is waiting to be added to its cluster");
+                      most_current->node_id,
+                      most_current->removed_index != 0 ? "was removed from the cluster"
+                                                       : "is waiting to be added to its cluster");
     } else if (answered <= voters / 2) {
         size_t needed = voters / 2 + 1;
         buffer_printf(line, "No quorum: %zu of %zu %s reachable, %zu needed", answered, voters,
                       readable_plural(voters, "voter", "voters"), needed);
-    } else if (authority->leader_id != 0 && nodes_status_of(nodes, authority->leader_id) == NULL) {
+    } else if (most_current->leader_id != 0 &&
+               nodes_status_of(nodes, most_current->leader_id) == NULL) {
         buffer_printf(line,
                       "Node %" PRIu64 " is reported as the leader, but is unreachable from here",
-                      authority->leader_id);
+                      most_current->leader_id);
     } else {
         buffer_printf(line, "No leader: writes are unavailable until one is elected");
     }

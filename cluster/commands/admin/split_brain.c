@@ -12,15 +12,16 @@
 
 bool split_brain_print_other_clusters(const struct nodes *nodes, const char *prefix)
 {
-    const hf_status *authority = nodes_most_current(nodes);
+    const hf_status *most_current = nodes_most_current(nodes);
     bool found = false;
     for (size_t i = 0; i < nodes->count; i++) {
         const struct node_answer *node = &nodes->items[i];
-        if (node_answered(node) && strcmp(node->status->cluster_id, authority->cluster_id) != 0) {
+        if (node_answered(node) &&
+            strcmp(node->status->cluster_id, most_current->cluster_id) != 0) {
             fprintf(stderr,
                     "%s%s belongs to another cluster: %s, not %s. If a backup was restored on "
                     "several nodes, keep one of them and add the others with empty directories\n",
-                    prefix, node->endpoint, node->status->cluster_id, authority->cluster_id);
+                    prefix, node->endpoint, node->status->cluster_id, most_current->cluster_id);
             found = true;
         }
     }

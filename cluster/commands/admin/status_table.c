@@ -22,7 +22,7 @@ struct row {
 struct column {
     const char *heading;
     void (*tabulate)(struct table *table, const struct row *row);
-    bool only_answered; /* show a dash if the node did not answer */
+    bool needs_status; /* show a dash if the node did not answer */
 };
 
 static void tabulate_id(struct table *table, const struct row *row)
@@ -178,7 +178,7 @@ static int compare_ids(const void *a, const void *b)
 static void tabulate_row(struct table *table, const struct row *row)
 {
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
-        if (columns[i].only_answered && row->status == NULL) {
+        if (columns[i].needs_status && row->status == NULL) {
             table_text(table, "-");
         } else {
             columns[i].tabulate(table, row);

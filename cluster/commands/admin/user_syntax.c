@@ -133,17 +133,17 @@ static bool parse_limit_word(char *word, hf_call_limit *limit, struct error *err
 bool parse_limits(char *text, hf_call_limit limits[LIMIT_CALL_LIMITS], size_t *count,
                   struct error *error)
 {
-    char *row_end;
+    char *limits_rest;
     *count = 0;
-    for (char *row = strtok_r(text, ",", &row_end); row != NULL;
-         row = strtok_r(NULL, ",", &row_end)) {
-        char *word_end;
+    for (char *limit_text = strtok_r(text, ",", &limits_rest); limit_text != NULL;
+         limit_text = strtok_r(NULL, ",", &limits_rest)) {
+        char *words_rest;
         hf_call_limit limit = {0};
         if (*count == LIMIT_CALL_LIMITS) {
             return error_set(error, "too many limits; the maximum is %d", LIMIT_CALL_LIMITS);
         }
-        for (char *word = strtok_r(row, " ", &word_end); word != NULL;
-             word = strtok_r(NULL, " ", &word_end)) {
+        for (char *word = strtok_r(limit_text, " ", &words_rest); word != NULL;
+             word = strtok_r(NULL, " ", &words_rest)) {
             if (!parse_limit_word(word, &limit, error)) {
                 return false;
             }

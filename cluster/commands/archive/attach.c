@@ -162,7 +162,7 @@ static bool store_origin(struct archiver *archiver, const struct archive_catalog
     return archive_timeline_create(archiver->log_store, timeline, error);
 }
 
-static bool note_last(void *context, const struct archive_entry *entry, struct error *error)
+static bool record_last_entry(void *context, const struct archive_entry *entry, struct error *error)
 {
     struct attachment *attachment = context;
     (void)error;
@@ -197,8 +197,8 @@ static bool resume_timeline(struct archiver *archiver, const struct archive_time
     if (last_index == 0) {
         return true;
     }
-    if (archive_log_read_range(archiver->log_store, timeline, last_index, last_index, note_last,
-                               attachment, error)) {
+    if (archive_log_read_range(archiver->log_store, timeline, last_index, last_index,
+                               record_last_entry, attachment, error)) {
         attachment->run_first_index = timeline_run_first_index(timeline);
         return true;
     }

@@ -403,7 +403,7 @@ void *bases_run(void *argument)
     if (period_ms > MAX_REVIEW_MS) {
         period_ms = MAX_REVIEW_MS;
     }
-    int64_t review_ms =
+    int64_t next_review_ms =
         archiver_now_ms() + (period_ms < FIRST_REVIEW_MS ? period_ms : FIRST_REVIEW_MS);
     int64_t retry_ms = FIRST_RETRY_MS;
     int64_t next_ms = 0;
@@ -416,15 +416,15 @@ void *bases_run(void *argument)
          * enough. */
         bool is_ready = state->is_following && state->run_first_index != 0 &&
                         state->sources.items[0].node_id != 0;
-        if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < review_ms)) {
+        if (!is_ready || (!is_base_due(archiver, state) && archiver_now_ms() < next_review_ms)) {
             continue;
         }
         if (maintain(&bases, &error)) {
             archiver_task_succeeded(archiver, TASK_BASE);
             bases.failing_since_ms = 0;
             retry_ms = FIRST_RETRY_MS;
-            if (archiver_now_ms() >= review_ms) {
-                review_ms = archiver_now_ms() + period_ms;
+            if (archiver_now_ms() >= next_review_ms) {
+                next_review_ms = archiver_now_ms() + period_ms;
             }
         } else if (!atomic_load(&archiver->is_stopping)) {
             archiver_task_failed(archiver, TASK_BASE, &error);

@@ -240,13 +240,13 @@ static void start_new_run(struct stream *stream)
  * Returns true if it is time to give up on that entry, which requires both of these:
  * - All entries that were read so far are stored.
  * - All nodes have trimmed the entry, or the wait is over. */
-static bool should_accept_gap(struct stream *stream, bool have_all_answered)
+static bool should_accept_gap(struct stream *stream, bool have_all_trimmed)
 {
     if (stream->trimmed_since_ms == 0) {
         stream->trimmed_since_ms = archiver_now_ms();
     }
     return stream->batch.count == 0 && stream->batch.last.index != 0 &&
-           (have_all_answered || archiver_now_ms() - stream->trimmed_since_ms >= GAP_WAIT_MS);
+           (have_all_trimmed || archiver_now_ms() - stream->trimmed_since_ms >= GAP_WAIT_MS);
 }
 
 /* Returns the outcome's bit in a mask of outcomes. */
@@ -297,8 +297,8 @@ static bool read_from_any(struct stream *stream, struct error *error)
      * - state.sources lists every node. sources.c completes that list as soon as any node responds.
      *   Nodes that have responded get a nonzero id and are sorted first. A nonzero id in items[0]
      *   therefore shows that the list is complete. */
-    bool have_all_answered = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
-    if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_answered)) {
+    bool have_all_trimmed = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
+    if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_trimmed)) {
         start_new_run(stream);
         stream->is_caught_up = false;
         return true;

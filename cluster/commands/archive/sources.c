@@ -11,7 +11,7 @@
 #include "archiver.h"
 #include "cli/cli_token.h"
 
-#define ROUND_MS 1000
+#define PROBE_INTERVAL_MS 1000
 
 struct probe {
     struct archiver *archiver;
@@ -164,7 +164,7 @@ void *sources_run(void *argument)
     struct probe *probes = memory_alloc(NODES_MAX * sizeof *probes);
     do {
         probe_all(archiver, probes);
-    } while (archiver_sleep_until(archiver, archiver_now_ms() + ROUND_MS));
+    } while (archiver_sleep_until(archiver, archiver_now_ms() + PROBE_INTERVAL_MS));
     free(probes);
     return NULL;
 }

@@ -154,9 +154,11 @@ static bool check_headroom(const struct trial_restore *trial, const struct archi
     }
     uint64_t free_bytes = (uint64_t)disk.f_bavail * disk.f_frsize;
     uint64_t used_bytes = (uint64_t)(disk.f_blocks - disk.f_bfree) * disk.f_frsize;
-    uint64_t share =
+    uint64_t proportional_headroom =
         holds_archive(trial, directory) ? 0 : (used_bytes + free_bytes) / HEADROOM_DIVISOR;
-    uint64_t needed = restore_bytes(point) + (share > HEADROOM_BYTES ? share : HEADROOM_BYTES);
+    uint64_t needed =
+        restore_bytes(point) +
+        (proportional_headroom > HEADROOM_BYTES ? proportional_headroom : HEADROOM_BYTES);
     return free_bytes >= needed ||
            error_refuse(error, ERROR_ARGUMENT,
                         "%s has %" PRIu64 " MiB free, but needs %" PRIu64

@@ -149,16 +149,16 @@ static struct hash128 hash_with_lots(const hf_request *request, struct hash128 h
     for (size_t i = 0; i < request->lots_count; i++) {
         const hf_named_lot *lot = &request->lots[i];
         struct hash128 key = hash128_of_pair(bytes_of_string(lot->sku), bytes_of_string(lot->lot));
-        const uint64_t parts[] = {key.low, key.high, (uint64_t)lot->quantity,
-                                  (uint64_t)lot->expires_at_ms};
-        hash = hash128_add(hash, hash128_of(bytes_of(parts, sizeof parts)));
+        const uint64_t fields[] = {key.low, key.high, (uint64_t)lot->quantity,
+                                   (uint64_t)lot->expires_at_ms};
+        hash = hash128_add(hash, hash128_of(bytes_of(fields, sizeof fields)));
     }
     return hash;
 }
 
 /* Builds the SubmitCount command for one part. Returns the hash from which its request id is
  * derived (see import_send.h). */
-static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
+static struct hash128 make_command(void *user, struct attempt attempt, hf_request *request)
 {
     struct run *run = user;
     const struct part *part = &run->parts[attempt.item];
@@ -291,7 +291,7 @@ static bool send_parts(struct run *run)
                                     .count = run->part_count,
                                     .what = readable_plural(run->part_count, "part", "parts"),
                                     .user = run,
-                                    .make = make,
+                                    .make = make_command,
                                     .handle_result = handle_result};
     return sending.count == 0 || sending_run(&sending);
 }

@@ -46,18 +46,18 @@ struct reader {
 };
 
 /* Reads the time at which the current row was counted. The default is the value of --counted-at. */
-static bool take_moment(const struct reader *reader, const struct table_file *file,
-                        int64_t *moment_ms, struct error *error)
+static bool read_counted_at(const struct reader *reader, const struct table_file *file,
+                            int64_t *counted_at_ms, struct error *error)
 {
     struct bytes cell = table_file_text(file, COLUMN_COUNTED_AT);
-    *moment_ms = reader->import->as_of_ms;
+    *counted_at_ms = reader->import->as_of_ms;
     if (cell.len == 0) {
-        return *moment_ms != 0 ||
+        return *counted_at_ms != 0 ||
                table_file_refuse(
                    file, COLUMN_SKU, error,
                    "has no count time; use --counted-at TIME or add a counted_at column");
     }
-    return table_file_time(file, COLUMN_COUNTED_AT, moment_ms, error);
+    return table_file_time(file, COLUMN_COUNTED_AT, counted_at_ms, error);
 }
 
 /* Merges `row` into the first row with the same SKU. Adds up the quantities, and keeps the earlier
@@ -97,7 +97,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
     if (!table_file_id(file, COLUMN_SKU, &sku, error) ||
         !table_file_quantity(file, COLUMN_COUNTED, 0, LIMIT_QUANTITY, &row.counted, error) ||
         !locations_read(reader->import->locations, file, COLUMN_WAREHOUSE, &row.warehouse, error) ||
-        !take_moment(reader, file, &row.counted_at_ms, error)) {
+        !read_counted_at(reader, file, &row.counted_at_ms, error)) {
         return false;
     }
     struct lot_row lot = {.sku = sku, .quantity = row.counted};

@@ -128,12 +128,12 @@ static void add_saturating(int64_t *sum, int64_t units)
 
 /* The options --different and --to-count. */
 static bool only_different;
-static bool to_count;
+static bool only_uncounted;
 
 static hf_verdict fetch_lines(struct cli *cli, const char *token, void *page)
 {
     hf_count_lines which = HF_LINES_COUNTED;
-    if (to_count) {
+    if (only_uncounted) {
         which = HF_LINES_TO_COUNT;
     } else if (only_different) {
         which = HF_LINES_DIFFERENT;
@@ -185,7 +185,7 @@ static void run_show(struct cli *cli)
     if (cli->exit_code == EXIT_CODE_DONE) {
         listing_print(cli, &(struct listing){fetch_lines, line_headings, print_line, NULL});
     }
-    if (cli->exit_code == EXIT_CODE_DONE && cli->output == OUTPUT_TABLE && !to_count) {
+    if (cli->exit_code == EXIT_CODE_DONE && cli->output == OUTPUT_TABLE && !only_uncounted) {
         print_totals();
     }
 }
@@ -200,11 +200,11 @@ const struct subcommand count_show_subcommand = {
                "count post adds to ON HAND NOW. --wide adds the time of counting. In JSON "
                "output, the first line describes the count.",
     .examples = "holdfast count show aisle-7 --different\n",
-    .options =
-        OPTIONS(FLAG_OPTION("different", &only_different,
-                            "Show only SKUs whose counted quantity differs from the expected one",
-                            .excludes = "to-count"),
-                FLAG_OPTION("to-count", &to_count, "Show only SKUs that have not been counted")),
+    .options = OPTIONS(
+        FLAG_OPTION("different", &only_different,
+                    "Show only SKUs whose counted quantity differs from the expected one",
+                    .excludes = "to-count"),
+        FLAG_OPTION("to-count", &only_uncounted, "Show only SKUs that have not been counted")),
     .id = {"the count id", &count_id},
     .reads = true,
     .run = run_show,

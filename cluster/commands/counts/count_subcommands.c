@@ -291,18 +291,18 @@ static bool check_uncounted(struct cli *cli, bool incomplete, struct missing_sku
 /* Posts the count. A large count takes several commands, each with its own request id. */
 static void post(struct cli *cli)
 {
-    const char *given = cli->request_id;
+    const char *base_request_id = cli->request_id;
     char id[LIMIT_ID_BYTES + 16];
     unsigned step = 1;
     /* Repeat until the count is fully posted. A request that lists SKUs is sent only once. With
      * --request-id ID, the commands after the first get the ids ID-2, ID-3 and so on. */
     while (change_run_request(cli, &request).is_unfinished && request.command.line_count == 0) {
-        if (given != NULL) {
-            snprintf(id, sizeof id, "%s-%u", given, ++step);
+        if (base_request_id != NULL) {
+            snprintf(id, sizeof id, "%s-%u", base_request_id, ++step);
             cli->request_id = id;
         }
     }
-    cli->request_id = given;
+    cli->request_id = base_request_id;
 }
 
 static bool incomplete;

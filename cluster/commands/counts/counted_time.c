@@ -35,7 +35,8 @@ bool counted_time_is_minute(int64_t time_ms)
     return time_ms % MINUTE_MS == 0;
 }
 
-static void compare(const hf_past_stock_list *before, const hf_past_stock_list *after, bool *moved)
+static void flag_differences(const hf_past_stock_list *before, const hf_past_stock_list *after,
+                             bool *moved)
 {
     for (size_t i = 0; i < before->count && i < after->count; i++) {
         moved[i] = before->items[i].verdict != after->items[i].verdict ||
@@ -60,7 +61,7 @@ static bool compare_times(struct cli *cli, int64_t from_ms, int64_t to_ms, const
         }
     }
     if (verdict == HF_OK) {
-        compare(lists[0], lists[1], moved);
+        flag_differences(lists[0], lists[1], moved);
     }
     hf_free(lists[0]);
     hf_free(lists[1]);
@@ -89,11 +90,11 @@ bool counted_time_find_moved(struct cli *cli, int64_t time_ms, int64_t opened_ms
         return true;
     }
     for (size_t first = 0; first < count; first += LIMIT_PAGE_ROWS) {
-        size_t part = count - first < LIMIT_PAGE_ROWS ? count - first : LIMIT_PAGE_ROWS;
-        for (size_t i = 0; i < part; i++) {
+        size_t batch_size = count - first < LIMIT_PAGE_ROWS ? count - first : LIMIT_PAGE_ROWS;
+        for (size_t i = 0; i < batch_size; i++) {
             keys[i] = (hf_stock_key){lines[first + i].sku, warehouse};
         }
-        if (!compare_times(cli, from_ms, to_ms, keys, part, moved + first)) {
+        if (!compare_times(cli, from_ms, to_ms, keys, batch_size, moved + first)) {
             return false;
         }
     }

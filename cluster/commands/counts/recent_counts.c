@@ -12,9 +12,9 @@ static struct counted_level *level_at(const struct recent_counts *counts, uint32
 static void add_line(struct recent_counts *counts, const hf_count *count,
                      const hf_counted_line *line)
 {
-    uint32_t known = counts->keys.count;
+    uint32_t next_number = counts->keys.count;
     uint32_t number = stock_keys_add(&counts->keys, bytes_of_string(line->sku), count->warehouse);
-    if (number == known) { /* the stock level is new, and got the next number */
+    if (number == next_number) { /* the stock level is new, and got the next number */
         buffer_append(&counts->levels, &(struct counted_level){0}, sizeof(struct counted_level));
     }
     struct counted_level *level = level_at(counts, number);

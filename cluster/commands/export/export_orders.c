@@ -29,7 +29,7 @@ static struct id_table overcommitted_levels;
 static struct buffer overcommitted_units; /* an int64_t for each key in overcommitted_levels */
 
 /* True if some exported line holds units of a specific (pinned) lot. */
-static bool has_pins;
+static bool has_pinned_lots;
 
 /* Returns the overcommitted units of the line's stock level, or 0 if there are none. */
 static int64_t overcommitted(const hf_v1_order_line *line)
@@ -109,7 +109,7 @@ static void write_line(struct export *export, const hf_v1_order *order, size_t a
     sheet_text(sheet, order->channel);
     write_limits(sheet, order);
     for (size_t i = 0; i < line->lots_count; i++) {
-        has_pins = has_pins || line->lots[i]->pinned > 0;
+        has_pinned_lots = has_pinned_lots || line->lots[i]->pinned > 0;
     }
     export->rows++;
 }
@@ -151,7 +151,7 @@ static bool include_closed;
 static void run_export(struct cli *cli)
 {
     export_run(cli, &include_closed, columns, write_all);
-    if (has_pins) {
+    if (has_pinned_lots) {
         cli_note(cli, "warning: pinned lots are not exported; after an import, pin them again with "
                       "holdfast order reserve --lot");
     }

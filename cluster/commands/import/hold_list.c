@@ -342,11 +342,12 @@ static void merge_row(struct hold_list *list, const struct row *row, const struc
  * backordered units, or from the last row if none has any. */
 static void merge_exported(struct exported_line *line, const struct exported_line *row)
 {
-    int64_t earlier = line->backordered;
-    if (row->backordered > 0 || earlier == 0) {
+    int64_t backordered_so_far = line->backordered;
+    if (row->backordered > 0 || backordered_so_far == 0) {
         *line = *row;
     }
-    line->backordered = earlier <= LIMIT_QUANTITY ? earlier + row->backordered : earlier;
+    line->backordered = backordered_so_far <= LIMIT_QUANTITY ? backordered_so_far + row->backordered
+                                                             : backordered_so_far;
 }
 
 static void check_orders(const struct hold_list *list, const struct import *import,

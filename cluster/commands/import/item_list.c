@@ -50,8 +50,8 @@ static char *copy_text(struct bytes text)
     return copy;
 }
 
-static bool take_name(const struct table_file *file, size_t column, char **name,
-                      struct error *error)
+static bool read_name_cell(const struct table_file *file, size_t column, char **name,
+                           struct error *error)
 {
     struct bytes cell = table_file_free_text(file, column);
     struct error why;
@@ -73,8 +73,8 @@ static bool take_name(const struct table_file *file, size_t column, char **name,
 
 /* Reads a barcode with the same checks as a SKU, because spreadsheets corrupt both in the same
  * ways. */
-static bool take_barcode(const struct table_file *file, size_t column, char **barcode,
-                         struct error *error)
+static bool read_barcode_cell(const struct table_file *file, size_t column, char **barcode,
+                              struct error *error)
 {
     struct bytes cell;
     if (table_file_lacks_id(file, column) || *barcode != NULL) {
@@ -107,8 +107,8 @@ bool item_list_take(struct item_list *list, struct bytes sku, const struct table
         return true;
     }
     struct item_row *row = find_or_add(list, sku, table_file_line(file));
-    bool has_valid_name = take_name(file, first, &row->name, error);
-    bool has_valid_barcode = take_barcode(file, first + 1, &row->barcode, error);
+    bool has_valid_name = read_name_cell(file, first, &row->name, error);
+    bool has_valid_barcode = read_barcode_cell(file, first + 1, &row->barcode, error);
     return has_valid_name && has_valid_barcode;
 }
 

@@ -29,11 +29,11 @@ struct existing {
         /* An interrupted import created only part of the order. */
         EXISTING_PARTIAL,
         /* The lines differ. */
-        EXISTING_DIFFERENT,
+        EXISTING_OTHER_LINES,
         /* The channel or the purchase limits differ. */
         EXISTING_OTHER_TERMS,
         EXISTING_CLOSED
-    } what;
+    } comparison;
     hf_order_state state;
 };
 
@@ -112,25 +112,25 @@ static void classify_order(void *user, size_t item, const hf_order *order)
     struct search *search = user;
     const struct holds_import *run = search->run;
     struct existing *existing = &search->existing[item];
-    bool is_later = would_extend_hold(run, live_order(run, item), order);
+    bool extends_hold = would_extend_hold(run, live_order(run, item), order);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     existing->state = order->state;
     /* An order that is no longer active is refused if no import created it, or if the file would
      * extend its hold. */
-    if (order->state != HF_STATE_ACTIVE && (is_later || !is_imported)) {
-        existing->what = EXISTING_CLOSED;
+    if (order->state != HF_STATE_ACTIVE && (extends_hold || !is_imported)) {
+        existing->comparison = EXISTING_CLOSED;
     } else if (!hold_terms_match(live_order(run, item)->terms, hf_order_message(order))) {
-        existing->what = EXISTING_OTHER_TERMS;
+        existing->comparison = EXISTING_OTHER_TERMS;
     } else if (!has_same_lines(run, item, order)) {
-        existing->what = EXISTING_DIFFERENT;
-    } else if (is_later) {
-        existing->what = EXISTING_NEEDS_EXTENSION;
+        existing->comparison = EXISTING_OTHER_LINES;
+    } else if (extends_hold) {
+        existing->comparison = EXISTING_NEEDS_EXTENSION;
     } else {
-        existing->what = EXISTING_SAME;
+        existing->comparison = EXISTING_SAME;
     }
-    if (existing->what == EXISTING_DIFFERENT && is_imported &&
+    if (existing->comparison == EXISTING_OTHER_LINES && is_imported &&
         is_partly_imported(run, item, order)) {
-        existing->what = EXISTING_PARTIAL;
+        existing->comparison = EXISTING_PARTIAL;
     }
 }
 
@@ -144,7 +144,7 @@ static const char *id_of(const void *user, size_t item)
  * held or refused) and returns false. */
 static bool triage_order(struct holds_import *run, size_t item, const struct existing *existing)
 {
-    switch (existing->what) {
+    switch (existing->comparison) {
     case EXISTING_NONE:
     case EXISTING_PARTIAL:
         run->list.orders[run->live[item]].needs_restoring =
@@ -158,7 +158,7 @@ static bool triage_order(struct holds_import *run, size_t item, const struct exi
             run->held++; /* extending a hold needs no stock */
         }
         return !run->import->dry_run;
-    case EXISTING_DIFFERENT:
+    case EXISTING_OTHER_LINES:
         refuse_hold(run, item, "already exists with different lines and was not changed");
         return false;
     case EXISTING_OTHER_TERMS:

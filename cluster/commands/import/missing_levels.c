@@ -70,11 +70,11 @@ static struct stock_row empty_row(const struct search *search)
 static bool has_units(const struct search *search, const hf_v1_stock *stock)
 {
     const struct net_figure *net = &search->import->net;
-    int64_t unstated_marks = (search->list->states_damaged ? 0 : stock->damaged) +
-                             (search->list->states_inspection ? 0 : stock->inspection);
+    int64_t unstated_unsellable = (search->list->states_damaged ? 0 : stock->damaged) +
+                                  (search->list->states_inspection ? 0 : stock->inspection);
     bool keeps_blocked = net->unsellable || search->list->lots.columns.is_by_lot;
     return stock->on_hand - (keeps_blocked ? stock->blocked : 0) >
-           (net->confirmed ? stock->confirmed : 0) + (net->unsellable ? unstated_marks : 0);
+           (net->confirmed ? stock->confirmed : 0) + (net->unsellable ? unstated_unsellable : 0);
 }
 
 /* Counts one of the ledger's stock levels, and adds a row for it if it is missing from the feed. */

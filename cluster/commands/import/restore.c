@@ -72,10 +72,10 @@ static int64_t temporary_units(const hf_v1_stock *stock, struct restore_need nee
     /* `sellable` is negative if the units in blocked lots exceed on_hand. The temporary units
      * belong to no lot, so they are not blocked. */
     int64_t sellable = STOCK_SELLABLE(stock) - stock->blocked;
-    int64_t missing = stock->reserved + need.held - (sellable > 0 ? sellable : 0);
+    int64_t overcommitted_after = stock->reserved + need.held - (sellable > 0 ? sellable : 0);
     int64_t extra_units = stock->reserved + need.held - sellable + stock->short_dated +
                           stock->safety_stock + stock->backordered;
-    if (need.held <= 0 || missing > need.overcommitted) {
+    if (need.held <= 0 || overcommitted_after > need.overcommitted) {
         return 0;
     }
     return extra_units > 0 && extra_units <= LIMIT_QUANTITY - stock->on_hand ? extra_units : 0;
@@ -180,7 +180,7 @@ static hf_verdict wrap_warehouses(struct wrapping *wrapping, const struct restor
 
 /* Describes the refusal of a batch. The command that caused it has the same verdict as the
  * batch. */
-static void explain(const hf_results *results, struct error *why)
+static void explain_refusal(const hf_results *results, struct error *why)
 {
     const hf_result *result = results->items;
     while (result->verdict != results->verdict) {
@@ -216,7 +216,7 @@ static hf_verdict execute(struct cli *cli, const struct buffer *commands, struct
         cli_fail(cli, exit_code_of(verdict), "%s; run the same command again to resume",
                  results->count > 0 ? results->items[0].message : hf_last_error());
     } else if (verdict != HF_OK) {
-        explain(results, why);
+        explain_refusal(results, why);
     }
     hf_free(results);
     return verdict;

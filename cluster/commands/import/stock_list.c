@@ -47,7 +47,7 @@ struct reader {
     size_t location_count; /* 0 if the file has a single quantity column */
     /* True if the file has observation times and damaged or inspection columns, but --marks is not
      * given. */
-    bool has_unread_marks;
+    bool ignores_mark_columns;
     bool has_rules;
     /* Fetched from the cluster only if a quantity is negative with --net-of. */
     struct ledger_rules rules;
@@ -769,7 +769,7 @@ static void choose_mark_columns(struct reader *reader)
         reader->list->states_damaged = has_damaged;
         reader->list->states_inspection = has_inspection;
     } else {
-        reader->has_unread_marks = has_damaged || has_inspection;
+        reader->ignores_mark_columns = has_damaged || has_inspection;
         table_file_move(file, STOCK_DAMAGED, TABLE_NO_CELL);
         table_file_move(file, STOCK_INSPECTION, TABLE_NO_CELL);
     }
@@ -855,7 +855,7 @@ static void report_layout(const struct reader *reader)
             buffer_printf(&text, "%sit is a feed as of %s", separator, time);
         }
     }
-    if (reader->has_unread_marks) {
+    if (reader->ignores_mark_columns) {
         buffer_printf(&text, "; damaged and inspection units are read only with --marks");
     }
     buffer_append(&text, "", 1);

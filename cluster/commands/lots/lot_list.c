@@ -7,11 +7,11 @@
 #include "output/tabulate_lots.h"
 
 static hf_v1_list_lot_stock_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
-static bool all;
+static bool lists_all_lots;
 static bool recalled_only;
 /* True if the lots of a listed stock level add up to more than is on hand, which calls for a
  * stocktake. */
-static bool needs_count;
+static bool needs_stocktake;
 
 static hf_verdict fetch_units(struct cli *cli, const char *token, void *page)
 {
@@ -31,7 +31,7 @@ static void print_units(struct table *table, const void *page, size_t at)
         PRINT_JSON(render_lot_stock, row);
         return;
     }
-    needs_count = needs_count || row->quantity < 0;
+    needs_stocktake = needs_stocktake || row->quantity < 0;
     table_text(table, row->sku);
     table_uint(table, row->warehouse);
     table_text(table, row->lot);
@@ -82,12 +82,12 @@ static bool take_lot(struct cli *cli)
 
 static void run_list(struct cli *cli)
 {
-    if (all || recalled_only) {
+    if (lists_all_lots || recalled_only) {
         listing_print(cli, &(struct listing){fetch_lots, lot_headings, print_lot, NULL});
         return;
     }
     listing_print(cli, &(struct listing){fetch_units, units_headings, print_units, NULL});
-    if (needs_count) {
+    if (needs_stocktake) {
         stdout_flush();
         cli_note(cli,
                  "negative unassigned units mean that the lots add up to more than is on hand. "
@@ -109,7 +109,7 @@ const struct subcommand lot_list_subcommand = {
     .options = OPTIONS(
         WAREHOUSE_OPTION("warehouse", &filter.warehouse, "Show only this warehouse (default: all)"),
         ID_OPTION("sku-prefix", &filter.sku_prefix, "TEXT", "Show only SKUs with this prefix"),
-        FLAG_OPTION("all", &all,
+        FLAG_OPTION("all", &lists_all_lots,
                     "List every known lot once, even if it is empty, without quantities",
                     .excludes = "warehouse"),
         FLAG_OPTION("recalled", &recalled_only, "Like --all, but only lots blocked with lot block",

@@ -94,11 +94,11 @@ static void show_rows(struct order_run *run)
 {
     struct history_rows rows;
     size_t count = 0;
-    size_t all = 0;
+    size_t total_rows = 0;
     for (size_t i = 0; i < run->page_count; i++) {
-        all += run->pages[i]->count;
+        total_rows += run->pages[i]->count;
     }
-    struct found *found = memory_alloc((all + 1) * sizeof *found);
+    struct found *found = memory_alloc((total_rows + 1) * sizeof *found);
     for (size_t i = 0; i < run->page_count; i++) {
         for (size_t k = 0; k < run->pages[i]->count; k++) {
             const hf_history *page = run->pages[i];

@@ -24,7 +24,7 @@ static void write_row(struct report_output *output, const hf_v1_report_row *row)
     report_text(output, row->name);
 }
 
-static void explain(const hf_v1_get_report_response *page)
+static void print_class_totals(const hf_v1_get_report_response *page)
 {
     double total = 0;
     for (size_t i = 0; i < page->classes_count; i++) {
@@ -93,7 +93,7 @@ static bool show_by_units(struct cli *cli)
     const struct report_view view = {.kind = HF_V1_REPORT_KIND_ABC,
                                      .columns = columns,
                                      .write = write_row,
-                                     .explain = explain,
+                                     .explain = print_class_totals,
                                      .take = count_id != NULL ? collect_sku : NULL,
                                      .needs_all_rows = count_id != NULL};
     return report_show(cli, &view);

@@ -99,16 +99,16 @@ static void run_receive(struct cli *cli)
      */
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = request.transfer_id, .closed = true};
-    hf_v1_get_transfer_response *earlier;
-    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &earlier));
+    hf_v1_get_transfer_response *closed_reply;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, NULL, &closed_reply));
     if (verdict == HF_UNREACHABLE || verdict == HF_CLOSED) {
-        cli_fail_call(cli, verdict, earlier->message, NULL);
+        cli_fail_call(cli, verdict, closed_reply->message, NULL);
     } else if (change_run_request(cli, &request).is_applied && verdict == HF_OK) {
-        warn_about_reused_transfer_id(cli, earlier->transfer,
+        warn_about_reused_transfer_id(cli, closed_reply->transfer,
                                       "If this receipt is a duplicate, its units are now counted "
                                       "twice; remove them with holdfast stock adjust");
     }
-    hf_free(earlier);
+    hf_free(closed_reply);
     if (request.command.line_count > 0 && cli->exit_code == EXIT_CODE_DONE) {
         print_outstanding_lines(cli, request.transfer_id);
     }

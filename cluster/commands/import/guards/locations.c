@@ -44,7 +44,7 @@ static bool takes_row_above(const struct locations *locations)
 }
 
 /* Returns the number in --empty-warehouse, or 0 if there is none. */
-static uint32_t number_for_empty(const struct locations *locations)
+static uint32_t warehouse_for_empty_cell(const struct locations *locations)
 {
     struct error ignored;
     int64_t number = 0;
@@ -60,7 +60,7 @@ bool locations_check_options(const struct locations *locations, struct error *er
     struct bytes name;
     uint32_t warehouse;
     if (locations->for_empty != NULL && !takes_row_above(locations) &&
-        number_for_empty(locations) == 0) {
+        warehouse_for_empty_cell(locations) == 0) {
         return error_set(error,
                          "--empty-warehouse: expected a warehouse number, or the word above");
     }
@@ -124,8 +124,8 @@ static bool parse_warehouse_number(const char *name, uint32_t *warehouse)
 
 /* Handles a second location in a file whose first location was assumed to be warehouse 1. That
  * assumption holds only for a file with a single location, so the first one becomes unknown. */
-static void withdraw_first(struct locations *locations, const struct table_file *file,
-                           const char *second)
+static void withdraw_assumed_warehouse(struct locations *locations, const struct table_file *file,
+                                       const char *second)
 {
     struct error why;
     error_set(&why,
@@ -183,7 +183,7 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
     }
     const char *text = id_table_text(&locations->seen, number);
     if (locations->assumed_first) {
-        withdraw_first(locations, file, text);
+        withdraw_assumed_warehouse(locations, file, text);
     }
     if (!resolve(locations, file, text, warehouse, &why)) {
         if (!bytes_is_utf8(name)) {
@@ -217,7 +217,7 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
         return locations_find(locations, file, buffer_bytes(&locations->above), warehouse, error);
     }
     if (cell.len == 0) {
-        *warehouse = number_for_empty(locations);
+        *warehouse = warehouse_for_empty_cell(locations);
         return true;
     }
     bool is_name = layout_is_platform(table_file_layout(file)) ||

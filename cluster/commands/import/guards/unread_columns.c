@@ -25,9 +25,9 @@ enum trigger {
     IF_VARYING,        /* the value differs from an earlier row's, and the file lacks the target */
     IF_MIXED,          /* the value differs from an earlier row's */
     IF_MIXED_CURRENCY, /* like IF_MIXED, but only currency codes are compared */
-    IF_NOT_MAPPED,     /* the value differs from the target's, whose heading is an alias */
-    IF_DIFFERENT,      /* the value differs from the target's, whose heading is ambiguous */
-    IF_CONTRADICTING,  /* the value differs from the target's, whatever its heading is */
+    IF_ALIAS_DIFFERS,  /* the value differs from the target's, whose heading is an alias */
+    IF_AMBIGUOUS_DIFFERS, /* the value differs from the target's, whose heading is ambiguous */
+    IF_CONTRADICTING,     /* the value differs from the target's, whatever its heading is */
 };
 
 static const struct rule {
@@ -67,18 +67,19 @@ static const struct rule {
      "marks the row as deleted or cancelled", NULL, false},
     {COLUMN_NAMES("expir*", "validuntil", "validto", "holduntil", "helduntil", "reserveduntil",
                   "deadline", "过期时间", "到期时间"),
-     IN_HOLDS, IF_DIFFERENT, "may be the expiry time", "until", false},
+     IN_HOLDS, IF_AMBIGUOUS_DIFFERS, "may be the expiry time", "until", false},
     {COLUMN_NAMES("skucode", "*sku", "productcode", "itemcode", "itemnumber", "itemno",
                   "articlenumber", "articleno", "partnumber", "partno", "货号", "商品编码",
                   "sku编码"),
-     IN_ALL, IF_DIFFERENT, "may be the SKU", "sku", false},
-    {COLUMN_NAMES("*(sku)", "customlabel"), IN_ALL, IF_NOT_MAPPED, "may be the SKU", "sku", false},
-    {COLUMN_NAMES("reference", "referenceno"), IN_STOCK | IN_COUNT, IF_DIFFERENT, "may be the SKU",
-     "sku", false},
+     IN_ALL, IF_AMBIGUOUS_DIFFERS, "may be the SKU", "sku", false},
+    {COLUMN_NAMES("*(sku)", "customlabel"), IN_ALL, IF_ALIAS_DIFFERS, "may be the SKU", "sku",
+     false},
+    {COLUMN_NAMES("reference", "referenceno"), IN_STOCK | IN_COUNT, IF_AMBIGUOUS_DIFFERS,
+     "may be the SKU", "sku", false},
     {COLUMN_NAMES("onhandq*", "q*onhand", "stockonhand", "newq*ty", "counted", "countedq*",
                   "countq*", "stockq*ty", "stocklevel", "库存数量", "实际库存", "现存量", "实盘*",
                   "盘点数*", "结存", "结存数*", "期末数*"),
-     IN_STOCK, IF_DIFFERENT, "may be the quantity on hand", "on_hand", false},
+     IN_STOCK, IF_AMBIGUOUS_DIFFERS, "may be the quantity on hand", "on_hand", false},
     {COLUMN_NAMES("counted", "countedq*", "实盘", "实盘数*", "盘点数*"), IN_STOCK, IF_CONTRADICTING,
      "may be the quantity on hand", "on_hand", false},
     {COLUMN_NAMES("recount", "recounted", "recountq*", "复盘", "复盘数*"), IN_COUNT,
@@ -86,9 +87,9 @@ static const struct rule {
     {COLUMN_NAMES("counted[qsu]*", "[qsu]*counted", "actual", "actual[qcs]*", "physical",
                   "physical[qcs]*", "count[0-9]*", "shelfcount*", "recount*", "newq*ty", "实盘*",
                   "盘点数*", "实际数*"),
-     IN_COUNT, IF_DIFFERENT, "may be the counted quantity", "counted", false},
+     IN_COUNT, IF_AMBIGUOUS_DIFFERS, "may be the counted quantity", "counted", false},
     {COLUMN_NAMES("avgcost", "averagecost", "*unitcost", "costperunit", "costeach"), IN_COSTS,
-     IF_DIFFERENT, "may be the unit cost", "unit_cost", false},
+     IF_AMBIGUOUS_DIFFERS, "may be the unit cost", "unit_cost", false},
     {COLUMN_NAMES("currency*", "*currency", "币种", "币别", "货币", "幣別"), IN_COSTS, IF_MIXED,
      "indicates a second currency", NULL, true},
     {COLUMN_NAMES("*"), IN_COSTS, IF_MIXED_CURRENCY, "indicates a second currency", NULL, false},
@@ -125,7 +126,7 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
     if (layout_is_platform(layout) && !rule->also_in_exports) {
         return false;
     }
-    if (rule->trigger == IF_NOT_MAPPED) {
+    if (rule->trigger == IF_ALIAS_DIFFERS) {
         return suspect->column != TABLE_NO_CELL &&
                table_file_column_name(file, suspect->column) != NULL &&
                strcmp(table_file_column_name(file, suspect->column), rule->column) != 0;
@@ -134,7 +135,7 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
         return suspect->column != TABLE_NO_CELL &&
                table_file_column_name(file, suspect->column) != NULL;
     }
-    if (rule->trigger == IF_VARYING || rule->trigger == IF_DIFFERENT) {
+    if (rule->trigger == IF_VARYING || rule->trigger == IF_AMBIGUOUS_DIFFERS) {
         return suspect->column != TABLE_NO_CELL && !is_unambiguous(file, suspect->column);
     }
     return true;
@@ -179,11 +180,11 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
 static bool is_second_value(struct unread_columns *unread, struct bytes name, struct bytes value)
 {
     uint32_t previous_count = unread->location_columns.count;
-    uint32_t pairs = unread->locations.count;
+    uint32_t previous_pair_count = unread->locations.count;
     struct buffer pair = {0};
     buffer_printf(&pair, "%u ", id_table_add(&unread->location_columns, name));
     buffer_append_bytes(&pair, value);
-    bool is_new = id_table_add(&unread->locations, buffer_bytes(&pair)) == pairs;
+    bool is_new = id_table_add(&unread->locations, buffer_bytes(&pair)) == previous_pair_count;
     buffer_free(&pair);
     /* If the number of columns is unchanged, this column had a value in an earlier row. */
     return is_new && unread->location_columns.count == previous_count;
@@ -225,8 +226,8 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
         return is_second_value(unread, name, value);
     case IF_MIXED_CURRENCY:
         return is_currency(value) && is_second_value(unread, name, value);
-    case IF_NOT_MAPPED:
-    case IF_DIFFERENT:
+    case IF_ALIAS_DIFFERS:
+    case IF_AMBIGUOUS_DIFFERS:
     case IF_CONTRADICTING:
         return !bytes_equal(value, table_file_text(file, suspect->column));
     }
@@ -240,8 +241,9 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     struct column_names names = table_file_names(file);
     struct bytes name = names.each[suspect->position];
     int len = bytes_shown_len(name, SHOWN_BYTES);
-    size_t chosen =
-        rule->trigger == IF_DIFFERENT ? table_file_position(file, suspect->column) : TABLE_NO_CELL;
+    size_t chosen = rule->trigger == IF_AMBIGUOUS_DIFFERS
+                        ? table_file_position(file, suspect->column)
+                        : TABLE_NO_CELL;
     struct remedies *remedies = table_file_remedies(file);
     struct buffer text = {0};
     if (!bytes_is_utf8(name)) {

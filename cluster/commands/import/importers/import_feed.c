@@ -42,7 +42,7 @@ static struct hash128 request_id_of(const struct feed *feed, size_t item, bool i
 }
 
 /* Builds the next command for a row, and returns the hash for its request id. */
-static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
+static struct hash128 make_row_command(void *user, struct attempt attempt, hf_request *request)
 {
     const struct feed *feed = user;
     attempt.item += feed->first_unsent;
@@ -196,7 +196,7 @@ static bool send_rows(struct feed *feed, size_t end)
         .has_final_ids = true,
         .user = feed,
         .is_skipped = is_skipped,
-        .make = make,
+        .make = make_row_command,
         .handle_result = handle_result,
     };
     if (ledger_rules_have(&feed->rules, IMPORT_SIGNED_VERSION) &&
@@ -218,20 +218,20 @@ static void allocate_outcomes(struct feed *feed)
     }
 }
 
-/* Sends the feed. The first `lines` rows are from the file, and the rest are for missing stock
+/* Sends the feed. The first `file_rows` rows are from the file, and the rest are for missing stock
  * levels.
  *
  * With --complete, the feed is declared to list every stock level. From then on, the ledger refuses
  * to create a stock level with a time before the feed's time. A row of the file may have such an
  * earlier time, so the file's rows are sent before the declaration. */
-static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
+static bool send_feed(struct feed *feed, size_t file_rows, bool is_complete)
 {
     if (feed->list->lots.columns.is_by_lot &&
         !stock_list_look_up(feed->list, feed->import->cli, NULL, check_lots, feed)) {
         return false;
     }
     if (is_complete) {
-        if (!send_rows(feed, lines) ||
+        if (!send_rows(feed, file_rows) ||
             !missing_levels_complete(feed->import, feed->list, feed->id)) {
             return false;
         }
@@ -244,7 +244,7 @@ static bool send_feed(struct feed *feed, size_t lines, bool is_complete)
 
 /* If the user passed an option that needs ledger version IMPORT_SIGNED_VERSION, returns the
  * option's name. Otherwise returns NULL. */
-static const char *newest_option(const struct import *import)
+static const char *option_needing_signed_version(const struct import *import)
 {
     if (import->complete) {
         return "--complete";
@@ -262,7 +262,7 @@ static const char *newest_option(const struct import *import)
 static bool read_rules(struct feed *feed)
 {
     struct cli *cli = feed->import->cli;
-    const char *option = newest_option(feed->import);
+    const char *option = option_needing_signed_version(feed->import);
     if (!ledger_rules_read_settings(&feed->rules, cli)) {
         return false;
     }
@@ -271,14 +271,14 @@ static bool read_rules(struct feed *feed)
                           : ledger_rules_require(&feed->rules, cli, IMPORT_ID_VERSION, "a feed");
 }
 
-static void print_summary(const struct feed *feed, size_t lines, double seconds)
+static void print_summary(const struct feed *feed, size_t file_rows, double seconds)
 {
     uint64_t counts[FEED_OUTCOMES] = {0};
     for (size_t i = 0; i < stock_list_count(feed->list); i++) {
         counts[feed->outcomes[i]]++;
     }
     const struct statistic statistics[] = {
-        {"lines", (double)lines, 0},
+        {"lines", (double)file_rows, 0},
         {"created", (double)counts[FEED_CREATED], 0},
         {"changed", (double)counts[FEED_CHANGED], 0},
         {"unchanged", (double)counts[FEED_UNCHANGED], 0},
@@ -311,25 +311,25 @@ static const char *advice_on_removed_marks(const struct feed *feed)
 
 /* Warns if the feed is empty or all of its rows are stale. Such a feed succeeds, but is seldom what
  * the sender intended. */
-static void warn_if_unapplied(const struct feed *feed, size_t lines)
+static void warn_if_unapplied(const struct feed *feed, size_t file_rows)
 {
     const struct import *import = feed->import;
     size_t stale = 0;
-    for (size_t i = 0; i < lines; i++) {
+    for (size_t i = 0; i < file_rows; i++) {
         if (feed->outcomes[i] == FEED_STALE) {
             stale++;
         }
     }
     stdout_flush();
-    if (lines == 0 && import_zeroing_option(import) != NULL) {
+    if (file_rows == 0 && import_zeroing_option(import) != NULL) {
         cli_note(import->cli,
                  "warning: %s has no stock levels, so nothing was changed; %s applies only to "
                  "warehouses that occur in the file",
                  import->name, import_zeroing_option(import));
-    } else if (lines == 0) {
+    } else if (file_rows == 0) {
         cli_note(import->cli, "warning: %s has no stock levels, so nothing was changed",
                  import->name);
-    } else if (stale == lines) {
+    } else if (stale == file_rows) {
         char time[READABLE_BYTES];
         bool has_option = import->as_of_ms != 0;
         cli_note(import->cli,
@@ -345,7 +345,7 @@ void import_feed(const struct import *import, struct stock_list *list)
     struct feed feed = {.import = import, .list = list};
     struct cli *cli = import->cli;
     uint64_t start_ns = clock_now_ns();
-    size_t lines = stock_list_count(list);
+    size_t file_rows = stock_list_count(list);
     const char *zeroing_option = import_zeroing_option(import);
     /* Zero the missing stock levels only if every row has a readable SKU. Otherwise the stock level
      * of an unreadable row would wrongly look missing. */
@@ -357,12 +357,13 @@ void import_feed(const struct import *import, struct stock_list *list)
         return;
     }
     allocate_outcomes(&feed);
-    bool is_done = import->dry_run ? predict_feed(&feed)
-                                   : send_feed(&feed, lines, zeroes_missing && import->complete);
+    bool is_done = import->dry_run
+                       ? predict_feed(&feed)
+                       : send_feed(&feed, file_rows, zeroes_missing && import->complete);
     line_errors_print(cli, &feed.notes);
     if (is_done) {
-        print_summary(&feed, lines, (double)(clock_now_ns() - start_ns) / 1e9);
-        warn_if_unapplied(&feed, lines);
+        print_summary(&feed, file_rows, (double)(clock_now_ns() - start_ns) / 1e9);
+        warn_if_unapplied(&feed, file_rows);
     }
     warn_of_removed_marks(import, feed.removed_marks, advice_on_removed_marks(&feed));
     import_report_unapplied(import, &feed.refused, feed.awaiting_approval);

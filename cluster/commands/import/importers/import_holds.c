@@ -112,7 +112,7 @@ hf_request hold_request(const struct holds_import *run, size_t item, bool allows
 }
 
 /* Builds the Reserve for one order, and returns the hash for its request id. */
-static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
+static struct hash128 make_reserve(void *user, struct attempt attempt, hf_request *request)
 {
     struct holds_import *run = user;
     const struct held_order *order = live_order(run, attempt.item);
@@ -255,7 +255,7 @@ static bool send_orders(struct holds_import *run)
         .count = partition_for_restore(run),
         .what = readable_plural(run->live_count, "order", "orders"),
         .user = run,
-        .make = make,
+        .make = make_reserve,
         .handle_result = handle_result,
     };
     return (sending.count == 0 || sending_run(&sending)) && restore_holds(run);

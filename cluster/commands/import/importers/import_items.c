@@ -84,7 +84,7 @@ static bool compare_all(struct items_import *run)
 
 /* ---- sending ---- */
 
-static uint32_t number_of(const struct items_import *run, struct attempt attempt)
+static uint32_t row_index_of(const struct items_import *run, struct attempt attempt)
 {
     return ((const uint32_t *)(const void *)run->to_send.data)[attempt.item];
 }
@@ -94,7 +94,7 @@ static uint32_t number_of(const struct items_import *run, struct attempt attempt
 static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
 {
     const struct items_import *run = user;
-    uint32_t number = number_of(run, attempt);
+    uint32_t number = row_index_of(run, attempt);
     request->command = (hf_command){.kind = HF_PUT_ITEM,
                                     .sku = id_table_text(&run->list->skus, number),
                                     .reason = IMPORT_REASON};
@@ -107,7 +107,7 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
     struct items_import *run = user;
-    uint32_t number = number_of(run, attempt);
+    uint32_t number = row_index_of(run, attempt);
     if (result->verdict == HF_OK) {
         run->counts[run->found[number]]++;
     } else {

@@ -64,14 +64,14 @@ struct stocks_import {
 
 /* Returns true if the row has a negative number of unassigned units, which are the units that
  * belong to no lot. */
-static bool has_negative_remainder(const struct stocks_import *run, size_t row)
+static bool has_negative_unassigned(const struct stocks_import *run, size_t row)
 {
     return lot_rows_totals(&run->list.lots, stock_list_row(&run->list, row)->lots).unassigned < 0;
 }
 
 static void refuse_existing(struct stocks_import *run, size_t row, const hf_stock *stock)
 {
-    if (has_negative_remainder(run, row)) {
+    if (has_negative_unassigned(run, row)) {
         NOTE(run, &run->refused, row,
              "already exists, and cannot be given negative unassigned units; correct its lots, and "
              "set the row without a lot to 0 or more");
@@ -146,7 +146,7 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
     return run->import->overwrite && !stock_list_row(&run->list, item)->retired &&
-           !has_negative_remainder(run, item);
+           !has_negative_unassigned(run, item);
 }
 
 /* Returns true if the row must not create its stock level. With --overwrite, a row that has a
@@ -183,7 +183,7 @@ static struct hash128 make_policy(const struct stocks_import *run, struct attemp
 
 /* Builds the row's next command, SetStock or SetPolicy. Returns the hash from which its request id
  * is derived. */
-static struct hash128 make(void *user, struct attempt attempt, hf_request *request)
+static struct hash128 make_row_command(void *user, struct attempt attempt, hf_request *request)
 {
     struct stocks_import *run = user;
     if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
@@ -234,7 +234,7 @@ static enum outcome outcome_of(const hf_result *result)
     return existed_before ? OUTCOME_CHANGED : OUTCOME_CREATED;
 }
 
-static void count(struct stocks_import *run, enum outcome outcome)
+static void count_outcome(struct stocks_import *run, enum outcome outcome)
 {
     if (outcome == OUTCOME_CREATED) {
         run->created++;
@@ -261,9 +261,9 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
     if (result->verdict != HF_OK) {
         refuse_with_verdict(run, attempt.item, result);
     } else if (outcome == OUTCOME_UNCHANGED && outcome_of(result) != OUTCOME_UNCHANGED) {
-        count(run, OUTCOME_CHANGED);
+        count_outcome(run, OUTCOME_CHANGED);
     } else {
-        count(run, outcome);
+        count_outcome(run, outcome);
     }
     return true;
 }
@@ -281,7 +281,7 @@ static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum
     if (sends_policy) {
         run->outcomes[attempt.item] = outcome;
     } else {
-        count(run, outcome);
+        count_outcome(run, outcome);
     }
     return !sends_policy;
 }
@@ -381,7 +381,8 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
     const struct import_policy present = {stock->low_stock_threshold, stock->safety_stock,
                                           stock->backorder_limit};
     bool is_met = import_policy_is_met(stock_list_row(&run->list, item)->policy, present);
-    count(run, level->changes || stock->retired || !is_met ? OUTCOME_CHANGED : OUTCOME_UNCHANGED);
+    count_outcome(run, level->changes || stock->retired || !is_met ? OUTCOME_CHANGED
+                                                                   : OUTCOME_UNCHANGED);
     add_removed_marks(&run->removed_marks, level->removed_marks);
     if (stock->retired) {
         NOTE(run, &run->changes, item, "is retired, and would be reactivated");
@@ -492,7 +493,7 @@ static struct hash128 make_probe(void *user, struct attempt attempt, hf_request 
 {
     const struct probe *probe = user;
     attempt.item = probe->rows[attempt.item];
-    return make(probe->run, attempt, request);
+    return make_row_command(probe->run, attempt, request);
 }
 
 static bool handle_probe_result(void *user, struct attempt attempt, const hf_result *result)
@@ -583,7 +584,7 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 /* Reads the ledger version and derives the import id. Returns false after reporting that a row sets
  * a policy although the ledger version does not support policies. A policy of all zeros is
  * accepted, because it is the same as having no policy. */
-static bool check_version(struct stocks_import *run)
+static bool check_ledger_version(struct stocks_import *run)
 {
     const struct stock_row *first_with_policy = NULL;
     for (size_t i = 0; i < stock_list_count(&run->list); i++) {
@@ -629,17 +630,17 @@ static bool detect_empty_ledger(struct stocks_import *run)
 static bool inspect_ledger(struct stocks_import *run)
 {
     return stock_list_count(&run->list) == 0 ||
-           (detect_empty_ledger(run) && check_version(run) &&
+           (detect_empty_ledger(run) && check_ledger_version(run) &&
             (!run->import->dry_run || ledger_rules_read_settings(&run->rules, run->import->cli)));
 }
 
 static bool send_rows(struct stocks_import *run)
 {
     size_t count = stock_list_count(&run->list);
-    bool is_signed = ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
+    bool allows_negative_stock = ledger_rules_have(&run->rules, IMPORT_SIGNED_VERSION);
     /* A SetStock can clear damaged units, inspection units or a shortfall, but only if it
      * overwrites an existing stock level. */
-    bool has_side_effects = run->import->overwrite && !run->was_empty && is_signed;
+    bool has_side_effects = run->import->overwrite && !run->was_empty && allows_negative_stock;
     const struct sending sending = {
         .cli = run->import->cli,
         .count = count,
@@ -648,7 +649,7 @@ static bool send_rows(struct stocks_import *run)
         .needs_replies = has_side_effects,
         .user = run,
         .is_skipped = is_skipped,
-        .make = make,
+        .make = make_row_command,
         .handle_result = handle_result,
     };
     if (has_side_effects && !stock_list_read_shortfalls(&run->list, sending.cli, 0, count)) {
@@ -660,7 +661,8 @@ static bool send_rows(struct stocks_import *run)
     }
     return count == 0 ||
            (sending_run(&sending) &&
-            restore_conditions(run->import, &run->list, run->id, is_signed, &run->refused) &&
+            restore_conditions(run->import, &run->list, run->id, allows_negative_stock,
+                               &run->refused) &&
             stock_list_look_up(&run->list, sending.cli, run->was_applied, note_all_applied, run));
 }
 

@@ -189,7 +189,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
  * - HF_TRANSFER_STATE if the id is free: no transfer was found, or only a closed one that no
  *   import created.
  * - A negative verdict for an error that has already been reported. */
-static hf_verdict look_up(struct cli *cli, const char *id, bool closed)
+static hf_verdict look_up_transfer(struct cli *cli, const char *id, bool closed)
 {
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = id, .closed = closed};
@@ -210,8 +210,8 @@ static hf_verdict look_up(struct cli *cli, const char *id, bool closed)
  * subtracts the units from the source's damaged or inspection quantity. The stock list already
  * excludes these units, so they would be subtracted twice. To compensate, they are marked first,
  * as of the shipping time. */
-static void add_mark(struct restoration *restoration, const struct transfer *transfer,
-                     const hf_line *line)
+static void add_mark_stock(struct restoration *restoration, const struct transfer *transfer,
+                           const hf_line *line)
 {
     hf_request mark = HF_REQUEST(HF_MARK_STOCK);
     const hf_named_lot *lots = (const void *)transfer->lots.data;
@@ -256,7 +256,7 @@ static hf_verdict ship(struct cli *cli, const char *id, const struct transfer *t
          * shipment. */
         restoration_need(&restoration, line->sku, line->warehouse, (struct restore_need){0});
         if (transfer->condition != 0) {
-            add_mark(&restoration, transfer, line);
+            add_mark_stock(&restoration, transfer, line);
         }
     }
     restoration_add(&restoration, &request);
@@ -297,9 +297,9 @@ static bool import_one(struct transfers_import *run, uint32_t number)
     const char *id = id_table_text(&run->ids, number);
     struct error why;
     error_set(&why, "another transfer with this id is in transit");
-    hf_verdict verdict = look_up(cli, id, false);
+    hf_verdict verdict = look_up_transfer(cli, id, false);
     if (verdict == HF_TRANSFER_STATE) { /* not among the open transfers, so try the closed ones */
-        verdict = look_up(cli, id, true);
+        verdict = look_up_transfer(cli, id, true);
     }
     if (verdict == HF_OK) {
         run->unchanged++;

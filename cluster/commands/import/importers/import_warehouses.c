@@ -82,13 +82,13 @@ static bool take_enabled(const struct table_file *file, bool *enabled, struct er
 static bool take_text(const struct table_file *file, size_t column, char **text,
                       struct error *error)
 {
-    struct bytes words = table_file_free_text(file, column);
-    if (words.len > LIMIT_TEXT_BYTES) {
+    struct bytes cell = table_file_free_text(file, column);
+    if (cell.len > LIMIT_TEXT_BYTES) {
         return table_file_refuse(file, column, error, "is longer than %d bytes", LIMIT_TEXT_BYTES);
     }
-    if (words.len > 0) {
-        *text = memory_zalloc(words.len + 1);
-        memcpy(*text, words.data, words.len);
+    if (cell.len > 0) {
+        *text = memory_zalloc(cell.len + 1);
+        memcpy(*text, cell.data, cell.len);
     }
     return true;
 }

@@ -27,7 +27,8 @@ static bool has_canonical_name(const struct table_file *file, size_t column)
 
 /* Returns true if the file must be read by lot: an option asks for that, or the file is a Holdfast
  * export with lots. */
-static bool is_requested(const struct import *import, const struct table_file *file, size_t first)
+static bool is_by_lot_requested(const struct import *import, const struct table_file *file,
+                                size_t first)
 {
     struct bytes heading;
     /* A recall applies to a lot. If an export were imported without its lots, the recalled units
@@ -40,7 +41,7 @@ static bool is_requested(const struct import *import, const struct table_file *f
 }
 
 /* Returns true if the file's quantities exclude some units on hand (--net-of or --held). */
-static bool is_net(const struct import *import)
+static bool has_net_quantities(const struct import *import)
 {
     return import->net.confirmed || import->net.unsellable || import->held != NULL;
 }
@@ -50,9 +51,11 @@ static bool is_net(const struct import *import)
  * Returns false if the options show that the user wants totals. --sum-duplicates is such an option,
  * because scripts that predate lots use it to import totals. It does not count in an import from
  * the console (edits_catalog), which sets it to add up two rows of the same lot. */
-static bool is_implied(const struct import *import, const struct table_file *file, size_t first)
+static bool is_by_lot_implied(const struct import *import, const struct table_file *file,
+                              size_t first)
 {
-    bool wants_totals = is_net(import) || (import->sum_duplicates && !import->edits_catalog);
+    bool wants_totals =
+        has_net_quantities(import) || (import->sum_duplicates && !import->edits_catalog);
     return has_canonical_name(file, first) &&
            has_canonical_name(file, first + LOT_COLUMN_EXPIRES) && !wants_totals;
 }
@@ -67,8 +70,8 @@ static bool ledger_supports_lots(const struct import *import)
 }
 
 /* Adds an error if the file must be read by lot, but cannot be. */
-static void check_request(const struct import *import, const struct table_file *file, size_t first,
-                          struct line_errors *errors)
+static void check_by_lot_possible(const struct import *import, const struct table_file *file,
+                                  size_t first, struct line_errors *errors)
 {
     if (table_file_column_name(file, first) == NULL) {
         remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("lot"),
@@ -76,7 +79,7 @@ static void check_request(const struct import *import, const struct table_file *
         import_add_error(import, errors, 0, "a file by lot needs a lot column; %s",
                          table_file_is_json(file) ? "give the first object a lot, even an empty one"
                                                   : "name it with --map lot=COLUMN");
-    } else if (is_net(import)) {
+    } else if (has_net_quantities(import)) {
         import_add_error(
             import, errors, 0,
             "a file by lot must include all units of each lot; omit --net-of and --held");
@@ -91,11 +94,12 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
                                       struct line_errors *errors)
 {
     struct lot_columns columns = {.first = layout_column(table_file_layout(file), "lot")};
-    if (is_requested(import, file, columns.first)) {
-        check_request(import, file, columns.first, errors);
+    if (is_by_lot_requested(import, file, columns.first)) {
+        check_by_lot_possible(import, file, columns.first, errors);
         columns.is_by_lot = true;
     } else {
-        columns.is_by_lot = is_implied(import, file, columns.first) && ledger_supports_lots(import);
+        columns.is_by_lot =
+            is_by_lot_implied(import, file, columns.first) && ledger_supports_lots(import);
     }
     if (!columns.is_by_lot) {
         columns.has_unread_lots = table_file_column_name(file, columns.first) != NULL;
@@ -126,9 +130,10 @@ void lot_columns_watch(struct lot_columns *columns, const struct import *import,
 
 const char *lot_columns_advice(const struct import *import)
 {
-    return is_net(import) ? "to keep the lots, list all their units, and use --by-lot without "
-                            "--net-of or --held"
-                          : "to keep the lots, use --by-lot";
+    return has_net_quantities(import)
+               ? "to keep the lots, list all their units, and use --by-lot without "
+                 "--net-of or --held"
+               : "to keep the lots, use --by-lot";
 }
 
 void lot_columns_report(const struct lot_columns *columns, const struct import *import)
@@ -139,9 +144,10 @@ void lot_columns_report(const struct lot_columns *columns, const struct import *
     } else if (columns->has_unread_lots) {
         cli_note(import->cli, "warning: the lots in %s are not read; %s, or --ignore their column",
                  import->name,
-                 is_net(import) ? lot_columns_advice(import)
-                                : "use --by-lot to read them (with --overwrite, if a stock list "
-                                  "has already set the totals)");
+                 has_net_quantities(import)
+                     ? lot_columns_advice(import)
+                     : "use --by-lot to read them (with --overwrite, if a stock list "
+                       "has already set the totals)");
     } else if (columns->has_unread_dates) {
         cli_note(import->cli,
                  "warning: the expiry dates in %s are not enforced without a lot column, so "
@@ -203,8 +209,8 @@ static bool read_date(const struct table_file *file, size_t column, struct expir
 /* Reads the exact time at which a lot expires, and checks it against the expiry date. Exports
  * include this time, so that the expiry does not depend on the time zone of the importing
  * machine. */
-static bool read_instant(const struct table_file *file, size_t column, struct expiry_date *date,
-                         struct error *error)
+static bool read_expiry_time(const struct table_file *file, size_t column, struct expiry_date *date,
+                             struct error *error)
 {
     char midnight[CELL_BYTES];
     int64_t start_ms;
@@ -279,7 +285,7 @@ bool lot_cells_read(const struct lot_columns *columns, const struct table_file *
     *cells = (struct lot_cells){.marked = 0};
     if (!lot_id_read(file, first, &cells->lot, error) ||
         !read_date(file, first + LOT_COLUMN_EXPIRES, &cells->date, error) ||
-        !read_instant(file, first + LOT_COLUMN_EXPIRES_AT, &cells->date, error) ||
+        !read_expiry_time(file, first + LOT_COLUMN_EXPIRES_AT, &cells->date, error) ||
         !read_flag(file, first + LOT_COLUMN_RECALLED, &cells->is_recalled, error) ||
         !read_policy(file, first, &cells->policy, error)) {
         return false;

@@ -82,10 +82,10 @@ static bool send_pass(struct pass *pass)
 }
 
 /* Compares one lot with the ledger. Adds the lot to `put` if it must be created, to `block` if it
- * must be recalled, and to `other_dates` if the ledger has a different expiry date. Returns false
- * after reporting a failed call. */
+ * must be recalled, and to `date_conflicts` if the ledger has a different expiry date. Returns
+ * false after reporting a failed call. */
 static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
-                     struct noted_rows *other_dates)
+                     struct noted_rows *date_conflicts)
 {
     const struct file_lot *lot = lot_rows_lot(&put->list->lots, number);
     /* is_in_group means that the file gives the lot a quantity. Importing that quantity creates the
@@ -101,7 +101,7 @@ static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
     if (known->count == 0) {
         buffer_append(&put->lots, &number, sizeof number);
     } else if (name.expires != NULL && strcmp(name.expires, known->items[0]->expires) != 0) {
-        noted_rows_add_line(other_dates, lot->line);
+        noted_rows_add_line(date_conflicts, lot->line);
     }
     if (lot->is_recalled && (known->count == 0 || !known->items[0]->recalled)) {
         buffer_append(&block->lots, &number, sizeof number);
@@ -114,13 +114,13 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
 {
     struct pass put = {.import = import, .list = list, .kind = HF_PUT_LOT};
     struct pass block = {.import = import, .list = list, .kind = HF_BLOCK_LOT};
-    struct noted_rows other_dates = {0};
+    struct noted_rows date_conflicts = {0};
     bool good = true;
     for (uint32_t i = 0; good && i < lot_rows_count(&list->lots); i++) {
-        good = plan_lot(i, &put, &block, &other_dates);
+        good = plan_lot(i, &put, &block, &date_conflicts);
     }
     good = good && send_pass(&put) && send_pass(&block);
-    noted_rows_report(&other_dates, import,
+    noted_rows_report(&date_conflicts, import,
                       "warning: the lot has another date in the ledger; to change it, run: "
                       "holdfast lot put");
     noted_rows_report(&block.applied, import,

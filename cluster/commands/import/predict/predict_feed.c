@@ -36,8 +36,8 @@ static void note_pending(void *user, const hf_v1_waiting_adjustment *pending)
 }
 
 /* Returns the outcome of a row that the ledger would refuse or hold for approval. */
-static enum feed_outcome predict_limit(struct prediction *run, size_t item,
-                                       const struct level_prediction *level)
+static enum feed_outcome predict_refusal(struct prediction *run, size_t item,
+                                         const struct level_prediction *level)
 {
     struct feed *feed = run->feed;
     hf_stock_key key = stock_list_key(feed->list, item);
@@ -75,7 +75,7 @@ static enum feed_outcome predict_row(struct prediction *run, size_t item, const 
         return FEED_STALE;
     }
     if (level.verdict != HF_OK) {
-        return predict_limit(run, item, &level);
+        return predict_refusal(run, item, &level);
     }
     if (stock == NULL) {
         return FEED_CREATED;
@@ -117,7 +117,7 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
 /* Changes the outcome of each row that would create a stock level to undetermined. Called if
  * some row is stale, which shows that a newer feed may exist. If that feed was sent with
  * --complete, the ledger also skips the rows that would create a level. */
-static void doubt_new_levels(struct feed *feed)
+static void mark_new_levels_undetermined(struct feed *feed)
 {
     for (size_t item = 0; item < stock_list_count(feed->list); item++) {
         if (feed->outcomes[item] == FEED_CREATED) {
@@ -137,7 +137,7 @@ bool predict_feed(struct feed *feed)
     bool good = (!replaces_pending || pending_adjustments_visit(cli, note_pending, &run)) &&
                 stock_list_look_up(feed->list, cli, NULL, predict_batch, &run);
     if (good && has_signed_stock && run.has_stale_rows) {
-        doubt_new_levels(feed);
+        mark_new_levels_undetermined(feed);
     }
     id_table_free(&run.contested);
     return good;

@@ -121,19 +121,19 @@ static void predict_exported_order(struct holds_import *run, size_t item, struct
     for (size_t at = order->first_line; at < end; at++) {
         const hf_line *line = &run->list.lines[at];
         uint32_t stock = stock_index_of(stocks, line);
-        int64_t held = units_to_hold(&run->list, at);
+        int64_t to_hold = units_to_hold(&run->list, at);
         int64_t reservable = stocks->unheld[stock] + run->list.exported[at].overcommitted;
         bool exists = stocks->available[stock] >= 0;
-        if (!exists || (held > 0 && held > reservable)) {
+        if (!exists || (to_hold > 0 && to_hold > reservable)) {
             refuse_hold_line(run, item, line, exists, reservable > 0 ? reservable : 0);
             return;
         }
     }
     for (size_t at = order->first_line; at < end; at++) {
         uint32_t stock = stock_index_of(stocks, &run->list.lines[at]);
-        int64_t held = units_to_hold(&run->list, at);
-        if (held > 0) {
-            stocks->unheld[stock] -= held;
+        int64_t to_hold = units_to_hold(&run->list, at);
+        if (to_hold > 0) {
+            stocks->unheld[stock] -= to_hold;
         }
     }
     run->held++;

@@ -20,7 +20,7 @@ struct comparison {
     const struct lot_rows *rows;
     const hf_v1_stock *stock;
     /* The lots that the stock level has in the ledger. */
-    const hf_v1_list_lot_stock_response *present;
+    const hf_v1_list_lot_stock_response *ledger_lots;
     hf_request stated; /* the lots in the file; the request's other members are unused */
     struct lot_prediction *prediction;
 };
@@ -40,8 +40,8 @@ static bool will_be_blocked(const struct comparison *comparison, const hf_v1_lot
 }
 
 /* Adds to the prediction the effect of setting the lot to `quantity`. */
-static void set_quantity(struct comparison *comparison, const hf_v1_lot_stock *lot,
-                         int64_t quantity)
+static void predict_quantity(struct comparison *comparison, const hf_v1_lot_stock *lot,
+                             int64_t quantity)
 {
     struct lot_prediction *prediction = comparison->prediction;
     int64_t change = quantity - lot->quantity;
@@ -92,7 +92,7 @@ static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *s
                lot.expires_at_ms - comparison->stock->min_shelf_life_ms <= import->now_ms) {
         lot.state = HF_V1_LOT_STOCK_STATE_EXPIRED;
     }
-    set_quantity(comparison, &lot, stated->quantity);
+    predict_quantity(comparison, &lot, stated->quantity);
     return true;
 }
 
@@ -117,8 +117,8 @@ static const char *skip_zeros(const char *lot)
 static void check_spelling(struct comparison *comparison, const char *new_lot)
 {
     struct lot_prediction *prediction = comparison->prediction;
-    for (size_t i = 0; i < comparison->present->count; i++) {
-        const char *known = comparison->present->items[i]->lot;
+    for (size_t i = 0; i < comparison->ledger_lots->count; i++) {
+        const char *known = comparison->ledger_lots->items[i]->lot;
         if (known[0] != '\0' && strcasecmp(skip_zeros(known), skip_zeros(new_lot)) == 0 &&
             !is_stated(comparison, known)) {
             snprintf(prediction->misspelled, sizeof prediction->misspelled, "%s", new_lot);
@@ -129,11 +129,11 @@ static void check_spelling(struct comparison *comparison, const char *new_lot)
 
 static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot *stated)
 {
-    for (size_t i = 0; i < comparison->present->count; i++) {
-        const hf_v1_lot_stock *lot = comparison->present->items[i];
+    for (size_t i = 0; i < comparison->ledger_lots->count; i++) {
+        const hf_v1_lot_stock *lot = comparison->ledger_lots->items[i];
         if (strcmp(lot->lot, stated->lot) == 0) {
             compare_dates(comparison->prediction, stated, lot->expires);
-            set_quantity(comparison, lot, stated->quantity);
+            predict_quantity(comparison, lot, stated->quantity);
             return true;
         }
     }
@@ -144,11 +144,11 @@ static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot
 static void compare_omitted_lots(struct comparison *comparison, int64_t stated_unassigned)
 {
     int64_t kept = 0;
-    for (size_t i = 0; i < comparison->present->count; i++) {
-        const hf_v1_lot_stock *lot = comparison->present->items[i];
+    for (size_t i = 0; i < comparison->ledger_lots->count; i++) {
+        const hf_v1_lot_stock *lot = comparison->ledger_lots->items[i];
         if (lot->lot[0] != '\0' && !is_stated(comparison, lot->lot)) {
             int64_t quantity = will_be_blocked(comparison, lot) ? lot->quantity : 0;
-            set_quantity(comparison, lot, quantity);
+            predict_quantity(comparison, lot, quantity);
             kept += quantity;
         }
     }
@@ -175,7 +175,7 @@ bool predict_lots(const struct import *import, const struct stock_list *list, si
     struct comparison comparison = {.import = import,
                                     .rows = &list->lots,
                                     .stock = stock != NULL ? stock : &no_stock,
-                                    .present = page != NULL ? page : &no_lots,
+                                    .ledger_lots = page != NULL ? page : &no_lots,
                                     .prediction = prediction};
     uint32_t group = stock_list_row(list, row)->lots;
     struct buffer named = {0};

@@ -84,13 +84,13 @@ static void name_marked_lots(const struct pass *pass, const struct stock_row *ro
                              struct buffer *named)
 {
     const struct lot_rows *lots = &pass->list->lots;
-    int64_t earlier = pass->step == STEP_INSPECTION ? row->damaged : 0;
+    int64_t units_to_skip = pass->step == STEP_INSPECTION ? row->damaged : 0;
     int64_t left = amount_of(pass->list, row, pass->step);
     for (const struct lot_share *share = lot_rows_share(lots, row->lots); share != NULL;
          share = lot_rows_share(lots, share->next)) {
-        int64_t skipped = smaller(share->marked, earlier);
+        int64_t skipped = smaller(share->marked, units_to_skip);
         int64_t units = smaller(share->marked - skipped, left);
-        earlier -= skipped;
+        units_to_skip -= skipped;
         left -= units;
         if (units > 0) {
             const hf_named_lot lot = {.lot = lot_rows_name(lots, share->lot).lot,
@@ -100,7 +100,7 @@ static void name_marked_lots(const struct pass *pass, const struct stock_row *ro
     }
 }
 
-static void make_totals(const struct stock_row *row, hf_request *request)
+static void make_totals_request(const struct stock_row *row, hf_request *request)
 {
     request->command.kind = HF_SET_STOCK;
     request->command.quantity = row->on_hand;
@@ -115,7 +115,7 @@ static void make_totals(const struct stock_row *row, hf_request *request)
     request->inspection = row->inspection;
 }
 
-static void make_lot_policy(struct lot_policy policy, hf_request *request)
+static void make_lot_policy_request(struct lot_policy policy, hf_request *request)
 {
     request->command.kind = HF_SET_POLICY;
     request->has_min_shelf_life_ms = true;
@@ -142,9 +142,9 @@ static struct hash128 make(void *user, struct attempt attempt, hf_request *reque
         request->command.quantity = -amount;
         request->force = true;
     } else if (pass->step == STEP_TOTALS) {
-        make_totals(values, request);
+        make_totals_request(values, request);
     } else if (pass->step == STEP_LOT_POLICY) {
-        make_lot_policy(lot_rows_totals(&pass->list->lots, values->lots).policy, request);
+        make_lot_policy_request(lot_rows_totals(&pass->list->lots, values->lots).policy, request);
     } else if (pass->step != STEP_RETIRE) {
         name_marked_lots(pass, values, attempt.lots);
         request_set_lots(request, attempt.lots);

@@ -21,8 +21,9 @@ static int64_t positive_part(int64_t number)
 /* Returns NULL if the new quantity can be predicted. Otherwise the ledger would correct the
  * quantity by an amount that `stock` does not show, and the result describes that correction for
  * the user. */
-static const char *find_unknown(const hf_v1_stock *stock, const struct observed_level *observed,
-                                int64_t marked)
+static const char *describe_unknown_correction(const hf_v1_stock *stock,
+                                               const struct observed_level *observed,
+                                               int64_t marked)
 {
     const struct net_figure *net = &observed->net;
     if (observed->as_of_ms != 0 && stock->updated_at_ms > observed->as_of_ms) {
@@ -148,7 +149,7 @@ struct level_prediction predict_level(const struct ledger_rules *rules, const hf
     level.found = observed->quantity + (observed->net.confirmed ? stock->confirmed : 0) +
                   (observed->net.unsellable ? STOCK_UNSELLABLE(&level) + stock->blocked : 0) +
                   lots->kept;
-    level.unknown = find_unknown(stock, observed, STOCK_UNSELLABLE(&level));
+    level.unknown = describe_unknown_correction(stock, observed, STOCK_UNSELLABLE(&level));
     if (level.unknown != NULL) {
         return level;
     }

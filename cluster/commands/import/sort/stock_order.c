@@ -43,7 +43,7 @@ static void permute(struct stock_row *rows, struct sort_key *order, uint32_t cou
 }
 
 /* Returns the keys sorted by SKU and warehouse. The caller frees the result. */
-static struct sort_key *sort_keys(const struct id_table *keys)
+static struct sort_key *make_sorted_keys(const struct id_table *keys)
 {
     struct sort_key *order = memory_alloc(keys->count * sizeof *order);
     for (uint32_t row = 0; row < keys->count; row++) {
@@ -62,7 +62,7 @@ void stock_list_sort(struct stock_list *list)
     if (count <= SENDING_CALL_COMMANDS) {
         return;
     }
-    struct sort_key *order = sort_keys(&list->keys);
+    struct sort_key *order = make_sorted_keys(&list->keys);
     struct id_table sorted = {0};
     for (uint32_t i = 0; i < count; i++) {
         id_table_add(&sorted, bytes_of_string(id_table_text(&list->keys, order[i].row)));
@@ -109,7 +109,7 @@ bool stock_list_spill(struct stock_list *list, struct error *error)
     if (!good) {
         return false;
     }
-    struct sort_key *order = sort_keys(&list->keys);
+    struct sort_key *order = make_sorted_keys(&list->keys);
     for (uint32_t i = 0; good && i < list->keys.count; i++) {
         good = sorted_rows_append(list->spilled, id_table_text(&list->keys, order[i].row),
                                   &list->rows[order[i].row], error);

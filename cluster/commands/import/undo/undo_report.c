@@ -68,7 +68,7 @@ static void report_lot(struct undo_report *report, const hf_v1_lot_units *lot)
     buffer_free(&name);
 }
 
-static void list_warning(struct undo_report *report, const hf_v1_failed_line *line)
+static void add_json_warning(struct undo_report *report, const hf_v1_failed_line *line)
 {
     bool is_overcommitted = line->reason == HF_INSUFFICIENT_STOCK;
     struct json json =
@@ -86,7 +86,8 @@ static void list_warning(struct undo_report *report, const hf_v1_failed_line *li
 
 /* Warns that the stock level's lots may still be as the import set them. Setting or counting only
  * the total quantity after the import does not correct the lots. */
-static void warn_about_lots_left(struct cli *cli, const hf_v1_failed_line *line, const char *level)
+static void warn_about_unrestored_lots(struct cli *cli, const hf_v1_failed_line *line,
+                                       const char *level)
 {
     const hf_v1_get_stock_request query = {
         .size = sizeof query, .sku = line->sku, .warehouse = line->warehouse};
@@ -143,7 +144,7 @@ static void print_warning(const struct undo_report *report, const hf_v1_failed_l
                 : "");
     }
     if (line->reason != HF_INSUFFICIENT_STOCK && !has_lots && !is_corrected) {
-        warn_about_lots_left(cli, line, level);
+        warn_about_unrestored_lots(cli, line, level);
     }
     buffer_free(&name);
 }
@@ -173,7 +174,7 @@ void undo_report_page(struct undo_report *report, const hf_v1_command_result *pa
         print_warning(report, line, stock_keys_find(&corrected, line->sku, line->warehouse, &found),
                       stock_keys_find(&with_lots, line->sku, line->warehouse, &found));
         if (report->cli->output == OUTPUT_JSON) {
-            list_warning(report, line);
+            add_json_warning(report, line);
         }
     }
     id_table_free(&corrected);
