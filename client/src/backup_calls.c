@@ -63,18 +63,18 @@ static hf_verdict decode_backup(void *object, struct bytes reply, uint32_t attem
     struct scratch scratch;
     const Holdfast__V1__BeginBackupResponse *message =
         decode_unpack(&scratch, &holdfast__v1__begin_backup_response__descriptor, reply, error);
-    bool good = message != NULL;
-    if (good && (message->backup_id[0] == '\0' || message->n_files == 0)) {
-        good = error_set(error, "the reply has no backup id");
+    bool is_valid = message != NULL;
+    if (is_valid && (message->backup_id[0] == '\0' || message->n_files == 0)) {
+        is_valid = error_set(error, "the reply has no backup id");
     }
-    if (good) {
+    if (is_valid) {
         backup->verdict = HF_OK;
         backup->message = hf_verdict_text(HF_OK);
         backup->attempts = attempts;
         fill_backup(object, object_arena(object), message);
     }
     arena_free(&scratch.arena);
-    return good ? HF_OK : HF_VERDICT_UNSPECIFIED;
+    return is_valid ? HF_OK : HF_VERDICT_UNSPECIFIED;
 }
 
 static void fail_backup(void *object, const struct reply_failure *failure)

@@ -367,7 +367,7 @@ static void on_batch_done(void *context, const struct rpc_outcome *outcome)
     struct attempt_end last =
         retry_classify(outcome->status, outcome->answered, outcome->never_sent);
     bool is_refused = last.class == ATTEMPT_REFUSED && !dispatch->connections.closing;
-    bool has_all = count_results(outcome->body) == call_batch.count;
+    bool has_all_results = count_results(outcome->body) == call_batch.count;
     struct bytes rest = outcome->body;
     free(context);
     dispatch->gathers[call_batch.first->gathered_as].in_flight--;
@@ -381,7 +381,7 @@ static void on_batch_done(void *context, const struct rpc_outcome *outcome)
             retry_unbatched(call);
             continue;
         }
-        if (has_all) {
+        if (has_all_results) {
             gather_next_result(&rest, &part.body);
         }
         finish_attempt(call, &part);

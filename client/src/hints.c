@@ -29,7 +29,7 @@ struct probe {
     uint64_t began_ms;
 };
 
-static struct endpoint *entry_at(struct hints *hints, size_t index)
+static struct endpoint *endpoint_at(struct hints *hints, size_t index)
 {
     return &hints->connections->endpoints.items[index];
 }
@@ -73,12 +73,12 @@ static void end_probe(struct probe *probe, bool is_verified)
     struct endpoints *endpoints = &hints->connections->endpoints;
     uint64_t now_ms = uv_now(hints->connections->loop);
     if (is_current(probe) && is_verified) {
-        entry_at(hints, probe->target)->is_verified = true;
+        endpoint_at(hints, probe->target)->is_verified = true;
         endpoints_leader_named(endpoints, probe->target, now_ms);
     } else if (is_current(probe)) {
         endpoints_failed(endpoints, probe->target, probe->began_ms, now_ms);
     }
-    entry_at(hints, probe->target)->is_probing = false;
+    endpoint_at(hints, probe->target)->is_probing = false;
     endpoints_end(endpoints, probe->target);
     endpoints_end(endpoints, probe->source);
     free(probe);
@@ -86,9 +86,9 @@ static void end_probe(struct probe *probe, bool is_verified)
 
 /* Returns true if the target's expected identity, which begins with a cluster id, belongs to
  * `cluster`. */
-static bool is_expected(const struct probe *probe, const char *cluster)
+static bool is_expected_cluster(const struct probe *probe, const char *cluster)
 {
-    const char *identity = entry_at(probe->hints, probe->target)->identity;
+    const char *identity = endpoint_at(probe->hints, probe->target)->identity;
     return strncmp(identity, cluster, CLUSTER_ID_DIGITS) == 0;
 }
 
@@ -97,7 +97,7 @@ static void request_status(struct probe *probe, size_t index, rpc_callback done)
     struct hints *hints = probe->hints;
     struct rpc_metadata metadata[GUEST_METADATA];
     size_t count = guest_metadata(NULL, hints->connections->authorization, metadata);
-    rpc_client_call(entry_at(hints, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
+    rpc_client_call(endpoint_at(hints, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
                     uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, done,
                     probe);
 }
@@ -105,7 +105,8 @@ static void request_status(struct probe *probe, size_t index, rpc_callback done)
 static void on_target_status(void *context, const struct rpc_outcome *outcome)
 {
     char cluster[CLUSTER_ID_DIGITS + 1];
-    end_probe(context, read_status_cluster_id(outcome, cluster) && is_expected(context, cluster));
+    end_probe(context,
+              read_status_cluster_id(outcome, cluster) && is_expected_cluster(context, cluster));
 }
 
 static void on_health(void *context, const struct rpc_outcome *outcome)
@@ -114,10 +115,10 @@ static void on_health(void *context, const struct rpc_outcome *outcome)
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (outcome->status != RPC_OK || !is_current(probe)) {
         end_probe(probe, false);
-    } else if (entry_at(probe->hints, probe->target)->origin == ENDPOINT_CONFIGURED) {
+    } else if (endpoint_at(probe->hints, probe->target)->origin == ENDPOINT_CONFIGURED) {
         end_probe(probe, true); /* a configured endpoint only has to be reachable */
     } else if (cluster[0] != '\0') {
-        end_probe(probe, is_expected(probe, cluster));
+        end_probe(probe, is_expected_cluster(probe, cluster));
     } else {
         /* The node runs an older release, which reports its cluster id only in Status. */
         request_status(probe, probe->target, on_target_status);
@@ -129,7 +130,7 @@ static void request_health(struct probe *probe)
     struct hints *hints = probe->hints;
     struct rpc_metadata metadata[HINTS_METADATA];
     size_t count = hints_metadata(hints, probe->target, metadata);
-    rpc_client_call(entry_at(hints, probe->target)->connection, HEALTH_CHECK, bytes_of(NULL, 0),
+    rpc_client_call(endpoint_at(hints, probe->target)->connection, HEALTH_CHECK, bytes_of(NULL, 0),
                     uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, on_health,
                     probe);
 }
@@ -139,7 +140,7 @@ static void on_source_status(void *context, const struct rpc_outcome *outcome)
     struct probe *probe = context;
     char cluster[CLUSTER_ID_DIGITS + 1];
     if (is_current(probe) && read_status_cluster_id(outcome, cluster)) {
-        memcpy(entry_at(probe->hints, probe->target)->identity, cluster, sizeof cluster);
+        memcpy(endpoint_at(probe->hints, probe->target)->identity, cluster, sizeof cluster);
         request_health(probe);
     } else {
         end_probe(probe, false);
@@ -148,7 +149,7 @@ static void on_source_status(void *context, const struct rpc_outcome *outcome)
 
 static void probe_if_due(struct hints *hints, size_t target, size_t source)
 {
-    struct endpoint *entry = entry_at(hints, target);
+    struct endpoint *entry = endpoint_at(hints, target);
     uint64_t now_ms = uv_now(hints->connections->loop);
     if (entry->is_verified || entry->is_probing || endpoint_is_suspect(entry, now_ms)) {
         return;
@@ -174,7 +175,7 @@ static void invalidate_hints(struct hints *hints)
 {
     hints->generation++;
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
-        struct endpoint *entry = entry_at(hints, i);
+        struct endpoint *entry = endpoint_at(hints, i);
         if (entry->origin != ENDPOINT_CONFIGURED) {
             entry->is_verified = false;
             entry->identity[0] = '\0';
@@ -214,16 +215,16 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     /* The error is ignored. The hint is not essential, because followers forward calls. */
     struct error error;
     size_t index = connections_find_or_add(hints->connections, address, ENDPOINT_LEADER, &error);
-    if (index == ENDPOINT_NONE || entry_at(hints, index)->is_probing) {
+    if (index == ENDPOINT_NONE || endpoint_at(hints, index)->is_probing) {
         return;
     }
-    struct endpoint *entry = entry_at(hints, index);
+    struct endpoint *entry = endpoint_at(hints, index);
     const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
     /* An address that is not configured stays verified only if the hint gives the same identity as
      * before, or none. Otherwise, store the new identity for the next probe to check. */
-    bool is_known =
+    bool stays_verified =
         entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
-    if (entry->origin != ENDPOINT_CONFIGURED && !is_known) {
+    if (entry->origin != ENDPOINT_CONFIGURED && !stays_verified) {
         entry->is_verified = false;
         snprintf(entry->identity, sizeof entry->identity, "%s", identity);
     }
@@ -236,7 +237,7 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
 static void probe_earlier_hints(struct hints *hints, size_t failed)
 {
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
-        if (i != failed && entry_at(hints, i)->identity[0] != '\0') {
+        if (i != failed && endpoint_at(hints, i)->identity[0] != '\0') {
             /* Pass the target as its own source. A probe contacts the source only to learn the
              * expected identity, which is already known here. */
             probe_if_due(hints, i, i);
@@ -247,7 +248,7 @@ static void probe_earlier_hints(struct hints *hints, size_t failed)
 void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *outcome,
                  bool has_failed)
 {
-    struct endpoint *entry = entry_at(hints, index);
+    struct endpoint *entry = endpoint_at(hints, index);
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
     if (!endpoint_is_usable(entry) || is_retired(hints, cluster)) {
         /* Ignore the reply: the endpoint became unusable, or its cluster was retired, after this

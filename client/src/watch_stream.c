@@ -123,8 +123,8 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
 
 /* Records why an attempt ended, and schedules the next one. wait_ms is the delay that the node
  * asked for, or 0. */
-static void pause_after(struct hf_watch *watch, uint32_t wait_ms, const char *node_address,
-                        const char *cause)
+static void schedule_retry(struct hf_watch *watch, uint32_t wait_ms, const char *node_address,
+                           const char *cause)
 {
     struct dispatch *dispatch = background_dispatch(watch->background);
     pthread_mutex_lock(&watch->lock);
@@ -169,8 +169,8 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
         end(watch, outcome->status == RPC_OUT_OF_RANGE ? HF_OUT_OF_RANGE : last.refusal, cause);
     } else {
         bool is_overloaded = last.class == ATTEMPT_OVERLOADED;
-        pause_after(watch, is_overloaded ? rpc_outcome_retry_delay_ms(outcome) : 0, node_address,
-                    cause);
+        schedule_retry(watch, is_overloaded ? rpc_outcome_retry_delay_ms(outcome) : 0, node_address,
+                       cause);
     }
 }
 

@@ -110,8 +110,8 @@ static bool check_record_present(const ProtobufCMessage *message, struct error *
 
 /* Fills `object` from `response`. If shape->fill is NULL, the two have the same type, and
  * `response` is simply copied. */
-static void complete(const struct reply_shape *shape, void *object, const void *response,
-                     const struct head *head)
+static void fill_object(const struct reply_shape *shape, void *object, const void *response,
+                        const struct head *head)
 {
     if (shape->fill != NULL) {
         memcpy(object, head, sizeof *head);
@@ -146,7 +146,7 @@ hf_verdict decode_reply(const struct reply_shape *shape, void *object, struct by
         (shape->check != NULL && !shape->check(object, response, error))) {
         return HF_VERDICT_UNSPECIFIED;
     }
-    complete(shape, object, response, &head);
+    fill_object(shape, object, response, &head);
     /* Every public object begins with its verdict. Return the object's verdict instead of
      * head.verdict, because shape->fill may have changed the verdict in the object. */
     return *(const hf_verdict *)object;
@@ -170,5 +170,5 @@ void decode_failure(const struct reply_shape *shape, void *object,
                               .message = arena_copy_string(arena, failure->message),
                               .attempts = failure->attempts};
     memcpy(response, &head, sizeof head);
-    complete(shape, object, response, &head);
+    fill_object(shape, object, response, &head);
 }

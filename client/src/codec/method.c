@@ -8,19 +8,19 @@
 #include "holdfast/v1/cluster.pb-c.h"
 #include "holdfast/v1/ledger.pb-c.h"
 
-#define METHODS 96
+#define METHOD_TABLE_SIZE 96
 
 static struct method {
     const ProtobufCMessageDescriptor *request;
     const char *name;
     char path[64];
-} methods[METHODS];
+} methods[METHOD_TABLE_SIZE];
 static size_t method_count;
 
 static void add_methods(const ProtobufCServiceDescriptor *service)
 {
     for (unsigned i = 0; i < service->n_methods; i++) {
-        assert(method_count < METHODS);
+        assert(method_count < METHOD_TABLE_SIZE);
         struct method *method = &methods[method_count++];
         method->request = service->methods[i].input;
         method->name = service->methods[i].name;
