@@ -38,7 +38,7 @@ struct timeline {
 
 /* Selects an operation to be shown, and decrements *remaining. Does nothing if the operation is
  * already selected. */
-static void show(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
+static void select_operation(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
 {
     if (!timeline->shown[operation]) {
         timeline->shown[operation] = true;
@@ -46,19 +46,19 @@ static void show(struct timeline *timeline, uint32_t operation, uint32_t *remain
     }
 }
 
-static void show_around(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
+static void select_around(struct timeline *timeline, uint32_t operation, uint32_t *remaining)
 {
     uint32_t count = timeline->history->operations.count;
     uint32_t from = operation > TIMELINE_AROUND ? operation - TIMELINE_AROUND : 0;
     uint32_t until = operation + TIMELINE_AROUND < count ? operation + TIMELINE_AROUND : count - 1;
     for (uint32_t i = from; i <= until && *remaining > 0; i++) {
-        show(timeline, i, remaining);
+        select_operation(timeline, i, remaining);
     }
 }
 
 /* Selects the operations around each fault event. `remaining` points to the number of operations
  * that may still be selected. */
-static void show_faults(struct timeline *timeline, uint32_t *remaining)
+static void select_around_faults(struct timeline *timeline, uint32_t *remaining)
 {
     const struct history *history = timeline->history;
     for (uint32_t i = 0; *remaining > 0 && i < history->faults.count; i++) {
@@ -68,7 +68,7 @@ static void show_faults(struct timeline *timeline, uint32_t *remaining)
             event++;
         }
         if (event < history->events) {
-            show_around(timeline, history->event_operations.items[event], remaining);
+            select_around(timeline, history->event_operations.items[event], remaining);
         }
     }
 }
@@ -84,14 +84,14 @@ static void select_operations(struct timeline *timeline)
         for (uint32_t k = 0; k < check->reason_count; k++) {
             for (uint32_t n = 0; n < check->reasons[k].count; n++) {
                 timeline->in_finding[check->reasons[k].operations[n]] = true;
-                show_around(timeline, check->reasons[k].operations[n], &remaining);
+                select_around(timeline, check->reasons[k].operations[n], &remaining);
             }
         }
     }
-    show_faults(timeline, &remaining);
+    select_around_faults(timeline, &remaining);
     for (uint32_t i = 0; i < history->operations.count && i < TIMELINE_FIRST && remaining > 0;
          i++) {
-        show(timeline, i, &remaining);
+        select_operation(timeline, i, &remaining);
     }
 }
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define REASON_TEXT 600
+#define REASON_TEXT_BYTES 600
 
 void check_begin(struct check *check, const char *name, const struct history *history)
 {
@@ -31,7 +31,7 @@ static void clear_reasons(struct check *check)
 static void add_reason(struct check *check, enum check_verdict verdict, struct check_named named,
                        const char *format, va_list arguments)
 {
-    char text[REASON_TEXT];
+    char text[REASON_TEXT_BYTES];
     struct buffer message = {0};
     /* Verdicts are ordered by severity. Only the reasons for the most severe one are kept. */
     if (verdict < check->verdict) {

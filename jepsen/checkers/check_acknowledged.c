@@ -120,8 +120,8 @@ static void check_duplicates(struct acknowledged *acknowledged)
     const struct history *history = acknowledged->history;
     size_t texts = history->texts.count + 1u;
     /* For each namespace and id: the first command that was executed. 0xff bytes make NAME_NONE. */
-    uint32_t *firsts = memory_alloc(texts * NAMESPACES * sizeof *firsts);
-    memset(firsts, 0xff, texts * NAMESPACES * sizeof *firsts);
+    uint32_t *first_executions = memory_alloc(texts * NAMESPACES * sizeof *first_executions);
+    memset(first_executions, 0xff, texts * NAMESPACES * sizeof *first_executions);
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = operation_at(acknowledged, i);
         bool by_request = command_needs_request(operation);
@@ -139,7 +139,7 @@ static void check_duplicates(struct acknowledged *acknowledged)
                              acknowledged->orders[operation->order].partial))) {
             continue;
         }
-        uint32_t *first = &firsts[(size_t)namespace_index * texts + name];
+        uint32_t *first = &first_executions[(size_t)namespace_index * texts + name];
         if (*first == NAME_NONE) {
             *first = i;
         } else {
@@ -147,7 +147,7 @@ static void check_duplicates(struct acknowledged *acknowledged)
                           "executed twice: neither response is marked as a replay");
         }
     }
-    free(firsts);
+    free(first_executions);
 }
 
 void check_acknowledged(struct check *check, const struct history *history,
@@ -156,7 +156,7 @@ void check_acknowledged(struct check *check, const struct history *history,
     struct acknowledged acknowledged = {check, history, order_table(history, options)};
     bool *read = memory_zalloc((history->texts.count + 1u) * sizeof *read);
     int64_t never_read = 0;
-    int64_t held = 0;
+    int64_t acknowledged_orders = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         const struct operation *operation = operation_at(&acknowledged, i);
         if (operation->function == FUNCTION_READ_ORDER && operation->outcome == OUTCOME_OK &&
@@ -170,16 +170,16 @@ void check_acknowledged(struct check *check, const struct history *history,
         if (acknowledged.orders[i].granted == NAME_NONE) {
             continue;
         }
-        held++;
+        acknowledged_orders++;
         if (!read[i]) {
             never_read++;
         }
     }
-    if (held > 0) {
+    if (acknowledged_orders > 0) {
         check_mark_examined(check);
     }
     check_duplicates(&acknowledged);
-    check_add_fact(check, "orders-acknowledged", held);
+    check_add_fact(check, "orders-acknowledged", acknowledged_orders);
     check_add_fact(check, "orders-never-read", never_read);
     free(read);
     free(acknowledged.orders);

@@ -298,8 +298,8 @@ static bool is_after_set(const struct conservation *conservation, uint32_t order
 
 /* Returns whether the order's last read shows its exact effect on the stock level, and all of that
  * effect came after the last SetStock. */
-static bool is_settled(const struct conservation *conservation, uint32_t order,
-                       const struct account *account)
+static bool shows_exact_effect(const struct conservation *conservation, uint32_t order,
+                               const struct account *account)
 {
     uint32_t read = conservation->order_reads[order];
     return read != NAME_NONE && account->read != NAME_NONE &&
@@ -334,15 +334,15 @@ static void account_for_order_reads(struct conservation *conservation)
         for (uint32_t k = 0; k < read->answered_count; k++) {
             const struct history_order_line *line = &history->order_lines.items[read->answered + k];
             struct account *account = &conservation->accounts[line->stock];
-            bool settled = is_settled(conservation, order, account);
-            if (settled || shows_units_sold(conservation, order, account)) {
+            bool is_exact = shows_exact_effect(conservation, order, account);
+            if (is_exact || shows_units_sold(conservation, order, account)) {
                 int64_t open = line->reserved - line->deducted - line->released - line->expired;
                 int64_t held = open - line->backordered;
                 int64_t sold = line->deducted - line->returned;
                 const struct order_facts *facts = &conservation->orders[order];
                 /* If the hold may have expired or a backorder may have been filled between the two
                  * reads, the order held anything from 0 to all of its open and expired units. */
-                bool held_may_differ = !settled && (facts->uncertain || facts->may_backorder);
+                bool held_may_differ = !is_exact && (facts->uncertain || facts->may_backorder);
                 add_to_range(&account->on_hand, -sold, -sold);
                 add_to_range(&account->reserved, held_may_differ ? 0 : held,
                              held_may_differ ? open + line->expired : held);
@@ -377,7 +377,7 @@ static void account_for_line(struct conservation *conservation, uint32_t order,
     struct account *account = &conservation->accounts[line->stock];
     int64_t units = line->quantity;
     uint64_t key = account->read_key;
-    if (account->read == NAME_NONE || is_settled(conservation, order, account) ||
+    if (account->read == NAME_NONE || shows_exact_effect(conservation, order, account) ||
         shows_units_sold(conservation, order, account)) {
         return;
     }
@@ -458,7 +458,7 @@ static bool is_within(const struct range *range, int64_t value)
     return value >= range->low && value <= range->high;
 }
 
-static void compare(struct conservation *conservation, uint32_t stock)
+static void check_account(struct conservation *conservation, uint32_t stock)
 {
     const struct account *account = &conservation->accounts[stock];
     struct bytes sku = history_sku(conservation->history, stock);
@@ -512,7 +512,7 @@ void check_conservation(struct check *check, const struct history *history,
         }
         sold += account->sold;
         received += account->received;
-        compare(&conservation, i);
+        check_account(&conservation, i);
     }
     check_add_fact(check, "stocks-known-exactly", exact);
     check_add_fact(check, "units-sold", sold);

@@ -42,15 +42,15 @@ struct counts {
     struct check *check;
     const struct history *history;
     struct request_span *request_span;
-    bool *strict;       /* count id -> whether the count is strict */
-    uint32_t *requests; /* count id -> number of PostCount requests that may have succeeded */
+    bool *strict;            /* count id -> whether the count is strict */
+    uint32_t *post_requests; /* count id -> number of PostCount requests that may have succeeded */
     struct submission *submissions; /* sorted by stock level, then count */
     uint32_t submission_count;
     struct posting *postings; /* sorted by count */
     uint32_t posting_count;
     /* State of the stock level that is being checked. */
-    bool counted_twice; /* it appears in more than one count */
-    uint32_t reading;   /* the operation that read its history */
+    bool is_in_several_counts; /* it appears in more than one count */
+    uint32_t reading;          /* the operation that read its history */
     const struct history_row *rows;
     uint32_t row_count;
     int64_t *on_hand; /* quantity before each row, and after the last row */
@@ -105,7 +105,7 @@ static void find_submissions(struct counts *counts)
         } else if (command->function == FUNCTION_OPEN_COUNT) {
             counts->strict[command->order] |= command->strict;
         } else if (command->function == FUNCTION_POST_COUNT) {
-            counts->requests[command->order]++;
+            counts->post_requests[command->order]++;
         }
     }
     qsort(counts->submissions, counts->submission_count, sizeof *counts->submissions, by_stock);
@@ -183,7 +183,7 @@ static bool has_changed(const struct counts *counts, uint32_t first, uint32_t en
 /* Returns the sum of the corrections in rows `first` to `end` - 1. A correction comes from a posted
  * count, or from received units that make up for a shortfall (an earlier removal of more units than
  * were on hand). */
-static int64_t count_corrections(const struct counts *counts, uint32_t first, uint32_t end)
+static int64_t sum_corrections(const struct counts *counts, uint32_t first, uint32_t end)
 {
     int64_t units = 0;
     for (uint32_t i = first; i < end; i++) {
@@ -213,7 +213,7 @@ static bool explains_posting(const struct counts *counts, const struct submissio
     for (uint32_t i = row_at(counts, first); i <= since; i++) {
         /* The posting must leave the counted quantity plus the units that have moved since the
          * submission. Corrections are not movements. */
-        int64_t moved = counts->on_hand[at] - counts->on_hand[i] - count_corrections(counts, i, at);
+        int64_t moved = counts->on_hand[at] - counts->on_hand[i] - sum_corrections(counts, i, at);
         int64_t corrected = submission->quantity + moved;
         int64_t expected = corrected > 0 ? corrected : 0; /* on hand is never negative */
         if (after == expected) {
@@ -249,10 +249,10 @@ static void report_violation(struct counts *counts, uint32_t first, uint32_t at,
 {
     const struct submission *submission = &counts->submissions[first];
     struct bytes sku = history_sku(counts->history, submission->stock);
-    struct bytes name = names_text(&counts->history->texts, submission->count);
+    struct bytes count_id = names_text(&counts->history->texts, submission->count);
     check_invalid(counts->check, CHECK_NAMES(submission->request_span->first, at, counts->reading),
-                  "%.*s, counted by %.*s: %s", (int)sku.len, (const char *)sku.data, (int)name.len,
-                  (const char *)name.data, what);
+                  "%.*s, counted by %.*s: %s", (int)sku.len, (const char *)sku.data,
+                  (int)count_id.len, (const char *)count_id.data, what);
 }
 
 /* Checks the history rows that the count wrote. Returns whether there are any. */
@@ -323,7 +323,7 @@ static bool may_be_superseded(const struct counts *counts, uint32_t own,
     }
     for (; i < counts->submission_count && counts->submissions[i].stock == submission->stock; i++) {
         const struct submission *other = &counts->submissions[i];
-        if (other->count != submission->count && counts->requests[other->count] > 0 &&
+        if (other->count != submission->count && counts->post_requests[other->count] > 0 &&
             other->request_span->until > submission->request_span->from &&
             other->request_span->from < key_of(post)) {
             return true;
@@ -340,7 +340,7 @@ static bool may_be_stale(const struct counts *counts, uint32_t first, uint32_t e
 {
     /* Normally only a SetStock or a count justifies the refusal. Any change does if this count is
      * strict, or if the stock level is in several counts. */
-    bool any = counts->strict[post->order] || counts->counted_twice;
+    bool any = counts->strict[post->order] || counts->is_in_several_counts;
     for (uint32_t i = first; i < end; i++) {
         uint64_t from;
         uint64_t last;
@@ -376,7 +376,7 @@ static void check_posting(struct counts *counts, uint32_t first, uint32_t end, u
     }
     /* A successful posting that wrote no history row is checked only if the count has a single
      * PostCount request. If there are several, another request may have posted this stock level. */
-    if (post->verdict == HF_OK && !has_rows && counts->requests[post->order] == 1 &&
+    if (post->verdict == HF_OK && !has_rows && counts->post_requests[post->order] == 1 &&
         names_stock(counts, post, stock)) {
         check_posting_without_row(counts, first, end, at);
     } else if (was_refused_as_stale(counts, post, stock)) {
@@ -390,20 +390,20 @@ static void check_posting(struct counts *counts, uint32_t first, uint32_t end, u
 /* Checks one count of the current stock level, given its submissions `first` to `end` - 1. */
 static void check_one_count(struct counts *counts, uint32_t first, uint32_t end)
 {
-    uint32_t name = counts->submissions[first].count;
+    uint32_t count_id = counts->submissions[first].count;
     bool has_rows = check_count_rows(counts, first, end);
     /* Find the first posting of this count by binary search. */
     uint32_t low = 0;
     uint32_t high = counts->posting_count;
     while (low < high) {
         uint32_t middle = low + (high - low) / 2;
-        if (counts->postings[middle].count < name) {
+        if (counts->postings[middle].count < count_id) {
             low = middle + 1;
         } else {
             high = middle;
         }
     }
-    for (; low < counts->posting_count && counts->postings[low].count == name; low++) {
+    for (; low < counts->posting_count && counts->postings[low].count == count_id; low++) {
         check_posting(counts, first, end, counts->postings[low].operation, has_rows);
     }
 }
@@ -446,7 +446,7 @@ void check_counts(struct check *check, const struct history *history,
                             .history = history,
                             .request_span = request_table(history),
                             .strict = memory_zalloc(texts * sizeof(bool)),
-                            .requests = memory_zalloc(texts * sizeof(uint32_t)),
+                            .post_requests = memory_zalloc(texts * sizeof(uint32_t)),
                             .on_hand = memory_alloc((history->rows.count + 1u) * sizeof(int64_t))};
     (void)options;
     find_submissions(&counts);
@@ -454,7 +454,7 @@ void check_counts(struct check *check, const struct history *history,
     for (uint32_t first = 0; first < counts.submission_count;) {
         uint32_t stock_end = end_of(&counts, first, false);
         uint32_t reading = stocks[counts.submissions[first].stock].reading;
-        counts.counted_twice = end_of(&counts, first, true) < stock_end;
+        counts.is_in_several_counts = end_of(&counts, first, true) < stock_end;
         if (reading == NAME_NONE) {
             first = stock_end;
             continue;
@@ -472,7 +472,7 @@ void check_counts(struct check *check, const struct history *history,
     free(stocks);
     free(counts.request_span);
     free(counts.strict);
-    free(counts.requests);
+    free(counts.post_requests);
     free(counts.submissions);
     free(counts.postings);
     free(counts.on_hand);

@@ -13,7 +13,7 @@
 
 /* Counts the network partitions that had no effect. The event that ends a partition has an EDN map
  * as its value, in which :packets is the number of packets that were dropped. */
-static int64_t count_ineffective(const struct history *history)
+static int64_t count_ineffective_partitions(const struct history *history)
 {
     int64_t count = 0;
     struct edn edn = {0};
@@ -43,7 +43,7 @@ static int64_t count_faults(const struct history *history)
         }
     }
     free(windows);
-    int64_t ineffective = count_ineffective(history);
+    int64_t ineffective = count_ineffective_partitions(history);
     return faults > ineffective ? faults - ineffective : 0;
 }
 

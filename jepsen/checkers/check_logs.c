@@ -59,7 +59,7 @@ struct scan {
     struct check *check;
     int64_t files;
     int64_t lines;
-    bool flipped; /* the run injected bit flips, so states may diverge */
+    bool has_bit_flips; /* the run injected bit flips, so states may diverge */
 };
 
 static bool has_failure_message(const struct scan *scan, const char *line)
@@ -70,7 +70,7 @@ static bool has_failure_message(const struct scan *scan, const char *line)
         }
     }
     for (size_t i = 0; i < sizeof divergence_messages / sizeof *divergence_messages; i++) {
-        if (!scan->flipped && strstr(line, divergence_messages[i]) != NULL) {
+        if (!scan->has_bit_flips && strstr(line, divergence_messages[i]) != NULL) {
             return true;
         }
     }
@@ -81,8 +81,9 @@ static bool has_flips(const struct history *history)
 {
     static const char prefix[] = "start-flip-";
     for (uint32_t i = 0; i < history->faults.count; i++) {
-        struct bytes word = names_text(&history->texts, history->faults.items[i].fault);
-        if (word.len >= sizeof prefix - 1 && memcmp(word.data, prefix, sizeof prefix - 1) == 0) {
+        struct bytes fault_name = names_text(&history->texts, history->faults.items[i].fault);
+        if (fault_name.len >= sizeof prefix - 1 &&
+            memcmp(fault_name.data, prefix, sizeof prefix - 1) == 0) {
             return true;
         }
     }
@@ -133,13 +134,13 @@ static void scan_directory(struct scan *scan, const char *directory)
     char path[PATH_MAX];
     struct dirent *entry;
     struct stat stat;
-    DIR *open = opendir(directory);
-    if (open == NULL) {
+    DIR *listing = opendir(directory);
+    if (listing == NULL) {
         check_unknown(scan->check, CHECK_NAMES_NONE, "%s: can't be read: %s", directory,
                       strerror(errno));
         return;
     }
-    while ((entry = readdir(open)) != NULL) {
+    while ((entry = readdir(listing)) != NULL) {
         int len = snprintf(path, sizeof path, "%s/%s", directory, entry->d_name);
         if (entry->d_name[0] == '.' || len < 0 || (size_t)len >= sizeof path ||
             lstat(path, &stat) != 0) {
@@ -149,12 +150,12 @@ static void scan_directory(struct scan *scan, const char *directory)
             scan_file(scan, path);
         }
     }
-    closedir(open);
+    closedir(listing);
 }
 
 void check_logs(struct check *check, const struct history *history, const char *directory)
 {
-    struct scan scan = {.check = check, .flipped = has_flips(history)};
+    struct scan scan = {.check = check, .has_bit_flips = has_flips(history)};
     if (directory == NULL) {
         return;
     }

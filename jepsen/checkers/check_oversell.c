@@ -18,7 +18,7 @@ struct tally {
     int64_t max_on_hand;       /* upper bound on units on hand, excluding may_have_received */
     int64_t may_have_received; /* units that may have arrived at an unknown log position */
     int64_t min_held;          /* lower bound on units held */
-    uint32_t set;              /* event number of the last SetStock completion */
+    uint32_t last_set_event;   /* event number of the last SetStock completion */
     bool uncertain; /* no upper bound is known, as after a transfer or an uncertain SetStock */
     bool reported;  /* a violation has already been reported for this stock level */
 };
@@ -78,8 +78,8 @@ static void account_for_returns(struct oversell *oversell)
         const struct operation *set = &history->operations.items[i];
         if (set->function == FUNCTION_SET_STOCK && set->outcome == OUTCOME_OK) {
             struct tally *tally = &oversell->tallies[operation_stock(history, set)];
-            if (set->completed > tally->set) {
-                tally->set = set->completed;
+            if (set->completed > tally->last_set_event) {
+                tally->last_set_event = set->completed;
             }
         }
     }
@@ -96,7 +96,8 @@ static void account_for_returns(struct oversell *oversell)
             struct tally *tally = &oversell->tallies[line->stock];
             /* Count the units only if they may have been sold before the last SetStock. That
              * requires the order to have begun before the SetStock completed. */
-            tally->may_have_received += reserve->invoked < tally->set ? line->quantity : 0;
+            tally->may_have_received +=
+                reserve->invoked < tally->last_set_event ? line->quantity : 0;
         }
     }
 }

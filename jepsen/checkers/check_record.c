@@ -41,11 +41,11 @@ struct holder {
     /* The number of the row, counted from 1, with which the order joined the backorder queue. Lower
      * numbers are served first. */
     uint64_t queue_position;
-    /* `shrank_at_index` is the log index at which the order's backorder last shrank. `left` is the
-     * number of units that were waiting before then. An order that replaces this one in the same
-     * log entry inherits its queue position. */
+    /* `shrank_at_index` is the log index at which the order's backorder last shrank.
+     * `waiting_before` is the number of units that were waiting before then. An order that replaces
+     * this one in the same log entry inherits its queue position. */
     uint64_t shrank_at_index;
-    int64_t left;
+    int64_t waiting_before;
 };
 
 /* A stock level or an order line, as a read returned it. */
@@ -71,12 +71,12 @@ struct record {
     int64_t on_hand;
     int64_t reserved;
     int64_t backordered;
-    uint64_t log_index;        /* log index of the last row */
-    int64_t previous_shortage; /* units reserved beyond on_hand before that log entry */
-    int64_t repayable;         /* units that the last row added to an empty stock level */
-    bool is_overcommitted;     /* as reported by the rows */
-    struct holder *holders;    /* indexed by order */
-    uint32_t *queue;           /* orders with backordered units, unsorted */
+    uint64_t log_index;             /* log index of the last row */
+    int64_t previous_overcommitted; /* units reserved beyond on_hand before that log entry */
+    int64_t repayable;              /* units that the last row added to an empty stock level */
+    bool is_overcommitted;          /* as reported by the rows */
+    struct holder *holders;         /* indexed by order */
+    uint32_t *queue;                /* orders with backordered units, unsorted */
     uint32_t queue_count;
     int64_t compared;
     int64_t covered;
@@ -88,7 +88,7 @@ static const struct operation *operation_at(const struct record *record, uint32_
 }
 
 /* Returns the number of units that are reserved but not on hand. */
-static int64_t shortage(const struct record *record)
+static int64_t overcommitted_units(const struct record *record)
 {
     return record->reserved > record->on_hand ? record->reserved - record->on_hand : 0;
 }
@@ -141,7 +141,7 @@ static void find_read_results(struct record *record)
 static void compare_stock(struct record *record, const struct read_result *read_result)
 {
     const struct history_stock *result = &record->history->stocks.items[read_result->result];
-    int64_t free = result->on_hand - result->reserved - result->safety_stock;
+    int64_t free_units = result->on_hand - result->reserved - result->safety_stock;
     if (result->found != record->found || result->on_hand != record->on_hand ||
         result->reserved != record->reserved || result->backordered != record->backordered) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
@@ -153,13 +153,16 @@ static void compare_stock(struct record *record, const struct read_result *read_
         check_invalid(record->check, CHECK_NAMES(read_result->operation),
                       "read with %" PRId64 " on hand that have not repaid a shortfall of %" PRId64,
                       result->on_hand, result->shortfall);
-    } else if ((shortage(record) > 0) != record->is_overcommitted) {
+    } else if ((overcommitted_units(record) > 0) != record->is_overcommitted) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
                       "orders hold %" PRId64 " units that are missing; its history says that %s",
-                      shortage(record), record->is_overcommitted ? "some are" : "none are");
-    } else if (free > 0 && record->queue_count > 0 && record->queue_count <= MAX_FILLED_PER_ENTRY) {
+                      overcommitted_units(record),
+                      record->is_overcommitted ? "some are" : "none are");
+    } else if (free_units > 0 && record->queue_count > 0 &&
+               record->queue_count <= MAX_FILLED_PER_ENTRY) {
         check_invalid(record->check, CHECK_NAMES(read_result->operation, record->reading),
-                      "%" PRId64 " units are available, but are not allocated to backorders", free);
+                      "%" PRId64 " units are available, but are not allocated to backorders",
+                      free_units);
     }
 }
 
@@ -242,7 +245,7 @@ static void join_queue(struct record *record, const struct history_row *row, uin
     const struct holder *before = replaced != NAME_NONE ? &record->holders[replaced] : NULL;
     bool inherits_position = holder->waiting == 0 && before != NULL &&
                              before->shrank_at_index == row->log_index &&
-                             before->left >= row->backordered_change;
+                             before->waiting_before >= row->backordered_change;
     if (holder->waiting == 0) {
         record->queue[record->queue_count++] = row->order;
     }
@@ -256,12 +259,12 @@ static void check_order_row(struct record *record, const struct history_row *row
     /* A new order may take only the free units that remain after the backorders of other orders.
      * units_taken counts the units that are newly held (reserved rises) or sold at once (on_hand
      * falls). It is 0 for a sale of held units, because both quantities fall equally. */
-    int64_t others = record->backordered - holder->waiting;
+    int64_t other_backorders = record->backordered - holder->waiting;
     int64_t units_taken = row->reserved_change - row->on_hand_change;
     bool is_new = (row->op == HF_OP_RESERVE || row->op == HF_OP_DEDUCT) &&
                   record->replaced[row->order] == NAME_NONE;
-    if (is_new && units_taken > 0 && others > 0 &&
-        units_taken > record->on_hand - record->reserved - others) {
+    if (is_new && units_taken > 0 && other_backorders > 0 &&
+        units_taken > record->on_hand - record->reserved - other_backorders) {
         report_violation(record, row, NAME_NONE, "takes units that backorders need");
     }
     /* A COVER row fills a backorder, which must be the first in the queue. */
@@ -284,7 +287,7 @@ static void apply_order_row(struct record *record, const struct history_row *row
         join_queue(record, row, position);
     } else if (row->backordered_change < 0) {
         holder->shrank_at_index = row->log_index;
-        holder->left = holder->waiting;
+        holder->waiting_before = holder->waiting;
     }
     if (row->op == HF_OP_DEDUCT || row->op == HF_OP_RETURN) {
         holder->sold -= row->on_hand_change;
@@ -302,14 +305,15 @@ static void apply_order_row(struct record *record, const struct history_row *row
 /* Returns the most units that may be overcommitted after this row. Normally a row must not increase
  * their number. An order that takes over the units of another order may raise it back to its value
  * before the log entry. */
-static int64_t max_shortage(const struct record *record, const struct history_row *row)
+static int64_t max_overcommitted(const struct record *record, const struct history_row *row)
 {
     bool takes_over = row->order != NAME_NONE && record->replaced[row->order] != NAME_NONE;
-    int64_t before = shortage(record);
+    int64_t before = overcommitted_units(record);
     if (row->op == HF_OP_COUNT || row->op == HF_OP_CORRECTION || record->has_late_reports) {
         return INT64_MAX; /* a stock count may overcommit freely; see also check_correction */
     }
-    return takes_over && record->previous_shortage > before ? record->previous_shortage : before;
+    return takes_over && record->previous_overcommitted > before ? record->previous_overcommitted
+                                                                 : before;
 }
 
 /* Checks that a correction only repays a shortfall. A shortfall exists only while nothing is on
@@ -326,7 +330,7 @@ static void apply_row(struct record *record, const struct history_row *row, uint
 {
     if (row->log_index != record->log_index) {
         record->log_index = row->log_index;
-        record->previous_shortage = shortage(record);
+        record->previous_overcommitted = overcommitted_units(record);
         record->repayable = 0;
     }
     if (row->op == HF_OP_CORRECTION && !record->has_late_reports) {
@@ -335,7 +339,7 @@ static void apply_row(struct record *record, const struct history_row *row, uint
     bool is_arrival =
         row->op == HF_OP_ADJUST || row->op == HF_OP_RETURN || row->op == HF_OP_TRANSFER_IN;
     record->repayable = is_arrival && record->on_hand == 0 ? row->on_hand_change : 0;
-    int64_t allowed = max_shortage(record, row);
+    int64_t allowed = max_overcommitted(record, row);
     if (row->order != NAME_NONE) {
         check_order_row(record, row);
         apply_order_row(record, row, position);
@@ -347,7 +351,7 @@ static void apply_row(struct record *record, const struct history_row *row, uint
     record->on_hand += row->on_hand_change;
     record->reserved += row->reserved_change;
     record->backordered += row->backordered_change;
-    if (record->on_hand < 0 || shortage(record) > allowed) {
+    if (record->on_hand < 0 || overcommitted_units(record) > allowed) {
         report_violation(record, row, NAME_NONE, "takes units that orders hold");
     }
 }

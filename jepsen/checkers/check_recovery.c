@@ -30,10 +30,10 @@ struct recovery {
     const struct fault_window *windows; /* the start and end of each fault */
     uint32_t window_count;
     int64_t limit_ns;
-    int64_t commands_end_ns; /* time of the last command event */
-    int64_t *times_ns;       /* the measured recovery times */
-    uint32_t measured;       /* number of elements in times_ns */
-    uint32_t unmeasured;     /* number of unjudged faults */
+    int64_t commands_end_ns;  /* time of the last command event */
+    int64_t *times_ns;        /* the measured recovery times */
+    uint32_t measured;        /* number of elements in times_ns */
+    uint32_t unjudged_faults; /* faults whose recovery could not be measured */
 };
 
 /* Returns the time of the last invocation or completion of a command. No response can be expected
@@ -159,11 +159,11 @@ static void check_storm(struct recovery *recovery, const struct fault_window *la
     /* The faults are unjudged if the storm never ended, or if the measurement was cut short within
      * the limit. If the limit has passed, measure() has already reported a violation. */
     if (!last->ended) {
-        recovery->unmeasured += faults;
+        recovery->unjudged_faults += faults;
     } else if (measure(recovery, last->until_ns, last->name, "ended", &took_ns)) {
         recovery->times_ns[recovery->measured++] = took_ns;
     } else if (took_ns <= recovery->limit_ns) {
-        recovery->unmeasured += faults;
+        recovery->unjudged_faults += faults;
     }
 }
 
@@ -236,7 +236,7 @@ void check_recovery(struct check *check, const struct history *history,
     }
     qsort(recovery.times_ns, recovery.measured, sizeof *recovery.times_ns, by_duration);
     check_add_fact(check, "faults", faults);
-    check_add_fact(check, "unjudged", recovery.unmeasured);
+    check_add_fact(check, "unjudged", recovery.unjudged_faults);
     check_add_fact(check, "recoveries", recovery.measured);
     if (recovery.measured > 0) {
         check_add_fact(check, "median-ms", recovery.times_ns[recovery.measured / 2] / 1000000);

@@ -231,8 +231,8 @@ static bool is_reported_by_feed(const struct sale *sale, const struct history_ro
     const uint32_t *feeds = (const uint32_t *)sale->feeds.data;
     for (size_t i = 0; i < sale->feeds.len / sizeof *feeds; i++) {
         const struct operation *feed = &history->operations.items[feeds[i]];
-        bool is_there = feed->outcome == OUTCOME_OK && feed->log_index == row->log_index;
-        if ((is_there || operation_is_indeterminate(feed)) &&
+        bool is_at_row_index = feed->outcome == OUTCOME_OK && feed->log_index == row->log_index;
+        if ((is_at_row_index || operation_is_indeterminate(feed)) &&
             operation_stock(history, feed) == row->stock &&
             operation_quantity(history, feed) == on_hand) {
             return true;

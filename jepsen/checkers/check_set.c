@@ -22,15 +22,15 @@
 
 #include "linearizability/order_table.h"
 
-/* `reserve`, `missed`, `last_missed` and `seen` are indexes into history->operations. */
+/* `reserve`, `first_missed`, `last_missed` and `seen` are indexes into history->operations. */
 struct element {
     uint32_t order;
-    uint32_t reserve;     /* the acknowledged Reserve, or NAME_NONE */
-    uint32_t known;       /* event number at which it became known */
-    uint32_t missed;      /* first read that should have contained it but did not */
-    uint32_t last_missed; /* last such read */
-    uint32_t seen;        /* last read that contained it */
-    bool was_checked;     /* a read was invoked after it became known */
+    uint32_t reserve;      /* the acknowledged Reserve, or NAME_NONE */
+    uint32_t known_at;     /* event number at which it became known */
+    uint32_t first_missed; /* first read that should have contained it but did not */
+    uint32_t last_missed;  /* last such read */
+    uint32_t seen;         /* last read that contained it */
+    bool was_checked;      /* a read was invoked after it became known */
 };
 
 struct set {
@@ -66,8 +66,8 @@ static struct element *element_of(struct set *set, uint32_t order)
         }
         set->elements[set->element_count] = (struct element){.order = order,
                                                              .reserve = NAME_NONE,
-                                                             .known = HISTORY_NEVER,
-                                                             .missed = NAME_NONE,
+                                                             .known_at = HISTORY_NEVER,
+                                                             .first_missed = NAME_NONE,
                                                              .last_missed = NAME_NONE,
                                                              .seen = NAME_NONE};
         set->element_numbers[order] = ++set->element_count;
@@ -85,8 +85,8 @@ static void add_holds(struct set *set, uint32_t stock)
         if (operation->function == FUNCTION_RESERVE && operation->outcome == OUTCOME_OK &&
             !source_unknown && units_requested_by(set->history, i, stock) > 0) {
             struct element *element = element_of(set, operation->order);
-            if (operation->completed < element->known) {
-                element->known = operation->completed;
+            if (operation->completed < element->known_at) {
+                element->known_at = operation->completed;
                 element->reserve = i;
             }
         }
@@ -127,17 +127,17 @@ static void record_missing(struct set *set, uint32_t read_index)
     for (uint32_t i = 0; i < set->element_count; i++) {
         struct element *element = &set->elements[i];
         bool seen = set->last_seen_in[element->order] == read_index + 1;
-        if (element->known < read->invoked) {
+        if (element->known_at < read->invoked) {
             element->was_checked = true;
             if (!seen) {
-                if (element->missed == NAME_NONE) {
-                    element->missed = read_index;
+                if (element->first_missed == NAME_NONE) {
+                    element->first_missed = read_index;
                 }
                 element->last_missed = read_index;
             }
         }
-        if (seen && read->completed < element->known) {
-            element->known = read->completed;
+        if (seen && read->completed < element->known_at) {
+            element->known_at = read->completed;
         }
     }
 }
@@ -146,19 +146,20 @@ static void classify_elements(struct set *set)
 {
     for (uint32_t i = 0; i < set->element_count; i++) {
         const struct element *element = &set->elements[i];
-        uint32_t missed = element->missed;
+        uint32_t first_missed = element->first_missed;
         if (!element->was_checked) {
             set->never_read++;
-        } else if (missed == NAME_NONE) {
+        } else if (first_missed == NAME_NONE) {
             set->stable++;
         } else if (element->seen == NAME_NONE ||
                    operation_at(set, element->seen)->invoked <
                        operation_at(set, element->last_missed)->invoked) {
             set->lost++; /* no read contained it after the last read that missed it */
-            check_invalid(set->check, CHECK_NAMES(element->reserve, missed), "a hold is lost");
+            check_invalid(set->check, CHECK_NAMES(element->reserve, first_missed),
+                          "a hold is lost");
         } else {
             set->stale++;
-            check_invalid(set->check, CHECK_NAMES(element->reserve, missed, element->seen),
+            check_invalid(set->check, CHECK_NAMES(element->reserve, first_missed, element->seen),
                           "a linearizable read is stale: it lacks a hold that was known");
         }
     }
@@ -219,15 +220,15 @@ static bool *find_late_shipments(const struct history *history)
 void check_set(struct check *check, const struct history *history,
                const struct check_options *options)
 {
-    size_t texts = history->texts.count + 1u;
+    size_t text_count = history->texts.count + 1u;
     struct set set = {.check = check,
                       .history = history,
                       .may_be_held_again = find_late_shipments(history),
                       .orders = order_table(history, options),
                       .history_reads =
                           memory_alloc((history->operations.count + 1u) * sizeof(uint32_t)),
-                      .element_numbers = memory_zalloc(texts * sizeof(uint32_t)),
-                      .last_seen_in = memory_zalloc(texts * sizeof(uint32_t))};
+                      .element_numbers = memory_zalloc(text_count * sizeof(uint32_t)),
+                      .last_seen_in = memory_zalloc(text_count * sizeof(uint32_t))};
     if (has_history_read(&set)) {
         for (uint32_t stock = 0; stock < history_stock_count(history); stock++) {
             find_history_reads(&set, stock);

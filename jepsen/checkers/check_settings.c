@@ -192,19 +192,19 @@ static void check_order_command(struct settings *settings, uint32_t at)
     const struct operation *command = operation_at(settings, at);
     uint64_t key = key_of(command);
     int64_t ttl_ms = command->number;
-    bool adds = command->add_lines || command->set_lines;
+    bool changes_lines = command->add_lines || command->set_lines;
     int64_t lines = count_stocks(settings->history, command);
     /* is_new means that the command cannot be an update of an existing order: it has no TTL,
      * changes no lines and replaces no order. */
     bool is_new = function_makes_order((enum event_function)command->function) && ttl_ms == 0 &&
-                  !adds && command->other == NAME_NONE;
+                  !changes_lines && command->other == NAME_NONE;
     if (command->verdict == HF_LIMIT_EXCEEDED) {
         bool too_long =
             ttl_ms != 0 && setting_may_satisfy(settings, LONGEST_TTL, key, is_less, ttl_ms);
         /* Either limit can justify the refusal. If the command changes lines, the order's total is
          * unknown, so it is taken as INT64_MAX, which exceeds any line limit. */
-        if (!too_long &&
-            !setting_may_satisfy(settings, MOST_LINES, key, is_less, adds ? INT64_MAX : lines)) {
+        if (!too_long && !setting_may_satisfy(settings, MOST_LINES, key, is_less,
+                                              changes_lines ? INT64_MAX : lines)) {
             report_violation(settings, at, ttl_ms != 0 ? LONGEST_TTL : MOST_LINES);
         }
     } else if (command->verdict == HF_OK || command->verdict == HF_INSUFFICIENT_STOCK) {

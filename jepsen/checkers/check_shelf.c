@@ -81,7 +81,7 @@ struct document {
     uint32_t destination;
     int64_t units;
     bool is_confirmed;
-    int64_t left_ms;       /* when its units left `stock` */
+    int64_t departed_ms;   /* when its units left `stock` */
     uint32_t second_stock; /* second source of a split order */
     int64_t second_units;
 };
@@ -135,8 +135,8 @@ static void add_to_condition(struct step *step, unsigned condition, int64_t unit
 static void receive_units(struct step *step, const struct document *document, unsigned condition,
                           int64_t units)
 {
-    if (step->stock == document->stock && step->at_ms < document->left_ms) {
-        step->at_ms = document->left_ms;
+    if (step->stock == document->stock && step->at_ms < document->departed_ms) {
+        step->at_ms = document->departed_ms;
     }
     step->units[ON_HAND] += condition != CONDITION_DISCARDED ? units : 0;
     add_to_condition(step, condition, units);
@@ -193,7 +193,7 @@ static void add_order_command(struct shelves *shelves, const struct request_span
         }
         if (sells) {
             step->units[ON_HAND] = -units;
-            order->left_ms = step->at_ms;
+            order->departed_ms = step->at_ms;
         } else if (command->function == FUNCTION_RELEASE && !command->has_time) {
             step->at_ms = UNDATED_RELEASE_MS;
         }
@@ -212,7 +212,7 @@ static void add_transfer_command(struct shelves *shelves, const struct request_s
         *transfer = (struct document){.stock = operation_stock(history, command),
                                       .destination = operation_stock_at(history, command, 0, 0),
                                       .units = units,
-                                      .left_ms = command->number};
+                                      .departed_ms = command->number};
         add_step(shelves, request_span, transfer->stock)->units[ON_HAND] = -units;
         add_step(shelves, request_span, transfer->destination)->units[INCOMING] = units;
         return;

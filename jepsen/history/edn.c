@@ -9,7 +9,7 @@
 
 #include <stdlib.h>
 
-#define NUMBER_TEXT 48
+#define NUMBER_TEXT_BYTES 48
 
 struct parser {
     struct edn *edn;
@@ -215,7 +215,7 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
         node->number = negative ? (int64_t)(0 - number) : (int64_t)number;
         return true;
     }
-    char text[NUMBER_TEXT];
+    char text[NUMBER_TEXT_BYTES];
     if (token.len >= sizeof text) {
         return parse_error(parser, "the number is too long");
     }
@@ -223,9 +223,9 @@ static bool read_number(struct parser *parser, struct edn_node *node, struct byt
     text[token.len] = '\0';
     char *end;
     double value = strtod(text, &end);
-    bool exact = *end == 'M' && end[1] == '\0';
+    bool has_decimal_suffix = *end == 'M' && end[1] == '\0';
     /* 9e18 is just below INT64_MAX. The negated form also rejects NaN. */
-    if ((*end != '\0' && !exact) || !(value > -9e18 && value < 9e18)) {
+    if ((*end != '\0' && !has_decimal_suffix) || !(value > -9e18 && value < 9e18)) {
         return parse_error(parser, "no number");
     }
     node->kind = EDN_FLOAT;

@@ -31,8 +31,8 @@ static const char *function_name(int number)
 /*
  * Parses a line item of the form [stock quantity], or only a stock level if `stocks_only` is set.
  */
-static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
-                      struct event_line *line)
+static bool read_line_item(struct reading *reading, uint32_t node, bool stocks_only,
+                           struct event_line *line)
 {
     const struct edn *edn = reading->edn;
     /* Only a stock count may report 0 units. */
@@ -51,7 +51,8 @@ static bool read_line(struct reading *reading, uint32_t node, bool stocks_only,
     return reading_stock_name(reading, edn_at(edn, node)->first, &line->sku, &line->warehouse);
 }
 
-static bool read_lines(struct reading *reading, uint32_t value, const char *key, bool stocks_only)
+static bool read_line_items(struct reading *reading, uint32_t value, const char *key,
+                            bool stocks_only)
 {
     uint32_t node = edn_get(reading->edn, value, key);
     struct buffer *lines = &reading->reader->lines;
@@ -64,7 +65,7 @@ static bool read_lines(struct reading *reading, uint32_t value, const char *key,
     }
     for (; node != EDN_NONE; node = edn_at(reading->edn, node)->next) {
         struct event_line line = {.quantity = 0};
-        if (!read_line(reading, node, stocks_only, &line)) {
+        if (!read_line_item(reading, node, stocks_only, &line)) {
             return false;
         }
         buffer_append(lines, &line, sizeof line);
@@ -76,7 +77,7 @@ static bool read_lines(struct reading *reading, uint32_t value, const char *key,
 
 /* Parses :stock into the event's only line item. `quantity_key` is the map key of the item's
  * quantity, or NULL if the item has no quantity. */
-static bool read_one_stock(struct reading *reading, uint32_t value, const char *quantity,
+static bool read_one_stock(struct reading *reading, uint32_t value, const char *quantity_key,
                            int64_t minimum)
 {
     struct event_line line = {.quantity = 0};
@@ -84,11 +85,11 @@ static bool read_one_stock(struct reading *reading, uint32_t value, const char *
     if (node == EDN_NONE) {
         return error_set(reading->error, ":stock is missing");
     }
-    if (quantity != NULL) {
-        if (edn_get(reading->edn, value, quantity) == EDN_NONE) {
-            return error_set(reading->error, ":%s is missing", quantity);
+    if (quantity_key != NULL) {
+        if (edn_get(reading->edn, value, quantity_key) == EDN_NONE) {
+            return error_set(reading->error, ":%s is missing", quantity_key);
         }
-        if (!reading_integer(reading, value, quantity, minimum, &line.quantity)) {
+        if (!reading_integer(reading, value, quantity_key, minimum, &line.quantity)) {
             return false;
         }
     }
@@ -119,7 +120,7 @@ static bool read_terms(struct reading *reading, uint32_t value)
 static bool read_order_command(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
-    if (!require_order(reading) || !read_lines(reading, value, "lines", false) ||
+    if (!require_order(reading) || !read_line_items(reading, value, "lines", false) ||
         !read_terms(reading, value) ||
         !reading_integer(reading, value, "ttl-ms", 0, &event->ttl_ms) ||
         !reading_flag(reading, value, "add-lines", &event->add_lines) ||
@@ -169,7 +170,7 @@ static bool read_transfer(struct reading *reading, uint32_t value)
     struct event *event = reading->event;
     bool starts_transfer =
         event->function == FUNCTION_TRANSFER || event->function == FUNCTION_SHIP_TRANSFER;
-    if (!read_lines(reading, value, "lines", false) ||
+    if (!read_line_items(reading, value, "lines", false) ||
         !reading_u32(reading, value, "to", &event->to_warehouse) ||
         !reading_flag(reading, value, "from-outside", &event->from_outside)) {
         return false;
@@ -190,11 +191,11 @@ static bool read_transfer(struct reading *reading, uint32_t value)
     return event->request.len != 0 || error_set(reading->error, "a transfer has no :request-id");
 }
 
-static bool read_count(struct reading *reading, uint32_t value)
+static bool read_stock_count(struct reading *reading, uint32_t value)
 {
     struct event *event = reading->event;
     bool stocks_only = function_lines_lack_quantities(event->function);
-    return read_lines(reading, value, stocks_only ? "stocks" : "lines", stocks_only) &&
+    return read_line_items(reading, value, stocks_only ? "stocks" : "lines", stocks_only) &&
            reading_flag(reading, value, "strict", &event->strict) &&
            ((event->order.len != 0 && event->request.len != 0) ||
             error_set(reading->error, ":count is missing, or :request-id"));
@@ -283,7 +284,7 @@ static bool read_request(struct reading *reading, uint32_t value)
     case FUNCTION_CONFIRM:
         return read_order_command(reading, value);
     case FUNCTION_MARK_STOCK:
-        return read_lines(reading, value, "lines", false);
+        return read_line_items(reading, value, "lines", false);
     case FUNCTION_UNDO_IMPORT:
     case FUNCTION_PUT_ITEM:
         return (event->order.len != 0 && event->request.len != 0) ||
@@ -305,13 +306,13 @@ static bool read_request(struct reading *reading, uint32_t value)
     case FUNCTION_SUBMIT_COUNT:
     case FUNCTION_POST_COUNT:
     case FUNCTION_CANCEL_COUNT:
-        return read_count(reading, value);
+        return read_stock_count(reading, value);
     case FUNCTION_CHANGE_SETTINGS:
         return read_setting(reading, value);
     case FUNCTION_READ_STOCK:
-        return read_lines(reading, value, "stocks", true) && read_consistency(reading, value);
+        return read_line_items(reading, value, "stocks", true) && read_consistency(reading, value);
     case FUNCTION_CHECK_STOCK:
-        return read_lines(reading, value, "lines", false) && read_consistency(reading, value);
+        return read_line_items(reading, value, "lines", false) && read_consistency(reading, value);
     case FUNCTION_READ_ORDER:
         return require_order(reading) && read_consistency(reading, value);
     case FUNCTION_READ_HISTORY:

@@ -12,7 +12,7 @@ struct keyed {
     uint32_t operation;
 };
 
-static int by_key(const void *left, const void *right)
+static int compare_keys(const void *left, const void *right)
 {
     const struct keyed *a = left;
     const struct keyed *b = right;
@@ -32,7 +32,7 @@ uint32_t *log_order(const struct history *history, uint32_t *count)
             keyed[(*count)++] = (struct keyed){key_of(operation), i};
         }
     }
-    qsort(keyed, *count, sizeof *keyed, by_key);
+    qsort(keyed, *count, sizeof *keyed, compare_keys);
     uint32_t *sorted = memory_alloc((*count + 1u) * sizeof *sorted);
     for (uint32_t i = 0; i < *count; i++) {
         sorted[i] = keyed[i].operation;

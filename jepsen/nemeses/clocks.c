@@ -45,16 +45,16 @@ static bool set_clock(struct nemesis_context *context, uint32_t id, const char *
            nodes_set_clock(context->nodes, id, offset, error);
 }
 
-/* Gives each node of a minority its own random offset or, if `rate` is true, its own rate. */
-static bool start(struct nemesis_context *context, bool rate, void **state, struct buffer *value,
-                  struct error *error)
+/* Gives each node of a minority a random clock offset, or a random rate if changes_rate is set. */
+static bool start_jump_or_skew(struct nemesis_context *context, bool changes_rate, void **state,
+                               struct buffer *value, struct error *error)
 {
     struct host_list nodes = pick_minority(context);
     bool ok = true;
     buffer_printf(value, "{:clocks {");
     for (uint32_t i = 0; ok && i < nodes.count; i++) {
         char offset[64];
-        if (rate) {
+        if (changes_rate) {
             /* libfaketime's syntax for no offset and a rate, here from 0.5 to 2. */
             snprintf(offset, sizeof offset, "+0 x%.3f",
                      0.5 + (double)nemesis_draw(context, 1501) / 1000);
@@ -73,13 +73,13 @@ static bool start(struct nemesis_context *context, bool rate, void **state, stru
 static bool start_jump(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
-    return start(context, false, state, value, error);
+    return start_jump_or_skew(context, false, state, value, error);
 }
 
 static bool start_skew(struct nemesis_context *context, void **state, struct buffer *value,
                        struct error *error)
 {
-    return start(context, true, state, value, error);
+    return start_jump_or_skew(context, true, state, value, error);
 }
 
 /* Returns the member with this id, or NULL if it is missing or its clock offset is unknown. */

@@ -56,7 +56,7 @@ static char *pick_file(struct nemesis_context *context, uint32_t id)
 }
 
 static bool corrupt_file(struct nemesis_context *context, struct corruption *corruption,
-                         uint32_t id, struct buffer *value, struct error *error)
+                         uint32_t id, struct buffer *description, struct error *error)
 {
     struct stat status;
     char *path = pick_file(context, id);
@@ -72,7 +72,7 @@ static bool corrupt_file(struct nemesis_context *context, struct corruption *cor
     corruption->paths[corruption->path_count++] = path;
     uint64_t offset = random_next(&context->random) % (uint64_t)status.st_size;
     uint8_t mask = (uint8_t)(1 + nemesis_draw(context, UINT8_MAX));
-    buffer_printf(value, "{:node \"n%u\" :file \"%s\" :offset %" PRIu64 " :mask %u}", id,
+    buffer_printf(description, "{:node \"n%u\" :file \"%s\" :offset %" PRIu64 " :mask %u}", id,
                   path + strlen(nodes_data(context->nodes, id)) + 1, offset, mask);
     return flip_bits(path, offset, mask, error);
 }
@@ -80,7 +80,7 @@ static bool corrupt_file(struct nemesis_context *context, struct corruption *cor
 /* Corrupts some files of one node. One time in three the node is killed first and restarted
  * afterwards, so that it encounters the damage during startup. */
 static bool corrupt_node(struct nemesis_context *context, struct corruption *corruption,
-                         uint32_t id, struct buffer *value, struct error *error)
+                         uint32_t id, struct buffer *description, struct error *error)
 {
     const hf_call_options options = {.timeout_ms = CALL_TIMEOUT_MS};
     hf_client *client = nodes_operator(context->nodes, error);
@@ -93,7 +93,7 @@ static bool corrupt_node(struct nemesis_context *context, struct corruption *cor
     bool is_down = nemesis_draw(context, 3) == 0;
     bool ok = !is_down || nodes_kill(context->nodes, id, error);
     for (uint32_t left = 1 + nemesis_draw(context, MAX_FILES); ok && left > 0; left--) {
-        ok = corrupt_file(context, corruption, id, value, error);
+        ok = corrupt_file(context, corruption, id, description, error);
     }
     if (is_down) {
         corruption->kills++;
@@ -109,7 +109,7 @@ static void free_corruption(struct corruption *corruption)
     free(corruption);
 }
 
-static bool start(struct nemesis_context *context, void **state, struct buffer *value,
+static bool start(struct nemesis_context *context, void **state, struct buffer *description,
                   struct error *error)
 {
     struct corruption *corruption = memory_zalloc(sizeof *corruption);
@@ -117,12 +117,12 @@ static bool start(struct nemesis_context *context, void **state, struct buffer *
     uint32_t victims = 1 + nemesis_draw(context, MAX_VICTIMS);
     bool ok = true;
     nemesis_shuffle(context, &members);
-    buffer_printf(value, "[");
+    buffer_printf(description, "[");
     /* The last member is always spared, so that one intact state remains. */
     for (uint32_t i = 0; ok && i < victims && i + 1 < members.count; i++) {
-        ok = corrupt_node(context, corruption, members.ids[i], value, error);
+        ok = corrupt_node(context, corruption, members.ids[i], description, error);
     }
-    buffer_printf(value, "]");
+    buffer_printf(description, "]");
     if (!ok) {
         free_corruption(corruption);
         return false;
@@ -156,11 +156,11 @@ static bool tick(struct nemesis_context *context, void *state, struct error *err
     return nodes_kill(context->nodes, corruption->down_id, error);
 }
 
-static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
+static bool stop(struct nemesis_context *context, void *state, struct buffer *description,
                  struct error *error)
 {
     struct corruption *corruption = state;
-    buffer_printf(value, "{:kills %u}", corruption->kills);
+    buffer_printf(description, "{:kills %u}", corruption->kills);
     return restart(context, corruption, error);
 }
 
@@ -199,7 +199,7 @@ static bool verify(struct nemesis_context *context, uint32_t id, struct error *e
     return is_sound;
 }
 
-static bool finish(struct nemesis_context *context, void *state, struct buffer *value,
+static bool finish(struct nemesis_context *context, void *state, struct buffer *description,
                    struct error *error)
 {
     struct corruption *corruption = state;
@@ -209,8 +209,8 @@ static bool finish(struct nemesis_context *context, void *state, struct buffer *
         (void)poll(NULL, 0, POLL_INTERVAL_MS);
         ok = is_repaired(context, corruption, error);
     }
-    buffer_printf(value, "{:files %u :repaired %s :waited-ms %" PRId64 "}", corruption->path_count,
-                  ok ? "true" : "false", clock_now_ms() - begun_ms);
+    buffer_printf(description, "{:files %u :repaired %s :waited-ms %" PRId64 "}",
+                  corruption->path_count, ok ? "true" : "false", clock_now_ms() - begun_ms);
     struct host_list members = nemesis_members(context);
     for (uint32_t i = 0; ok && i < members.count; i++) {
         ok = verify(context, members.ids[i], error);

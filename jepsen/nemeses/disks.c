@@ -190,7 +190,8 @@ static char *filler_path(struct nemesis_context *context, uint32_t id, char path
 
 /* Grows the filler file until at most `left` bytes are free. Blocks reserved for root count as
  * free, because the nodes run as root. Other processes may allocate space at the same time. */
-static bool fill(struct nemesis_context *context, uint32_t id, uint64_t left, struct error *error)
+static bool fill_disk(struct nemesis_context *context, uint32_t id, uint64_t left,
+                      struct error *error)
 {
     char path[PATH_MAX];
     struct statvfs disk;
@@ -225,7 +226,7 @@ static bool start_filled(struct nemesis_context *context, uint64_t left_bytes, v
     nemesis_write_hosts(value, context, &full_disks->victims);
     buffer_printf(value, "}");
     for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
-        ok = fill(context, full_disks->victims.ids[i], left_bytes, error);
+        ok = fill_disk(context, full_disks->victims.ids[i], left_bytes, error);
     }
     return ok;
 }
@@ -252,7 +253,7 @@ static bool tick_filled(struct nemesis_context *context, void *state, struct err
     bool ok = true;
     for (uint32_t i = 0; ok && i < full_disks->victims.count; i++) {
         ok = !node_exists(context, full_disks->victims.ids[i]) ||
-             fill(context, full_disks->victims.ids[i], full_disks->left_bytes, error);
+             fill_disk(context, full_disks->victims.ids[i], full_disks->left_bytes, error);
     }
     return ok;
 }

@@ -152,23 +152,23 @@ static bool flip(struct nemesis_context *context, uint32_t id, const char *path_
     return ok;
 }
 
-struct flipped {
+struct victim {
     struct member_plan plan;
     uint32_t id; /* the victim, or 0 if there is no host for a replacement */
 };
 
 /* Picks the node to corrupt, and plans its replacement, which `finish` carries out. */
-static struct flipped *pick_victim(struct nemesis_context *context, struct buffer *value)
+static struct victim *pick_victim(struct nemesis_context *context, struct buffer *value)
 {
     struct host_list nodes = nemesis_members(context);
-    struct flipped *flipped = memory_zalloc(sizeof *flipped);
+    struct victim *victim = memory_zalloc(sizeof *victim);
     if (!member_plan_has_hosts(context, 1, value)) {
-        return flipped;
+        return victim;
     }
-    flipped->id = nodes.ids[nemesis_draw(context, nodes.count)];
-    member_plan_leave(&flipped->plan, flipped->id);
-    member_plan_join(&flipped->plan);
-    return flipped;
+    victim->id = nodes.ids[nemesis_draw(context, nodes.count)];
+    member_plan_leave(&victim->plan, victim->id);
+    member_plan_join(&victim->plan);
+    return victim;
 }
 
 /* Stops a node, flips bits in one of its files, and restarts it. Before the flip, waits for the
@@ -177,13 +177,13 @@ static struct flipped *pick_victim(struct nemesis_context *context, struct buffe
 static bool flip_while_down(struct nemesis_context *context, const char *path_part, void **state,
                             struct buffer *value, struct error *error)
 {
-    struct flipped *flipped = pick_victim(context, value);
-    *state = flipped;
-    if (flipped->id == 0) {
+    struct victim *victim = pick_victim(context, value);
+    *state = victim;
+    if (victim->id == 0) {
         return true;
     }
-    bool ok = nemesis_draw(context, 2) == 0 ? nodes_kill(context->nodes, flipped->id, error)
-                                            : nodes_terminate(context->nodes, flipped->id, error);
+    bool ok = nemesis_draw(context, 2) == 0 ? nodes_kill(context->nodes, victim->id, error)
+                                            : nodes_terminate(context->nodes, victim->id, error);
     if (!ok) {
         return false;
     }
@@ -193,8 +193,8 @@ static bool flip_while_down(struct nemesis_context *context, const char *path_pa
         }
         (void)poll(NULL, 0, POLL_INTERVAL_MS);
     }
-    return flip(context, flipped->id, path_part, value, error) &&
-           nodes_start(context->nodes, flipped->id, error);
+    return flip(context, victim->id, path_part, value, error) &&
+           nodes_start(context->nodes, victim->id, error);
 }
 
 /* Flips bits in a table file of a running node. First requests a snapshot, so that the node writes
@@ -203,9 +203,9 @@ static bool start_tables(struct nemesis_context *context, void **state, struct b
                          struct error *error)
 {
     const hf_call_options options = {.timeout_ms = SNAPSHOT_MS};
-    struct flipped *flipped = pick_victim(context, value);
-    *state = flipped;
-    if (flipped->id == 0) {
+    struct victim *victim = pick_victim(context, value);
+    *state = victim;
+    if (victim->id == 0) {
         return true;
     }
     hf_client *client = nodes_operator(context->nodes, error);
@@ -214,8 +214,8 @@ static bool start_tables(struct nemesis_context *context, void **state, struct b
     }
     /* It does not matter if the node cannot take a snapshot now. The `!` silences the warning
      * about the unused result. */
-    (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, flipped->id), &options, NULL);
-    return flip(context, flipped->id, ".sst", value, error);
+    (void)!hf_take_snapshot(client, nodes_endpoint(context->nodes, victim->id), &options, NULL);
+    return flip(context, victim->id, ".sst", value, error);
 }
 
 /* Runs a full verification on a running node and writes the result to `value`. */
@@ -240,18 +240,18 @@ static void write_verification(struct nemesis_context *context, uint32_t id, str
 static bool stop(struct nemesis_context *context, void *state, struct buffer *value,
                  struct error *error)
 {
-    struct flipped *flipped = state;
+    struct victim *victim = state;
     (void)error;
-    if (flipped->id == 0) {
+    if (victim->id == 0) {
         return true;
     }
     buffer_printf(value, "{");
-    if (nodes_state(context->nodes, flipped->id) == NODE_RUNNING) {
-        write_verification(context, flipped->id, value);
+    if (nodes_state(context->nodes, victim->id) == NODE_RUNNING) {
+        write_verification(context, victim->id, value);
     }
-    if (nodes_state(context->nodes, flipped->id) == NODE_DOWN) {
+    if (nodes_state(context->nodes, victim->id) == NODE_DOWN) {
         buffer_printf(value, ":ended true :exit-status %d",
-                      nodes_exit_status(context->nodes, flipped->id));
+                      nodes_exit_status(context->nodes, victim->id));
     }
     buffer_printf(value, "}");
     return true;
@@ -260,10 +260,10 @@ static bool stop(struct nemesis_context *context, void *state, struct buffer *va
 static bool finish(struct nemesis_context *context, void *state, struct buffer *value,
                    struct error *error)
 {
-    struct flipped *flipped = state;
-    bool ok = member_plan_finish(context, &flipped->plan, error);
-    member_plan_write(value, context, &flipped->plan);
-    free(flipped);
+    struct victim *victim = state;
+    bool ok = member_plan_finish(context, &victim->plan, error);
+    member_plan_write(value, context, &victim->plan);
+    free(victim);
     return ok;
 }
 

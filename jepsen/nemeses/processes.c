@@ -107,8 +107,8 @@ static bool restart_victims(struct nemesis_context *context, void *state, struct
 
 /* ---- SIGTERM ---- */
 
-static bool restart_all(struct nemesis_context *context, void **state, struct buffer *value,
-                        struct error *error)
+static bool terminate_all(struct nemesis_context *context, void **state, struct buffer *value,
+                          struct error *error)
 {
     return apply_to_nodes(context, pick_running(context, NODES_MAX), nodes_terminate, state, value,
                           error);
@@ -243,7 +243,7 @@ const struct nemesis nemesis_restart_all = {
     .name = "restart-all",
     .kind = KIND,
     .help = "SIGTERM of all nodes, then a restart of all",
-    .start = restart_all,
+    .start = terminate_all,
     .stop = restart_victims,
 };
 const struct nemesis nemesis_restart_rolling = {

@@ -223,19 +223,19 @@ enum run_status campaign_execute(const struct chaos_options *given)
         fprintf(stderr, "chaos: %s\n", strerror(errno));
         return RUN_FAILED;
     }
-    bool more = true;
-    for (uint32_t number = 0; more; number++) {
+    bool run_again = true;
+    for (uint32_t number = 0; run_again; number++) {
         status = run_one(&options, number, result, &retained);
         add_result(&totals, result);
         /* Start the next run with the kinds of fault that have been injected least often. */
         options.first_count = schedule_least_run(options.nemeses, totals.fault_counts,
                                                  options.nemesis_count, options.first);
         if (status != RUN_VALID || interrupted != 0) {
-            more = false;
+            run_again = false;
         } else if (options.soak_ms > 0) {
-            more = clock_now_ms() - began_ms < options.soak_ms;
+            run_again = clock_now_ms() - began_ms < options.soak_ms;
         } else {
-            more = number + 1 < options.workload_count;
+            run_again = number + 1 < options.workload_count;
         }
     }
     if (options.soak_ms > 0 || options.workload_count > 1) {

@@ -12,7 +12,7 @@
 #include "tls/issue.h"
 
 /* Validity period. It is generous because clock faults shift the time by hours. */
-#define DAYS 100
+#define VALIDITY_DAYS 100
 /* Space that a path reserves for the slash, the file name and the terminating NUL. */
 #define FILE_NAME_BYTES 32
 
@@ -43,9 +43,13 @@ bool certificates_make(struct certificates *certificates, const char *directory,
     for (uint32_t i = 0; i < host_count; i++) {
         hosts[i] = network_address(network, i + 1);
     }
-    const struct tls_certificate_spec ca = {.holder = TLS_AUTHORITY, .name = "chaos", .days = DAYS};
-    const struct tls_certificate_spec node = {
-        .holder = TLS_NODE, .name = "node", .hosts = hosts, .host_count = host_count, .days = DAYS};
+    const struct tls_certificate_spec ca = {
+        .holder = TLS_AUTHORITY, .name = "chaos", .days = VALIDITY_DAYS};
+    const struct tls_certificate_spec node = {.holder = TLS_NODE,
+                                              .name = "node",
+                                              .hosts = hosts,
+                                              .host_count = host_count,
+                                              .days = VALIDITY_DAYS};
     bool made =
         tls_issue(&ca, NULL, &authority, error) && tls_issue(&node, &authority, &pair, error) &&
         write_file(directory, "ca.crt", &authority.certificate, certificates->authority, error) &&

@@ -69,21 +69,21 @@ static void format_time(char out[64], int64_t add_ms)
 bool directory_make(const char *store, const char *name, char path[PATH_MAX], struct error *error)
 {
     char root[PATH_MAX];
-    char kind[PATH_MAX]; /* STORE/<name> */
-    char at[64];
+    char parent[PATH_MAX]; /* STORE/<name> */
+    char timestamp[64];
     if (!ensure_directory(store, error)) {
         return false;
     }
     if (realpath(store, root) == NULL) {
         return error_set(error, "%s: %s", store, strerror(errno));
     }
-    if (!join_path(kind, root, name, error) || !ensure_directory(kind, error)) {
+    if (!join_path(parent, root, name, error) || !ensure_directory(parent, error)) {
         return false;
     }
     bool made = false;
     for (int tries = 0; !made && tries < TRIES; tries++) {
-        format_time(at, tries);
-        if (!join_path(path, kind, at, error)) {
+        format_time(timestamp, tries);
+        if (!join_path(path, parent, timestamp, error)) {
             return false;
         }
         made = mkdir(path, 0755) == 0;
@@ -96,7 +96,7 @@ bool directory_make(const char *store, const char *name, char path[PATH_MAX], st
         return error_set(error, "%s: can't be created: %s", path, strerror(errno));
     }
     /* Point STORE/<name>/latest at <time>, and STORE/latest at <name>/<time>. */
-    return link_latest(kind, at, error) && join_path(target, name, at, error) &&
+    return link_latest(parent, timestamp, error) && join_path(target, name, timestamp, error) &&
            link_latest(root, target, error);
 }
 

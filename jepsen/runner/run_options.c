@@ -28,11 +28,11 @@ enum option_kind {
 
 #define HOUR_MS INT64_C(3600000)
 
-/* TIME_MS is the default for --time. A soak test shortens the runs so that every workload gets a
- * turn. TIME_MIN_MS is the minimum for such a run. RUN_OVERHEAD_MS estimates a run's overhead for
- * startup and analysis. */
-#define TIME_MS         120000
-#define TIME_MIN_MS     15000
+/* DEFAULT_TIME_MS is the default for --time. A soak test shortens the runs so that every workload
+ * gets a turn. MIN_SOAK_RUN_MS is the minimum for such a run. RUN_OVERHEAD_MS estimates a run's
+ * overhead for startup and analysis. */
+#define DEFAULT_TIME_MS 120000
+#define MIN_SOAK_RUN_MS 15000
 #define RUN_OVERHEAD_MS 15000
 
 #define DEFAULT_EXTEND_MS 600000
@@ -296,14 +296,14 @@ static bool parse_argument(struct chaos_options *options, int argc, char **argv,
 }
 
 /* Returns the default --time in a soak test: an equal share of the soak time for each workload,
- * less the overhead, limited to the range from TIME_MIN_MS to TIME_MS. */
+ * less the overhead, limited to the range from MIN_SOAK_RUN_MS to DEFAULT_TIME_MS. */
 static int64_t soak_run_time_ms(const struct chaos_options *options)
 {
     int64_t time_ms = options->soak_ms / options->workload_count - RUN_OVERHEAD_MS;
-    if (time_ms < TIME_MIN_MS) {
-        return TIME_MIN_MS;
+    if (time_ms < MIN_SOAK_RUN_MS) {
+        return MIN_SOAK_RUN_MS;
     }
-    return time_ms < TIME_MS ? time_ms : TIME_MS;
+    return time_ms < DEFAULT_TIME_MS ? time_ms : DEFAULT_TIME_MS;
 }
 
 /* Returns the option's bit in `seen`, the set of options that were given. */
@@ -342,7 +342,7 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
         .node_count = 5,
         .client_count = 20,
         .rate = 800,
-        .time_ms = TIME_MS,
+        .time_ms = DEFAULT_TIME_MS,
         .extend_ms = DEFAULT_EXTEND_MS,
         .store = "store",
     };

@@ -34,8 +34,8 @@ struct bag {
 struct chapter {
     int64_t until_ms;
     uint32_t maximum; /* maximum number of concurrent faults */
-    int64_t storm_ms;
-    int64_t quiet_ms;
+    int64_t max_storm_ms;
+    int64_t max_quiet_ms;
 };
 
 static int64_t draw(struct random *random, int64_t minimum, int64_t maximum)
@@ -159,8 +159,8 @@ static struct chapter draw_chapter(struct random *random, int64_t at_ms, int64_t
     return (struct chapter){
         .until_ms = at_ms + draw(random, chapter_ms / 2, chapter_ms),
         .maximum = (uint32_t)draw(random, 1, CONCURRENT_FAULTS_MAX),
-        .storm_ms = draw(random, STORM_MIN_MS, longest_ms),
-        .quiet_ms = draw(random, QUIET_MIN_MS, longest_quiet_ms),
+        .max_storm_ms = draw(random, STORM_MIN_MS, longest_ms),
+        .max_quiet_ms = draw(random, QUIET_MIN_MS, longest_quiet_ms),
     };
 }
 
@@ -191,7 +191,7 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
      * refills it with all nemeses of the run. */
     fill_bag(&bag, choice->first, choice->first_count, &random);
     while (choice->count > 0) {
-        int64_t length_ms = draw(&random, chapter.storm_ms / 2, chapter.storm_ms);
+        int64_t length_ms = draw(&random, chapter.max_storm_ms / 2, chapter.max_storm_ms);
         if (at_ms + length_ms + LAST_QUIET_MS > time_ms) {
             break;
         }
@@ -202,7 +202,7 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
         if (draw(&random, 0, 2) == 0) { /* after one storm in three */
             add_act(schedule, at_ms, ACT_DIGESTS, NULL);
         }
-        at_ms += draw(&random, chapter.quiet_ms / 2, chapter.quiet_ms);
+        at_ms += draw(&random, chapter.max_quiet_ms / 2, chapter.max_quiet_ms);
         if (at_ms >= chapter.until_ms) {
             chapter = draw_chapter(&random, at_ms, time_ms);
         }
@@ -289,17 +289,17 @@ static const char *act_violation(const struct schedule *schedule, uint32_t at)
 const char *schedule_violation(const struct schedule *schedule, int64_t time_ms)
 {
     const struct nemesis *active[CONCURRENT_FAULTS_MAX];
-    int64_t before_ms = 0;
+    int64_t previous_ms = 0;
     for (uint32_t i = 0; i < schedule->count; i++) {
         const struct act *act = &schedule->acts[i];
-        const char *fault = act_violation(schedule, i);
-        if (fault != NULL) {
-            return fault;
+        const char *violation = act_violation(schedule, i);
+        if (violation != NULL) {
+            return violation;
         }
-        if (act->at_ms < before_ms || act->at_ms > time_ms) {
+        if (act->at_ms < previous_ms || act->at_ms > time_ms) {
             return "an act is out of order or after the end of the run";
         }
-        before_ms = act->at_ms;
+        previous_ms = act->at_ms;
     }
     return find_active(schedule, schedule->count, active) > 0 ? "a fault is never stopped" : NULL;
 }

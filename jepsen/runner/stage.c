@@ -115,16 +115,16 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
 
 bool stage_end_nodes(struct stage *stage, struct error *error)
 {
-    bool fine = true;
+    bool all_stopped = true;
     for (uint32_t id = 1; id <= nodes_last(stage->nodes); id++) {
         struct error this_error;
         if (nodes_state(stage->nodes, id) == NODE_RUNNING &&
-            !nodes_terminate(stage->nodes, id, &this_error) && fine) {
+            !nodes_terminate(stage->nodes, id, &this_error) && all_stopped) {
             *error = this_error;
-            fine = false;
+            all_stopped = false;
         }
     }
-    return fine;
+    return all_stopped;
 }
 
 void stage_close(struct stage *stage)

@@ -60,8 +60,8 @@ static void read_and_reschedule(struct shop *shop, struct client *client, uint32
 }
 
 /* Takes the next step with an order whose hold may have expired, or may expire during the call. */
-static void finish_order(struct shop *shop, struct client *client, uint32_t client_number,
-                         const struct shop_order *order)
+static void revisit_order(struct shop *shop, struct client *client, uint32_t client_number,
+                          const struct shop_order *order)
 {
     uint32_t draw = draw_below(client_random(client), 100);
     if (draw < 35) {
@@ -94,7 +94,7 @@ static void expiry_step(void *shared, struct client *client, uint32_t client_num
         return;
     }
     if (shop_take_open(shop, client_number, &order, clock_now_ns())) {
-        finish_order(shop, client, client_number, &order);
+        revisit_order(shop, client, client_number, &order);
         return;
     }
     uint32_t draw = draw_below(client_random(client), 100);

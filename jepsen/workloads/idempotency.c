@@ -14,9 +14,10 @@
 
 #include "trade.h"
 
-/* A client repeats only one of the newest RECENT restocks. */
-#define RECENT 32
-#define PARTS  3 /* number of distinct partial Deducts per order, each with its own request id */
+/* A client repeats only one of the newest RECENT_RESTOCKS restocks. */
+#define RECENT_RESTOCKS 32
+/* The number of distinct partial Deducts per order, each with its own request id. */
+#define PARTS 3
 
 struct idempotency {
     struct shop *shop;
@@ -138,7 +139,7 @@ static void restock_again(struct idempotency *idempotency, struct client *client
     if (last == 0) {
         return;
     }
-    uint64_t back = draw_below(random, last < RECENT ? (uint32_t)last : RECENT);
+    uint64_t back = draw_below(random, last < RECENT_RESTOCKS ? (uint32_t)last : RECENT_RESTOCKS);
     restock(idempotency, client, client_number, last - back, draw_permille(random, 200));
 }
 

@@ -177,12 +177,12 @@ static struct event_terms terms_of(const hf_request *request)
 struct event recording_invocation(struct client *client, const hf_request *request)
 {
     const hf_command *command = &request->command;
-    bool returns = command->kind == HF_RETURN_ORDER;
-    bool completes = command->kind == HF_COMPLETE_IMPORT;
+    bool is_return = command->kind == HF_RETURN_ORDER;
+    bool completes_import = command->kind == HF_COMPLETE_IMPORT;
     struct event invocation = {
         .function = function_of(command->kind),
         .order = bytes_of_string(name_of(request)),
-        .other = bytes_of_string(returns ? request->hold_again : request->replaces),
+        .other = bytes_of_string(is_return ? request->hold_again : request->replaces),
         .sources = request->sources,
         .source_count = (uint32_t)request->source_count,
         .split = request->split,
@@ -201,8 +201,8 @@ struct event recording_invocation(struct client *client, const hf_request *reque
         .reacquire = command->reacquire,
         .has_expected_version = command->has_expected_version,
         .expected_version = command->expected_version,
-        .at_ms = command->kind == HF_SET_STOCK || completes ? request->as_of_ms
-                                                            : request->occurred_at_ms,
+        .at_ms = command->kind == HF_SET_STOCK || completes_import ? request->as_of_ms
+                                                                   : request->occurred_at_ms,
         .confirm = request->confirm,
         .split_lines = request->split_lines,
         .net_of_confirmed = request->net_of_confirmed,
@@ -219,11 +219,11 @@ struct event recording_invocation(struct client *client, const hf_request *reque
      * the history stores that as one line. */
     if (!function_is_stock_command(invocation.function) &&
         invocation.function != FUNCTION_MARK_STOCK && invocation.function != FUNCTION_PUT_QUOTA &&
-        !completes) {
+        !completes_import) {
         invocation.lines = recording_lines(client, command->lines, command->line_count);
     } else {
         bool policy = command->kind == HF_SET_POLICY;
-        hf_line stock = {completes ? request->sku_prefix : command->sku, command->warehouse,
+        hf_line stock = {completes_import ? request->sku_prefix : command->sku, command->warehouse,
                          policy ? request->safety_stock : command->quantity};
         invocation.lines = recording_lines(client, &stock, 1);
         invocation.line_count = 1;

@@ -21,16 +21,16 @@
 #define WAVE_BUYERS    400
 #define PURCHASE_LIMIT 2
 /* How long the purchase limit stays in effect. */
-#define LIMIT_LENGTH_MS (INT64_C(30) * 24 * 60 * 60 * 1000)
-#define ON_HAND         180
-#define APP_QUOTA       70
-#define STORE_QUOTA     60
-#define TTL_MS          3000
-#define LATE_PAYMENT_MS (TTL_MS + 500)
-#define FEED_LOSS_MAX   8
-#define FEED_GAIN_MAX   12
-#define SEND_ATTEMPTS   3
-#define LATE_PAYERS     64 /* per client */
+#define PURCHASE_LIMIT_PERIOD_MS (INT64_C(30) * 24 * 60 * 60 * 1000)
+#define ON_HAND                  180
+#define APP_QUOTA                70
+#define STORE_QUOTA              60
+#define TTL_MS                   3000
+#define LATE_PAYMENT_MS          (TTL_MS + 500)
+#define FEED_LOSS_MAX            8
+#define FEED_GAIN_MAX            12
+#define SEND_ATTEMPTS            3
+#define LATE_PAYERS              64 /* per client */
 
 /* The orders of one buyer. */
 enum purchase { FIRST, SECOND, AFTER_EXPIRY };
@@ -80,7 +80,7 @@ static void *sale_open(const struct workload_options *options)
     struct sale *sale = memory_zalloc(sizeof *sale);
     sale->shop = shop_open(&shape, options);
     sale->seed = options->seed;
-    sale->until_ms = clock_read_ns(CLOCK_REALTIME) / 1000000 + LIMIT_LENGTH_MS;
+    sale->until_ms = clock_read_ns(CLOCK_REALTIME) / 1000000 + PURCHASE_LIMIT_PERIOD_MS;
     sale->tills = memory_zalloc(options->client_count * sizeof *sale->tills);
     return sale;
 }

@@ -18,7 +18,7 @@ static const struct setting_range {
     int64_t unit;
     uint32_t minimum;
     uint32_t maximum;
-    int64_t normal;
+    int64_t default_value;
 } setting_ranges[] = {
     {"default_ttl", HOUR_MS, 1, 20, HOUR_MS / 2},
     {"longest_ttl", HOUR_MS, 21, 48, HOUR_MS * 24 * 7},
@@ -56,13 +56,13 @@ static int64_t draw_value(struct random *random, const struct setting_range *set
 }
 
 /* Sets every setting to a random value, or to its default if use_defaults is true. */
-static bool set_all(struct client *client, bool normal, struct error *error)
+static bool set_all(struct client *client, bool use_defaults, struct error *error)
 {
     for (size_t i = 0; i < SETTING_COUNT; i++) {
         hf_setting_value storage;
         const struct setting_range *setting_range = &setting_ranges[i];
-        int64_t value =
-            normal ? setting_range->normal : draw_value(client_random(client), setting_range);
+        int64_t value = use_defaults ? setting_range->default_value
+                                     : draw_value(client_random(client), setting_range);
         hf_request request = make_change_request(setting_range, value, &storage);
         if (client_request(client, &request, NULL) != CLIENT_OK) {
             return error_set(error, "%s can't be set", setting_range->name);
@@ -119,10 +119,10 @@ static void settings_step(void *shared, struct client *client, uint32_t client_n
     if (draw < 5) {
         change_one(shop, client, client_number);
     } else if (draw < 25) {
-        bool damaged = draw_permille(random, 300);
+        bool is_decrease = draw_permille(random, 300);
         int64_t units = 1 + draw_below(random, 24);
         shop_adjust(shop, client, client_number, shop_draw_sku(shop, random),
-                    damaged ? -units : units, NULL);
+                    is_decrease ? -units : units, NULL);
     } else if (draw < 40) {
         hold_with_random_ttl(shop, client, client_number);
     } else {

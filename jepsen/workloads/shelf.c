@@ -29,7 +29,7 @@
 
 enum {
     /* Initial quantity of each plentiful stock level. */
-    UNITS = 1000000,
+    PLENTIFUL_UNITS = 1000000,
     SCARCE_UNITS = 6,
     /*
      * Each client sends its complete feeds to its own warehouse. These warehouses are numbered from
@@ -67,10 +67,10 @@ enum stage {
     /*
      * The stages after a complete feed was sent. The task's stock level is read after each request.
      */
-    COMPLETED,
-    COMPLETED_AND_REPORTED,
-    COMPLETED_AND_UNDONE,
-    COMPLETED_AND_CLOSED,
+    FEED_SENT,
+    FEED_THEN_REPORT,
+    FEED_THEN_UNDO,
+    FEED_FINISHED,
 };
 
 /* The warehouses that a split order draws on, in order of preference. */
@@ -158,7 +158,7 @@ static bool shelf_begin(void *shared, struct client *client, struct error *error
         hf_request set = HF_REQUEST(HF_SET_STOCK);
         set.command.sku = shop_sku(shelf->shop, i / 2);
         set.command.warehouse = 1 + i % 2;
-        set.command.quantity = is_scarce(i / 2) ? SCARCE_UNITS : UNITS;
+        set.command.quantity = is_scarce(i / 2) ? SCARCE_UNITS : PLENTIFUL_UNITS;
         set.as_of_ms = shelf->start_ms;
         if (client_request(client, &set, &result) != CLIENT_OK || result->replayed) {
             return error_set(error, "cannot create the stock level of %s: %s", set.command.sku,
@@ -233,11 +233,11 @@ static void start_observation(struct shelf *shelf, struct task *task, struct ran
         request->import_id = task->name;
         /* Use a quantity far from every other observation, so that it always causes a
          * correction. */
-        request->command.quantity = UNITS * (1 + request->as_of_ms - shelf->start_ms);
+        request->command.quantity = PLENTIFUL_UNITS * (1 + request->as_of_ms - shelf->start_ms);
     } else if (task->is_scarce) {
         request->command.quantity = draw_below(random, SCARCE_UNITS);
     } else {
-        request->command.quantity = UNITS + draw_below(random, 1000);
+        request->command.quantity = PLENTIFUL_UNITS + draw_below(random, 1000);
     }
 }
 
@@ -266,7 +266,7 @@ static void start_complete_feed(struct shelf *shelf, struct task *task)
     task->line.sku = task->name;
     task->line.warehouse = FIRST_FEED_WAREHOUSE + (uint32_t)(task - shelf->tasks);
     task->started_ms = next_report_time(shelf);
-    prepare(task, HF_COMPLETE_IMPORT, COMPLETED)->as_of_ms = task->started_ms;
+    prepare(task, HF_COMPLETE_IMPORT, FEED_SENT)->as_of_ms = task->started_ms;
 }
 
 static void start_task(struct shelf *shelf, struct task *task, struct random *random)
@@ -316,13 +316,12 @@ static void start_task(struct shelf *shelf, struct task *task, struct random *ra
  * two has already been sent. */
 static void continue_complete_feed(struct task *task, struct random *random)
 {
-    bool is_last = task->stage != COMPLETED;
-    if (task->stage == COMPLETED_AND_REPORTED || (!is_last && draw_permille(random, 250))) {
-        prepare(task, HF_UNDO_IMPORT, is_last ? COMPLETED_AND_CLOSED : COMPLETED_AND_UNDONE);
+    bool is_last = task->stage != FEED_SENT;
+    if (task->stage == FEED_THEN_REPORT || (!is_last && draw_permille(random, 250))) {
+        prepare(task, HF_UNDO_IMPORT, is_last ? FEED_FINISHED : FEED_THEN_UNDO);
         return;
     }
-    enum stage next =
-        is_last || draw_permille(random, 500) ? COMPLETED_AND_CLOSED : COMPLETED_AND_REPORTED;
+    enum stage next = is_last || draw_permille(random, 500) ? FEED_FINISHED : FEED_THEN_REPORT;
     int64_t time_ms = task->started_ms - 1 + draw_below(random, 3);
     if (draw_permille(random, 500)) {
         prepare(task, HF_SET_STOCK, next)->as_of_ms = time_ms;
@@ -381,7 +380,7 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
     switch (task->stage) {
     case IDLE:
     case SPLIT_CLOSED:
-    case COMPLETED_AND_CLOSED:
+    case FEED_FINISHED:
         start_task(shelf, task, random);
         return;
     case ONE_SOURCE_STOCKED:
@@ -390,9 +389,9 @@ static void continue_task(struct shelf *shelf, struct task *task, struct random 
     case SPLIT_OBSERVED:
         continue_split(shelf, task, random);
         return;
-    case COMPLETED:
-    case COMPLETED_AND_REPORTED:
-    case COMPLETED_AND_UNDONE:
+    case FEED_SENT:
+    case FEED_THEN_REPORT:
+    case FEED_THEN_UNDO:
         continue_complete_feed(task, random);
         return;
     case IMPORTED:
@@ -459,12 +458,12 @@ static void send_request(struct task *task, struct client *client)
     /* A refusal normally ends the task. There are two exceptions. The stages of a complete feed
      * continue, because a report that is older than the feed may be refused. A refused Confirm
      * means that the cart has expired. */
-    if (outcome == CLIENT_OK || task->next >= COMPLETED) {
+    if (outcome == CLIENT_OK || task->next >= FEED_SENT) {
         task->stage = task->next;
     } else {
         task->stage = task->request.command.kind == HF_CONFIRM ? EXPIRED : IDLE;
     }
-    if (task->stage >= COMPLETED) {
+    if (task->stage >= FEED_SENT) {
         client_read_stock(client, &task->line, 1, NULL, NULL);
     } else if (task->stage >= SPLIT) {
         const hf_line levels[] = {{task->name, sources[0], 0}, {task->name, sources[1], 0}};

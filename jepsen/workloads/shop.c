@@ -14,8 +14,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define RECENT   64 /* number of newest orders that shop_recent_order chooses from */
-#define ATTEMPTS 10
+#define RECENT_ORDERS 64 /* number of newest orders that shop_recent_order chooses from */
+#define ATTEMPTS      10
 
 /* ---- SKUs and orders ---- */
 
@@ -165,7 +165,7 @@ bool shop_recent_order(struct shop *shop, struct random *random, struct shop_ord
     if (last == 0) {
         return false;
     }
-    uint32_t back = draw_below(random, last < RECENT ? (uint32_t)last : RECENT);
+    uint32_t back = draw_below(random, last < RECENT_ORDERS ? (uint32_t)last : RECENT_ORDERS);
     shop_order(shop, last - back, order);
     return true;
 }

@@ -183,7 +183,7 @@ enum client_outcome shop_sell(struct shop *shop, struct client *client, uint32_t
     return shop_command(shop, client, client_number, order, sale);
 }
 
-static hf_line part_of(struct client *client, const struct shop_order *order)
+static hf_line random_partial_line(struct client *client, const struct shop_order *order)
 {
     struct random *random = client_random(client);
     hf_line line = order->lines[draw_below(random, order->line_count)];
@@ -195,7 +195,7 @@ enum client_outcome shop_deduct_part(struct shop *shop, struct client *client,
                                      uint32_t client_number, const struct shop_order *order,
                                      bool final)
 {
-    hf_line line = part_of(client, order);
+    hf_line line = random_partial_line(client, order);
     hf_command deduct = {.kind = HF_DEDUCT, .lines = &line, .line_count = 1, .final = final};
     return shop_command(shop, client, client_number, order, deduct);
 }
@@ -203,7 +203,7 @@ enum client_outcome shop_deduct_part(struct shop *shop, struct client *client,
 enum client_outcome shop_release_part(struct shop *shop, struct client *client,
                                       uint32_t client_number, const struct shop_order *order)
 {
-    hf_line line = part_of(client, order);
+    hf_line line = random_partial_line(client, order);
     hf_command release = {.kind = HF_RELEASE, .lines = &line, .line_count = 1};
     return shop_command(shop, client, client_number, order, release);
 }

@@ -16,8 +16,8 @@
 
 #include "trade.h"
 
-#define WAREHOUSES 4
-#define RECENT     12 /* number of newest transfers that any client may act on */
+#define WAREHOUSES       4
+#define RECENT_TRANSFERS 12 /* number of newest transfers that any client may act on */
 
 struct transfers {
     struct shop *shop;
@@ -119,8 +119,8 @@ static void start_transfer(struct transfers *transfers, struct client *client,
 }
 
 /* Receives all units in transit, receives a single unit, or cancels the transfer. */
-static void end(struct transfers *transfers, struct client *client, uint32_t client_number,
-                const struct transfer *transfer)
+static void receive_or_cancel(struct transfers *transfers, struct client *client,
+                              uint32_t client_number, const struct transfer *transfer)
 {
     struct random *random = client_random(client);
     hf_line one = transfer->lines[0];
@@ -151,7 +151,7 @@ static void transfer_step(struct transfers *transfers, struct client *client,
     struct random *random = client_random(client);
     uint64_t last = atomic_load(&transfers->count);
     uint32_t draw = draw_below(random, 100);
-    if (last < RECENT || draw < 45) {
+    if (last < RECENT_TRANSFERS || draw < 45) {
         uint64_t number = atomic_fetch_add(&transfers->count, 1) + 1;
         struct transfer transfer = transfer_of(transfers, number);
         start_transfer(transfers, client, client_number, &transfer, kind_of(number));
@@ -159,12 +159,12 @@ static void transfer_step(struct transfers *transfers, struct client *client,
     }
     /* Pick a recent transfer, and either repeat its first command or end it. An immediate
      * transfer can only be repeated. */
-    uint64_t number = last - draw_below(random, RECENT);
+    uint64_t number = last - draw_below(random, RECENT_TRANSFERS);
     struct transfer transfer = transfer_of(transfers, number);
     if (draw < 55 || kind_of(number) == HF_TRANSFER) {
         start_transfer(transfers, client, client_number, &transfer, kind_of(number));
     } else {
-        end(transfers, client, client_number, &transfer);
+        receive_or_cancel(transfers, client, client_number, &transfer);
     }
 }
 

@@ -43,10 +43,10 @@ struct partition {
     uint32_t *stock_of; /* order -> its stock level, or NAME_NONE */
 };
 
-static struct search_item *add_item(struct partition *partition, uint32_t stock,
+static struct search_item *add_item(struct partition *partition, uint32_t part_index,
                                     struct search_item item)
 {
-    struct part *part = &partition->parts[stock];
+    struct part *part = &partition->parts[part_index];
     if (part->count == part->capacity) {
         part->capacity = part->capacity * 2 + 64;
         part->items = memory_realloc(part->items, part->capacity * sizeof *part->items);
@@ -178,11 +178,11 @@ static uint32_t expiry_event(const struct partition *partition, const struct ope
 /* Adds an optional attempt of the command with index `at`. The attempt may take effect at any time
  * after the command was invoked, or never. `before` is the item that the attempt must precede, or
  * NAME_NONE. */
-static void add_optional_attempt(struct partition *partition, uint32_t at, uint32_t stock,
+static void add_optional_attempt(struct partition *partition, uint32_t at, uint32_t part_index,
                                  uint32_t before)
 {
     const struct operation *command = &partition->history->operations.items[at];
-    add_item(partition, stock,
+    add_item(partition, part_index,
              (struct search_item){.kind = SEARCH_COMMAND,
                                   .operation = at,
                                   .begins = command->invoked,
@@ -194,10 +194,10 @@ static void add_optional_attempt(struct partition *partition, uint32_t at, uint3
 /* Adds the items for the command `at`. A command is one client call, which may have been sent in
  * several attempts. Its response becomes a required item. An attempt without a response, or the
  * expiry of a hold, becomes an optional item. */
-static void add_command(struct partition *partition, uint32_t at, uint32_t stock)
+static void add_command(struct partition *partition, uint32_t at, uint32_t part_index)
 {
     const struct operation *command = &partition->history->operations.items[at];
-    bool by_request = command_needs_request(command);
+    bool needs_request_id = command_needs_request(command);
     /* The search does not model these refusals. */
     bool outside_model = command->verdict == HF_IDEMPOTENCY_MISMATCH ||
                          command->verdict == HF_REQUEST_EXPIRED ||
@@ -212,7 +212,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
     }
     if (command->function == FUNCTION_RESERVE &&
         expiry_event(partition, command) != HISTORY_NEVER) {
-        add_item(partition, stock,
+        add_item(partition, part_index,
                  (struct search_item){.kind = SEARCH_EXPIRE,
                                       .operation = at,
                                       .begins = expiry_event(partition, command),
@@ -221,7 +221,7 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
                                       .before = NAME_NONE});
     }
     if (command->outcome == OUTCOME_UNKNOWN) {
-        add_optional_attempt(partition, at, stock, NAME_NONE);
+        add_optional_attempt(partition, at, part_index, NAME_NONE);
         return;
     }
     if (command_replays_refusal(command)) {
@@ -232,14 +232,14 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
      * - A replay of a request id, because the effect belongs to an earlier attempt. If this call
      *   was retried, the earlier attempt may belong to the same call, so an optional item is
      *   added. */
-    if (outside_model || (by_request && command->replayed)) {
+    if (outside_model || (needs_request_id && command->replayed)) {
         if (command->attempts > 1 && !outside_model) {
-            add_optional_attempt(partition, at, stock, NAME_NONE);
+            add_optional_attempt(partition, at, part_index, NAME_NONE);
         }
         return;
     }
-    uint32_t item_index = partition->parts[stock].count;
-    add_item(partition, stock,
+    uint32_t item_index = partition->parts[part_index].count;
+    add_item(partition, part_index,
              (struct search_item){.kind = SEARCH_COMMAND,
                                   .operation = at,
                                   .begins = command->invoked,
@@ -247,16 +247,16 @@ static void add_command(struct partition *partition, uint32_t at, uint32_t stock
                                   .before = NAME_NONE});
     /* An earlier attempt of this call may have taken effect too, before the one that got the
      * response. */
-    if (command->attempts > 1 && !by_request) {
-        add_optional_attempt(partition, at, stock, item_index);
+    if (command->attempts > 1 && !needs_request_id) {
+        add_optional_attempt(partition, at, part_index, item_index);
     }
 }
 
-static void add_read(struct partition *partition, uint32_t at, uint32_t stock,
+static void add_read(struct partition *partition, uint32_t at, uint32_t part_index,
                      enum search_kind kind, int64_t number)
 {
     const struct operation *read = &partition->history->operations.items[at];
-    add_item(partition, stock,
+    add_item(partition, part_index,
              (struct search_item){.kind = kind,
                                   .operation = at,
                                   .number = number,
@@ -297,14 +297,14 @@ static void add_operation(struct partition *partition, uint32_t at)
         return;
     }
     if (operation->order != NAME_NONE) {
-        uint32_t stock = partition->stock_of[operation->order];
-        if (stock == NAME_NONE) {
-            stock = history_stock_count(history) + operation->order;
+        uint32_t part_index = partition->stock_of[operation->order];
+        if (part_index == NAME_NONE) {
+            part_index = history_stock_count(history) + operation->order;
         }
         if (read) {
-            add_read(partition, at, stock, SEARCH_ORDER, 0);
+            add_read(partition, at, part_index, SEARCH_ORDER, 0);
         } else {
-            add_command(partition, at, stock);
+            add_command(partition, at, part_index);
         }
         return;
     }
@@ -327,7 +327,7 @@ static void add_operation(struct partition *partition, uint32_t at)
 
 struct part_size {
     uint32_t count;
-    uint32_t stock;
+    uint32_t part_index;
 };
 
 static int by_count(const void *left, const void *right)
@@ -337,17 +337,18 @@ static int by_count(const void *left, const void *right)
     if (a->count != b->count) {
         return a->count < b->count ? -1 : 1;
     }
-    return a->stock < b->stock ? -1 : a->stock > b->stock;
+    return a->part_index < b->part_index ? -1 : a->part_index > b->part_index;
 }
 
-static uint64_t search_part(struct check *check, const struct partition *partition, uint32_t stock,
-                            int64_t deadline_ns)
+static uint64_t search_part(struct check *check, const struct partition *partition,
+                            uint32_t part_index, int64_t deadline_ns)
 {
     struct search_report report;
-    const struct part *part = &partition->parts[stock];
+    const struct part *part = &partition->parts[part_index];
     uint32_t stocks = history_stock_count(partition->history);
-    struct bytes sku = stock < stocks ? history_sku(partition->history, stock)
-                                      : names_text(&partition->history->texts, stock - stocks);
+    struct bytes sku = part_index < stocks
+                           ? history_sku(partition->history, part_index)
+                           : names_text(&partition->history->texts, part_index - stocks);
     search_refine(partition->history, part->items, part->count);
     enum search_outcome outcome =
         search_run(partition->history, part->items, part->count, deadline_ns, &report);
@@ -376,19 +377,19 @@ static void search_all(struct check *check, const struct partition *partition)
     uint64_t configurations = 0;
     int64_t operations = 0;
     int64_t left_out = 0;
-    for (uint32_t stock = 0; stock < parts; stock++) {
-        const struct part *part = &partition->parts[stock];
+    for (uint32_t part_index = 0; part_index < parts; part_index++) {
+        const struct part *part = &partition->parts[part_index];
         if (part->left_out) {
             left_out += part->count;
         } else if (part->count > 0) {
-            part_size[count++] = (struct part_size){part->count, stock};
+            part_size[count++] = (struct part_size){part->count, part_index};
             operations += part->count;
         }
     }
     qsort(part_size, count, sizeof *part_size, by_count);
     for (uint32_t i = 0; i < count; i++) {
         check_mark_examined(check);
-        configurations += search_part(check, partition, part_size[i].stock, deadline_ns);
+        configurations += search_part(check, partition, part_size[i].part_index, deadline_ns);
     }
     check_add_fact(check, "searches", count);
     check_add_fact(check, "operations", operations);

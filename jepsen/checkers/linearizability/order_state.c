@@ -93,12 +93,12 @@ int64_t order_held_units(const struct order_state *order, uint32_t stock)
 void order_add_effect(struct order_effects *effects, struct order_effect effect)
 {
     for (uint32_t i = 0; i < effects->count; i++) {
-        struct order_effect *same = &effects->items[i];
-        if (same->stock == effect.stock) {
-            same->on_hand += effect.on_hand;
-            same->reserved += effect.reserved;
-            same->need += effect.need;
-            same->incoming += effect.incoming;
+        struct order_effect *existing = &effects->items[i];
+        if (existing->stock == effect.stock) {
+            existing->on_hand += effect.on_hand;
+            existing->reserved += effect.reserved;
+            existing->need += effect.need;
+            existing->incoming += effect.incoming;
             return;
         }
     }

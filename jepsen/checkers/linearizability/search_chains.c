@@ -109,7 +109,7 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
                          uint32_t left)
 {
     uint32_t order = search->order_of[item];
-    uint32_t mark = search->undo_count;
+    uint32_t saved_undo_count = search->undo_count;
     if (left == 0) {
         search->reached_length = true;
         if (stock_is_sound(&search->stock) && search_item_fits(search, item)) {
@@ -147,7 +147,7 @@ static void extend_chain(struct search *search, struct frame *frame, uint32_t it
             extend_chain(search, frame, item, before, left - 1);
             search->current_chain.count--;
         }
-        search_backtrack(search, mark);
+        search_backtrack(search, saved_undo_count);
     }
 }
 
@@ -217,15 +217,15 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
     search->on_stock = depends_on_stock(search, item);
     for (uint32_t length = 1; length <= CHAIN_MAX && search->work < search->effort->work;
          length++) {
-        uint32_t known = frame->chain_count;
+        uint32_t shorter_count = frame->chain_count;
         search->reached_length = false;
         extend_chain(search, frame, item, before, length);
-        /* The first `known` chains are from shorter lengths. Drop each new chain that only adds
-         * postponable items to one of them. */
-        uint32_t kept = known;
-        for (uint32_t i = known; i < frame->chain_count; i++) {
+        /* The first `shorter_count` chains are from shorter lengths. Drop each new chain that only
+         * adds postponable items to one of them. */
+        uint32_t kept = shorter_count;
+        for (uint32_t i = shorter_count; i < frame->chain_count; i++) {
             bool redundant = false;
-            for (uint32_t k = 0; k < known; k++) {
+            for (uint32_t k = 0; k < shorter_count; k++) {
                 redundant |=
                     is_redundant_extension(search, item, &frame->chains[k], &frame->chains[i]);
             }
@@ -238,7 +238,8 @@ static void enumerate_chains(struct search *search, struct frame *frame, uint32_
             return; /* no chain of this length exists, so no longer one does */
         }
         /* chains[0] is the shortest chain found. */
-        if (known > 0 && length > frame->chains[0].count + search->effort->max_extra_length) {
+        if (shorter_count > 0 &&
+            length > frame->chains[0].count + search->effort->max_extra_length) {
             search->incomplete = true; /* longer chains are not tried */
             return;
         }

@@ -32,9 +32,9 @@ struct order_search {
     uint32_t required_count; /* number of required items */
     uint64_t done;           /* items linearized so far; bit i stands for item_indexes[i] */
     /* The number of configurations (partial linearizations) visited so far. */
-    uint32_t work;
-    uint64_t ever;              /* items that appear in at least one linearization */
-    uint64_t always;            /* items that appear in every linearization */
+    uint32_t configuration_count;
+    uint64_t in_some;           /* items that appear in at least one linearization */
+    uint64_t in_all;            /* items that appear in every linearization */
     uint64_t before[MAX_ITEMS]; /* [i]: items that precede item i in some linearization */
     /* [i]: items that follow item i, or are absent, in some linearization */
     uint64_t after[MAX_ITEMS];
@@ -92,7 +92,7 @@ static bool try_item(struct order_search *order_search, const struct search_item
 
 /* Records a linearization that contains all required items. predecessors[i] is the set of items
  * that precede item i. */
-static void note_found(struct order_search *order_search, const uint64_t *predecessors)
+static void record_linearization(struct order_search *order_search, const uint64_t *predecessors)
 {
     for (uint32_t i = 0; i < order_search->count; i++) {
         bool present = (order_search->done >> i & 1) != 0;
@@ -104,8 +104,8 @@ static void note_found(struct order_search *order_search, const uint64_t *predec
             }
         }
     }
-    order_search->ever |= order_search->done;
-    order_search->always &= order_search->done;
+    order_search->in_some |= order_search->done;
+    order_search->in_all &= order_search->done;
     order_search->found = true;
 }
 
@@ -128,26 +128,27 @@ static bool is_too_late(const struct order_search *order_search, const struct se
 static void walk(struct order_search *order_search, const struct order_state *order,
                  uint64_t *predecessors, uint32_t left)
 {
-    uint32_t first_end = HISTORY_NEVER;
-    if (order_search->work++ >= MAX_CONFIGURATIONS) {
+    uint32_t earliest_required_end = HISTORY_NEVER;
+    if (order_search->configuration_count++ >= MAX_CONFIGURATIONS) {
         order_search->given_up = true;
     }
     if (order_search->given_up) {
         return;
     }
     if (left == 0) {
-        note_found(order_search, predecessors);
+        record_linearization(order_search, predecessors);
     }
     for (uint32_t i = 0; i < order_search->count; i++) {
         const struct search_item *item = &order_search->items[order_search->item_indexes[i]];
-        if ((order_search->done >> i & 1) == 0 && !item->optional && item->ends < first_end) {
-            first_end = item->ends;
+        if ((order_search->done >> i & 1) == 0 && !item->optional &&
+            item->ends < earliest_required_end) {
+            earliest_required_end = item->ends;
         }
     }
     for (uint32_t i = 0; i < order_search->count; i++) {
         const struct search_item *item = &order_search->items[order_search->item_indexes[i]];
         struct order_state next;
-        if ((order_search->done >> i & 1) != 0 || item->begins > first_end) {
+        if ((order_search->done >> i & 1) != 0 || item->begins > earliest_required_end) {
             continue;
         }
         order_copy(&next, order);
@@ -171,7 +172,7 @@ static void narrow(struct order_search *order_search)
         if (!item->optional) {
             continue;
         }
-        if ((order_search->ever >> i & 1) == 0) {
+        if ((order_search->in_some >> i & 1) == 0) {
             item->never = true;
             continue;
         }
@@ -185,7 +186,7 @@ static void narrow(struct order_search *order_search)
                 item->begins = other->begins;
             }
             /* Item i always precedes k, so it must have ended when k ends. */
-            if ((order_search->always >> i & 1) != 0 && (order_search->after[k] >> i & 1) == 0 &&
+            if ((order_search->in_all >> i & 1) != 0 && (order_search->after[k] >> i & 1) == 0 &&
                 other->ends < item->ends) {
                 item->ends = other->ends;
             }
@@ -198,9 +199,9 @@ static void refine_order(struct order_search *order_search)
     struct order_state order = {0};
     uint64_t predecessors[MAX_ITEMS] = {0};
     order_search->done = 0;
-    order_search->work = 0;
-    order_search->ever = 0;
-    order_search->always = UINT64_MAX;
+    order_search->configuration_count = 0;
+    order_search->in_some = 0;
+    order_search->in_all = UINT64_MAX;
     order_search->found = false;
     order_search->given_up = false;
     memset(order_search->before, 0, sizeof order_search->before);

@@ -140,9 +140,9 @@ static void set_order(struct search *search, uint32_t number, const struct order
  * their own links, so that relink_item can reinsert them. */
 void search_unlink(struct search *search, uint32_t item)
 {
-    uint32_t both[] = {search->calls[item], search->returns[item]};
+    uint32_t entry_indexes[] = {search->calls[item], search->returns[item]};
     for (int i = 0; i < 2; i++) {
-        struct entry *entry = &search->entries[both[i]];
+        struct entry *entry = &search->entries[entry_indexes[i]];
         search->entries[entry->previous].next = entry->next;
         if (entry->next != NO_ENTRY) {
             search->entries[entry->next].previous = entry->previous;
@@ -154,12 +154,12 @@ void search_unlink(struct search *search, uint32_t item)
  * because they may be neighbours. */
 static void relink_item(struct search *search, uint32_t item)
 {
-    uint32_t both[] = {search->returns[item], search->calls[item]};
+    uint32_t entry_indexes[] = {search->returns[item], search->calls[item]};
     for (int i = 0; i < 2; i++) {
-        struct entry *entry = &search->entries[both[i]];
-        search->entries[entry->previous].next = both[i];
+        struct entry *entry = &search->entries[entry_indexes[i]];
+        search->entries[entry->previous].next = entry_indexes[i];
         if (entry->next != NO_ENTRY) {
-            search->entries[entry->next].previous = both[i];
+            search->entries[entry->next].previous = entry_indexes[i];
         }
     }
 }

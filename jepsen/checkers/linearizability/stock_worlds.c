@@ -248,23 +248,23 @@ static bool comes_later(const struct stocks *stocks, const struct witness_effect
 static void add_to_group(struct stocks *stocks, uint32_t slot)
 {
     const struct witness_effect *effect = stocks_effect_in(stocks, slot);
-    uint32_t kind = 0;
-    while (kind < stocks->group_count &&
+    uint32_t group = 0;
+    while (group < stocks->group_count &&
            !are_interchangeable(
-               stocks, stocks_effect_in(stocks, stocks->effect_group[kind].slots[0]), effect)) {
-        kind++;
+               stocks, stocks_effect_in(stocks, stocks->effect_group[group].slots[0]), effect)) {
+        group++;
     }
-    if (kind == STOCK_GROUPS) {
+    if (group == STOCK_GROUPS) {
         stocks->dropped = true;
         return;
     }
-    if (kind == stocks->group_count) {
-        stocks->effect_group[kind].count = 0;
+    if (group == stocks->group_count) {
+        stocks->effect_group[group].count = 0;
         stocks->group_count++;
     }
     /* Ordered expiries are tried in only one sequence, so other possibilities are dropped. */
     stocks->dropped |= is_ordered_expiry(stocks, effect);
-    struct effect_group *effect_group = &stocks->effect_group[kind];
+    struct effect_group *effect_group = &stocks->effect_group[group];
     uint32_t at = effect_group->count++;
     for (; at > 0 &&
            comes_later(stocks, stocks_effect_in(stocks, effect_group->slots[at - 1]), effect);
@@ -289,8 +289,8 @@ static bool includes_known_explanation(const struct stocks *stocks)
 {
     for (uint32_t i = 0; i < stocks->found_count; i++) {
         bool includes = true;
-        for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
-            includes &= stocks->chosen[kind] >= stocks->found[i][kind];
+        for (uint32_t group = 0; group < stocks->group_count; group++) {
+            includes &= stocks->chosen[group] >= stocks->found[i][group];
         }
         if (includes) {
             return true;
@@ -303,12 +303,12 @@ static bool includes_known_explanation(const struct stocks *stocks)
  * place. */
 static bool place_chosen(const struct stocks *stocks, struct world *world, enum effect_kind wanted)
 {
-    for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
-        const struct effect_group *effect_group = &stocks->effect_group[kind];
+    for (uint32_t group = 0; group < stocks->group_count; group++) {
+        const struct effect_group *effect_group = &stocks->effect_group[group];
         if (stocks_effect_in(stocks, effect_group->slots[0])->kind != wanted) {
             continue;
         }
-        for (uint32_t i = 0; i < stocks->chosen[kind]; i++) {
+        for (uint32_t i = 0; i < stocks->chosen[group]; i++) {
             if (!stocks_place(stocks, world, effect_group->slots[i])) {
                 return false;
             }
@@ -347,26 +347,26 @@ static void try_chosen(struct stocks *stocks, const struct world *from)
 }
 
 /* Tries every way to choose `left` more effects from the groups numbered `group` and higher. */
-static void choose(struct stocks *stocks, const struct world *from, uint32_t kind, uint32_t left)
+static void choose(struct stocks *stocks, const struct world *from, uint32_t group, uint32_t left)
 {
     if (stocks->tries >= stocks->effort->tries ||
         stocks->total_tries >= stocks->effort->total_tries) {
         stocks->dropped = true;
         return;
     }
-    if (kind + 1 == stocks->group_count) {
-        if (left <= stocks->effect_group[kind].count) {
-            stocks->chosen[kind] = left;
+    if (group + 1 == stocks->group_count) {
+        if (left <= stocks->effect_group[group].count) {
+            stocks->chosen[group] = left;
             try_chosen(stocks, from);
-            stocks->chosen[kind] = 0;
+            stocks->chosen[group] = 0;
         }
         return;
     }
-    for (uint32_t count = 0; count <= left && count <= stocks->effect_group[kind].count; count++) {
-        stocks->chosen[kind] = count;
-        choose(stocks, from, kind + 1, left - count);
+    for (uint32_t count = 0; count <= left && count <= stocks->effect_group[group].count; count++) {
+        stocks->chosen[group] = count;
+        choose(stocks, from, group + 1, left - count);
     }
-    stocks->chosen[kind] = 0;
+    stocks->chosen[group] = 0;
 }
 
 void stocks_explain(struct stocks *stocks, const struct world *from)
@@ -376,8 +376,8 @@ void stocks_explain(struct stocks *stocks, const struct world *from)
     if (stocks->group_count == 0) {
         return;
     }
-    for (uint32_t kind = 0; kind < stocks->group_count; kind++) {
-        open_total += stocks->effect_group[kind].count;
+    for (uint32_t group = 0; group < stocks->group_count; group++) {
+        open_total += stocks->effect_group[group].count;
     }
     memset(stocks->chosen, 0, sizeof stocks->chosen);
     stocks->found_count = 0;

@@ -39,7 +39,8 @@ static bool reuses_held_units(const struct orders *orders, const struct operatio
 /* Records that enough units were available for the line (FACT_NEED). Held units that the command
  * reuses are subtracted: a line of 5 that reuses 2 shows only that 3 were available. Records
  * nothing if the number of reused units is uncertain, or if they cover the whole line. */
-static void add_need(struct orders *orders, uint32_t at, const struct history_line *line)
+static void add_enough_stock_fact(struct orders *orders, uint32_t at,
+                                  const struct history_line *line)
 {
     const struct operation *command = &orders->history->operations.items[at];
     int64_t held = 0;
@@ -53,7 +54,7 @@ static void add_need(struct orders *orders, uint32_t at, const struct history_li
 
 /* Records the facts that follow from a refusal for lack of stock. Each failed line reports its
  * available units. If the response lists every line that failed, the other lines had enough. */
-static void add_refusal(struct orders *orders, uint32_t at)
+static void add_refusal_facts(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;
     const struct operation *command = &history->operations.items[at];
@@ -73,7 +74,7 @@ static void add_refusal(struct orders *orders, uint32_t at)
     for (uint32_t i = 0; reports_all && i < command->asked_count; i++) {
         const struct history_line *line = &history->lines.items[command->asked + i];
         if (!operation_failed_on(history, command, line->stock)) {
-            add_need(orders, at, line);
+            add_enough_stock_fact(orders, at, line);
         }
     }
 }
@@ -107,7 +108,7 @@ static uint32_t source_of(const struct history *history, const struct operation 
  * is known if the command has a single line, or if its lines came from several sources. If several
  * lines all came from one source, nothing is recorded. An earlier source may then have been skipped
  * for lacking just one line, and the response does not show which. */
-static void add_choice(struct orders *orders, uint32_t at)
+static void add_skipped_source_facts(struct orders *orders, uint32_t at)
 {
     const struct history *history = orders->history;
     const struct operation *command = &history->operations.items[at];
@@ -133,9 +134,9 @@ void orders_add_facts(struct orders *orders, uint32_t at)
         return;
     }
     if (orders_is_stock_refusal(command->verdict)) {
-        add_refusal(orders, at);
+        add_refusal_facts(orders, at);
     } else if (command->verdict == HF_OK && command->placed && !command->set_lines &&
                !command->add_lines && command->other == NAME_NONE) {
-        add_choice(orders, at);
+        add_skipped_source_facts(orders, at);
     }
 }

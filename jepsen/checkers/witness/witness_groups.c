@@ -9,9 +9,9 @@
 
 #include "linearizability/order_worlds.h"
 
-/* Operations by group. Group g consists of items[firsts[g]] to items[firsts[g + 1] - 1]. */
+/* Operations by group. Group g consists of items[starts[g]] to items[starts[g + 1] - 1]. */
 struct groups {
-    uint32_t *firsts;
+    uint32_t *starts;
     uint32_t *items;
 };
 
@@ -25,15 +25,15 @@ enum { GROUP_ORDER, GROUP_SHIPPED_TRANSFER, GROUP_IMMEDIATE_TRANSFER, GROUP_KIND
 static uint32_t group_of(const struct history *history, const struct operation *operation)
 {
     enum event_function function = (enum event_function)operation->function;
-    uint32_t names = history->texts.count;
+    uint32_t text_count = history->texts.count;
     if (function_is_order_command(function) || function == FUNCTION_READ_ORDER) {
         return operation->order;
     }
     if (!function_is_transfer(function)) {
         return NAME_NONE;
     }
-    return function == FUNCTION_TRANSFER ? 2 * names + operation->request
-                                         : names + operation->order;
+    return function == FUNCTION_TRANSFER ? 2 * text_count + operation->request
+                                         : text_count + operation->order;
 }
 
 /* Adds the operation with index `at` to its own group. If the operation names a second order, adds
@@ -45,15 +45,15 @@ static void add_to_groups(struct groups *groups, const struct history *history, 
 {
     const struct operation *operation = &history->operations.items[at];
     uint32_t own = group_of(history, operation);
-    uint32_t both[] = {own, operation->other != own ? operation->other : NAME_NONE};
+    uint32_t group_numbers[] = {own, operation->other != own ? operation->other : NAME_NONE};
     for (int i = 0; i < 2; i++) {
-        if (both[i] == NAME_NONE) {
+        if (group_numbers[i] == NAME_NONE) {
             continue;
         }
         if (store) {
-            groups->items[next[both[i]]] = at;
+            groups->items[next[group_numbers[i]]] = at;
         }
-        next[both[i]]++;
+        next[group_numbers[i]]++;
     }
 }
 
@@ -63,7 +63,7 @@ static struct groups group(const struct history *history, const uint32_t *operat
                            uint32_t count)
 {
     size_t group_count = GROUP_KINDS * (size_t)history->texts.count;
-    struct groups groups = {memory_alloc((group_count + 1) * sizeof *groups.firsts),
+    struct groups groups = {memory_alloc((group_count + 1) * sizeof *groups.starts),
                             memory_alloc((2 * (size_t)count + 1) * sizeof *groups.items)};
     uint32_t *next = memory_zalloc((group_count + 1) * sizeof *next);
     uint32_t at = 0;
@@ -73,10 +73,10 @@ static struct groups group(const struct history *history, const uint32_t *operat
     /* Convert each group's size in `next` into its start position. */
     for (size_t i = 0; i < group_count; i++) {
         uint32_t size = next[i];
-        groups.firsts[i] = next[i] = at;
+        groups.starts[i] = next[i] = at;
         at += size;
     }
-    groups.firsts[group_count] = at;
+    groups.starts[group_count] = at;
     for (uint32_t i = 0; i < count; i++) {
         add_to_groups(&groups, history, operations[i], next, true);
     }
@@ -86,7 +86,7 @@ static struct groups group(const struct history *history, const uint32_t *operat
 
 static void free_groups(struct groups *groups)
 {
-    free(groups->firsts);
+    free(groups->starts);
     free(groups->items);
 }
 
@@ -110,7 +110,7 @@ static struct groups group_indeterminate(const struct history *history)
 void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t count)
 {
     const struct history *history = witness->history;
-    uint32_t names = history->texts.count;
+    uint32_t text_count = history->texts.count;
     struct orders *orders = memory_zalloc(sizeof *orders);
     struct groups answers = group(history, sorted, count);
     struct groups indeterminate = group_indeterminate(history);
@@ -119,14 +119,14 @@ void witness_groups(struct witness *witness, const uint32_t *sorted, uint32_t co
     orders->witness = witness;
     orders->history = history;
     for (uint32_t kind = 0; kind < GROUP_KINDS; kind++) {
-        for (uint32_t name = 0; name < names; name++) {
-            size_t group_index = kind * (size_t)names + name;
+        for (uint32_t name = 0; name < text_count; name++) {
+            size_t group_index = kind * (size_t)text_count + name;
             orders->name = kind == GROUP_IMMEDIATE_TRANSFER ? NAME_NONE : name;
-            orders->answers = answers.items + answers.firsts[group_index];
-            orders->answer_count = answers.firsts[group_index + 1] - answers.firsts[group_index];
-            orders->indeterminate = indeterminate.items + indeterminate.firsts[group_index];
+            orders->answers = answers.items + answers.starts[group_index];
+            orders->answer_count = answers.starts[group_index + 1] - answers.starts[group_index];
+            orders->indeterminate = indeterminate.items + indeterminate.starts[group_index];
             orders->indeterminate_count =
-                indeterminate.firsts[group_index + 1] - indeterminate.firsts[group_index];
+                indeterminate.starts[group_index + 1] - indeterminate.starts[group_index];
             if (orders->answer_count + orders->indeterminate_count == 0) {
                 continue;
             }

@@ -146,9 +146,9 @@ static void report_violation(const struct requests *requests, uint32_t at, uint3
 }
 
 /* Checks that the responses from requests->answered[first] onward are consistent with `original`. A
- * replay's verdict is compared only if `sure_verdict` is set. */
+ * replay's verdict is compared only if `is_verdict_known` is set. */
 static void check_retries(const struct requests *requests, uint32_t original, uint32_t first,
-                          bool sure_verdict)
+                          bool is_verdict_known)
 {
     const struct operation *one = operation_at(requests, original);
     for (uint32_t i = first; i < requests->answered_count; i++) {
@@ -160,7 +160,7 @@ static void check_retries(const struct requests *requests, uint32_t original, ui
                              "refused as a different request, but it is identical");
         } else if (equal && !other->replayed && other->verdict != HF_REQUEST_EXPIRED) {
             report_violation(requests, at, original, "executed twice under one request id");
-        } else if (equal && sure_verdict && other->replayed && other->verdict != one->verdict) {
+        } else if (equal && is_verdict_known && other->replayed && other->verdict != one->verdict) {
             report_violation(requests, at, original,
                              "a retry has a different verdict than the original request");
         } else if (!equal && other->verdict != HF_IDEMPOTENCY_MISMATCH &&

@@ -81,7 +81,7 @@ static void collect_rows(struct recorded_rows *recorded, const struct witness *w
 
 /* Returns the index of the first row for this order and stock level. If there is none, returns the
  * index at which it would be. */
-static uint32_t first_of(const struct recorded_rows *recorded, uint32_t order, uint32_t stock)
+static uint32_t find_first_row(const struct recorded_rows *recorded, uint32_t order, uint32_t stock)
 {
     uint32_t low = 0;
     uint32_t high = recorded->count;
@@ -101,7 +101,7 @@ static uint32_t first_of(const struct recorded_rows *recorded, uint32_t order, u
 
 /* Returns whether the row matches the effect. If it does, narrows the effect to the row's log
  * entry. */
-static bool move_to(struct witness_effect *effect, const struct history_row *row)
+static bool narrow_to_row(struct witness_effect *effect, const struct history_row *row)
 {
     /* The commands of the row's log entry have keys after `head` and up to `end`. `head` is the
      * end of the previous entry. */
@@ -142,12 +142,12 @@ static bool place_at_matching_row(struct recorded_rows *recorded, struct witness
                                   uint32_t order)
 {
     uint64_t end = recorded->read_up_to[effect->stock];
-    for (uint32_t i = first_of(recorded, order, effect->stock);
+    for (uint32_t i = find_first_row(recorded, order, effect->stock);
          i < recorded->count && recorded->items[i].order == order &&
          recorded->items[i].stock == effect->stock;
          i++) {
         struct witness_effect moved = *effect;
-        if (!recorded->items[i].matched && move_to(&moved, recorded->items[i].row)) {
+        if (!recorded->items[i].matched && narrow_to_row(&moved, recorded->items[i].row)) {
             recorded->items[i].matched = true;
             *effect = moved;
             effect->sure = true;

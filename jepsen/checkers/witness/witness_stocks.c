@@ -218,16 +218,16 @@ static void apply_optional_effect(struct stocks *stocks)
     adopt_next_worlds(stocks);
 }
 
-static void describe(char *text, size_t size, bool found, int64_t on_hand, int64_t reserved,
-                     uint64_t version, int64_t incoming)
+static void describe_stock(char *text, size_t size, bool found, int64_t on_hand, int64_t reserved,
+                           uint64_t version, int64_t incoming)
 {
-    char way[48] = "";
+    char incoming_text[48] = "";
     if (incoming != 0) {
-        snprintf(way, sizeof way, ", %" PRId64 " on the way", incoming);
+        snprintf(incoming_text, sizeof incoming_text, ", %" PRId64 " on the way", incoming);
     }
     if (found) {
         snprintf(text, size, "on hand %" PRId64 ", reserved %" PRId64 ", version %" PRIu64 "%s",
-                 on_hand, reserved, version, way);
+                 on_hand, reserved, version, incoming_text);
     } else {
         snprintf(text, size, "it does not exist");
     }
@@ -247,8 +247,8 @@ static void describe_fact(const struct stocks *stocks, char *text, size_t size)
     const struct witness_fact *fact = &witness->facts.items[step->place];
     if (fact->fact == FACT_SEEN) {
         const struct history_stock *stock = &stocks->history->stocks.items[fact->number];
-        describe(seen, sizeof seen, stock->found, stock->on_hand, stock->reserved, stock->version,
-                 stock->incoming);
+        describe_stock(seen, sizeof seen, stock->found, stock->on_hand, stock->reserved,
+                       stock->version, stock->incoming);
         snprintf(text, size, "; what was read: %s", seen);
     } else if (fact->fact == FACT_AVAILABLE) {
         snprintf(text, size, "; the refusal says %" PRId64 " available", fact->number);
@@ -274,8 +274,8 @@ static void report_mismatch(const struct stocks *stocks)
     if (history_warehouse(stocks->history, step->stock) != 1) {
         snprintf(place, sizeof place, "@%" PRIu32, history_warehouse(stocks->history, step->stock));
     }
-    describe(before, sizeof before, stock->found, stock->on_hand, stock->reserved, stock->version,
-             stock->incoming);
+    describe_stock(before, sizeof before, stock->found, stock->on_hand, stock->reserved,
+                   stock->version, stock->incoming);
     describe_fact(stocks, seen, sizeof seen);
     if (stocks->dropped) {
         check_unknown(witness->check, CHECK_NAMES(at),
@@ -382,8 +382,8 @@ static void begin_stock(struct stocks *stocks)
 
 /* Replays the steps of one stock level. Returns false if no world survives, and stocks->step is
  * then the step that failed. */
-static bool walk(struct stocks *stocks, const struct step *steps, uint32_t count,
-                 const struct effort *effort)
+static bool replay_steps(struct stocks *stocks, const struct step *steps, uint32_t count,
+                         const struct effort *effort)
 {
     begin_stock(stocks);
     stocks->effort = effort;
@@ -425,7 +425,7 @@ static void seek(struct script *script, uint32_t stock)
 static bool replay(struct stocks *stocks, const struct script *script, const struct effort *effort)
 {
     stocks->effects = script->effects;
-    return walk(stocks, script->steps + script->first, script->end - script->first, effort);
+    return replay_steps(stocks, script->steps + script->first, script->end - script->first, effort);
 }
 
 /* Replays a stock level from the responses alone, without history rows. Only this replay reports a
