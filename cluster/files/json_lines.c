@@ -5,6 +5,7 @@
  */
 #include "json_lines.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
@@ -119,7 +120,7 @@ static struct bytes text_of(struct json_lines *lines, const json_t *value)
     size_t available = lines->numbers.capacity - lines->numbers.len;
     char *into = (char *)lines->numbers.data + lines->numbers.len;
     size_t len = json_dumpb(value, into, available, JSON_ENCODE_ANY | JSON_COMPACT);
-    len = len < available ? len : available;
+    assert(len <= available);
     lines->numbers.len += len;
     return bytes_of(into, len);
 }
@@ -142,10 +143,10 @@ static bool extract_members(struct json_lines *lines, struct error *error)
 {
     const char *name;
     json_t *value;
-    /* Reserve space for all values that text_of formats. A formatted number has at most 24
-     * characters, so 32 bytes per member are enough. Nested values get twice the line's length. */
+    /* Reserve space for all values that text_of formats. Only real numbers can get longer: they
+     * have at least 3 characters in the line, and at most 24 when formatted. */
     buffer_clear(&lines->numbers);
-    buffer_reserve(&lines->numbers, 2 * lines->text.len + (size_t)32 * CSV_FIELDS);
+    buffer_reserve(&lines->numbers, 8 * lines->text.len);
     lines->count = 0;
     json_object_foreach(lines->object, name, value)
     {

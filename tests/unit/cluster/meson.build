@@ -3,7 +3,7 @@ cluster_parsers = ['arguments', 'cell', 'moment', 'orders_file', 'sheet', 'table
 foreach path : [
     'cli/arguments', 'cli/moment', 'cli/words',
     'commands/external_sort', 'commands/lists', 'commands/predict_level',
-    'files/cell', 'files/sheet', 'files/table_file',
+    'files/cell', 'files/json_lines', 'files/sheet', 'files/table_file',
     'load/measure', 'load/orders_file', 'load/replay_plan',
     'output/output',
     'playground/playground_processes',
