@@ -95,7 +95,8 @@ static hf_verdict sell(hf_client *client, const char *order_id)
 
     /* The payment failed: release the hold. If the release fails, the hold expires anyway. */
     if (!pay(order_id)) {
-        return hf_release(client, order_id, NULL);
+        verdict = hf_release(client, order_id, NULL);
+        return verdict == HF_OK ? HF_ORDER_RELEASED : verdict;
     }
 
     /* The payment succeeded: turn the hold into a sale. */
