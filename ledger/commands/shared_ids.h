@@ -12,9 +12,9 @@
  * cannot collide with a request id, because ids are UTF-8 and so never begin with 0xff.
  *
  * The result has a purge row, an index entry that schedules its deletion. That row's key contains
- * the result's key, and must not contain NUL. The hashes are therefore written in hexadecimal. The
- * alias has no purge row, and is removed together with the result. Both records may outlive the
- * first request.
+ * the result's key as an id, and an id must not contain NUL. The hashes are therefore written in
+ * hexadecimal. The alias has no purge row, and is removed together with the result. Both records
+ * may outlive the first request.
  */
 #ifndef LEDGER_SHARED_IDS_H
 #define LEDGER_SHARED_IDS_H

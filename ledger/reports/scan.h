@@ -23,7 +23,9 @@ struct scanned {
     struct report_figures figures;
     /* Set only for a stock level. */
     const struct stock_record *stock;
-    int64_t since_ms; /* the later of the level's creation and the start of the report's period */
+    /* The later of the level's creation and the start of the report's period. With by_occurred, a
+     * change that is dated before the creation takes the place of the creation. */
+    int64_t since_ms;
     int64_t incoming_due; /* incoming units that are expected by report_scan.due_ms */
 };
 

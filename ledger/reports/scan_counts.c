@@ -4,7 +4,7 @@
  * A count has one line for each SKU. A line is "posted" once its result has been applied to the
  * stock level. Each posted line is compared with the quantity that the ledger expected. That
  * quantity is first corrected for late movements, which occurred before the count but were booked
- * after it.
+ * after the line was posted.
  */
 #include <stdlib.h>
 

@@ -7,8 +7,8 @@
  *
  * The setting request_retention says how long the ledger keeps the record by which it recognizes a
  * retry. Older requests are refused, because their records may be gone (idempotency.c). Raising the
- * setting needs care, because existing records keep their purge time. Suppose it rises from 1 hour
- * to 24 hours. A retry of a 2-hour-old request would be accepted, find no record, and be executed a
+ * setting needs care, because existing records keep their purge time. Suppose it rises from 2 hours
+ * to 24 hours. A retry of a 3-hour-old request would be accepted, find no record, and be executed a
  * second time.
  *
  * To prevent this, the ledger stores a "request floor", which consists of a time and the old

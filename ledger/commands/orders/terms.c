@@ -6,8 +6,8 @@
  * a counter of the units bought. A check first computes the values that the counters would have
  * after the command. These values are called the plan (purchase_limits.h).
  *
- * An order's "open" units are those that it still holds. Its "kept" units are the open ones plus
- * those that were sold and not returned.
+ * An order's "open" units are those that are held or backordered. Its "kept" units are the open
+ * ones plus those that were sold and not returned.
  */
 #include "commands/orders/terms.h"
 

@@ -16,9 +16,10 @@
  *   quantity, and so cancels the debt.
  * - Marked: recorded as damaged or in inspection, and therefore not sellable.
  *
- * For example, 2 units are sold at 9:00, and the shelf is counted at 10:00. The sale is reported
- * only at 11:00, so it is offset. If the 2 units are returned at 12:00, they raise the recorded
- * quantity, and are unmatched.
+ * For example, a count at 10:00 finds no difference. At 11:00, a client reports a sale of 2 units
+ * at 9:00, which is therefore offset. If the 2 units are returned at 12:00, they raise the recorded
+ * quantity, and are unmatched. Had the count found the 2 units missing, the sale would explain that
+ * difference, and they would be matched.
  *
  * departure.unmatched counts the units that are still away and did not lower on_hand when they
  * left. They were either offset or became a debt.

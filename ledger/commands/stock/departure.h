@@ -9,8 +9,8 @@
  *   recorded leaves a debt of 2.
  * - Replaced debt: a debt that has ended, because an observation made after the shipment has
  *   overwritten the negative quantity.
- * - Unmatched units: units that were shipped without reducing on_hand. Either they are owed, or an
- *   observation had already found them gone.
+ * - Unmatched units: units that were shipped without reducing on_hand. Either they are owed, or a
+ *   later observation offset the shipment without having found them missing.
  *
  * A line may ship in many parts, but the record does not date each debt. It has the time of the
  * earliest debt (owed_ms), and the time and debt of the last shipment (last_ms, owed_last). If an

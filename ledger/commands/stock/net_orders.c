@@ -57,8 +57,8 @@ static int64_t change_of(const struct order_units *sum, const struct history_rec
  * rows that were booked after until_ms.
  *
  * add_later_row counts these rows, and add_dated_row skips them. add_dated_row could miss some,
- * because it sees only the chain of dated rows, and a SetStock can reset that chain (is_plain in
- * observation.c). */
+ * because it sees only the chain of dated rows, and a SetStock can reset that chain
+ * (can_omit_observed_state in observation.c). */
 static bool is_before_observation(const struct order_units *sum, const struct history_record *row)
 {
     return row->time_ms <= sum->time_ms && sum->until_ms < sum->time_ms;

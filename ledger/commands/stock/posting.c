@@ -264,7 +264,7 @@ static inline bool needs_movement_plan(const struct ledger *ledger, const struct
                (ledger_is_backdated(ledger, command) && !PLANTED(LATE_DELIVERY_ADDED)) ||
                stock_has_hidden_units(&posting->stock->record);
     case POSTING_HOLD:
-        /* An imported quantity may exclude the units of confirmed orders, which the ledger then
+        /* An observed quantity may exclude the units of confirmed orders, which the ledger then
          * adds back. If a confirmed order's hold changed in the past, the number that was added
          * back may need a correction. */
         return posting->confirmed_ms != 0 && !PLANTED(RELEASE_TIME_IGNORED) &&

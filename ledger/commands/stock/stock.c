@@ -101,7 +101,7 @@ void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, b
     assert(slot->found);
     if (ledger_has(ledger, FEATURE_EXTENDED_STOCK)) {
         slot->record.counted_ms = ledger_now_ms(ledger);
-        /* If the stocktake is about to change on_hand, store the version after that change. */
+        /* If the command is about to change on_hand, store the version after that change. */
         slot->record.counted_version = slot->record.version + changes;
     }
 }

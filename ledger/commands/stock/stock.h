@@ -29,9 +29,9 @@ void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot);
  * unchanged. */
 void ledger_save_stock_bookkeeping(struct ledger *ledger, struct stock_slot *slot);
 /*
- * Records that the stock level was physically counted now. The caller saves the stock level. Pass
- * true for `changes` if this stocktake is about to change on_hand. Earlier stocktakes of the level
- * then become stale.
+ * Records that the stock level was counted now. SetStock and UndoImport call this too. The caller
+ * saves the stock level. Pass true for `changes` if the command is about to change on_hand. Earlier
+ * stocktakes of the level then become stale.
  */
 void ledger_note_counted(const struct ledger *ledger, struct stock_slot *slot, bool changes);
 /* Copies the stock level into the command's result. */

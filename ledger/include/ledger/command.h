@@ -47,7 +47,7 @@ static inline bool ledger_decides_adjustment(enum ledger_command_kind kind)
 enum ledger_reserve_mode {
     LEDGER_RESERVE_WHOLE = 0,     /* the lines are the complete order */
     LEDGER_RESERVE_ADD_LINES = 1, /* the lines are added to the order */
-    LEDGER_RESERVE_SET_LINES = 2, /* the lines replace the order's held lines */
+    LEDGER_RESERVE_SET_LINES = 2, /* the lines replace the order's open units */
 };
 
 /* What to do if there is not enough stock for the whole order. */

@@ -26,7 +26,7 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
  * not allowed), and a description.
  *
  * The node enforces read_only before a command enters the log (node/requests/read_only.h). The
- * ledger itself must not enforce it, because the ledger stores each refusal under the request id. A
+ * ledger itself must not enforce it, because the refusal could be stored under the request id. A
  * retry would then be refused even after read_only is turned off.
  */
 #define LEDGER_SETTINGS(X)                                                                         \
