@@ -18,7 +18,8 @@ static inline void node_must(const char *event, bool ok, const struct error *err
 
 /* Checks `ok`, the result of a read from the state database, and returns it. If the read failed
  * because the state is damaged, the node stops applying log entries but keeps running. The caller
- * then must continue without the data. Any other failure terminates the process. */
+ * then must continue without the data. Any other failure terminates the process, and so does damage
+ * if the cluster has no other member. */
 static inline bool node_check_state_read(struct core *core, bool ok, const struct error *error)
 {
     if (!ok) {

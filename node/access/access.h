@@ -98,9 +98,9 @@ struct access_authorization {
 bool access_begin_commands(struct access *access, struct rpc_call *call,
                            struct access_authorization *authorization);
 
-/* Returns true if the caller may send this command. Also records in command->lacks_stock_role
- * whether the caller lacks the stock role. If the command is refused, returns false, and sets
- * `error` and authorization->status. `authorization` points to a struct access_authorization. */
+/* Returns true if the caller may send this command. May also set command->lacks_stock_role (see
+ * scope_authorize). If the command is refused, returns false, and sets `error` and
+ * authorization->status. `authorization` points to a struct access_authorization. */
 bool access_authorize_command(void *authorization, struct ledger_command *command,
                               struct error *error);
 

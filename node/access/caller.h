@@ -41,8 +41,8 @@ struct caller_grant {
 
 struct caller {
     unsigned references;
-    /* The number of user changes and reloads that callers.c had counted when it looked up this
-     * caller. The cached lookup is outdated once that number differs. */
+    /* The value of change_counter (callers.c) when this caller was looked up. The counter increases
+     * when a user or a credential file changes, which makes the cached lookup outdated. */
     uint64_t changes;
     int64_t expires_s; /* Unix time at which the cached lookup expires; 0 counts as expired */
     char name[LIMIT_ID_BYTES + 1];

@@ -94,8 +94,9 @@ enum scope_answer scope_read(const struct caller *caller, struct ledger *ledger,
 /* ---- scope_commands.c ---- */
 
 /* Authorizes a command whose method requires `need`. If the command has `force`, also checks that
- * the caller may use that flag. Records in command->lacks_stock_role whether the command is outside
- * the scope of the caller's `stock` role. */
+ * the caller may use that flag. For a backdated order command, a return or a Cancel, records in
+ * command->lacks_stock_role whether the command is outside the scope of the caller's `stock`
+ * role. */
 enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
                                   struct ledger_command *command, struct error *error);
 /* Like scope_authorize, for a single command with no others in flight. Leaves the command as is. */

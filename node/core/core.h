@@ -139,8 +139,8 @@ struct core_config {
      * files that a snapshot or backup sends. */
     uint64_t snapshot_log_entries;
     uint64_t snapshot_log_bytes;
-    /* Snapshots pause while a checkpoint is being sent, until the log reaches this size. 0 means
-     * HELD_LOG_BYTES. */
+    /* Snapshots pause while a peer is fetching a checkpoint, until the log reaches this size. 0
+     * means HELD_LOG_BYTES. */
     uint64_t held_log_bytes;
     /* How long to wait for a part of a checkpoint before requesting it again. */
     uint64_t checkpoint_ask_ms;

@@ -5,8 +5,8 @@
  * of a new cluster. It begins with a snapshot that lists the members and contains an empty state.
  * The cluster id is random, as after a restore.
  *
- * A cluster created with --initial-cluster does not use enrollment. It lists its members in log
- * entry 1, and uses the hash of that entry as its id.
+ * A cluster created with --initial-cluster does not enroll its initial members. It lists them in
+ * log entry 1, and uses the hash of that entry as its id.
  */
 #include "enrollment.h"
 

@@ -1,11 +1,12 @@
 /*
  * ledger_clock.h - the clock from which a leader timestamps log entries.
  *
- * Its value is called ledger time, and never goes back. It advances with the monotonic clock from a
- * base value. It is slewed (gradually adjusted) toward the trusted time (wall_clocks.h) by at most
- * 10% of the elapsed time. A jump of the leader's wall clock therefore does not become a jump of
- * ledger time. If ledger time is ahead of all wall clocks, it runs at 90% speed until they catch
- * up. docs/internals/replication.md explains the design.
+ * This clock never goes back. Its value is called ledger time here, although it also includes the
+ * total by which operators have set ledger time back ("stored time" in timekeeping.c). It advances
+ * with the monotonic clock from a base value. It is slewed (gradually adjusted) toward the trusted
+ * time (wall_clocks.h) by at most 10% of the elapsed time. A jump of the leader's wall clock
+ * therefore does not become a jump of ledger time. If ledger time is ahead of all wall clocks, it
+ * runs at 90% speed until they catch up. docs/internals/replication.md explains the design.
  *
  * In two cases the clock jumps, which is called a step. Its base is then set to the trusted time,
  * or to the last timestamp if that is later:
