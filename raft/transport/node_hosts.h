@@ -3,7 +3,7 @@
  *
  * A valid CA signature is not enough, because the same CA may issue certificates with the same key
  * usages to clients. The certificate must also be valid for a node host, as listed below. A peer is
- * "admitted" once it has passed this check. A node host is one of:
+ * "admitted" once it has passed this check and the rest of the handshake. A node host is one of:
  * - the host of a member's peer address, or the host to which an admitted member has moved;
  * - this node's own peer host;
  * - a host in a newer list of members that an admitted peer has announced. Without this rule, a
