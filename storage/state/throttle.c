@@ -14,7 +14,8 @@
  *
  * At THROTTLE_STOP_FILES, flushes stop until a compaction has finished. Two files before that
  * limit, the rate has fallen to 4 MiB per second, or about 7,000 orders per second. At that rate,
- * the last two files take half a minute to fill, which gives the compaction time to finish. */
+ * two write buffers of 64 MiB take half a minute to fill, which gives the compaction time to
+ * finish. */
 #define INITIAL_RATE (UINT64_C(128) << 20)
 /* The number of files is queried once per this many committed bytes. */
 #define STEP_BYTES (64u << 10)
