@@ -2,9 +2,8 @@
  * warnings.h - explains results that are correct, but often not what the user meant. Each warning
  * says what happened, and names the command that was probably intended.
  *
- * Warnings go to stderr, and never change the exit code. They are printed only with table output,
- * because some of them need an extra read from the cluster. If that read fails, the warning is left
- * out.
+ * Warnings go to stderr, and never change the exit code. Some need an extra read after the command.
+ * Those are printed only with table output, and are left out if that read fails.
  */
 #ifndef CLUSTER_WARNINGS_H
 #define CLUSTER_WARNINGS_H

@@ -446,7 +446,7 @@ static bool start_cell(struct xlsx_cells *cells, const char **attributes, struct
 
 /*
  * Appends the current cell's value. cells->type is 'n' for a number, 'b' for a boolean, 's' for an
- * index into the shared strings, 'd' for a date as text, or 'i' for an inline string.
+ * index into the shared strings, or 'd' for a date as text. Any other type is plain text.
  */
 static bool append_value(struct xlsx_cells *cells, const char *text, struct xlsx_cell *description,
                          struct error *error)

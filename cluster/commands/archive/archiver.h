@@ -82,8 +82,8 @@ struct archiver_state {
     /* True if the timeline has disappeared from the archive. */
     bool is_lost;
     /* The last index that a restore would reach. A restore needs a base backup and every entry
-     * after it. This index therefore follows run_last_index only while archiver_has_base is
-     * true. */
+     * after it. Both durable_* members therefore advance with the run only while archiver_has_base
+     * is true. */
     uint64_t durable_index;
     int64_t durable_complete_ms; /* like run_complete_ms, for durable_index */
 

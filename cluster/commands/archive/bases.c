@@ -62,7 +62,7 @@ static void advance_ages(struct bases *bases)
     bases->ages_advanced_ms = now_ms;
 }
 
-/* Updates bases->ages, which records the time since an archiver first saw each object
+/* Updates bases->ages, which records how long archivers have run since first seeing each object
  * (archive/ages.h). At the first review of timeline `id`, loads the ages from the archive. At later
  * reviews, advances the ages in memory and stores them. */
 static bool update_ages(struct bases *bases, uint64_t id, struct error *error)

@@ -21,7 +21,8 @@ struct holds_import {
     int64_t longest_ttl_ms;
     /* The maximum duration of a hold with backorders (ledger setting longest_hold). */
     int64_t longest_hold_ms;
-    /* For the summary: the number of orders that this run reserved, and that needed no change. */
+    /* For the summary: the numbers of orders that this run reserved or extended (`held`), and of
+     * those that needed no change. */
     uint64_t held;
     uint64_t unchanged;
     struct line_errors refused;

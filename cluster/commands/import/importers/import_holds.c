@@ -8,7 +8,8 @@
  * The exit status is 1 if an order lacks stock or already exists with different lines. It is 2 if
  * the file is invalid, and 3 or 4 if the cluster does not answer.
  *
- * run->live lists the orders that have not expired. An `item` is an index into that list.
+ * run->live lists the unexpired orders that may still need a command. An `item` is an index into
+ * that list.
  */
 #include "commands/import/import_holds.h"
 

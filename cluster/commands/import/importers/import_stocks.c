@@ -142,7 +142,7 @@ static void refuse_retired(struct stocks_import *run, size_t row)
 /* Returns true if the row may overwrite an existing stock level. Even with --overwrite, two kinds
  * of row may not:
  * - A retired row, because SetStock would put the level back on sale.
- * - A row with negative unassigned units, which the ledger accepts only for a new level. */
+ * - A row with negative unassigned units, which the import can restore only in a new level. */
 static bool overwrites(const struct stocks_import *run, size_t item)
 {
     return run->import->overwrite && !stock_list_row(&run->list, item)->retired &&
