@@ -254,7 +254,8 @@ struct event {
     const struct event_line *lines; /* SetStock and AdjustStock have exactly one */
     uint32_t line_count;
     int64_t ttl_ms; /* Reserve, Extend; 0 selects the ledger's default */
-    /* Here and below, a flag without a comment copies the request field of the same name. */
+    /* A request flag without a comment copies the hf_request or hf_command field of the same name.
+     */
     bool add_lines;
     bool set_lines;
     bool final;

@@ -19,7 +19,7 @@ struct client {
     char *endpoints;
     uint32_t timeout_ms;
     const hf_tls *tls;
-    /* If true, the client library may retry a request. */
+    /* If true, the client library may also retry a request that might have been executed. */
     bool resends;
     struct random random;
     uint32_t process;

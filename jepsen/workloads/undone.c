@@ -30,8 +30,8 @@ enum {
     ACTION_COUNT,
 };
 
-/* The number of orders whose progress is tracked. It must not be less than the constant of the same
- * name in shop.c. */
+/* The number of orders whose progress is tracked. It must not be less than RECENT_ORDERS in
+ * shop.c. */
 #define RECENT 64
 
 struct undone {
