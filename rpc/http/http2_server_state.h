@@ -16,9 +16,9 @@ struct http2_server_session {
     bool sent_shutdown_ping; /* the shutdown PING has been submitted */
     bool sent_final_goaway;
     /*
-     * A request that arrives when the call limit is reached gets no struct rpc_call. These flags
-     * record whether that request is gRPC and whether its method is HEAD. They select the format of
-     * the error response.
+     * A request that arrives when the call limit or the memory limit is reached gets no struct
+     * rpc_call. These flags record whether that request is gRPC and whether its method is HEAD.
+     * They select the format of the error response.
      */
     bool refused_is_grpc;
     bool refused_is_head;

@@ -44,7 +44,8 @@ void server_connection_accept(struct server_shared *shared, uv_stream_t *listene
 /* Writes as much pending output as the socket accepts without blocking, then closes the
  * connection. */
 void server_connection_finish(struct server_connection *connection);
-/* Starts a graceful shutdown. A connection that has sent no request yet is closed at once. */
+/* Starts a graceful shutdown. A connection whose protocol is not detected yet is closed at
+ * once. */
 void server_connection_begin_shutdown(struct server_connection *connection);
 /* Schedules the end of the connection's streams. See server_streams_stop. */
 void server_connection_stop_streams(struct server_connection *connection);

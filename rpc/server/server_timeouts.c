@@ -35,8 +35,9 @@ static void check_liveness(struct server_connection *connection, uint64_t now)
 static void check_idle(struct server_connection *connection, uint64_t now)
 {
     /*
-     * A client that has closed its sending side may since have disconnected completely. Each call
-     * of server_session_half_close checks for that.
+     * A client that has closed its sending side may since have disconnected completely. Repeating
+     * server_session_half_close probes for that, if an HTTP/1.1 request is waiting for its
+     * response.
      */
     if (connection->is_half_closed) {
         server_session_half_close(connection->session);
