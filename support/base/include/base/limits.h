@@ -40,7 +40,7 @@
 #define LIMIT_PURCHASE_KEY_BYTES      128
 #define LIMIT_PURCHASE_LIMIT_YEARS    10
 /* Maximum length of a lot's id, and maximum lots in one stock level. A lot counts if it has units,
- * or if orders that asked for this lot hold units of it. */
+ * or if an order's held units are pinned to it (selected by lot id or by expiry date). */
 #define LIMIT_LOT_BYTES  64
 #define LIMIT_LEVEL_LOTS 128
 /* Maximum lots in one history row or line. This is twice LIMIT_LEVEL_LOTS, because a SetStock or a
