@@ -36,6 +36,7 @@
 #include "commands/shared_ids.h"
 #include "commands/stock/limits.h"
 #include "commands/stock/observation.h"
+#include "ledger/read_only.h"
 #include "prefetch.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
@@ -120,6 +121,13 @@ struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_k
     struct ledger *ledger = new_ledger(store, version_known);
     ledger_load_due(ledger);
     return load_ledger(ledger, error);
+}
+
+struct ledger *ledger_open_read_only(struct ledger_store store, uint16_t version_known,
+                                     struct error *error)
+{
+    /* The times that ledger_load_due would find stay 0. Queries use them only as lower bounds. */
+    return load_ledger(new_ledger(store, version_known), error);
 }
 
 /* Replaces a ledger whose ledger_try gave up at the work limit. The new ledger has the state from

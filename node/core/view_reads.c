@@ -8,13 +8,14 @@
 #include "view_reads.h"
 
 #include "core.h"
+#include "ledger/read_only.h"
 
 static void read_run(struct pool_work *work)
 {
     struct view_read *read = (struct view_read *)work; /* `work` is the first member */
     struct ledger_store records = read->core->applier.state.ops->view_records(read->view);
     struct ledger *ledger =
-        ledger_open_knowing(records, read->core->config.ledger_version_known, &read->error);
+        ledger_open_read_only(records, read->core->config.ledger_version_known, &read->error);
     read->ok = ledger != NULL && read->run(read, ledger);
     ledger_close(ledger);
 }

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "ledger/read_only.h"
 
 enum { ORDERS = 40 };
 
@@ -210,6 +211,32 @@ static void a_reopened_ledger_passes_no_tombstones(void **state)
     trace_store_close(&traces);
 }
 
+/* Each page of a report opens such a ledger. */
+static void a_read_only_ledger_passes_no_tombstones(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    struct trace_store traces;
+    struct error error;
+    open_at(&fixture, "raise 5 => OK\n");
+    fixture_trace(&fixture, &traces);
+    sell(&fixture, "o");
+    (void)purge_all(&fixture);
+    traces.passed = 0;
+    fixture_reopen(&fixture);
+    assert_true(traces.passed >= ORDERS);
+
+    traces.passed = 0;
+    struct ledger *reader = ledger_open_read_only(
+        trace_store_wrap(&traces, memory_store_interface(fixture.store)), LEDGER_VERSION, &error);
+    assert_non_null(reader);
+    assert_int_equal(traces.passed, 0);
+    assert_int_equal(ledger_time_ms(reader), ledger_time_ms(fixture.ledger));
+    ledger_close(reader);
+    fixture_close(&fixture);
+    trace_store_close(&traces);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -218,6 +245,7 @@ int main(void)
         cmocka_unit_test(a_summary_covers_rows_from_before_a_restart),
         cmocka_unit_test(the_audit_finds_a_wrong_summary),
         cmocka_unit_test(a_reopened_ledger_passes_no_tombstones),
+        cmocka_unit_test(a_read_only_ledger_passes_no_tombstones),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
