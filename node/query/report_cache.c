@@ -36,15 +36,39 @@ static void append(struct report_cache *cache, struct cached_report *entry, uint
     assert(cache->bytes <= cache->max_bytes);
 }
 
+static bool may_evict(const struct cached_report *added, const struct cached_report *entry)
+{
+    return added->is_being_paged || !entry->is_being_paged;
+}
+
+/* Returns true if `added` fits beside the entries that it may not evict. */
+static bool can_fit(const struct report_cache *cache, const struct cached_report *added)
+{
+    size_t count = 1;
+    size_t bytes = report_result_bytes(added->result);
+    for (size_t i = 0; i < cache->count; i++) {
+        if (!may_evict(added, cache->entries[i])) {
+            count++;
+            bytes += report_result_bytes(cache->entries[i]->result);
+        }
+    }
+    return count <= REPORT_CACHE_ENTRIES && bytes <= cache->max_bytes;
+}
+
 void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms)
 {
     size_t bytes = report_result_bytes(report.result);
-    if (bytes > cache->max_bytes) {
+    if (!can_fit(cache, &report)) {
         report_result_free(report.result);
         return;
     }
+    size_t at = 0;
     while (cache->count == REPORT_CACHE_ENTRIES || cache->bytes + bytes > cache->max_bytes) {
-        report_cache_release(detach_entry(cache, 0));
+        if (may_evict(&report, cache->entries[at])) {
+            report_cache_release(detach_entry(cache, at));
+        } else {
+            at++;
+        }
     }
     struct cached_report *entry = memory_alloc(sizeof *entry);
     *entry = report;

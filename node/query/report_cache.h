@@ -16,6 +16,7 @@ struct cached_report {
     int64_t state_ms;    /* when the scanned state was last known to be current */
     uint64_t scan_ms;    /* how long the scan took */
     uint64_t scanned_ms; /* when the scan ended, or when a refresh last began */
+    bool is_being_paged; /* a client has read beyond the first page, but not yet the last page */
     /* private */
     uint64_t used_ms;
     unsigned references;
@@ -30,7 +31,8 @@ struct report_cache {
     struct cached_report *entries[REPORT_CACHE_ENTRIES]; /* the most recently used one is last */
 };
 
-/* Takes ownership of report.result. A result larger than max_bytes is freed at once. */
+/* Takes ownership of report.result, and frees it at once if it cannot fit. An entry that is being
+ * paged is evicted only for another such entry, because many clients want only the first page. */
 void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms);
 /* Returns a reference to the most recently used entry that has the requested page, or NULL. The
  * entry stays valid until it is released, even if it is evicted. */

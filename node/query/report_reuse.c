@@ -87,9 +87,11 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
     const Holdfast__V1__GetReportRequest *asked = (const void *)message;
     const struct report_request request = query_report_request(asked, arena);
     use.is_summary = asked->max_age != NULL;
+    use.is_later_page = request.cursor.len > 0;
+    use.source.has_next_page = true; /* a refused page must not count as the last one */
     use.source.row_bytes = use.is_summary ? 0 : reuse->row_bytes;
     use.source.work_bytes = reuse->work_bytes;
-    if (use.is_summary || request.cursor.len > 0) {
+    if (use.is_summary || use.is_later_page) {
         use.entry = report_cache_find(cache_of(&use), &request, now.now_ms);
     }
     if (use.entry == NULL) {
@@ -123,12 +125,17 @@ bool report_use_begin_refresh(struct report_use *use)
 void report_use_end(struct report_use *use, uint64_t now_ms)
 {
     struct report_result *computed = use->source.computed;
+    bool is_being_paged = use->is_later_page && use->source.has_next_page;
+    if (use->entry != NULL) {
+        use->entry->is_being_paged = is_being_paged;
+    }
     if (computed != NULL && (use->is_summary || use->source.has_next_page)) {
         const struct cached_report report = {
             .result = computed,
             .state_ms = (int64_t)use->began.now_ms - (int64_t)use->began.state_age_ms,
             .scan_ms = now_ms - use->began.now_ms,
             .scanned_ms = now_ms,
+            .is_being_paged = is_being_paged,
         };
         report_cache_remove(cache_of(use), use->entry);
         report_cache_add(cache_of(use), report, now_ms);

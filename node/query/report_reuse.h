@@ -36,6 +36,7 @@ struct report_use {
     uint64_t age_ms;             /* of the state that the reply will show */
     bool is_summary;
     /* private */
+    bool is_later_page;
     struct report_reuse *reuse;
     struct cached_report *entry; /* the result that is being reused or replaced */
     struct report_moment began;

@@ -123,6 +123,20 @@ class Pages(Case):
         self.page(0, "ABC", pageToken=tokens["ABC"])
         self.page(1, "STOCK", pageToken=tokens["STOCK"])
 
+    def test_first_pages_do_not_evict_an_export_until_it_ends(self) -> None:
+        for cache in (16000, 32000):  # one result, or two
+            self.limit(cache=cache)
+            token = self.page(1, "ABC")["nextPageToken"]
+            while token := self.page(0, "ABC", pageToken=token)["nextPageToken"]:
+                self.page(1)
+                self.page(1)
+            self.assertEqual(self.export(kind="STOCK")[1], 1)
+
+    def test_an_abandoned_export_costs_the_next_one_a_single_extra_scan(self) -> None:
+        self.limit(cache=16000)  # one result
+        self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
+        self.assertEqual(self.export()[1], 2)
+
     def test_results_do_not_outlive_their_state(self) -> None:
         token = self.page(1)["nextPageToken"]
         self.page(1, **SUMMARY)
