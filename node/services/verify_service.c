@@ -59,6 +59,17 @@ static void note_damage(struct verify *verify, const char *message)
     }
 }
 
+/* Adds all damage that is on record, even if this verification did not find it. */
+static void note_recorded_damage(struct verify *verify)
+{
+    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
+        const struct damage *known = damage_find(verify->service->requests->core, kind);
+        if (known != NULL) {
+            note_damage(verify, known->message);
+        }
+    }
+}
+
 /* ---- the answer ---- */
 
 static void send_response(const struct verify *verify)
@@ -183,13 +194,7 @@ static void end_if_done(struct verify *verify)
         return;
     }
     clear_refuted_damage(verify);
-    /* Also report all damage that is still on record, even if this verification did not find it. */
-    for (enum damage_kind kind = 0; kind < DAMAGE_KINDS; kind++) {
-        const struct damage *known = damage_find(verify->service->requests->core, kind);
-        if (known != NULL) {
-            note_damage(verify, known->message);
-        }
-    }
+    note_recorded_damage(verify);
     verify->ended_ms = core_now_ms(verify->service->requests->core);
     if (verify->call != NULL) {
         finish_call(verify);
@@ -258,8 +263,12 @@ static void on_call_cancelled(void *context, struct rpc_call *call)
 static bool can_resume(const struct verify *verify, uint64_t at_index)
 {
     const struct core *core = verify->service->requests->core;
-    return verify->call == NULL &&
-           verify->audit.applied_index == (at_index != 0 ? at_index : core_applied_index(core)) &&
+    const struct audit *audit = &verify->audit;
+    /* An audit that failed while waiting for its index has no applied_index. */
+    bool is_same_index = at_index != 0
+                             ? at_index == audit->at_index || at_index == audit->applied_index
+                             : core_applied_index(core) == audit->applied_index;
+    return verify->call == NULL && is_same_index &&
            (is_running(verify) || core_now_ms(core) - verify->ended_ms < RESULT_KEPT_MS);
 }
 
@@ -269,6 +278,7 @@ static void resume(struct verify *verify, struct rpc_call *call)
     if (is_running(verify)) {
         rpc_call_set_cancelled(call, on_call_cancelled, verify);
     } else {
+        note_recorded_damage(verify); /* more may have been found since the verification ended */
         finish_call(verify);
         verify_service_clear(verify->service);
     }

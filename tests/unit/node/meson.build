@@ -70,6 +70,15 @@ test('node-core-members',
     dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 
+verify_wraps = []
+foreach name : ['disk_scan_begin', 'disk_scan_step', 'requests_decode', 'requests_reply', 'rpc_call_fail', 'rpc_call_set_cancelled']
+  verify_wraps += '-Wl,--wrap=' + name
+endforeach
+test('node-verify-service',
+  executable('node-verify-service-test', 'verify_service_test.c', link_with: core_world, link_args: verify_wraps,
+    dependencies: [in_memory_dep, node_dep, cmocka], include_directories: test_support),
+  suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+
 # Who calls.
 jwt_maker = static_library('jwt_maker', 'jwt_maker.c', dependencies: [base_dep, rpc_json_dep, openssl, cmocka], include_directories: test_support)
 foreach path : [
