@@ -450,7 +450,7 @@ void import_refuse_file(const struct import *import, const struct line_errors *l
 {
     char count[READABLE_BYTES];
     if (import->cli->exit_code != EXIT_CODE_DONE) {
-        return; /* a failed call to the cluster has already been reported */
+        return; /* another failure, such as a failed call, has already been reported */
     }
     line_errors_print(import->cli, line_errors);
     cli_fail(import->cli, EXIT_CODE_USAGE, "%s%s invalid %s; nothing was changed",

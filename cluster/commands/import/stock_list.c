@@ -377,6 +377,14 @@ static bool take_duplicate(struct reader *reader, struct stock_row *first,
                                           : refuse_duplicate(reader, first->line, why);
 }
 
+/* Fails the command because the rows cannot be sorted on disk. No line of the file is at fault, so
+ * no further line errors are printed. The exit code also suppresses their summary. */
+static void report_sort_failure(const struct reader *reader, const struct error *error)
+{
+    cli_fail(reader->import->cli, EXIT_CODE_USAGE, "%s; nothing was changed", error->text);
+    reader->line_errors->printer = NULL;
+}
+
 /* Spills the buffered rows once they reach import->run_bytes. If there is no usable temporary
  * directory, as in a read-only container, warns and keeps all rows in memory. */
 static bool spill_if_full(struct reader *reader, struct error *error)
@@ -389,6 +397,7 @@ static bool spill_if_full(struct reader *reader, struct error *error)
         return true;
     }
     if (reader->list->spilled != NULL) {
+        report_sort_failure(reader, error);
         table_file_add_location(reader->file, error);
         error->kind = ERROR_BROKEN;
         return false;
@@ -957,6 +966,7 @@ static void merge_runs(struct reader *reader)
     struct error error;
     if ((list->keys.count > 0 && !stock_list_spill(list, &error)) ||
         !sorted_rows_merge(list->spilled, take_spilled_duplicate, reader, &error)) {
+        report_sort_failure(reader, &error);
         import_add_error(reader->import, reader->line_errors, 0, "%s", error.text);
         return;
     }

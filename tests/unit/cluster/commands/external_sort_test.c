@@ -3,6 +3,7 @@
 #include "cmocka_test.h"
 
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/resource.h>
 
@@ -13,6 +14,7 @@
 #define ROW_BYTES sizeof(struct stock_row)
 
 static struct line_errors errors;
+static char printed[4096]; /* the standard error of the last read_list */
 
 /* Reads SKUS shuffled SKUs in warehouses 10 and 2, followed by `last_rows`. */
 static bool read_list(struct stock_list *list, struct import import, const char *last_rows)
@@ -38,7 +40,16 @@ static bool read_list(struct stock_list *list, struct import import, const char 
         table_file_open_any_source(memory_source_read, &source, "x", stock_layouts, &form, &error);
     assert_non_null(file);
     line_errors_free(&errors);
+    FILE *original = stderr;
+    stderr = fmemopen(printed, sizeof printed, "w");
     bool good = stock_list_read(list, &import, file, &errors);
+    if (!good) {
+        import_refuse_file(&import, &errors);
+    }
+    int closed = fclose(stderr);
+    stderr = original;
+    assert_int_equal(closed, 0);
+    assert_int_equal(cli.exit_code, good ? EXIT_CODE_DONE : EXIT_CODE_USAGE);
     table_file_close(file);
     locations_free(&locations);
     buffer_free(&text);
@@ -171,6 +182,9 @@ static void a_write_error_refuses_the_file(void **state)
         assert_int_equal(setrlimit(RLIMIT_FSIZE, &original), 0);
         assert_false(good);
         assert_only_error("cannot write a temporary file");
+        const char *last_words = strstr(printed, "free space");
+        assert_non_null(last_words);
+        assert_string_equal(last_words, "free space; nothing was changed\n");
     }
 }
 
