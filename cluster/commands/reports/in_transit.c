@@ -16,6 +16,10 @@ struct transit_search {
     struct in_transit *transit;
     struct cli *cli;
     const struct transit_filter *filter;
+    /* For a past time: the ids of the transfers that were counted while open, and the creation time
+     * of each as an int64_t. */
+    struct id_table open_ids;
+    struct buffer open_created_ms;
 };
 
 static bool can_continue(const struct transit_search *search)
@@ -135,6 +139,24 @@ static bool may_be_in_transit(const struct transit_filter *filter,
            (filter->warehouse == 0 || filter->warehouse == transfer->to_warehouse);
 }
 
+static void remember_open(struct transit_search *search, const hf_v1_transfer_on_its_way *transfer)
+{
+    id_table_add(&search->open_ids, bytes_of_string(transfer->transfer_id));
+    buffer_append(&search->open_created_ms, &transfer->created_at_ms, sizeof(int64_t));
+}
+
+/* Returns true if the transfer has closed since it was counted. Ids can be reused, but an earlier
+ * transfer with the same id had already closed when the open one was created. */
+static bool was_counted_while_open(const struct transit_search *search,
+                                   const hf_v1_transfer_on_its_way *transfer)
+{
+    const int64_t *created_ms = (const void *)search->open_created_ms.data;
+    uint32_t number;
+    return created_ms != NULL &&
+           id_table_find(&search->open_ids, bytes_of_string(transfer->transfer_id), &number) &&
+           transfer->closed_at_ms > created_ms[number];
+}
+
 static void add_transfer(struct transit_search *search, const char *id, bool closed)
 {
     struct cli *cli = search->cli;
@@ -145,7 +167,12 @@ static void add_transfer(struct transit_search *search, const char *id, bool clo
         CLI_CALL(cli, hf_v1_get_transfer(cli->client, &get, &cli->reading.options, &reply));
     check_call(search, verdict, reply->message);
     if (verdict == HF_OK && search->filter->at_ms != 0) {
-        add_past_lines(search, reply->transfer);
+        if (!was_counted_while_open(search, reply->transfer)) {
+            add_past_lines(search, reply->transfer);
+        }
+        if (!closed) {
+            remember_open(search, reply->transfer);
+        }
     } else if (verdict == HF_OK) {
         for (size_t i = 0; i < reply->transfer->lines_count; i++) {
             const hf_v1_line *line = reply->transfer->lines[i];
@@ -183,15 +210,16 @@ static void add_transfers(struct transit_search *search, bool closed)
 bool in_transit_read(struct in_transit *transit, struct cli *cli,
                      const struct transit_filter *filter)
 {
-    struct transit_search search = {transit, cli, filter};
+    struct transit_search search = {.transit = transit, .cli = cli, .filter = filter};
     transit->is_known = true;
+    add_transfers(&search, false);
     /* A transfer that is closed now may have been in transit at a past time. Read closed transfers
-     * before open ones, so that a transfer that closes between the two reads is not counted
-     * twice. */
+     * after open ones, so that a transfer that closes between the two reads is not missed. */
     if (filter->at_ms != 0) {
         add_transfers(&search, true);
     }
-    add_transfers(&search, false);
+    id_table_free(&search.open_ids);
+    buffer_free(&search.open_created_ms);
     if (!transit->is_known) {
         in_transit_free(transit);
     }

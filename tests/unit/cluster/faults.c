@@ -9,6 +9,8 @@
  *   STAND_IN_VERSION=N     nodes report this ledger version
  *   STAND_IN_PAGED         history pages have one row; the first is 1.234 s old, later ones less
  *   STAND_IN_PURGED=MS     history queries that begin before this time are incomplete
+ *   STAND_IN_ARRIVAL=N     transfer t is received before (1) or after (2) the first call that lists
+ *                          transfers, or before (3) or after (4) the second
  */
 #include <holdfast/holdfast.h>
 #include <stdatomic.h>
@@ -28,6 +30,7 @@ WRAP(hf_find_history);
 WRAP(hf_get_status);
 WRAP(hf_submit);
 WRAP(hf_submit_requests);
+WRAP(hf_v1_list_transfers);
 
 #define NO_FAULT SIZE_MAX
 
@@ -246,6 +249,31 @@ hf_verdict __wrap_hf_find_history(hf_client *client, const hf_history_filter *fi
         (filter->order_id == NULL || filter->sku == NULL)) {
         (*out)->incomplete_until_ms = number_in("STAND_IN_PURGED");
     }
+    return verdict;
+}
+
+static void receive_if_due(hf_client *client)
+{
+    static int64_t step;
+    if (++step == number_in("STAND_IN_ARRIVAL")) {
+        hf_request receive = HF_REQUEST(HF_RECEIVE_TRANSFER);
+        hf_result *result;
+        receive.transfer_id = "t";
+        if (__real_hf_call_request(client, &receive, NULL, &result) != HF_OK) {
+            abort();
+        }
+        hf_free(result);
+    }
+}
+
+hf_verdict __wrap_hf_v1_list_transfers(hf_client *client,
+                                       const hf_v1_list_transfers_request *request,
+                                       const hf_call_options *options,
+                                       hf_v1_list_transfers_response **out)
+{
+    receive_if_due(client);
+    hf_verdict verdict = __real_hf_v1_list_transfers(client, request, options, out);
+    receive_if_due(client);
     return verdict;
 }
 /* NOLINTEND(bugprone-reserved-identifier) */

@@ -491,6 +491,25 @@ class Reads(unittest.TestCase):
             self.assertEqual((result.returncode, result.stdout), (3, b""))
 
 
+class PastValue(unittest.TestCase):
+    GIVEN = ("stock set x 9 --as-of 9d", "transfer ship t x=6 --to 2 --occurred-at 7d")
+
+    def in_transit(self, *steps, **faults):
+        with tempfile.TemporaryDirectory() as directory:
+            costs = pathlib.Path(directory) / "costs.csv"
+            costs.write_text("sku,unit_cost\nx,2\n")
+            options = ("--costs", costs, "--by", "occurred", "--at", "6d", "--totals", "-o", "json")
+            result = holdfast("report", "value", *options, given=(*self.GIVEN, *steps), **faults)
+        self.assertEqual(result.returncode, 0, result.stderr)
+        return lines_of(result)[0]["in_transit"]
+
+    def test_a_transfer_that_closes_during_the_report_counts_once(self):
+        self.assertEqual([self.in_transit(STAND_IN_ARRIVAL=step) for step in "1234"], [6] * 4)
+
+    def test_a_reused_id_does_not_hide_the_closed_transfer(self):
+        self.assertEqual(self.in_transit("transfer receive t", "transfer ship t x=1 --to 2"), 6)
+
+
 class Waiting(unittest.TestCase):
     """What takes a while says so on a terminal, and nowhere else."""
 
