@@ -56,6 +56,7 @@ static json_t *read_json(struct bytes text)
 {
     struct buffer json = {0};
     bool is_in_string = false;
+    bool is_escaped = false;
     for (size_t i = 0; i < text.len; i++) {
         uint8_t current = text.data[i];
         uint8_t previous = i > 0 ? text.data[i - 1] : 0;
@@ -69,9 +70,10 @@ static json_t *read_json(struct bytes text)
             i = end - 1;
             continue;
         }
-        if (current == '"' && previous != '\\') {
+        if (current == '"' && !is_escaped) {
             is_in_string = !is_in_string;
         }
+        is_escaped = current == '\\' && !is_escaped;
         buffer_append(&json, &current, 1);
     }
     json_t *parsed_json = json_loadb((const char *)json.data, json.len, 0, NULL);
