@@ -181,6 +181,12 @@ class Lots(CommandCase):
         self.do("stock adjust A +1 --reason RECEIVE --lot l1", "warning: lot l1 has no expiry date")
         self.do("stock set A 6 --lot L1", "warning: lots that you did not list")
 
+    def test_no_warning_for_another_skus_lot_of_the_same_name(self):
+        self.do("stock adjust A +1 --reason RECEIVE --lot U --expires none")
+        self.do("stock set B 1 --lot U")
+        self.do("transfer ship t A=16 B=1 --to 2")
+        self.assertNotIn("warning", self.do("transfer receive t A=16 B=1 --lot B:U", "A 2 U +1"))
+
     def test_blocked_units_must_be_named(self):
         self.do("lot block A L1")
         self.do("stock adjust A -1 --reason EXPIRED", "A 1 L2 -1 assumed", "warning: without --lot")

@@ -5,11 +5,13 @@
 /* The number of lots whose dates are looked up for one command. */
 #define LOTS_CHECKED 5
 
-static const hf_named_lot *find_named(const hf_request *request, const char *lot)
+static const hf_named_lot *find_named(const hf_request *request, const hf_v1_lot_units *units)
 {
     for (size_t i = 0; i < request->lots_count; i++) {
-        if (strcmp(request->lots[i].lot, lot) == 0) {
-            return &request->lots[i];
+        const hf_named_lot *named = &request->lots[i];
+        if (strcmp(named->lot, units->lot) == 0 &&
+            (named->sku == NULL || strcmp(named->sku, units->sku) == 0)) {
+            return named;
         }
     }
     return NULL;
@@ -21,7 +23,7 @@ static void warn_about_omitted_lots(struct cli *cli, const hf_request *request,
                                     const hf_v1_command_result *result)
 {
     for (size_t i = 0; i < result->lots_count; i++) {
-        if (result->lots[i]->quantity < 0 && find_named(request, result->lots[i]->lot) == NULL) {
+        if (result->lots[i]->quantity < 0 && find_named(request, result->lots[i]) == NULL) {
             cli_note(cli,
                      "warning: lots that you did not list, such as %s, were set to 0. If they are "
                      "still on the shelf, run stock set again with all lots",
@@ -98,7 +100,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
         warn_about_omitted_lots(cli, request, result);
     }
     for (size_t i = 0; i < result->lots_count && checked < LOTS_CHECKED; i++) {
-        const hf_named_lot *named = find_named(request, result->lots[i]->lot);
+        const hf_named_lot *named = find_named(request, result->lots[i]);
         if (named != NULL && named->expires == NULL && result->lots[i]->quantity > 0) {
             warn_if_undated(cli, result->lots[i]);
             checked++;
