@@ -47,17 +47,26 @@ bool output_file_open(struct output_file *output, const char *path, struct error
     return true;
 }
 
+static bool flush_and_sync(const struct output_file *output, struct error *error)
+{
+    if (fflush(output->file) != 0) {
+        return fail(output->path, error);
+    }
+    if (ferror(output->file)) {
+        /* A stream records that an earlier write failed, but not its errno. */
+        return error_set(error, "%.300s: a write failed; check the free disk space", output->path);
+    }
+    return output->part == NULL || fsync(fileno(output->file)) == 0 || fail(output->path, error);
+}
+
 bool output_file_finish(struct output_file *output, struct error *error)
 {
-    bool written = !ferror(output->file) && fflush(output->file) == 0 &&
-                   (output->part == NULL || fsync(fileno(output->file)) == 0);
-    if (!written) {
-        fail(output->path, error);
+    if (!flush_and_sync(output, error)) {
         output_file_abandon(output);
         return false;
     }
-    written = fclose(output->file) == 0 &&
-              (output->part == NULL || rename(output->part, output->path) == 0);
+    bool written = fclose(output->file) == 0 &&
+                   (output->part == NULL || rename(output->part, output->path) == 0);
     if (!written) {
         fail(output->path, error);
         if (output->part != NULL) {
@@ -87,8 +96,9 @@ bool output_file_write(const char *path, struct bytes text, mode_t umask_bits, s
         return false;
     }
     if (fwrite(text.data, 1, text.len, output.file) != text.len) {
+        error_set(error, "cannot write %s: %s", path, strerror(errno));
         output_file_abandon(&output);
-        return error_set(error, "cannot write %s: %s", path, strerror(errno));
+        return false;
     }
     return output_file_finish(&output, error);
 }

@@ -118,7 +118,8 @@ bool playground_process_write_script(const struct playground_process *process,
     ssize_t written = fd >= 0 ? write(fd, script.data, script.len) : -1;
     int failure = written < 0 ? errno : ENOSPC; /* a short write sets no errno */
     bool ok = written == (ssize_t)script.len;
-    if (fd >= 0 && close(fd) != 0) {
+    if (fd >= 0 && close(fd) != 0 && ok) {
+        failure = errno;
         ok = false;
     }
     buffer_free(&script);

@@ -48,7 +48,10 @@ static bool write_file(const char *directory, const char *name, struct bytes tex
     }
     bool ok = write_all(file, text) && fsync(file) == 0;
     int saved_errno = errno;
-    ok = close(file) == 0 && ok;
+    if (close(file) != 0 && ok) {
+        saved_errno = errno;
+        ok = false;
+    }
     if (!ok || rename(temporary, path) != 0) {
         if (ok) {
             saved_errno = errno; /* it was rename that failed */

@@ -4,6 +4,7 @@
  */
 #include "cmocka_test.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -159,12 +160,33 @@ static void a_file_is_there_when_it_is_complete(void **state)
     assert_int_equal(rmdir(directory), 0);
 }
 
+static void assert_error_after_failed_write(const char *later_text, const char *expected)
+{
+    struct output_file output;
+    struct error error;
+    assert_true(output_file_open(&output, "/dev/full", &error));
+    fputs("lost", output.file);
+    assert_int_equal(fflush(output.file), EOF);
+    fputs(later_text, output.file);
+    errno = EAGAIN;
+    assert_false(output_file_finish(&output, &error));
+    assert_non_null(strstr(error.text, expected));
+}
+
+static void a_failed_write_does_not_report_a_later_errno(void **state)
+{
+    (void)state;
+    assert_error_after_failed_write("more", "No space left");
+    assert_error_after_failed_write("", "a write failed");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rows),
         cmocka_unit_test(any_sku_comes_back),
         cmocka_unit_test(a_file_is_there_when_it_is_complete),
+        cmocka_unit_test(a_failed_write_does_not_report_a_later_errno),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
