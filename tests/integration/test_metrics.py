@@ -14,7 +14,7 @@ from cluster import reserve, set_stock
 from harness import HOLDFASTD_NEXT, SOURCES, seconds, wait_until
 from prometheus import MONITORING, Prometheus, promtool
 
-METRIC = re.compile(r"\b(?:holdfast|process)_[a-z_]+")
+METRIC = re.compile(r"\b(?:holdfast|process)_[a-z0-9_]+")
 HUGE = 1 << 50  # more than any disk has
 
 
