@@ -50,6 +50,7 @@ class Fencing(FencingCase):
         old = self.open_cluster(size)
         self.holdfast(old, "stock", "set", "MUG", 1)
         old.wait_settled()
+        old.wait_equal_digests()  # the reply shows only that the leader has applied the command
         cluster_id = status(old.leader()).cluster_id
         for node in old.nodes:
             stop(node)
