@@ -108,8 +108,9 @@ class ApiPage(harness.TestCase):
     def test_keys(self):
         page = self.open()
         page.press("/")
-        page.write("order")
+        page.write("orderid")
         page.wait("!document.querySelector('nav a[href=\"#SetStock\"]').checkVisibility()")
+        page.wait("document.querySelector('nav a[href=\"#Reserve\"]').checkVisibility()")
         page.run("document.querySelector('#search').select()")
         page.write("getst")
         page.press("Enter")
