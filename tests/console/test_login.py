@@ -75,7 +75,7 @@ class Login(AccessCase):
         user.page.complaints.clear()  # the login page comes with status 401
         identity = user.page.run("import('/console/calls.js').then(({identify}) => identify())")
         expected = [{"role": "READ", "skuPrefix": "OWN-", "warehouse": 5}, {"role": "STOCK", "skuPrefix": "OWN-", "warehouse": 6}]
-        self.assertEqual(identity["grants"], expected)
+        self.assertEqual(identity["grants"], [each | {"channel": ""} for each in expected])
         user.sees("of 1 stock level")
         user.visit("#/reports/abc", "All rows")
         user.visit("#/counts", "Open count")
