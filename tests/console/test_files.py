@@ -228,7 +228,7 @@ class Files(NewNode):
             if case.result is None:
                 return
             self.answer([*EARLIER_ANSWERS.get(case.name, ()), *case.remedy])
-        if not re.search(r"--|^read:", case.note):  # the choices of columns show which are read
+        if "--" not in case.note:  # the console names no options
             self.assertIn(case.note.lower(), self.page.text(".file-form").lower())
         self.assertEqual(self.finish(case), case.result)
         if case.items is not None:

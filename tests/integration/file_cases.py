@@ -30,6 +30,7 @@ class Case:
     remedy: Sequence[str] = ()
     items: Mapping[str, tuple[str, str]] | None = None  # the name and barcode of each SKU; None: not checked
     note: str = ""  # a part of the messages about an accepted file
+    columns_read: Sequence[str] = ()  # in any order; checked on the command line, if set
 
 
 def text(*lines: str, encoding: str = "utf-8") -> bytes:
@@ -487,7 +488,7 @@ QUANTITIES = [
         "console-damaged",
         text("sku,on_hand,damaged,retired", "MUG,12,4,0", "POT,5,0,1"),
         {"MUG": 12},
-        note="read: sku, on_hand, damaged, ",
+        columns_read=("sku", "on_hand", "damaged", "retired"),
     ),
     Case("console-deleted", text("sku,quantity,deleted_at", "MUG,12,", "POT,5,2026-01-02 10:00"), {"MUG": 12}),
     Case(

@@ -57,6 +57,9 @@ class FileCase(ItemCase):
             self.assertIn(case.remedy[0], messages)
         run = self.holdfast(*command, *case.remedy, status=DONE)
         self.assertIn(case.note, run.stderr)
+        if case.columns_read:
+            listed = run.stderr.partition("columns read: ")[2].partition("\n")[0]
+            self.assertCountEqual(listed.split(", "), case.columns_read, run.stderr)
         if case.kind == "costs":
             rows = (json.loads(line, parse_float=str) for line in run.stdout.splitlines())
             self.assertEqual({row["sku"]: row["unit_cost"] for row in rows if "unit_cost" in row}, case.result)
