@@ -23,48 +23,11 @@
 #include "base/limits.h"
 #include "commands/import/rules/predict_level.h"
 #include "held_units.h"
-#include "output/readable.h"
 #include "sorted_rows.h"
+#include "stock_header.h"
 #include "stock_layouts.h"
 
 #define SHOWN_SKU_BYTES 60
-
-/* A quantity column with one of these names already includes the held units. */
-static const char *const on_hand_names[] = {
-    "on_hand",     "total_quantity",   "total_stock", "on hand (current)", "quantity_on_hand",
-    "qty_on_hand", "on_hand_quantity", "on_hand_qty", "stock_on_hand",     NULL};
-
-/* The state that is needed while the file is read. */
-struct reader {
-    struct stock_list *list;
-    const struct import *import;
-    struct table_file *file;
-    const struct stock_layout *layout;
-    bool is_platform_export; /* true for a shop platform's export, which is read leniently */
-    bool adds_held;          /* true if the file has a column of held units to add */
-    struct held_units *held; /* the units to add from the --held file, or NULL */
-    struct location_column *locations;
-    size_t location_count; /* 0 if the file has a single quantity column */
-    /* True if the file has observation times and damaged or inspection columns, but --marks is not
-     * given. */
-    bool ignores_mark_columns;
-    bool has_rules;
-    /* Fetched from the cluster only if a quantity is negative with --net-of. */
-    struct ledger_rules rules;
-    /* The rows to report at the end, by reason. */
-    struct noted_rows deleted;
-    struct noted_rows without_quantity;
-    struct noted_rows without_sku;
-    struct noted_rows negative;
-    struct noted_rows warned[2];
-    struct noted_rows summed;
-    struct noted_rows subtotals;
-    struct noted_rows with_invalid_item;
-    struct error first_item_error;
-    bool may_spill;        /* true if rows may be moved to disk */
-    size_t buffered_bytes; /* the size of the rows in memory */
-    struct line_errors *line_errors;
-};
 
 /* ---- one stock level ---- */
 
@@ -113,7 +76,7 @@ static enum stock_column quantity_column(const struct table_file *file)
 /* Returns whether a negative quantity is sent to the ledger unchanged. With --net-of confirmed,
  * a quantity is negative if the confirmed orders exceed the stock. Importing that quantity as 0
  * would create units. May connect to the cluster to read the ledger version. */
-static bool keeps_negative(struct reader *reader)
+static bool keeps_negative(struct stock_reader *reader)
 {
     const struct import *import = reader->import;
     if (!import->net.confirmed || import->negative_as_zero) {
@@ -127,7 +90,7 @@ static bool keeps_negative(struct reader *reader)
     return reader->has_rules && ledger_rules_have(&reader->rules, IMPORT_SIGNED_VERSION);
 }
 
-static bool is_export_by_lot(const struct reader *reader)
+static bool is_export_by_lot(const struct stock_reader *reader)
 {
     return reader->list->lots.columns.is_by_lot && table_file_is_export(reader->file);
 }
@@ -135,13 +98,13 @@ static bool is_export_by_lot(const struct reader *reader)
 /* Returns whether the current row is a remainder: the row of an export by lot that gives the units
  * in no lot. Its quantity may be negative, and it carries the marks of the whole stock level.
  * check_lot_totals therefore validates the quantity and marks after the rows are added up. */
-static bool is_exported_remainder(const struct reader *reader)
+static bool is_exported_remainder(const struct stock_reader *reader)
 {
     return is_export_by_lot(reader) && table_file_lacks_id(reader->file, STOCK_LOT);
 }
 
 /* Reads the row's quantity, and adds the held units if the file excludes them. */
-static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t warehouse,
+static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
                          int64_t *on_hand, struct error *error)
 {
     const struct table_file *file = reader->file;
@@ -179,14 +142,9 @@ static bool take_on_hand(struct reader *reader, struct bytes sku, uint32_t wareh
                              held, *on_hand);
 }
 
-static enum stock_column inspection_column(const struct reader *reader)
-{
-    return reader->layout->has_unavailable ? STOCK_OTHER_EXTRA : STOCK_INSPECTION;
-}
-
 /* Reads the damaged and inspection units of a feed's row. The row's quantity must include these
  * units, unless --net-of says that the sender has subtracted units. */
-static bool take_stated_marks(const struct reader *reader, struct stock_row *row,
+static bool take_stated_marks(const struct stock_reader *reader, struct stock_row *row,
                               struct error *error)
 {
     const struct import *import = reader->import;
@@ -216,7 +174,8 @@ static bool take_stated_marks(const struct reader *reader, struct stock_row *row
 
 /* Reads the row's marks. Outside a feed, also reads the retired flag and the shortfall, if the
  * layout has them. */
-static bool take_conditions(const struct reader *reader, struct stock_row *row, struct error *error)
+static bool take_conditions(const struct stock_reader *reader, struct stock_row *row,
+                            struct error *error)
 {
     const struct table_file *file = reader->file;
     if (reader->list->is_feed) {
@@ -242,7 +201,7 @@ static bool take_conditions(const struct reader *reader, struct stock_row *row, 
            take_optional(file, STOCK_INSPECTION, max_marks - row->damaged, &row->inspection, error);
 }
 
-static bool take_as_of(const struct reader *reader, int64_t *as_of_ms, struct error *error)
+static bool take_as_of(const struct stock_reader *reader, int64_t *as_of_ms, struct error *error)
 {
     const struct table_file *file = reader->file;
     struct bytes cell = table_file_text(file, STOCK_AS_OF);
@@ -279,7 +238,8 @@ void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehous
     append_row(list, stock_keys_add(&list->keys, sku, warehouse), row);
 }
 
-static bool refuse_duplicate(const struct reader *reader, uint64_t first_line, struct error *error)
+static bool refuse_duplicate(const struct stock_reader *reader, uint64_t first_line,
+                             struct error *error)
 {
     const struct table_file *file = reader->file;
     bool may_map = layout_column(&reader->layout->table, "warehouse") != TABLE_NO_CELL &&
@@ -344,8 +304,8 @@ static bool add_to_row(struct stock_row *sum, const struct stock_row *row, struc
     return true;
 }
 
-static bool add_lots_to_row(struct reader *reader, struct stock_row *sum, struct stock_row row,
-                            struct error *why)
+static bool add_lots_to_row(struct stock_reader *reader, struct stock_row *sum,
+                            struct stock_row row, struct error *why)
 {
     /* add_to_row refuses rows with a shortfall, so set the shortfall aside. Restore it only if the
      * summed quantity is 0, because a stock level with units has no shortfall. */
@@ -366,7 +326,7 @@ static bool add_lots_to_row(struct reader *reader, struct stock_row *sum, struct
 
 /* Handles a row whose stock level already has the row `first`. On failure, `why` is the rest of a
  * sentence that the caller begins with the SKU. */
-static bool take_duplicate(struct reader *reader, struct stock_row *first,
+static bool take_duplicate(struct stock_reader *reader, struct stock_row *first,
                            const struct stock_row *duplicate, struct error *why)
 {
     if (reader->list->lots.columns.is_by_lot) {
@@ -379,7 +339,7 @@ static bool take_duplicate(struct reader *reader, struct stock_row *first,
 
 /* Fails the command because the rows cannot be sorted on disk. No line of the file is at fault, so
  * no further line errors are printed. The exit code also suppresses their summary. */
-static void report_sort_failure(const struct reader *reader, const struct error *error)
+static void report_sort_failure(const struct stock_reader *reader, const struct error *error)
 {
     cli_fail(reader->import->cli, EXIT_CODE_USAGE, "%s; nothing was changed", error->text);
     reader->line_errors->printer = NULL;
@@ -387,7 +347,7 @@ static void report_sort_failure(const struct reader *reader, const struct error 
 
 /* Spills the buffered rows once they reach import->run_bytes. If there is no usable temporary
  * directory, as in a read-only container, warns and keeps all rows in memory. */
-static bool spill_if_full(struct reader *reader, struct error *error)
+static bool spill_if_full(struct stock_reader *reader, struct error *error)
 {
     if (!reader->may_spill || reader->buffered_bytes < reader->import->run_bytes) {
         return true;
@@ -407,7 +367,7 @@ static bool spill_if_full(struct reader *reader, struct error *error)
     return true;
 }
 
-static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehouse,
+static bool add_level(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
                       const struct stock_row *row, struct error *error)
 {
     struct stock_list *list = reader->list;
@@ -426,8 +386,9 @@ static bool add_level(struct reader *reader, struct bytes sku, uint32_t warehous
     return spill_if_full(reader, error);
 }
 
-static bool take_warehouse(const struct reader *reader, const struct location_column *location,
-                           uint32_t *warehouse, struct error *error)
+static bool take_warehouse(const struct stock_reader *reader,
+                           const struct location_column *location, uint32_t *warehouse,
+                           struct error *error)
 {
     struct locations *locations = reader->import->locations;
     if (location != NULL) {
@@ -446,7 +407,7 @@ static bool take_policy(const struct table_file *file, struct import_policy *pol
                          error);
 }
 
-static void take_item(struct reader *reader, struct bytes sku)
+static void take_item(struct stock_reader *reader, struct bytes sku)
 {
     struct error error;
     if (item_list_take(&reader->list->items, sku, reader->file, STOCK_ITEM_NAME, &error)) {
@@ -468,7 +429,7 @@ static void hash_lot(struct stock_list *list, const struct lot_row *lot, uint32_
         hash128_add(list->content, hash128_of_pair(lot->sku, bytes_of(parts, sizeof parts)));
 }
 
-static bool take_lot(struct reader *reader, struct bytes sku, uint32_t warehouse,
+static bool take_lot(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
                      struct stock_row *row, struct error *error)
 {
     struct stock_list *list = reader->list;
@@ -485,14 +446,14 @@ static bool take_lot(struct reader *reader, struct bytes sku, uint32_t warehouse
 
 /* Returns whether the current row describes only a lot, without a warehouse or a quantity. An
  * export ends with such rows, for the lots that are in no stock level. */
-static bool is_lot_record(const struct reader *reader)
+static bool is_lot_record(const struct stock_reader *reader)
 {
     return is_export_by_lot(reader) && !table_file_lacks_id(reader->file, STOCK_LOT) &&
            table_file_text(reader->file, STOCK_WAREHOUSE).len == 0 &&
            table_file_text(reader->file, STOCK_QUANTITY).len == 0;
 }
 
-static bool take_lot_record(struct reader *reader, struct error *error)
+static bool take_lot_record(struct stock_reader *reader, struct error *error)
 {
     struct lot_row lot = {.quantity = 0};
     if (!table_file_id(reader->file, STOCK_SKU, &lot.sku, error) ||
@@ -505,7 +466,7 @@ static bool take_lot_record(struct reader *reader, struct error *error)
 
 /* Reads one stock level from the current row. `location` is NULL unless the file has a column per
  * location. */
-static bool take_level(struct reader *reader, const struct location_column *location,
+static bool take_level(struct stock_reader *reader, const struct location_column *location,
                        struct error *error)
 {
     const struct table_file *file = reader->file;
@@ -528,7 +489,7 @@ static bool take_level(struct reader *reader, const struct location_column *loca
 
 /* Returns true if the current row should be imported even without a quantity, because it has a
  * policy, a name or a barcode. */
-static bool is_catalog_row(const struct reader *reader)
+static bool is_catalog_row(const struct stock_reader *reader)
 {
     static const enum stock_column columns[] = {STOCK_LOW_STOCK_THRESHOLD, STOCK_SAFETY_STOCK,
                                                 STOCK_BACKORDER_LIMIT, STOCK_ITEM_NAME,
@@ -541,7 +502,7 @@ static bool is_catalog_row(const struct reader *reader)
            (reader->import->skip_empty || reader->layout->is_policy_list);
 }
 
-static bool take_catalog_row(struct reader *reader, struct error *error)
+static bool take_catalog_row(struct stock_reader *reader, struct error *error)
 {
     const struct table_file *file = reader->file;
     struct stock_row row = {.line = table_file_line(file),
@@ -563,12 +524,6 @@ static bool take_catalog_row(struct reader *reader, struct error *error)
 
 /* ---- one row ---- */
 
-static void select_location(struct reader *reader, const struct location_column *location)
-{
-    table_file_move(reader->file, STOCK_QUANTITY, location->position);
-    table_file_move(reader->file, STOCK_NEW_QUANTITY, location->new_position);
-}
-
 static bool has_quantity(const struct table_file *file)
 {
     return !is_blank(table_file_text(file, quantity_column(file)));
@@ -577,7 +532,7 @@ static bool has_quantity(const struct table_file *file)
 /* Returns true if the row has a quantity and a stock level of its own (see is_untracked in
  * stock_layouts.h). If the file has a column per location, this also selects the first location
  * with a quantity. If no location has a quantity, the last location stays selected. */
-static bool has_any_quantity(struct reader *reader)
+static bool has_any_quantity(struct stock_reader *reader)
 {
     for (size_t i = 0; i < reader->location_count; i++) {
         select_location(reader, &reader->locations[i]);
@@ -591,7 +546,7 @@ static bool has_any_quantity(struct reader *reader)
 
 /* With --complete, records the stock level of a skipped row, so that the level is not treated as
  * missing and set to 0. */
-static bool remember_skipped(struct reader *reader, struct error *error)
+static bool remember_skipped(struct stock_reader *reader, struct error *error)
 {
     struct error ignored;
     struct bytes sku;
@@ -608,7 +563,7 @@ static bool remember_skipped(struct reader *reader, struct error *error)
     return true;
 }
 
-static bool skip_row(struct reader *reader, struct noted_rows *reason, struct error *error)
+static bool skip_row(struct stock_reader *reader, struct noted_rows *reason, struct error *error)
 {
     noted_rows_add(reason, reader->file);
     reader->list->left_out++;
@@ -617,7 +572,7 @@ static bool skip_row(struct reader *reader, struct noted_rows *reason, struct er
             lot_rows_skip(&reader->list->lots, reader->import, reader->file, error));
 }
 
-static bool take_locations(struct reader *reader, struct error *error)
+static bool take_locations(struct stock_reader *reader, struct error *error)
 {
     if (table_file_name_changes(reader->file) > 0) {
         error_refuse(error, ERROR_BROKEN,
@@ -639,7 +594,7 @@ static bool take_locations(struct reader *reader, struct error *error)
  *
  * If the SKU is unreadable, records the line of the first such row. Ignores a row that has
  * neither a SKU nor a quantity. */
-static void remember_sku(struct reader *reader)
+static void remember_sku(struct stock_reader *reader)
 {
     const struct table_file *file = reader->file;
     struct stock_list *list = reader->list;
@@ -658,7 +613,7 @@ static void remember_sku(struct reader *reader)
 /* The callback for rows that a command-line option excludes from the import. */
 static bool take_skipped_row(void *user, const struct table_file *file, struct error *error)
 {
-    struct reader *reader = user;
+    struct stock_reader *reader = user;
     if (import_zeroing_option(reader->import) != NULL) {
         remember_sku(reader);
     }
@@ -666,7 +621,7 @@ static bool take_skipped_row(void *user, const struct table_file *file, struct e
            lot_rows_skip(&reader->list->lots, reader->import, file, error);
 }
 
-static bool take_stock_row(struct reader *reader, const struct table_file *file,
+static bool take_stock_row(struct stock_reader *reader, const struct table_file *file,
                            struct error *error)
 {
     bool has_sku = !table_file_lacks_id(file, STOCK_SKU);
@@ -710,223 +665,15 @@ static bool take_stock_row(struct reader *reader, const struct table_file *file,
 
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
-    struct reader *reader = user;
+    struct stock_reader *reader = user;
     lot_columns_watch(&reader->list->lots.columns, reader->import, file);
     return is_lot_record(reader) ? take_lot_record(reader, error)
                                  : take_stock_row(reader, file, error);
 }
 
-/* ---- the header ---- */
-
-static void find_locations(struct reader *reader)
-{
-    struct column_names names = table_file_names(reader->file);
-    if (reader->layout->is_location == NULL ||
-        table_file_column_name(reader->file, STOCK_QUANTITY) != NULL) {
-        return;
-    }
-    reader->locations = memory_alloc(names.count * sizeof *reader->locations);
-    for (size_t i = 0; i < names.count; i++) {
-        struct location_column column = {.position = i, .new_position = TABLE_NO_CELL};
-        if (!table_file_is_read(reader->file, i) &&
-            !column_is_ignored(&reader->import->form->choices, names.each[i]) &&
-            reader->layout->is_location(names, &column)) {
-            if (column.new_position != TABLE_NO_CELL &&
-                column_is_ignored(&reader->import->form->choices,
-                                  names.each[column.new_position])) {
-                column.new_position = TABLE_NO_CELL;
-            }
-            select_location(reader, &column);
-            reader->locations[reader->location_count++] = column;
-        }
-    }
-}
-
-static bool has_column_named(const struct table_file *file, const char *name)
-{
-    struct column_names names = table_file_names(file);
-    for (size_t i = 0; i < names.count; i++) {
-        if (column_is_named(names.each[i], name)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Returns true if the version column is a shop's own row version. Such a table is recognized by an
- * id column and a quantity column that is not named on_hand. */
-static bool has_foreign_version(const struct reader *reader)
-{
-    struct column_names names = table_file_names(reader->file);
-    struct bytes heading;
-    return has_column_named(reader->file, "id") &&
-           table_file_position(reader->file, STOCK_QUANTITY) != TABLE_NO_CELL &&
-           !column_is_mapped(&reader->import->form->choices, "version", &heading) &&
-           table_file_column_name(reader->file, STOCK_VERSION) != NULL &&
-           !column_is_named(names.each[table_file_position(reader->file, STOCK_QUANTITY)],
-                            "on_hand");
-}
-
-/* A feed's damaged and inspection columns are read only with --marks. Many systems export these
- * columns but leave them at 0. Importing those zeros would put all damaged units on sale. */
-static void choose_mark_columns(struct reader *reader)
-{
-    struct table_file *file = reader->file;
-    bool has_damaged = table_file_column_name(file, STOCK_DAMAGED) != NULL;
-    bool has_inspection = table_file_column_name(file, inspection_column(reader)) != NULL;
-    if (reader->import->marks) {
-        reader->list->states_damaged = has_damaged;
-        reader->list->states_inspection = has_inspection;
-    } else {
-        reader->ignores_mark_columns = has_damaged || has_inspection;
-        table_file_move(file, STOCK_DAMAGED, TABLE_NO_CELL);
-        table_file_move(file, STOCK_INSPECTION, TABLE_NO_CELL);
-    }
-}
-
-/* Decides which of the layout's columns are read. Moving a column to TABLE_NO_CELL turns it off. */
-static void choose_columns(struct reader *reader)
-{
-    struct bytes heading;
-    const struct column_choices *choices = &reader->import->form->choices;
-    reader->list->is_feed =
-        reader->import->as_of_ms != 0 || table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
-    if (reader->list->is_feed) {
-        choose_mark_columns(reader);
-        table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
-        for (size_t i = LOT_COLUMN_MARKED; i < LOT_COLUMNS; i++) {
-            table_file_move(reader->file, STOCK_LOT + i, TABLE_NO_CELL);
-        }
-    }
-    if (reader->list->is_feed && !reader->import->edits_catalog) {
-        table_file_move(reader->file, STOCK_ITEM_NAME, TABLE_NO_CELL);
-        table_file_move(reader->file, STOCK_BARCODE, TABLE_NO_CELL);
-    }
-    if (reader->list->is_feed || has_foreign_version(reader)) {
-        table_file_move(reader->file, STOCK_VERSION, TABLE_NO_CELL);
-    }
-    /* In other systems' files, a shortfall is usually the quantity to reorder. The column is
-     * therefore read only if --map names it, or if a log_index column shows that the file is
-     * Holdfast's export. A feed never reads it. */
-    if (reader->list->is_feed || !(has_column_named(reader->file, "log_index") ||
-                                   column_is_mapped(choices, "shortfall", &heading))) {
-        table_file_move(reader->file, STOCK_SHORTFALL, TABLE_NO_CELL);
-    }
-    if (column_is_mapped(choices, "on_hand", &heading) &&
-        !column_is_mapped(choices, "new_quantity", &heading)) {
-        table_file_move(reader->file, STOCK_NEW_QUANTITY, TABLE_NO_CELL);
-    }
-    find_locations(reader);
-    reader->list->rows_cover_skus = !reader->import->complete || reader->location_count > 0;
-}
-
-static bool includes_held(const char *name)
-{
-    const char *const *candidate = on_hand_names;
-    while (*candidate != NULL && strcmp(*candidate, name) != 0) {
-        candidate++;
-    }
-    return *candidate != NULL;
-}
-
-static const char *quantity_name(const struct reader *reader)
-{
-    const char *name = table_file_column_name(reader->file, STOCK_QUANTITY);
-    return name != NULL ? name : reader->layout->table.columns[STOCK_QUANTITY].name;
-}
-
-/* Prints how the file is read and how on_hand is computed, so that the user can check it. */
-static void report_layout(const struct reader *reader)
-{
-    const char *name = quantity_name(reader);
-    bool is_own_layout = &reader->layout->table == stock_layouts[0];
-    struct buffer text = {0};
-    if (reader->held != NULL) {
-        buffer_printf(&text, "on_hand is %s plus the units held in %s", name, reader->held->name);
-    } else if (reader->adds_held) {
-        buffer_printf(&text, "on_hand is %s plus %s", name,
-                      table_file_column_name(reader->file, STOCK_HELD));
-    } else if (!includes_held(name) && !reader->list->is_feed && !is_own_layout) {
-        buffer_printf(
-            &text, "if %s excludes reserved units, pass the file of open holds with --held", name);
-    }
-    if (reader->list->is_feed) {
-        char time[READABLE_BYTES];
-        bool has_column = table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
-        /* With an as_of column, only the zone is shown, which is the last word of a formatted
-         * time. */
-        readable_time(has_column ? reader->import->now_ms : reader->import->as_of_ms, time);
-        const char *separator = text.len > 0 ? "; " : "";
-        if (has_column) {
-            buffer_printf(&text, "%sit is a feed, and times without a zone are read as %s",
-                          separator, strrchr(time, ' ') + 1);
-        } else {
-            buffer_printf(&text, "%sit is a feed as of %s", separator, time);
-        }
-    }
-    if (reader->ignores_mark_columns) {
-        buffer_printf(&text, "; damaged and inspection units are read only with --marks");
-    }
-    buffer_append(&text, "", 1);
-    import_report_columns(reader->import, reader->file, text.len > 1 ? (char *)text.data : NULL);
-    buffer_free(&text);
-}
-
-/* Returns true if a feed has only available quantities, and no column or option says which units
- * they exclude. Setting on_hand to such a quantity would subtract the held units twice. */
-static bool has_unexplained_available(const struct reader *reader)
-{
-    const struct import *import = reader->import;
-    return reader->list->is_feed &&
-           layout_column(&reader->layout->table, "available") == STOCK_QUANTITY &&
-           !reader->adds_held && import->held == NULL && !import->net.is_stated;
-}
-
-static bool check_header(const struct reader *reader, struct line_errors *line_errors)
-{
-    const struct import *import = reader->import;
-    const struct table_file *file = reader->file;
-    uint64_t line = table_file_line(file) > 0 ? table_file_line(file) : 1;
-    if (reader->layout->refusal != NULL) {
-        import_add_error(import, line_errors, line, "%s", reader->layout->refusal);
-    } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL &&
-               !reader->layout->is_policy_list) {
-        remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("on_hand"),
-                           REMEDY_NEEDS_COLUMN);
-        import_add_error(import, line_errors, line,
-                         "this looks like %s, but it has no quantities; use --map on_hand=COLUMN",
-                         reader->layout->table.name);
-    } else if ((import->net.confirmed || import->net.unsellable) && !reader->list->is_feed) {
-        import_add_error(import, line_errors, 0, "--net-of needs --as-of or an as_of column");
-    } else if (import->marks && !reader->list->is_feed) {
-        import_add_error(import, line_errors, 0, "--marks needs --as-of or an as_of column");
-    } else if (import->marks && !reader->list->states_damaged && !reader->list->states_inspection) {
-        import_add_error(import, line_errors, line,
-                         "--marks needs a column damaged or inspection; name one with --map "
-                         "damaged=COLUMN or --map inspection=COLUMN");
-    } else if (has_unexplained_available(reader)) {
-        remedies_add(table_file_remedies(file), "net-of", "confirmed");
-        remedies_add(table_file_remedies(file), "net-of", "none");
-        import_add_error(import, line_errors, line,
-                         "the feed has only available quantities, but sets the quantity on hand, "
-                         "which includes held units; add them with --held FILE, or name what the "
-                         "sender has subtracted, such as --net-of confirmed, or use --net-of none");
-    } else if (import->net.confirmed && (reader->adds_held || import->held != NULL)) {
-        import_add_error(import, line_errors, 0,
-                         "--net-of confirmed would add held units twice; omit it, or %s",
-                         reader->adds_held ? "--ignore the column of held units" : "--held");
-    } else if (import->held != NULL &&
-               (reader->adds_held || includes_held(quantity_name(reader)))) {
-        import_add_error(
-            import, line_errors, line, "%s already accounts for reserved units; omit --held",
-            reader->adds_held ? table_file_column_name(file, STOCK_HELD) : quantity_name(reader));
-    }
-    return line_errors->count == 0;
-}
-
 /* ---- the list ---- */
 
-static void report(const struct reader *reader)
+static void report(const struct stock_reader *reader)
 {
     lot_rows_report(&reader->list->lots, reader->import, &reader->subtotals);
     locations_report(reader->import->locations);
@@ -951,7 +698,7 @@ static void report(const struct reader *reader)
 static void take_spilled_duplicate(void *user, const char *sku, struct stock_row *first,
                                    const struct stock_row *duplicate)
 {
-    struct reader *reader = user;
+    struct stock_reader *reader = user;
     struct error why;
     if (!take_duplicate(reader, first, duplicate, &why)) {
         import_add_error(reader->import, reader->line_errors, duplicate->line, "sku \"%.*s\" %s",
@@ -960,7 +707,7 @@ static void take_spilled_duplicate(void *user, const char *sku, struct stock_row
 }
 
 /* Merges the runs on disk. Duplicates that are in different runs are found only now. */
-static void merge_runs(struct reader *reader)
+static void merge_runs(struct stock_reader *reader)
 {
     struct stock_list *list = reader->list;
     struct error error;
@@ -978,7 +725,7 @@ static void merge_runs(struct reader *reader)
 }
 
 /* Applies the checks that need all rows of a stock level. */
-static void check_lot_totals(struct reader *reader)
+static void check_lot_totals(struct stock_reader *reader)
 {
     const struct stock_list *list = reader->list;
     for (size_t i = 0; i < stock_list_count(list); i++) {
@@ -1005,7 +752,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
                      struct line_errors *line_errors)
 {
     struct held_units held = {.name = NULL};
-    struct reader reader = {
+    struct stock_reader reader = {
         .list = list,
         .import = import,
         .file = file,
@@ -1021,11 +768,11 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
     };
     *list = (struct stock_list){.rows = NULL};
     list->lots.columns = lot_columns_choose(import, file, line_errors);
-    choose_columns(&reader);
-    if (check_header(&reader, line_errors) &&
+    stock_header_choose_columns(&reader);
+    if (stock_header_check(&reader, line_errors) &&
         (import->held == NULL || held_units_read(&held, import, import->held, line_errors))) {
         reader.held = import->held != NULL ? &held : NULL;
-        report_layout(&reader);
+        stock_header_report(&reader);
         const struct row_reader rows = {&reader, take_row, take_skipped_row, &list->left_out};
         import_read_rows_with(import, file, &rows, line_errors);
         if (!line_errors->is_partial) {

@@ -1,0 +1,56 @@
+/*
+ * stock_reader.h - the state that stock_header.c and stock_list.c share while a file is read.
+ */
+#ifndef CLUSTER_STOCK_READER_H
+#define CLUSTER_STOCK_READER_H
+
+#include "commands/import/rules/ledger_rules.h"
+#include "held_units.h"
+#include "stock_layouts.h"
+#include "stock_list.h"
+
+struct stock_reader {
+    struct stock_list *list;
+    const struct import *import;
+    struct table_file *file;
+    const struct stock_layout *layout;
+    bool is_platform_export; /* true for a shop platform's export, which is read leniently */
+    bool adds_held;          /* true if the file has a column of held units to add */
+    struct held_units *held; /* the units to add from the --held file, or NULL */
+    struct location_column *locations;
+    size_t location_count; /* 0 if the file has a single quantity column */
+    /* True if the file has observation times and damaged or inspection columns, but --marks is not
+     * given. */
+    bool ignores_mark_columns;
+    bool has_rules;
+    /* Fetched from the cluster only if a quantity is negative with --net-of. */
+    struct ledger_rules rules;
+    /* The rows to report at the end, by reason. */
+    struct noted_rows deleted;
+    struct noted_rows without_quantity;
+    struct noted_rows without_sku;
+    struct noted_rows negative;
+    struct noted_rows warned[2];
+    struct noted_rows summed;
+    struct noted_rows subtotals;
+    struct noted_rows with_invalid_item;
+    struct error first_item_error;
+    bool may_spill;        /* true if rows may be moved to disk */
+    size_t buffered_bytes; /* the size of the rows in memory */
+    struct line_errors *line_errors;
+};
+
+static inline enum stock_column inspection_column(const struct stock_reader *reader)
+{
+    return reader->layout->has_unavailable ? STOCK_OTHER_EXTRA : STOCK_INSPECTION;
+}
+
+/* Points the quantity columns at the cells of one location. */
+static inline void select_location(struct stock_reader *reader,
+                                   const struct location_column *location)
+{
+    table_file_move(reader->file, STOCK_QUANTITY, location->position);
+    table_file_move(reader->file, STOCK_NEW_QUANTITY, location->new_position);
+}
+
+#endif
