@@ -2,6 +2,7 @@
 
 import argparse
 import json
+from collections.abc import Callable
 
 from scale_cluster import Figures, Nodes, expect, workplace
 
@@ -29,10 +30,16 @@ def replay_rate(options: argparse.Namespace) -> float:
     return 1 / run_load(options, "replay", options.orders_file.resolve(), "--stock", REPLAY_STOCK)["seconds"]
 
 
+def ratio(rate: Callable[[argparse.Namespace], float], options: argparse.Namespace) -> float:
+    """Runs this build, the baseline twice, and this build again, so that a steady drift affects both alike."""
+    baseline = argparse.Namespace(**vars(options) | {"build": options.baseline.resolve()})
+    first, second, third, fourth = map(rate, (options, baseline, baseline, options))
+    return (first + fourth) / (second + third)
+
+
 def measure(options: argparse.Namespace) -> Figures:
     """Runs one round. Each build uses its own holdfast command."""
-    baseline = argparse.Namespace(**vars(options) | {"build": options.baseline.resolve()})
-    figures = {"ratio: hot SKU rate / baseline": hot_sku_rate(options) / hot_sku_rate(baseline)}
+    figures = {"ratio: hot SKU rate / baseline": ratio(hot_sku_rate, options)}
     if options.orders_file:
-        figures["ratio: replay rate / baseline"] = replay_rate(options) / replay_rate(baseline)
+        figures["ratio: replay rate / baseline"] = ratio(replay_rate, options)
     return figures
