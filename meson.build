@@ -20,6 +20,10 @@ add_project_arguments(
 cc = meson.get_compiler('c')
 fs = import('fs')
 
+# On x86, GCC clears and copies medium-sized structs with `rep stos` and `rep movs`, which are slow to start. The C
+# library chooses a faster method for the processor that it runs on. tools/lint/checks.py hides this flag from Clang.
+add_project_arguments(cc.get_supported_arguments('-mstringop-strategy=libcall'), language: 'c')
+
 uv = dependency('libuv', version: '>=1.44')
 nghttp2 = dependency('libnghttp2', version: '>=1.52')
 protobuf_c = dependency('libprotobuf-c', version: '>=1.4')

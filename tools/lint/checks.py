@@ -61,6 +61,7 @@ def clang_tidy(files: Sequence[str]) -> bool:
     commands = json.loads((BUILD / "compile_commands.json").read_text())
     first: dict[str, object] = {}
     for command in sorted(commands, key=lambda command: "HOLDFAST_PLANT_BUGS" in command["command"]):
+        command["command"] = command["command"].replace(" -mstringop-strategy=libcall", "")  # unknown to Clang
         first.setdefault(command["file"], command)
     database = BUILD / "lint"
     database.mkdir(exist_ok=True)
