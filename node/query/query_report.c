@@ -299,6 +299,9 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
     struct report report;
     report_result_page(result, &request, &report);
     source->has_next_page = report.next_cursor.len > 0;
+    struct report_request next = request;
+    next.cursor = bytes_of(report.next_cursor.data, report.next_cursor.len);
+    source->is_exhausted = !source->has_next_page || !report_result_has_page(result, &next);
     bool ok = reply_report(run, &request, &report);
     report_free(&report);
     report_result_free(unshared.computed);

@@ -16,6 +16,7 @@ struct report_source {
     /* Set by query_run. */
     struct report_result *computed; /* the result of a scan, which the caller frees; or NULL */
     bool has_next_page;
+    bool is_exhausted; /* the result has no next page, although the report may have one */
 };
 
 /* Converts a validated request. The result points into `message` and `arena`. */

@@ -55,6 +55,17 @@ static bool can_fit(const struct report_cache *cache, const struct cached_report
     return count <= REPORT_CACHE_ENTRIES && bytes <= cache->max_bytes;
 }
 
+/* Returns the index of the least recently used entry, preferring one that is not being paged. */
+static size_t next_victim(const struct report_cache *cache)
+{
+    for (size_t i = 0; i < cache->count; i++) {
+        if (!cache->entries[i]->is_being_paged) {
+            return i;
+        }
+    }
+    return 0;
+}
+
 void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms)
 {
     size_t bytes = report_result_bytes(report.result);
@@ -62,13 +73,8 @@ void report_cache_add(struct report_cache *cache, struct cached_report report, u
         report_result_free(report.result);
         return;
     }
-    size_t at = 0;
     while (cache->count == REPORT_CACHE_ENTRIES || cache->bytes + bytes > cache->max_bytes) {
-        if (may_evict(&report, cache->entries[at])) {
-            report_cache_release(detach_entry(cache, at));
-        } else {
-            at++;
-        }
+        report_cache_release(detach_entry(cache, next_victim(cache)));
     }
     struct cached_report *entry = memory_alloc(sizeof *entry);
     *entry = report;

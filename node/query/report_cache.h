@@ -16,7 +16,7 @@ struct cached_report {
     int64_t state_ms;    /* when the scanned state was last known to be current */
     uint64_t scan_ms;    /* how long the scan took */
     uint64_t scanned_ms; /* when the scan ended, or when a refresh last began */
-    bool is_being_paged; /* a client has read beyond the first page, but not yet the last page */
+    bool is_being_paged; /* a client has read beyond the first page, but not all of `result` */
     /* private */
     uint64_t used_ms;
     unsigned references;

@@ -88,7 +88,6 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
     const struct report_request request = query_report_request(asked, arena);
     use.is_summary = asked->max_age != NULL;
     use.is_later_page = request.cursor.len > 0;
-    use.source.has_next_page = true; /* a refused page must not count as the last one */
     use.source.row_bytes = use.is_summary ? 0 : reuse->row_bytes;
     use.source.work_bytes = reuse->work_bytes;
     if (use.is_summary || use.is_later_page) {
@@ -104,6 +103,7 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
         use.age_ms = (uint64_t)age_ms;
     } else if (!use.is_summary) {
         /* Holding the old rows during the new scan could exceed the memory budget. */
+        use.entry->is_being_paged = false;
         report_cache_release(use.entry);
         use.entry = NULL;
     }
@@ -125,7 +125,7 @@ bool report_use_begin_refresh(struct report_use *use)
 void report_use_end(struct report_use *use, uint64_t now_ms)
 {
     struct report_result *computed = use->source.computed;
-    bool is_being_paged = use->is_later_page && use->source.has_next_page;
+    bool is_being_paged = use->is_later_page && !use->source.is_exhausted;
     if (use->entry != NULL) {
         use->entry->is_being_paged = is_being_paged;
     }

@@ -137,6 +137,20 @@ class Pages(Case):
         self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
         self.assertEqual(self.export()[1], 2)
 
+    def test_an_export_evicts_a_first_page_before_another_export(self) -> None:
+        token = self.page(1, "STOCK")["nextPageToken"]
+        self.limit(cache=32000)  # two results
+        second = self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
+        self.page(1)
+        self.page(1, "STOCK", pageToken=token)
+        self.page(0, "ABC", pageToken=second["nextPageToken"])
+
+    def test_the_parts_of_a_finished_export_can_be_evicted(self) -> None:
+        for rows in range(6000, 12000, 1000):
+            self.limit(rows=rows, cache=rows * 3 // 2)
+            self.export()
+            self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
+
     def test_results_do_not_outlive_their_state(self) -> None:
         token = self.page(1)["nextPageToken"]
         self.page(1, **SUMMARY)
