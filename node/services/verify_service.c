@@ -31,8 +31,9 @@ struct verify {
     struct audit audit; /* must be the first member */
     struct disk_scan scan;
     struct verify_service *service;
-    struct rpc_call *call; /* NULL if the call has ended before the verification */
-    uint64_t ended_ms;     /* monotonic */
+    struct rpc_call *call;    /* NULL if the call has ended before the verification */
+    uint64_t ended_ms;        /* monotonic */
+    uint64_t requested_index; /* 0 for the current state */
     bool is_auditing;
     bool is_scanning;
     bool is_cancelled;
@@ -118,8 +119,9 @@ static enum rpc_status status_of(enum audit_refusal why)
 
 /* Answers the call. Violations are always reported, even if the audit or the scan is incomplete. A
  * clean result is reported only if both are complete; otherwise the call fails. */
-static void finish_call(const struct verify *verify)
+static void finish_call(struct verify *verify)
 {
+    note_recorded_damage(verify);
     const struct audit *audit = &verify->audit;
     bool has_findings =
         verify->damage_count > 0 || (audit->ok && audit->result.violation_count > 0);
@@ -194,7 +196,6 @@ static void end_if_done(struct verify *verify)
         return;
     }
     clear_refuted_damage(verify);
-    note_recorded_damage(verify);
     verify->ended_ms = core_now_ms(verify->service->requests->core);
     if (verify->call != NULL) {
         finish_call(verify);
@@ -258,8 +259,8 @@ static void on_call_cancelled(void *context, struct rpc_call *call)
 }
 
 /* Returns true if a new call for `at_index` can take over this verification. The call that started
- * the verification must have ended, the index must match (0 means the applied index), and the
- * result must not have expired. */
+ * the verification must have ended, the index must match, and the result must not have expired.
+ * 0 matches the applied index, and also a running verification that was requested with 0. */
 static bool can_resume(const struct verify *verify, uint64_t at_index)
 {
     const struct core *core = verify->service->requests->core;
@@ -267,7 +268,8 @@ static bool can_resume(const struct verify *verify, uint64_t at_index)
     /* An audit that failed while waiting for its index has no applied_index. */
     bool is_same_index = at_index != 0
                              ? at_index == audit->at_index || at_index == audit->applied_index
-                             : core_applied_index(core) == audit->applied_index;
+                             : core_applied_index(core) == audit->applied_index ||
+                                   (verify->requested_index == 0 && is_running(verify));
     return verify->call == NULL && is_same_index &&
            (is_running(verify) || core_now_ms(core) - verify->ended_ms < RESULT_KEPT_MS);
 }
@@ -278,7 +280,6 @@ static void resume(struct verify *verify, struct rpc_call *call)
     if (is_running(verify)) {
         rpc_call_set_cancelled(call, on_call_cancelled, verify);
     } else {
-        note_recorded_damage(verify); /* more may have been found since the verification ended */
         finish_call(verify);
         verify_service_clear(verify->service);
     }
@@ -292,6 +293,7 @@ static void begin(struct verify_service *service, struct rpc_call *call, uint64_
     verify->audit.ended = audit_ended;
     verify->audit.at_index = at_index;
     verify->audit.level_set_bytes = service->requests->peers->options->memory.audit;
+    verify->requested_index = at_index;
     verify->service = service;
     verify->call = call;
     verify->was_state_damaged = damage_find(service->requests->core, DAMAGE_STATE) != NULL;

@@ -135,6 +135,19 @@ static void a_verification_whose_audit_never_began_is_resumed(void **state)
     assert_int_equal(latest.violations, 1);
 }
 
+static void a_verification_of_the_current_state_is_resumed_after_a_write(void **state)
+{
+    (void)state;
+    cancel_after_audit(0);
+    uint64_t audited_index = core_applied_index(core);
+    world_write(world, 1);
+    WORLD_UNTIL(world, 5000, core_applied_index(core) > audited_index);
+    call_verify(0);
+    end_scan(CHECK_DAMAGED);
+    assert_int_equal(latest.status, RPC_OK);
+    assert_int_equal(latest.violations, 1);
+}
+
 static void a_kept_result_includes_damage_that_was_found_later(void **state)
 {
     (void)state;
@@ -151,6 +164,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(a_verification_whose_audit_never_began_is_resumed,
                                         start_node, free_node),
+        cmocka_unit_test_setup_teardown(
+            a_verification_of_the_current_state_is_resumed_after_a_write, start_node, free_node),
         cmocka_unit_test_setup_teardown(a_kept_result_includes_damage_that_was_found_later,
                                         start_node, free_node),
     };
