@@ -1,6 +1,7 @@
 /* test_audit_references.c - the audit finds each reference to a missing stock level. */
 #include "fixture.h"
 
+#include <fnmatch.h>
 #include <stdio.h>
 
 #include "ledger/audit_options.h"
@@ -81,7 +82,7 @@ static void expect_after_losing_level(const char *script, uint32_t warehouse, co
     assert_true(run_audit(&fixture, (struct ledger_audit_options){0}));
     bool is_reported = false;
     for (uint64_t i = 0; i < audit.violation_count; i++) {
-        is_reported = is_reported || strcmp(audit.violations[i], message) == 0;
+        is_reported = is_reported || fnmatch(message, audit.violations[i], 0) == 0;
     }
     assert_true(is_reported);
     fixture_abandon(&fixture);
@@ -100,6 +101,13 @@ static void transfers_counts_and_adjustments_refer_to_levels(void **state)
     expect_after_losing_level("settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
                               "adjust A -9 actor=tom => AWAITS_APPROVAL #1 10/0 v1\n",
                               1, "adjustment 1 refers to a missing stock level");
+}
+
+static void imports_refer_to_levels(void **state)
+{
+    (void)state;
+    expect_after_losing_level("set A 5 as-of=0s import=f => OK ...\n", 1,
+                              "import * of A@1: the import or the stock level is missing");
 }
 
 static void a_failed_read_fails_the_audit(void **state)
@@ -128,6 +136,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(no_reference_is_missed_with_any_amount_of_memory),
         cmocka_unit_test(transfers_counts_and_adjustments_refer_to_levels),
+        cmocka_unit_test(imports_refer_to_levels),
         cmocka_unit_test(a_failed_read_fails_the_audit),
     };
     return cmocka_run_group_tests_name("ledger/audit_references", tests, NULL, NULL);
