@@ -22,7 +22,9 @@ fs = import('fs')
 
 # On x86, GCC clears and copies medium-sized structs with `rep stos` and `rep movs`, which are slow to start. The C
 # library chooses a faster method for the processor that it runs on. tools/lint/checks.py hides this flag from Clang.
-add_project_arguments(cc.get_supported_arguments('-mstringop-strategy=libcall'), language: 'c')
+if get_option('b_sanitize') == 'none' # sanitizers intercept these calls, which makes them slow
+  add_project_arguments(cc.get_supported_arguments('-mstringop-strategy=libcall'), language: 'c')
+endif
 
 uv = dependency('libuv', version: '>=1.44')
 nghttp2 = dependency('libnghttp2', version: '>=1.52')
