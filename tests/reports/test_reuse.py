@@ -148,8 +148,15 @@ class Pages(Case):
     def test_the_parts_of_a_finished_export_can_be_evicted(self) -> None:
         for rows in range(6000, 12000, 1000):
             self.limit(rows=rows, cache=rows * 3 // 2)
-            self.export()
+            self.assertGreater(self.export()[1], 1)
             self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
+
+    def test_rows_that_are_too_old_for_their_export_can_be_evicted(self) -> None:
+        self.limit(cache=32000)  # two results
+        second = self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
+        self.ledger.send("sell more S0=1")
+        self.page(1, "ABC", pageToken=second["nextPageToken"], minLogIndex=int(second["logIndex"]) + 1)
+        self.assertEqual(self.export()[1], 1)
 
     def test_results_do_not_outlive_their_state(self) -> None:
         token = self.page(1)["nextPageToken"]
