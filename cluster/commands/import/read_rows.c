@@ -217,7 +217,7 @@ static bool lacks_sku(const struct reading_state *state)
 }
 
 /* Returns true if the row's quantity cell is empty, or is merged with the cell above. Always
- * returns false for a stock list, which may have several quantity columns. stock_list.c checks
+ * returns false for a stock list, which may have several quantity columns. read_stock.c checks
  * those. */
 static bool lacks_quantity(const struct reading_state *state)
 {

@@ -68,6 +68,8 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
 /* Appends a row for a stock level that is not in the list yet. Does not change `content`. */
 void stock_list_add(struct stock_list *list, struct bytes sku, uint32_t warehouse,
                     const struct stock_row *row);
+/* Stores the row for the key that was just added to `keys`, where it has the index `number`. */
+void stock_list_append(struct stock_list *list, uint32_t number, const struct stock_row *row);
 void stock_list_free(struct stock_list *list);
 /* Sorts the list by SKU and warehouse, unless the whole list fits in one call to the cluster. The
  * ledger stores stock levels in this order, so sorted rows let the nodes read and write their files

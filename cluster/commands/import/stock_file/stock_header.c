@@ -1,6 +1,6 @@
 /*
  * stock_header.c - chooses the columns of a stock list, checks them against the import's options,
- * and reports the choice. stock_list.c reads the rows, and defines the terms used here.
+ * and reports the choice. read_stock.c reads the rows, and defines the terms used here.
  */
 #include "stock_header.h"
 

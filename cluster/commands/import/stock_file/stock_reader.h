@@ -1,13 +1,13 @@
 /*
- * stock_reader.h - the state that stock_header.c and stock_list.c share while a file is read.
+ * stock_reader.h - the state that stock_header.c and read_stock.c share while a file is read.
  */
 #ifndef CLUSTER_STOCK_READER_H
 #define CLUSTER_STOCK_READER_H
 
+#include "commands/import/held_units.h"
 #include "commands/import/rules/ledger_rules.h"
-#include "held_units.h"
-#include "stock_layouts.h"
-#include "stock_list.h"
+#include "commands/import/stock_layouts.h"
+#include "commands/import/stock_list.h"
 
 struct stock_reader {
     struct stock_list *list;
