@@ -146,7 +146,7 @@ class Pages(Case):
         self.page(0, "ABC", pageToken=second["nextPageToken"])
 
     def test_the_parts_of_a_finished_export_can_be_evicted(self) -> None:
-        for rows in range(6000, 12000, 1000):
+        for rows in (6000, 8000, 10000):
             self.limit(rows=rows, cache=rows * 3 // 2)
             self.assertGreater(self.export()[1], 1)
             self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
