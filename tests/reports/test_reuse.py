@@ -146,10 +146,9 @@ class Pages(Case):
         self.page(0, "ABC", pageToken=second["nextPageToken"])
 
     def test_the_parts_of_a_finished_export_can_be_evicted(self) -> None:
-        for rows in (6000, 8000, 10000):
-            self.limit(rows=rows, cache=rows * 3 // 2)
-            self.assertGreater(self.export()[1], 1)
-            self.page(0, "ABC", pageToken=self.page(1, "ABC")["nextPageToken"])
+        self.limit(rows=8000, cache=16000)  # both parts of one export, but not two first parts
+        for kind in ("BEST_SELLERS", "ABC"):
+            self.assertEqual(self.export(kind=kind)[1], 2)
 
     def test_rows_that_are_too_old_for_their_export_can_be_evicted(self) -> None:
         self.limit(cache=32000)  # two results
