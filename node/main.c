@@ -9,6 +9,7 @@
  * - --force-new-cluster and --restore: 0 if the data directory was created, 1 if not.
  * - --check-backup: 0 if the backup is complete and undamaged, 1 if not.
  */
+#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -116,6 +117,15 @@ static bool await_identity(struct node_options *options)
     return true;
 }
 
+/* By default, glibc raises these thresholds whenever a large block is freed, until each thread's
+ * arena may retain 64 MiB of free memory. The memory budget has no room for that. */
+static void limit_retained_memory(void)
+{
+    /* Other allocators, such as those of the sanitizers, ignore or refuse these settings. */
+    (void)mallopt(M_MMAP_THRESHOLD, 1 << 20);
+    (void)mallopt(M_TRIM_THRESHOLD, 2 << 20);
+}
+
 int main(int argc, char **argv)
 {
     struct node_options options;
@@ -175,6 +185,7 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN);
     process_allow_descriptors(LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS);
+    limit_retained_memory();
     node_size_pool();
     if (identity == IDENTITY_AWAITS_ENROLLMENT && !await_identity(&options)) {
         options_free(&options);
