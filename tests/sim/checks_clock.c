@@ -58,7 +58,10 @@ void checks_heard(struct checks *checks, size_t node)
 
 void checks_told_time(struct checks *checks, size_t node, int64_t time_ms)
 {
-    checks->nodes[node].clock.knows_time |= time_ms != 0;
+    struct clock_view *clock = &checks->nodes[node].clock;
+    clock->knows_time |= time_ms != 0;
+    clock->received_ms = time_ms;
+    clock->received_us = checks->world->now_us;
 }
 
 /* ---- wall clocks ---- */
@@ -206,9 +209,20 @@ static void check_holds(struct checks *checks, size_t node, const struct entry *
     }
 }
 
-/* A leader that has no current time begins with the last applied stamp, so its barrier stands
- * still. The nodes keep counting meanwhile, and it or a later leader may move on to their time.
- * Only such a barrier increases the lag. */
+/* Returns how far the last time that the node received was behind ledger time when it arrived. */
+static int64_t message_delay_ms(const struct clock_view *clock, const struct passage *passage)
+{
+    if (clock->received_ms == 0 || clock->received_us <= passage->from_us) {
+        return 0;
+    }
+    int64_t current_ms = passage->from_ms + (int64_t)(clock->received_us - passage->from_us) / 1000;
+    return current_ms > clock->received_ms ? current_ms - clock->received_ms : 0;
+}
+
+/* Returns how far the entry may be behind the time that other nodes keep counting. This leader or a
+ * later one may move on to their time. Only a barrier increases the lag:
+ * - A leader that has no current time begins with the last applied stamp, so it stands still.
+ * - A leader that continues from a delayed message is behind by that delay. */
 static int64_t lag_ms(const struct clock_view *clock, const struct passage *passage,
                       uint64_t now_us)
 {
@@ -218,7 +232,8 @@ static int64_t lag_ms(const struct clock_view *clock, const struct passage *pass
         return 0;
     }
     bool stood_still = clock->owes_barrier && passage->to_ms == passage->from_ms;
-    return stood_still || behind_ms < passage->lag_ms ? behind_ms : passage->lag_ms;
+    int64_t max_ms = passage->lag_ms + (clock->owes_barrier ? message_delay_ms(clock, passage) : 0);
+    return stood_still || behind_ms < max_ms ? behind_ms : max_ms;
 }
 
 /* Time that is ahead already goes on at its own rate; a new leader goes on from what it was told,
