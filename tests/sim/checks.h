@@ -199,6 +199,8 @@ void checks_heard(struct checks *checks, size_t node);
 void checks_wall(struct checks *checks, size_t node, const struct sim_clock *clock);
 /* The node's leader has sent it this ledger time, or 0. */
 void checks_told_time(struct checks *checks, size_t node, int64_t time_ms);
+/* A peer has sent the node this ledger time with a clock reading, or 0. */
+void checks_peer_time(struct checks *checks, size_t node, int64_t time_ms);
 void checks_wall_is_set(struct checks *checks, size_t node);
 /* After checks_log_asked, each entry: if the node leads, and has made it just now. */
 void checks_stamped(struct checks *checks, size_t node, const struct entry *entry);

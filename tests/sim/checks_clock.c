@@ -56,12 +56,36 @@ void checks_heard(struct checks *checks, size_t node)
     clock->heard_us = checks->world->now_us;
 }
 
+/* Returns the latest ledger time that the node's own count can have reached, or 0. */
+static int64_t kept_time_ms(const struct clock_view *clock, uint64_t now_us)
+{
+    return clock->kept_ms != 0 ? clock->kept_ms + most_passed_ms(now_us - clock->kept_us) : 0;
+}
+
+static void keep_later_time(struct clock_view *clock, int64_t time_ms, uint64_t now_us)
+{
+    if (time_ms + most_passed_ms(0) > kept_time_ms(clock, now_us) && time_ms != 0) {
+        clock->kept_ms = time_ms;
+        clock->kept_us = now_us;
+    }
+}
+
 void checks_told_time(struct checks *checks, size_t node, int64_t time_ms)
 {
     struct clock_view *clock = &checks->nodes[node].clock;
     clock->knows_time |= time_ms != 0;
-    clock->received_ms = time_ms;
-    clock->received_us = checks->world->now_us;
+    if (time_ms != 0) {
+        clock->kept_ms = time_ms;
+        clock->kept_us = checks->world->now_us;
+    }
+}
+
+void checks_peer_time(struct checks *checks, size_t node, int64_t time_ms)
+{
+    struct clock_view *clock = &checks->nodes[node].clock;
+    if (!clock->knows_time) {
+        keep_later_time(clock, time_ms, checks->world->now_us);
+    }
 }
 
 /* ---- wall clocks ---- */
@@ -209,20 +233,8 @@ static void check_holds(struct checks *checks, size_t node, const struct entry *
     }
 }
 
-/* Returns how far the last time that the node received was behind ledger time when it arrived. */
-static int64_t message_delay_ms(const struct clock_view *clock, const struct passage *passage)
-{
-    if (clock->received_ms == 0 || clock->received_us <= passage->from_us) {
-        return 0;
-    }
-    int64_t current_ms = passage->from_ms + (int64_t)(clock->received_us - passage->from_us) / 1000;
-    return current_ms > clock->received_ms ? current_ms - clock->received_ms : 0;
-}
-
-/* Returns how far the entry may be behind the time that other nodes keep counting. This leader or a
- * later one may move on to their time. Only a barrier increases the lag:
- * - A leader that has no current time begins with the last applied stamp, so it stands still.
- * - A leader that continues from a delayed message is behind by that delay. */
+/* Returns how far the entry may be behind the time that some nodes keep counting. Only a barrier
+ * increases the lag: its leader may have begun from an old stamp or from a delayed message. */
 static int64_t lag_ms(const struct clock_view *clock, const struct passage *passage,
                       uint64_t now_us)
 {
@@ -231,20 +243,23 @@ static int64_t lag_ms(const struct clock_view *clock, const struct passage *pass
     if (passage->from_ms == 0 || behind_ms <= 0) {
         return 0;
     }
-    bool stood_still = clock->owes_barrier && passage->to_ms == passage->from_ms;
-    int64_t max_ms = passage->lag_ms + (clock->owes_barrier ? message_delay_ms(clock, passage) : 0);
-    return stood_still || behind_ms < max_ms ? behind_ms : max_ms;
+    return clock->owes_barrier || behind_ms < passage->lag_ms ? behind_ms : passage->lag_ms;
 }
 
 /* Time that is ahead already goes on at its own rate; a new leader goes on from what it was told,
- * which the entry before may have overtaken. */
+ * which the entry before may have overtaken. A leader may also make up the lag, but only as far as
+ * the time that it has received or kept. */
 static void check_bound(struct checks *checks, size_t node, const struct entry *entry,
                         const struct passage *passage)
 {
     const struct node_view *view = &checks->nodes[node];
     int64_t borne_ms = borne_out_ms(checks, view);
     int64_t most_ms = passage->from_ms + most_passed_ms(checks->world->now_us - passage->from_us) +
-                      passage->lag_ms + (view->clock.owes_barrier ? passage->overtaken_ms : 0);
+                      (view->clock.owes_barrier ? passage->overtaken_ms : 0);
+    int64_t kept_ahead_ms = kept_time_ms(&view->clock, checks->world->now_us) - most_ms;
+    if (kept_ahead_ms > 0) {
+        most_ms += kept_ahead_ms < passage->lag_ms ? kept_ahead_ms : passage->lag_ms;
+    }
     if (passage->to_ms > borne_ms + AHEAD_MS && passage->to_ms > most_ms) {
         world_fail(checks->world, CHECK_CLOCK,
                    "n%zu stamps entry %" PRIu64 " %" PRId64
@@ -332,6 +347,7 @@ void checks_stamped(struct checks *checks, size_t node, const struct entry *entr
     check_holds(checks, node, entry, &passage);
     check_bound(checks, node, entry, &passage);
     check_step(checks, node, entry, &passage);
+    keep_later_time(&checks->nodes[node].clock, passage.to_ms, checks->world->now_us);
     if (view->clock.owes_barrier) {
         check_barrier(checks, node, entry, &reader.header, &passage);
     } else {

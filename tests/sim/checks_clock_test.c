@@ -269,8 +269,10 @@ static void time_that_is_ahead_goes_on_from_what_was_told(void **state)
 }
 
 /* Ledger time is a day ahead. After ten seconds without a leader, n1 stamps two barriers in a row.
- * Each advances ledger time by the given amount, all of which is credited. */
-static void two_barriers(struct scene *scene, int64_t first_ms, int64_t second_ms)
+ * Each advances ledger time by the given amount, all of which is credited. In between, n1 receives
+ * a time that is `received_ms` after the last entry before the outage. */
+static void two_barriers(struct scene *scene, int64_t first_ms, int64_t received_ms,
+                         int64_t second_ms)
 {
     a_lead(scene);
     for (int node = 0; node < 3; node++) {
@@ -281,6 +283,7 @@ static void two_barriers(struct scene *scene, int64_t first_ms, int64_t second_m
     checks_role(scene->checks, 0, REPLICA_LEADER, 2);
     stamp_by(scene, 0, 2, 3, BEGIN_MS + 400 + first_ms, first_ms, 0);
     checks_role(scene->checks, 0, REPLICA_FOLLOWER, 2);
+    checks_told_time(scene->checks, 0, BEGIN_MS + 400 + received_ms);
     checks_role(scene->checks, 0, REPLICA_LEADER, 2);
     stamp_by(scene, 0, 2, 4, BEGIN_MS + 400 + first_ms + second_ms, second_ms, 0);
 }
@@ -289,55 +292,34 @@ static void only_the_time_that_a_barrier_left_out_may_be_made_up_once(void **sta
 {
     (void)state;
     struct scene scene;
-    two_barriers(&scene, 0, 10000);
+    two_barriers(&scene, 0, 10000, 10000);
     scene_passes(&scene);
 
-    two_barriers(&scene, 0, 12000);
+    two_barriers(&scene, 0, 12000, 12000);
     scene_fails(&scene, CHECK_CLOCK, "n1 stamps entry 4");
 
-    two_barriers(&scene, 1, 10000);
+    two_barriers(&scene, 1, 1, 10000);
     scene_fails(&scene, CHECK_CLOCK, "n1 stamps entry 4");
 
-    two_barriers(&scene, 0, 10000);
+    two_barriers(&scene, 0, 20000, 10000);
     checks_role(scene.checks, 0, REPLICA_FOLLOWER, 2);
     checks_role(scene.checks, 0, REPLICA_LEADER, 2);
     stamp_by(&scene, 0, 2, 5, BEGIN_MS + 20400, 10000, 0);
     scene_fails(&scene, CHECK_CLOCK, "n1 stamps entry 5");
 }
 
-/* Ledger time is a day ahead. n1 receives a time that is 200 ms old, and continues from it. Its
- * next barrier follows at once, and advances ledger time by `step_ms`. */
-static void barriers_after_a_delayed_message(struct scene *scene, int64_t step_ms)
-{
-    a_lead(scene);
-    for (int node = 0; node < 3; node++) {
-        clocks[node].wall_offset_ms = -DAY_MS;
-    }
-    checks_role(scene->checks, 0, REPLICA_FOLLOWER, 2);
-    scene->world.now_us += 1000000;
-    checks_told_time(scene->checks, 0, BEGIN_MS + 1200);
-    checks_role(scene->checks, 0, REPLICA_LEADER, 2);
-    stamp_by(scene, 0, 2, 3, BEGIN_MS + 1200, 800, 0);
-    checks_role(scene->checks, 0, REPLICA_FOLLOWER, 2);
-    checks_role(scene->checks, 0, REPLICA_LEADER, 2);
-    stamp_by(scene, 0, 2, 4, BEGIN_MS + 1200 + step_ms, step_ms, 0);
-}
-
-static void only_the_delay_of_a_message_may_be_made_up_once(void **state)
+static void a_lag_may_be_made_up_only_to_a_received_time(void **state)
 {
     (void)state;
     struct scene scene;
-    barriers_after_a_delayed_message(&scene, 200);
+    two_barriers(&scene, 9800, 10000, 200);
     scene_passes(&scene);
 
-    barriers_after_a_delayed_message(&scene, 220);
+    two_barriers(&scene, 9800, 10000, 220);
     scene_fails(&scene, CHECK_CLOCK, "n1 stamps entry 4");
 
-    barriers_after_a_delayed_message(&scene, 200);
-    checks_role(scene.checks, 0, REPLICA_FOLLOWER, 2);
-    checks_role(scene.checks, 0, REPLICA_LEADER, 2);
-    stamp_by(&scene, 0, 2, 5, BEGIN_MS + 1600, 200, 0);
-    scene_fails(&scene, CHECK_CLOCK, "n1 stamps entry 5");
+    two_barriers(&scene, 0, 0, 10000);
+    scene_fails(&scene, CHECK_CLOCK, "n1 stamps entry 4");
 }
 
 /* What n3's clock showed is known for a while. */
@@ -393,7 +375,7 @@ int main(void)
         cmocka_unit_test(two_wrong_clocks_of_three_are_a_majority),
         cmocka_unit_test(time_that_is_ahead_goes_on_from_what_was_told),
         cmocka_unit_test(only_the_time_that_a_barrier_left_out_may_be_made_up_once),
-        cmocka_unit_test(only_the_delay_of_a_message_may_be_made_up_once),
+        cmocka_unit_test(a_lag_may_be_made_up_only_to_a_received_time),
         cmocka_unit_test(a_clock_that_has_been_set_is_remembered_for_a_while),
         cmocka_unit_test(time_that_is_ahead_already_passes),
     };

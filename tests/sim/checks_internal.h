@@ -69,10 +69,10 @@ struct asked_write {
 struct clock_view {
     bool has_heard; /* of a leader, in this life */
     uint64_t heard_us;
-    bool knows_time;      /* a leader has sent it a ledger time, in this life */
-    int64_t received_ms;  /* the ledger time in the last message from a leader, or 0 */
-    uint64_t received_us; /* when that message arrived */
-    bool owes_barrier;    /* it leads and has not stamped an entry yet; else, when it did: */
+    bool knows_time;   /* a leader has sent it a ledger time, in this life */
+    int64_t kept_ms;   /* the ledger time from which it may be counting, or 0 */
+    uint64_t kept_us;  /* when it received or stamped that time */
+    bool owes_barrier; /* it leads and has not stamped an entry yet; else, when it did: */
     uint64_t begin_us;
     int64_t begin_ms;        /* its stamp then; */
     int64_t begin_ledger_ms; /* the ledger's time, which may have been ahead; */

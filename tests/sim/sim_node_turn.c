@@ -346,6 +346,9 @@ void sim_node_receive(struct sim_node *node, size_t from, struct peer_message *m
     if (message->type == PEER_CHECKPOINT_PART) {
         world_count(node->world, STAT_FETCHES);
     }
+    if (message->type == PEER_PONG) {
+        checks_peer_time(node->checks, node->number, message->pong.ledger_time_ms);
+    }
     bool ok = core_receive(&node->core, from + 1, message, &error);
     if (node_survives(node, ok, &error)) {
         if (led_term == node->core.term && node->core.leader_id == from + 1) {
