@@ -28,7 +28,7 @@ char *field_name_write(char *out, const char *name)
 {
     for (char c = next_json_char(&name); c != '\0'; c = next_json_char(&name)) {
         *out++ = c;
-        while (*name >= 'a') { /* the rest of a lowercase word needs no conversion */
+        while (*name >= 'a') { /* copy the rest of the word; '_' and NUL sort below 'a' */
             *out++ = *name++;
         }
     }

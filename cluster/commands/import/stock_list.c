@@ -1,4 +1,4 @@
-/* stock_list.c - the memory of a stock list. stock_file/ fills the list from a file. */
+/* stock_list.c - appends rows to a stock list and frees it. stock_file/ reads the rows. */
 #include "stock_list.h"
 
 #include <stdlib.h>
