@@ -357,18 +357,18 @@ static bool probes_are_answered(struct cluster *cluster)
     return cluster->probes_answered == cluster->probes;
 }
 
-/* Small entries may leave commands of the storm over for seconds: each takes some of one proposal,
- * which goes to the end of the line then. When a probe has met nothing that was left over, they are
- * through. */
+static bool has_no_backlog(struct cluster *cluster)
+{
+    return has_settled(cluster) && proposer_waiting(cluster_leader(cluster)->core.proposer) == 0;
+}
+
+/* With small entries, the storm's commands may fill the leader's queue for seconds. The leader must
+ * accept a probe as soon as they have all been applied. */
 static void wait_for_the_storms_commands(struct cluster *cluster, struct sim_node *leader)
 {
-    const uint64_t *left_over = &cluster->world.stats.counts[STAT_LEFT_OVER];
-    uint64_t left_over_before;
-    do {
-        left_over_before = *left_over;
-        probe(cluster, leader);
-        cluster_wait(cluster, probes_are_answered);
-    } while (!cluster->world.failed && *left_over > left_over_before);
+    cluster_wait(cluster, has_no_backlog);
+    probe(cluster, leader);
+    cluster_wait(cluster, probes_are_answered);
 }
 
 static void quiet_spell(struct cluster *cluster)
