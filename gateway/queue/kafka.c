@@ -68,6 +68,7 @@ struct kafka {
     uint64_t wait_started_ms; /* start of the current wait for a delivery report, or 0 */
     bool is_exclusive;        /* the queue must have only one consumer */
     bool was_idle;            /* the result for broker_queue_was_idle */
+    bool is_open;             /* open_kafka has succeeded */
     bool is_lost;
     bool is_login_refused;
     void (*on_denied)(void *context, const char *topic);
@@ -105,7 +106,7 @@ static void on_error(rd_kafka_t *handle, int status, const char *why, void *opaq
         if (kafka->why.text[0] == '\0') {
             error_set(&kafka->why, "cannot reach any broker: %s", why);
         }
-        kafka->is_lost = true;
+        kafka->is_lost = kafka->is_lost || kafka->is_open;
         break;
     /* A failed login is the root cause of the other errors, so its message replaces theirs. */
     case RD_KAFKA_RESP_ERR__AUTHENTICATION:
@@ -658,6 +659,12 @@ static struct broker *open_kafka(const struct broker_address *address,
     bool publishes = topology->exchange != NULL || topology->publish_queue != NULL;
     if ((!publishes || open_producer(kafka, address, topology, error)) &&
         (topology->queue == NULL || open_consumer(kafka, address, topology, error))) {
+        /* If the brokers came back while the producer waited for them, its report that they are all
+         * down is still queued. Consume the report now, so that it does not end this connection. */
+        if (publishes) {
+            rd_kafka_poll(kafka->producer, 0);
+        }
+        kafka->is_open = true;
         return &kafka->broker;
     }
     explain_failure(kafka, error);
