@@ -35,6 +35,19 @@ class Events(queue_cases.Events):
 class Faults(queue_cases.Faults):
     told_losses = (1, 2)  # a broker that has come back may give the queue to another gateway
 
+    def test_an_outage_that_has_ended_does_not_drop_the_new_connection(self):
+        product = self.new_stock(10)
+        self.broker.end()
+        gateway = self.new_gateway()
+        gateway.start()
+        self.wait_for_failure(gateway)
+        self.broker.start()
+        self.broker.wait_ready()
+        wait_until(lambda: gateway.log_events("broker is back"), f"no connection: see {gateway.log_path}", 60)
+        self.open_shop().send("OrderCreated", {"order_id": "late", "items": [{"sku_id": product, "quantity": 2}]})
+        self.wait_for_stock(product, 8, 0)
+        self.assertEqual(len(gateway.log_events("ready for events")), 1)
+
 
 class Changes(queue_cases.Changes):
     """As they are."""
