@@ -282,7 +282,7 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
 /* The newest ledger version that this program supports, and the version of a new ledger. The
  * version defines the meaning of commands. Only a command in the log raises it, once every node
  * supports the new version. */
-#define LEDGER_VERSION       5
+#define LEDGER_VERSION       6
 #define LEDGER_VERSION_FIRST 1
 /* The first version in which a command may be `authenticated`. */
 #define LEDGER_VERSION_REQUEST_OWNERS 4
