@@ -23,8 +23,9 @@ import harness
 FIRST = "124d93f619a9c6a61b150c6b63a10801a26e4e10"
 SECOND = "71cdb369404d136074198e8d9f3e9444687abafe"
 THIRD = "5a1dc35398c9985f8ab18aff8017f55fa6e74c36"
+FOURTH = "4cd54ad3d4a4317b33b8bb6a71f1948ba7270356"
 COMMITS = (FIRST, SECOND)
-LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4}
+LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4, FOURTH: 5}
 DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
 JOBS = len(os.sched_getaffinity(0))
