@@ -14,7 +14,7 @@ from google.protobuf.descriptor_pb2 import DescriptorProto, FieldDescriptorProto
 TABLE = pathlib.Path(__file__).resolve().parents[1] / "proto/methods.toml"
 SERVICES = {"Ledger": "holdfast.v1.Ledger", "Cluster": "holdfast.v1.Cluster", "Health": "grpc.health.v1.Health"}
 UNLISTED = {"Health.Watch"}  # only load balancers call it, and they speak gRPC
-ROLES = {"read", "sell", "stock", "backup", "admin", "any", "status", "none"}
+ROLES = {"availability", "read", "sell", "stock", "backup", "admin", "any", "status", "none"}
 COMMON_COMMAND_FIELDS = ("request_id", "requested_at", "actor", "reason", "remark", "trace_id", "resent")
 
 KEYS = {"role", "required", "example"}
@@ -109,7 +109,7 @@ def _problems(api: Api, method: Method, entry: dict[str, Any]) -> Iterator[str]:
     for key in sorted(entry.keys() - keys):
         yield f"the key {key} does not apply to this method"
     if method.role not in ROLES or (method.role == "none") != (method.service == "Health"):
-        yield "role must be read, sell, stock, backup or admin"
+        yield "role must be availability, read, sell, stock, backup or admin"
     if method.required and not method.example:
         yield "an example is missing"
     if method.slow and (method.fields or method.since > 1):

@@ -15,7 +15,7 @@ let loadedAt = -Infinity;
 export async function loadScope(signal) {
   if (userName() !== "" && performance.now() - loadedAt > MAX_AGE_MS) {
     const identity = await identify(signal);
-    grants = identity.grants.filter(({ role }) => role !== "BACKUP");
+    grants = identity.grants.filter(({ role }) => role !== "BACKUP" && role !== "AVAILABILITY");
     loadedAt = performance.now();
   }
 }

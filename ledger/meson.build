@@ -107,6 +107,7 @@ ledger_sources = files(
   'commands/transfers/shipment.c',
   'commands/transfers/transfer.c',
   'queries/allocation_lists.c',
+  'queries/availability.c',
   'queries/change_search.c',
   'queries/changes.c',
   'queries/count_list.c',

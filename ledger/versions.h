@@ -92,6 +92,15 @@ enum ledger_feature {
     /* A DeductNow that replaced an order could be assigned to a warehouse in which that order's
      * reserved units were no longer in stock. The DeductNow was then refused. */
     FEATURE_PLACES_PRESENT_UNITS = LEDGER_VERSION_SIGNED_STOCK,
+
+    /* A request with a purchase limit that had ended was refused. */
+    FEATURE_ENDED_LIMITS_IGNORED = 6,
+    /* The `available` of a refused line could exceed what the purchase limits left for it. */
+    FEATURE_REFUSALS_WITHIN_LIMITS = 6,
+    /* A partial order conflicted with a repeat of the request that had created it. */
+    FEATURE_PARTIAL_REPEATS = 6,
+    /* History rows recorded neither an order's channel, nor that only quotas had units left. */
+    FEATURE_CHANNEL_HISTORY = 6,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

@@ -150,8 +150,6 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
                error_refuse(error, ERROR_ARGUMENT, "%s", result->message);
     }
     ledger_check_availability(&check, NULL, reserve->allow_backorder);
-    /* An availability check has no purchase limits of its own. It can only inherit them from the
-     * order that it would replace. */
     ledger_check_purchase_limits(&check, false);
     for (uint32_t i = 0; i < check.lines->count; i++) {
         struct summed_line *line = &check.lines->items[i];

@@ -28,9 +28,9 @@ static bool check_channel(const struct ledger_grant *grant, struct error *error)
     if (grant->channel.len == 0) {
         return true;
     }
-    if (grant->role != LEDGER_ROLE_SELL && grant->role != LEDGER_ROLE_RECORD) {
-        return error_set(error, "only the roles SELL and RECORD can be limited to a channel; omit "
-                                "channel");
+    if (!ledger_role_takes_channel(grant->role)) {
+        return error_set(error, "only the roles SELL, RECORD and AVAILABILITY can be limited to a "
+                                "channel; omit channel");
     }
     return (grant->channel.len <= LIMIT_CHANNEL_BYTES && bytes_is_text(grant->channel)) ||
            error_set(error, "channel must be at most %d bytes of UTF-8 without NUL",
@@ -39,9 +39,11 @@ static bool check_channel(const struct ledger_grant *grant, struct error *error)
 
 bool ledger_grant_check(const struct ledger_grant *grant, struct error *error)
 {
-    if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_RECORD) {
-        return error_set(error, "role is %d: it must be READ, SELL, RECORD, STOCK, BACKUP or ADMIN",
-                         (int)grant->role);
+    if (grant->role < LEDGER_ROLE_READ || grant->role > LEDGER_ROLE_AVAILABILITY) {
+        return error_set(
+            error,
+            "role is %d: it must be AVAILABILITY, READ, SELL, RECORD, STOCK, BACKUP or ADMIN",
+            (int)grant->role);
     }
     if ((grant->role == LEDGER_ROLE_ADMIN || grant->role == LEDGER_ROLE_BACKUP) &&
         (grant->warehouse != 0 || grant->sku_prefix.len != 0)) {
@@ -85,24 +87,27 @@ bool ledger_grants_read(const struct ledger_grants *grants,
     return grants->count <= LIMIT_GRANTS && reader_finished(&in);
 }
 
-/* Returns the lowest ledger version that supports all the grants, or 0 if they need no particular
- * version. The loop can return at the first channel or RECORD role, because no grant needs a higher
- * version than these do. */
+static unsigned grant_since(struct ledger_grant grant)
+{
+    switch (grant.role) {
+    case LEDGER_ROLE_AVAILABILITY:
+        return LEDGER_VERSION_AVAILABILITY_ROLE;
+    case LEDGER_ROLE_RECORD:
+        return LEDGER_VERSION_RECORD_ROLE;
+    case LEDGER_ROLE_BACKUP:
+        return LEDGER_VERSION_BACKUP_ROLE;
+    default:
+        return grant.channel.len != 0 ? LEDGER_VERSION_GRANT_CHANNEL : 0;
+    }
+}
+
 unsigned ledger_grants_since(const struct ledger_grants *grants)
 {
     struct reader in = reader_of(grants->encoded);
     unsigned since = 0;
     for (uint32_t i = 0; i < grants->count; i++) {
-        const struct ledger_grant grant = read_grant(&in);
-        if (grant.channel.len != 0) {
-            return LEDGER_VERSION_GRANT_CHANNEL;
-        }
-        if (grant.role == LEDGER_ROLE_RECORD) {
-            return LEDGER_VERSION_RECORD_ROLE;
-        }
-        if (grant.role == LEDGER_ROLE_BACKUP) {
-            since = LEDGER_VERSION_BACKUP_ROLE;
-        }
+        unsigned needed = grant_since(read_grant(&in));
+        since = needed > since ? needed : since;
     }
     return since;
 }

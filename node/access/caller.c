@@ -25,8 +25,10 @@ struct caller *caller_new(struct bytes name)
 /* Returns the bit set of the needs that a role satisfies. */
 static unsigned needs_satisfied_by(enum access_need role)
 {
-    unsigned reading = BIT(NEED_READ) | BIT(NEED_ANY) | BIT(NEED_STATUS);
+    unsigned reading = BIT(NEED_READ) | BIT(NEED_ANY) | BIT(NEED_STATUS) | BIT(NEED_AVAILABILITY);
     switch (role) {
+    case NEED_AVAILABILITY:
+        return BIT(NEED_AVAILABILITY);
     case NEED_BACKUP:
         return BIT(NEED_BACKUP) | BIT(NEED_STATUS);
     case NEED_RECORD:
@@ -53,7 +55,7 @@ static struct caller_channel channel_of(struct bytes name)
 
 /* Adds a grant to the caller. A grant that is limited to a channel is normally not in effect. It
  * takes effect only in the copy of the caller that caller_in_channel makes for that channel. A
- * grant that is not in effect allows only reading. */
+ * grant that is not in effect allows only reading, if its role includes that. */
 static void add_grant(struct caller *caller, enum access_need role, struct bytes sku_prefix,
                       uint32_t warehouse, struct bytes channel, bool is_in_effect)
 {
@@ -61,8 +63,9 @@ static void add_grant(struct caller *caller, enum access_need role, struct bytes
     if ((role == NEED_ADMIN || role == NEED_BACKUP) && (!is_unscoped || channel.len != 0)) {
         return; /* these roles apply to the whole cluster and cannot be scoped */
     }
+    unsigned outside_channel = role == NEED_AVAILABILITY ? 0 : needs_satisfied_by(NEED_READ);
     struct caller_grant grant = {
-        .needs = needs_satisfied_by(is_in_effect ? role : NEED_READ),
+        .needs = is_in_effect ? needs_satisfied_by(role) : outside_channel,
         .prefix = caller->sku_prefixes.len,
         .prefix_len = sku_prefix.len,
         .warehouse = warehouse,

@@ -5,9 +5,9 @@
  * A "need" (enum access_need) is a permission that a call requires, such as NEED_SELL. A role
  * satisfies one or more needs.
  *
- * A grant can also be limited to a sales channel. Such a grant normally allows only reading. For a
- * command on that channel's orders, caller_in_channel makes a copy of the caller in which the grant
- * has its full role.
+ * A grant can also be limited to a sales channel. Such a grant normally allows at most reading. For
+ * a call about that channel, caller_in_channel makes a copy of the caller in which the grant has
+ * its full role.
  *
  * A caller is built once, and is then immutable and shared by all its calls.
  * Ownership: reference-counted. Threads: any thread may read a caller, but only the event loop

@@ -11,15 +11,16 @@
 #define READ_TABLE_PATH "/holdfast.console.Tables/ReadTable"
 
 enum access_need {
-    NEED_UNSPECIFIED, /* the method is not in the table */
-    NEED_READ,        /* read stock levels, orders and cluster information */
-    NEED_SELL,        /* reserve, deduct and release */
-    NEED_STOCK,       /* set, count and move stock */
-    NEED_ADMIN,       /* manage settings, users and the cluster */
-    NEED_ANY,         /* Execute: each command is checked separately */
-    NEED_BACKUP,      /* take backups and read the log */
-    NEED_STATUS,      /* list the members; every role allows this */
-    NEED_RECORD,      /* set `force` on an order command */
+    NEED_UNSPECIFIED,  /* the method is not in the table */
+    NEED_READ,         /* read stock levels, orders and cluster information */
+    NEED_SELL,         /* reserve, deduct and release */
+    NEED_STOCK,        /* set, count and move stock */
+    NEED_ADMIN,        /* manage settings, users and the cluster */
+    NEED_ANY,          /* Execute: each command is checked separately */
+    NEED_BACKUP,       /* take backups and read the log */
+    NEED_STATUS,       /* list the members */
+    NEED_RECORD,       /* set `force` on an order command */
+    NEED_AVAILABILITY, /* GetAvailability and Identify */
     NEED_COUNT
 };
 

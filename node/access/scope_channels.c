@@ -34,7 +34,7 @@ static enum scope_answer read_order(struct scope_call *call, struct bytes order_
 static struct bytes first_channel(const struct caller *caller)
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
-        if (caller->grants[i].channel.len != 0) {
+        if (caller->grants[i].channel.len != 0 && caller->grants[i].role != NEED_AVAILABILITY) {
             return caller_channel_name(&caller->grants[i].channel);
         }
     }

@@ -210,6 +210,40 @@ static enum scope_answer authorize_skus(const struct scope_check *scope_check)
     return answer;
 }
 
+static enum scope_answer authorize_available_sku(const struct scope_check *scope_check,
+                                                 const struct caller *caller, struct bytes sku)
+{
+    const Holdfast__V1__GetAvailabilityRequest *request = scope_check->request;
+    if (request->n_warehouses == 0) { /* a pool can have any warehouse */
+        uint32_t warehouse = request->pool[0] != '\0' ? 0 : ledger_warehouse(0);
+        return scope_stock(caller, NEED_AVAILABILITY, sku, warehouse, scope_check->error);
+    }
+    enum scope_answer answer = SCOPE_WITHIN;
+    for (size_t i = 0; i < request->n_warehouses && answer == SCOPE_WITHIN; i++) {
+        answer = scope_stock(caller, NEED_AVAILABILITY, sku,
+                             ledger_warehouse(request->warehouses[i]), scope_check->error);
+    }
+    return answer;
+}
+
+static enum scope_answer authorize_availability(const struct scope_check *scope_check)
+{
+    const Holdfast__V1__GetAvailabilityRequest *request = scope_check->request;
+    const struct caller *caller = scope_check->call->caller;
+    struct caller *in_channel = caller_in_channel(caller, bytes_of_string(request->channel), false);
+    enum scope_answer answer = SCOPE_WITHIN;
+    for (size_t i = 0; i < request->n_skus && answer == SCOPE_WITHIN; i++) {
+        answer = authorize_available_sku(scope_check, in_channel != NULL ? in_channel : caller,
+                                         bytes_of_string(request->skus[i]));
+    }
+    if (answer == SCOPE_OUTSIDE && in_channel == NULL && caller->has_channel_grants) {
+        const struct error why = *scope_check->error;
+        error_set(scope_check->error, "%.400s. Name your role's channel in the request", why.text);
+    }
+    caller_release(in_channel);
+    return answer;
+}
+
 static enum scope_answer authorize_lines(const struct scope_check *scope_check)
 {
     const Holdfast__V1__CheckStockRequest *request = scope_check->request;

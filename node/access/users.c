@@ -25,6 +25,8 @@ static bool is_busy(void *context)
 static enum access_need permission_of(enum ledger_role role)
 {
     switch (role) {
+    case LEDGER_ROLE_AVAILABILITY:
+        return NEED_AVAILABILITY;
     case LEDGER_ROLE_READ:
         return NEED_READ;
     case LEDGER_ROLE_SELL:

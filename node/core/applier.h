@@ -61,6 +61,7 @@ struct ledger_facts {
 struct applied_tally {
     struct ledger_moves moves;
     uint64_t verdicts[LEDGER_VERDICTS]; /* commands by verdict, excluding retries */
+    uint64_t ended_limits; /* commands whose result has ended_limits, excluding retries */
 };
 
 struct applier_env {

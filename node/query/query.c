@@ -117,6 +117,7 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
         .breaks = state->breaks,
         .scoped_caller = state->scoped_caller,
         .report = state->report,
+        .lookups = state->lookups,
         .response = response,
         .error = error,
     };

@@ -54,6 +54,7 @@ struct query_state {
      * restriction. */
     const struct caller *scoped_caller;
     struct report_source *report; /* for GetReport (query_report.h); may be NULL */
+    uint32_t *lookups; /* set by a read whose lookups count against rate limits; may be NULL */
 };
 
 enum query_outcome {

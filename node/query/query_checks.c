@@ -128,6 +128,33 @@ static bool check_keys(Holdfast__V1__StockKey *const *keys, size_t count, struct
     return true;
 }
 
+bool query_encode_limits(const Holdfast__V1__CheckStockRequest *request, struct buffer *out,
+                         struct error *error)
+{
+    for (size_t i = 0; i < request->n_purchase_limits; i++) {
+        const Holdfast__V1__PurchaseLimit *given = request->purchase_limits[i];
+        const Google__Protobuf__Timestamp *until = given->until;
+        struct purchase_limit limit = {.key = bytes_of_string(given->key),
+                                       .sku = bytes_of_string(given->sku),
+                                       .maximum = given->maximum};
+        if ((until != NULL &&
+             !proto_time_from(until->seconds, until->nanos, "until", &limit.until_ms, error)) ||
+            !purchase_limit_check(&limit, error)) {
+            return error_wrap(error, "purchase_limits[%zu]", i);
+        }
+        purchase_limit_write(out, &limit);
+    }
+    return purchase_limits_check(buffer_bytes(out), error);
+}
+
+static bool check_limits(const Holdfast__V1__CheckStockRequest *request, struct error *error)
+{
+    struct buffer limits = {0};
+    bool is_valid = query_encode_limits(request, &limits, error);
+    buffer_free(&limits);
+    return is_valid;
+}
+
 bool query_check_check_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__CheckStockRequest *request = decoded;
@@ -148,7 +175,7 @@ bool query_check_check_stock(const void *decoded, struct error *error)
         return error_set(error, "%s requires sources or pool",
                          request->split ? "split" : "split_lines");
     }
-    if (!ledger_allocation_check(&reserve, error)) {
+    if (!ledger_allocation_check(&reserve, error) || !check_limits(request, error)) {
         return false;
     }
     for (size_t i = 0; i < request->n_lines; i++) {
@@ -189,6 +216,33 @@ bool query_check_sum_stock(const void *decoded, struct error *error)
 {
     const Holdfast__V1__SumStockRequest *request = decoded;
     return check_skus(request->skus, request->n_skus, LIMIT_SUMMED_SKUS, error);
+}
+
+bool query_check_lookups(size_t skus, size_t warehouses, struct error *error)
+{
+    return skus * warehouses <= LIMIT_AVAILABILITY_LOOKUPS ||
+           error_refuse(error, ERROR_ARGUMENT,
+                        "%zu SKUs in %zu warehouses need more than %d lookups; request at most %zu "
+                        "SKUs at a time",
+                        skus, warehouses, LIMIT_AVAILABILITY_LOOKUPS,
+                        LIMIT_AVAILABILITY_LOOKUPS / warehouses);
+}
+
+bool query_check_get_availability(const void *decoded, struct error *error)
+{
+    const Holdfast__V1__GetAvailabilityRequest *request = decoded;
+    if (request->n_warehouses != 0 && request->pool[0] != '\0') {
+        return error_set(error, "pool and warehouses cannot both be set");
+    }
+    if (request->n_warehouses > LIMIT_POOL_WAREHOUSES) {
+        return error_set(error, "%zu warehouses: at most %d are allowed", request->n_warehouses,
+                         LIMIT_POOL_WAREHOUSES);
+    }
+    if (strlen(request->channel) > LIMIT_CHANNEL_BYTES) {
+        return error_set(error, "channel is longer than %d bytes", LIMIT_CHANNEL_BYTES);
+    }
+    return check_skus(request->skus, request->n_skus, LIMIT_AVAILABILITY_SKUS, error) &&
+           query_check_lookups(request->n_skus, request->n_warehouses, error);
 }
 
 bool query_check_batch_get_items(const void *decoded, struct error *error)

@@ -80,7 +80,10 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
         reserve.sources.warehouses[i] = request->sources[i];
     }
     struct ledger_result result;
-    bool ok = ledger_check_stock(run->ledger, &reserve, &result, run->error);
+    struct buffer limits = {0};
+    bool ok = query_encode_limits(request, &limits, run->error);
+    reserve.purchase_limits = buffer_bytes(&limits);
+    ok = ok && ledger_check_stock(run->ledger, &reserve, &result, run->error);
     if (ok) {
         Holdfast__V1__CheckStockResponse response = HOLDFAST__V1__CHECK_STOCK_RESPONSE__INIT;
         response.available = result.failed_line_count == 0;
@@ -94,6 +97,7 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
         response.age = run->age;
         reply_pack(run->response, &response.base);
     }
+    buffer_free(&limits);
     free(lines);
     return ok;
 }

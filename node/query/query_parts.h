@@ -23,6 +23,7 @@ struct query_run {
     const struct ledger_yield_hook *breaks; /* throttles a slow read; NULL for other reads */
     const struct caller *scoped_caller;     /* limits the rows; NULL if all are visible */
     struct report_source *report;           /* may be NULL */
+    uint32_t *lookups;                      /* see struct query_state */
     struct buffer *response;
     struct error *error;
 };
@@ -59,6 +60,12 @@ unsigned query_fields_since(const ProtobufCMessage *request, const struct query_
 #define X(name) bool query_check_##name(const void *decoded, struct error *error);
 CHECKED_QUERIES(X)
 #undef X
+
+/* Validates a CheckStock's purchase limits, and appends them to `out` in the ledger's encoding. */
+bool query_encode_limits(const Holdfast__V1__CheckStockRequest *request, struct buffer *out,
+                         struct error *error);
+/* Refuses an availability read that exceeds LIMIT_AVAILABILITY_LOOKUPS. */
+bool query_check_lookups(size_t skus, size_t warehouses, struct error *error);
 
 /* Returns `time` in milliseconds, or 0 if it is NULL. query_check must have validated it. */
 int64_t query_time_ms(const Google__Protobuf__Timestamp *time);

@@ -1,6 +1,5 @@
 /*
- * query_sums.c - SumStock, which sums the stock levels of each requested SKU over all warehouses,
- * or over those of a pool.
+ * query_sums.c - SumStock and GetAvailability, which sum each requested SKU over warehouses.
  */
 #include "base/limits.h"
 #include "ledger/allocation.h"
@@ -50,6 +49,69 @@ bool query_run_sum_stock(struct query_run *run, const void *decoded)
         }
     }
     Holdfast__V1__SumStockResponse response = HOLDFAST__V1__SUM_STOCK_RESPONSE__INIT;
+    response.log_index = run->applied_index;
+    response.age = run->age;
+    reply_pack(run->response, &response.base);
+    return true;
+}
+
+/* Adds a warehouse, unless the list has it already. */
+static void add_warehouse(struct pool_record *list, uint32_t warehouse)
+{
+    for (uint32_t i = 0; i < list->count; i++) {
+        if (list->warehouses[i] == warehouse) {
+            return;
+        }
+    }
+    list->warehouses[list->count++] = warehouse;
+}
+
+static bool find_warehouses(struct query_run *run,
+                            const Holdfast__V1__GetAvailabilityRequest *request,
+                            struct pool_record *list)
+{
+    if (request->pool[0] != '\0') {
+        return load_pool(run, request->pool, list) &&
+               query_check_lookups(request->n_skus, list->count, run->error);
+    }
+    list->count = 0;
+    for (size_t i = 0; i < request->n_warehouses; i++) {
+        add_warehouse(list, ledger_warehouse(request->warehouses[i]));
+    }
+    if (list->count == 0) {
+        add_warehouse(list, ledger_warehouse(0));
+    }
+    return true;
+}
+
+bool query_run_get_availability(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__GetAvailabilityRequest *request = decoded;
+    struct pool_record warehouses;
+    if (!find_warehouses(run, request, &warehouses)) {
+        return false;
+    }
+    if (run->lookups != NULL) {
+        *run->lookups = (uint32_t)request->n_skus * warehouses.count;
+    }
+    struct availability_query query = {.warehouses = &warehouses,
+                                       .channel = bytes_of_string(request->channel)};
+    int64_t available[LIMIT_AVAILABILITY_SKUS];
+    char *unknown[LIMIT_AVAILABILITY_SKUS];
+    Holdfast__V1__GetAvailabilityResponse response = HOLDFAST__V1__GET_AVAILABILITY_RESPONSE__INIT;
+    for (size_t i = 0; i < request->n_skus; i++) {
+        bool is_known;
+        if (!ledger_get_availability(run->ledger, &query, bytes_of_string(request->skus[i]),
+                                     &available[i], &is_known, run->error)) {
+            return false;
+        }
+        if (!is_known) {
+            unknown[response.n_unknown_skus++] = request->skus[i];
+        }
+    }
+    response.n_available = request->n_skus;
+    response.available = available;
+    response.unknown_skus = unknown;
     response.log_index = run->applied_index;
     response.age = run->age;
     reply_pack(run->response, &response.base);

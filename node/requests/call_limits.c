@@ -344,6 +344,21 @@ void call_limits_end_call(void *context, size_t method)
     }
 }
 
+void call_limits_charge_lookups(const struct rpc_call *call, uint32_t lookups)
+{
+    struct account *account = rpc_call_account(call);
+    if (account == NULL || lookups <= LIMIT_LOOKUPS_PER_CALL) {
+        return;
+    }
+    size_t extra_calls = (lookups - 1) / LIMIT_LOOKUPS_PER_CALL;
+    for (uint32_t i = 0; i < account->count; i++) {
+        struct limit *limit = &account->limits[i];
+        if (applies_to(limit, rpc_call_method(call))) {
+            token_bucket_take(&limit->bucket, now_ns(), extra_calls * TOKENS_PER_CALL);
+        }
+    }
+}
+
 /* ---- Execute ---- */
 
 /* An Execute call carries a batch of commands. For rate limits, each command counts as one call of

@@ -38,6 +38,9 @@ void call_limits_free(struct call_limits *limits); /* accepts NULL */
 bool call_limits_begin_call(struct call_limits *limits, struct rpc_call *call, size_t method,
                             struct rpc_denial *denial);
 void call_limits_end_call(void *account, size_t method);
+/* Counts a read as one call for each LIMIT_LOOKUPS_PER_CALL lookups, rounded up. That may exceed
+ * the remaining allowance, in which case the caller's next call waits longer. */
+void call_limits_charge_lookups(const struct rpc_call *call, uint32_t lookups);
 
 /*
  * Counts the commands of one Execute call, which carries a batch of commands. call_batch_charge

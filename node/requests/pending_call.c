@@ -17,6 +17,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "call_limits.h"
 #include "query/view_query.h"
 #include "result_reply.h"
 #include "telemetry/call_trace.h"
@@ -331,6 +332,7 @@ static bool answer_on_loop(struct pending_read *pending, const uint64_t *age_ms,
                            struct error *error)
 {
     struct requests *requests = pending->requests;
+    uint32_t lookups = 0;
     const struct query_state state = {
         .ledger = requests->core->applier.ledger,
         .applied_index = core_applied_index(requests->core),
@@ -338,10 +340,12 @@ static bool answer_on_loop(struct pending_read *pending, const uint64_t *age_ms,
         .age_ms = age_ms,
         .scoped_caller = scoped_caller,
         .report = report,
+        .lookups = &lookups,
     };
     enum query_outcome outcome =
         query_run(pending->query, &requests->arena, &requests->replies, &state,
                   buffer_bytes(&pending->request), &pending->reply, error);
+    call_limits_charge_lookups(pending->call, lookups);
     switch (outcome) {
     case QUERY_DONE:
         rpc_call_reply_take(pending->call, &pending->reply);

@@ -252,6 +252,7 @@ static void describe_grant(const struct caller *caller, const struct caller_gran
         [NEED_ADMIN] = HOLDFAST__V1__GRANT__ROLE__ADMIN,
         [NEED_BACKUP] = HOLDFAST__V1__GRANT__ROLE__BACKUP,
         [NEED_RECORD] = HOLDFAST__V1__GRANT__ROLE__RECORD,
+        [NEED_AVAILABILITY] = HOLDFAST__V1__GRANT__ROLE__AVAILABILITY,
     };
     struct bytes prefix = caller_grant_prefix(caller, grant);
     if (prefix.len > 0) {

@@ -94,6 +94,7 @@ const (
 	Ledger_GetStock_FullMethodName               = "/holdfast.v1.Ledger/GetStock"
 	Ledger_BatchGetStock_FullMethodName          = "/holdfast.v1.Ledger/BatchGetStock"
 	Ledger_SumStock_FullMethodName               = "/holdfast.v1.Ledger/SumStock"
+	Ledger_GetAvailability_FullMethodName        = "/holdfast.v1.Ledger/GetAvailability"
 	Ledger_CheckStock_FullMethodName             = "/holdfast.v1.Ledger/CheckStock"
 	Ledger_ListStock_FullMethodName              = "/holdfast.v1.Ledger/ListStock"
 	Ledger_ListWaitingAdjustments_FullMethodName = "/holdfast.v1.Ledger/ListWaitingAdjustments"
@@ -221,6 +222,8 @@ type LedgerClient interface {
 	BatchGetStock(ctx context.Context, in *BatchGetStockRequest, opts ...grpc.CallOption) (*BatchGetStockResponse, error)
 	// Returns each SKU's totals across warehouses, and the quantity available to promise.
 	SumStock(ctx context.Context, in *SumStockRequest, opts ...grpc.CallOption) (*SumStockResponse, error)
+	// Returns how many units of each SKU a sales channel can sell, at one log index.
+	GetAvailability(ctx context.Context, in *GetAvailabilityRequest, opts ...grpc.CallOption) (*GetAvailabilityResponse, error)
 	// Checks whether all lines are available, at one log index.
 	CheckStock(ctx context.Context, in *CheckStockRequest, opts ...grpc.CallOption) (*CheckStockResponse, error)
 	// Lists stock levels.
@@ -718,6 +721,16 @@ func (c *ledgerClient) SumStock(ctx context.Context, in *SumStockRequest, opts .
 	return out, nil
 }
 
+func (c *ledgerClient) GetAvailability(ctx context.Context, in *GetAvailabilityRequest, opts ...grpc.CallOption) (*GetAvailabilityResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(GetAvailabilityResponse)
+	err := c.cc.Invoke(ctx, Ledger_GetAvailability_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) CheckStock(ctx context.Context, in *CheckStockRequest, opts ...grpc.CallOption) (*CheckStockResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(CheckStockResponse)
@@ -1104,6 +1117,8 @@ type LedgerServer interface {
 	BatchGetStock(context.Context, *BatchGetStockRequest) (*BatchGetStockResponse, error)
 	// Returns each SKU's totals across warehouses, and the quantity available to promise.
 	SumStock(context.Context, *SumStockRequest) (*SumStockResponse, error)
+	// Returns how many units of each SKU a sales channel can sell, at one log index.
+	GetAvailability(context.Context, *GetAvailabilityRequest) (*GetAvailabilityResponse, error)
 	// Checks whether all lines are available, at one log index.
 	CheckStock(context.Context, *CheckStockRequest) (*CheckStockResponse, error)
 	// Lists stock levels.
@@ -1299,6 +1314,9 @@ func (UnimplementedLedgerServer) BatchGetStock(context.Context, *BatchGetStockRe
 }
 func (UnimplementedLedgerServer) SumStock(context.Context, *SumStockRequest) (*SumStockResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method SumStock not implemented")
+}
+func (UnimplementedLedgerServer) GetAvailability(context.Context, *GetAvailabilityRequest) (*GetAvailabilityResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method GetAvailability not implemented")
 }
 func (UnimplementedLedgerServer) CheckStock(context.Context, *CheckStockRequest) (*CheckStockResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method CheckStock not implemented")
@@ -2179,6 +2197,24 @@ func _Ledger_SumStock_Handler(srv interface{}, ctx context.Context, dec func(int
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_GetAvailability_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(GetAvailabilityRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).GetAvailability(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_GetAvailability_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).GetAvailability(ctx, req.(*GetAvailabilityRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_CheckStock_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(CheckStockRequest)
 	if err := dec(in); err != nil {
@@ -2854,6 +2890,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "SumStock",
 			Handler:    _Ledger_SumStock_Handler,
+		},
+		{
+			MethodName: "GetAvailability",
+			Handler:    _Ledger_GetAvailability_Handler,
 		},
 		{
 			MethodName: "CheckStock",

@@ -163,6 +163,11 @@ typedef struct hf_v1_command_result {
      * KiB, and omitted after the first 2 MiB of a batch reply. GetOrder, GetTransfer and the
      * history have them all. */
     const hf_v1_lot_units *const *lots;
+    size_t ended_limits_count;
+    /* Reserve and DeductNow with OK, from ledger version 6 on: the keys of the request's
+     * purchase limits that cover a line but have ended. They restrict nothing. During a sale,
+     * this means that `until` is wrong. */
+    const char *const *ended_limits;
 } hf_v1_command_result;
 
 typedef struct hf_v1_history_row {
@@ -219,7 +224,9 @@ typedef struct hf_v1_history_row {
     const char *import_id;
     bool forced; /* the command had `force`; from ledger version 5 on */
     const char *metadata; /* the command's JSON object */
-    const char *channel; /* QUOTA: the channel of the quota that was put or removed */
+    /* The order's channel, from ledger version 6 on. RESERVE_FAILED: the request's. QUOTA: that
+     * of the quota that was put or removed. */
+    const char *channel;
     size_t lots_count;
     const hf_v1_lot_units *const *lots;
     int64_t blocked_change; /* these four as in Stock */
@@ -362,6 +369,21 @@ typedef struct hf_v1_sum_stock_response {
     const hf_v1_stock_sum *const *sums; /* one per SKU, in order */
 } hf_v1_sum_stock_response;
 
+typedef struct hf_v1_get_availability_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t available_count;
+    /* One per SKU, in order: what a Reserve with FILL_UNITS would grant for that SKU alone,
+     * without backorders or purchase limits. */
+    const int64_t *available;
+    size_t unknown_skus_count;
+    /* missing or retired in all of the warehouses; their `available` is 0 */
+    const char *const *unknown_skus;
+} hf_v1_get_availability_response;
+
 typedef struct hf_v1_check_stock_response {
     hf_verdict verdict;
     const char *message;
@@ -374,6 +396,8 @@ typedef struct hf_v1_check_stock_response {
     size_t placed_lines_count;
     /* with `sources` or `pool`, if available: the warehouses that Reserve would choose */
     const hf_v1_line *const *placed_lines;
+    size_t ended_limits_count;
+    const char *const *ended_limits; /* as in CommandResult */
 } hf_v1_check_stock_response;
 
 typedef struct hf_v1_list_stock_response {
@@ -774,9 +798,10 @@ typedef struct hf_v1_grant {
     hf_grant_role role;
     const char *sku_prefix; /* empty: all SKUs */
     uint32_t warehouse; /* 0: all */
-    /* SELL and RECORD only: the role creates and changes only orders of this channel. It does
-     * not limit reads. Empty: all orders. SELL for a channel does not cover a command with
-     * occurred_at. Requires ledger version 5. */
+    /* SELL and RECORD: the role creates and changes only orders of this channel. It does not
+     * limit reads. Empty: all orders. SELL for a channel does not cover a command with
+     * occurred_at. Requires ledger version 5. AVAILABILITY: requests must name this channel.
+     * Other roles cannot have one. */
     const char *channel;
 } hf_v1_grant;
 
@@ -928,7 +953,7 @@ typedef struct hf_v1_report_row {
     double turnover; /* net_sold / average_on_hand, for the period; 0 if either is not positive */
     bool has_days_of_cover;
     double days_of_cover; /* sellable / net sales per day; absent if net_sold is not positive */
-    double stock_out_rate; /* the share of the time with nothing available, 0 to 1 */
+    double stock_out_rate; /* the share of the time with nothing available to any channel, 0 to 1 */
     int64_t ended_hold_units; /* held units that were sold, released or expired */
     int64_t expired_units;
     double expiry_rate; /* expired_units / ended_hold_units */
@@ -1019,6 +1044,7 @@ typedef struct hf_v1_get_stock_request {
     size_t size;
     const char *sku;
     uint32_t warehouse;
+    int64_t max_age_ms;
 } hf_v1_get_stock_request;
 
 /* Returns the stock level of a SKU in a warehouse. */
@@ -1030,6 +1056,7 @@ typedef struct hf_v1_batch_get_stock_request {
     size_t size;
     size_t keys_count;
     const hf_stock_key *keys; /* at most 10,000 */
+    int64_t max_age_ms;
 } hf_v1_batch_get_stock_request;
 
 /* Returns several stock levels at one log index. */
@@ -1046,12 +1073,31 @@ typedef struct hf_v1_sum_stock_request {
     /* The time to promise for. Required for `arriving`, `overdue`, `undated` and `promisable`. */
     int64_t promise_by_ms;
     const char *pool; /* only the warehouses of this pool; requires ledger version 5 */
+    int64_t max_age_ms;
 } hf_v1_sum_stock_request;
 
 /* Returns each SKU's totals across warehouses, and the quantity available to promise. */
 HF_API HF_MUST_CHECK hf_verdict hf_v1_sum_stock(
     hf_client *client, const hf_v1_sum_stock_request *request,
     const hf_call_options *options, hf_v1_sum_stock_response **out);
+
+/* The number of SKUs times the number of warehouses is at most 12,288. */
+typedef struct hf_v1_get_availability_request {
+    size_t size;
+    size_t skus_count;
+    const char *const *skus; /* at most 1,000 */
+    size_t warehouses_count;
+    const uint32_t *warehouses; /* at most 256; default: warehouse 1 */
+    const char *pool; /* instead of `warehouses`; requires ledger version 5 */
+    /* the sales channel; empty: orders without one. Requires ledger version 5 */
+    const char *channel;
+    int64_t max_age_ms;
+} hf_v1_get_availability_request;
+
+/* Returns how many units of each SKU a sales channel can sell, at one log index. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_get_availability(
+    hf_client *client, const hf_v1_get_availability_request *request,
+    const hf_call_options *options, hf_v1_get_availability_response **out);
 
 typedef struct hf_v1_check_stock_request {
     size_t size;
@@ -1066,6 +1112,9 @@ typedef struct hf_v1_check_stock_request {
     const char *channel; /* these three as in ReserveRequest. Require ledger version 5. */
     const char *pool;
     const char *near;
+    size_t purchase_limits_count;
+    const hf_purchase_limit *purchase_limits; /* as in ReserveRequest; requires ledger version 5 */
+    int64_t max_age_ms;
 } hf_v1_check_stock_request;
 
 /* Checks whether all lines are available, at one log index. */
@@ -1083,6 +1132,7 @@ typedef struct hf_v1_list_stock_request {
     uint32_t warehouse; /* 0: all warehouses */
     bool retired_too; /* include retired SKUs */
     bool overcommitted_only; /* only overcommitted stock levels, including retired ones */
+    int64_t max_age_ms;
 } hf_v1_list_stock_request;
 
 /* Lists stock levels. */
@@ -1094,6 +1144,7 @@ typedef struct hf_v1_list_waiting_adjustments_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_list_waiting_adjustments_request;
 
 /* Lists pending adjustments, oldest first. */
@@ -1104,6 +1155,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_waiting_adjustments(
 typedef struct hf_v1_get_item_request {
     size_t size;
     const char *sku;
+    int64_t max_age_ms;
 } hf_v1_get_item_request;
 
 /* Returns the name and barcode of a SKU. Requires ledger version 4. */
@@ -1115,6 +1167,7 @@ typedef struct hf_v1_batch_get_items_request {
     size_t size;
     size_t skus_count;
     const char *const *skus;
+    int64_t max_age_ms;
 } hf_v1_batch_get_items_request;
 
 /* Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4. */
@@ -1131,6 +1184,7 @@ typedef struct hf_v1_search_items_request {
     const char *sku_prefix; /* only SKUs with this prefix */
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_search_items_request;
 
 /* Finds items by name or barcode, or lists them. Requires ledger version 4. */
@@ -1141,6 +1195,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_search_items(
 typedef struct hf_v1_get_warehouse_request {
     size_t size;
     uint32_t warehouse;
+    int64_t max_age_ms;
 } hf_v1_get_warehouse_request;
 
 /* Returns a warehouse. */
@@ -1152,6 +1207,7 @@ typedef struct hf_v1_list_warehouses_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_list_warehouses_request;
 
 /* Lists the warehouses created with PutWarehouse. */
@@ -1166,6 +1222,7 @@ typedef struct hf_v1_list_quotas_request {
     const char *sku; /* empty: all SKUs */
     uint32_t warehouse; /* 0: all warehouses */
     const char *channel; /* empty: all channels */
+    int64_t max_age_ms;
 } hf_v1_list_quotas_request;
 
 /* Lists quotas, by stock level and then by priority. Requires ledger version 5. */
@@ -1181,6 +1238,7 @@ typedef struct hf_v1_list_lots_request {
     const char *sku_prefix; /* only SKUs with this prefix */
     const char *lot; /* empty: all lots */
     bool recalled_only;
+    int64_t max_age_ms;
 } hf_v1_list_lots_request;
 
 /* Lists lots by SKU and then by id, including those without units. Requires ledger version 5. */
@@ -1199,6 +1257,7 @@ typedef struct hf_v1_list_lot_stock_request {
     uint32_t warehouse; /* 0: all warehouses */
     const char *lot; /* empty: all lots */
     int64_t expires_before_ms; /* only lots with an earlier expires_at */
+    int64_t max_age_ms;
 } hf_v1_list_lot_stock_request;
 
 /* Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5. */
@@ -1213,6 +1272,7 @@ typedef struct hf_v1_trace_lot_request {
     const char *sku;
     const char *lot;
     uint32_t warehouse; /* 0: all warehouses */
+    int64_t max_age_ms;
 } hf_v1_trace_lot_request;
 
 /* Lists where the units of a lot came from, and which orders got them. Requires ledger version
@@ -1225,6 +1285,7 @@ typedef struct hf_v1_list_pools_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_list_pools_request;
 
 /* Lists pools by name. Requires ledger version 5. */
@@ -1238,6 +1299,7 @@ typedef struct hf_v1_get_transfer_request {
     /* Return the last closed transfer with this id instead. It is kept for order_retention.
      * Requires ledger version 4. */
     bool closed;
+    int64_t max_age_ms;
 } hf_v1_get_transfer_request;
 
 /* Returns a transfer that is in transit or, on request, closed. */
@@ -1250,6 +1312,7 @@ typedef struct hf_v1_list_transfers_request {
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
     bool closed; /* list the closed transfers instead; requires ledger version 4 */
+    int64_t max_age_ms;
 } hf_v1_list_transfers_request;
 
 /* Lists transfers in transit, or closed ones, by id and without their lines. */
@@ -1260,6 +1323,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_transfers(
 typedef struct hf_v1_get_count_request {
     size_t size;
     const char *count_id;
+    int64_t max_age_ms;
 } hf_v1_get_count_request;
 
 /* Returns a count and its progress. */
@@ -1271,6 +1335,7 @@ typedef struct hf_v1_list_counts_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_list_counts_request;
 
 /* Lists the counts opened in the last 90 days, by id. */
@@ -1284,6 +1349,7 @@ typedef struct hf_v1_list_count_lines_request {
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
     hf_count_lines which;
+    int64_t max_age_ms;
 } hf_v1_list_count_lines_request;
 
 /* Lists a count's expected and counted quantities, or its uncounted SKUs. */
@@ -1294,6 +1360,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_count_lines(
 typedef struct hf_v1_get_order_request {
     size_t size;
     const char *order_id;
+    int64_t max_age_ms;
 } hf_v1_get_order_request;
 
 /* Returns an order and its lines. */
@@ -1311,6 +1378,7 @@ typedef struct hf_v1_list_orders_request {
     int64_t expires_before_ms; /* only with ACTIVE */
     /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
     bool confirmed_only;
+    int64_t max_age_ms;
 } hf_v1_list_orders_request;
 
 /* Lists orders by state and SKU. */
@@ -1320,6 +1388,7 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_orders(
 
 typedef struct hf_v1_get_settings_request {
     size_t size;
+    int64_t max_age_ms;
 } hf_v1_get_settings_request;
 
 /* Returns the ledger settings with their defaults and ranges. */
@@ -1331,6 +1400,7 @@ typedef struct hf_v1_list_users_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_list_users_request;
 
 /* Lists users and their grants. */
@@ -1351,6 +1421,7 @@ typedef struct hf_v1_list_history_request {
     const char *order_id;
     bool newest_first;
     bool all_skus; /* all SKUs, in log order */
+    int64_t max_age_ms;
 } hf_v1_list_history_request;
 
 /* Lists stock changes by SKU, order, time or actor. */
@@ -1367,6 +1438,7 @@ typedef struct hf_v1_sum_history_request {
     int64_t since_ms; /* inclusive */
     int64_t until_ms; /* exclusive; a past time makes all pages consistent */
     const char *actor;
+    int64_t max_age_ms;
 } hf_v1_sum_history_request;
 
 /* Totals the stock changes by operation, for one SKU or each. May take seconds. */
@@ -1381,6 +1453,7 @@ typedef struct hf_v1_list_past_stock_request {
     const hf_stock_key *keys; /* at most 1,000; empty: all stock levels, paginated */
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
+    int64_t max_age_ms;
 } hf_v1_list_past_stock_request;
 
 /* Returns stock levels as of a past time. */

@@ -121,11 +121,12 @@ typedef struct hf_setting_value {
 /* The values match Grant.Role in ledger.proto. */
 typedef enum hf_grant_role {
     HF_GRANT_READ = 1,
-    HF_GRANT_SELL = 2,   /* order commands */
-    HF_GRANT_STOCK = 3,  /* stock levels, warehouses, transfers, counts */
-    HF_GRANT_ADMIN = 4,  /* everything; cannot have sku_prefix or warehouse */
-    HF_GRANT_BACKUP = 5, /* backups and archiving only; cannot have sku_prefix or warehouse */
-    HF_GRANT_RECORD = 6  /* like SELL, but may also set `force`; requires ledger version 5 */
+    HF_GRANT_SELL = 2,        /* order commands */
+    HF_GRANT_STOCK = 3,       /* stock levels, warehouses, transfers, counts */
+    HF_GRANT_ADMIN = 4,       /* everything; cannot have sku_prefix or warehouse */
+    HF_GRANT_BACKUP = 5,      /* backups and archiving only; cannot have sku_prefix or warehouse */
+    HF_GRANT_RECORD = 6,      /* like SELL, but may also set `force`; requires ledger version 5 */
+    HF_GRANT_AVAILABILITY = 7 /* only GetAvailability and Identify; requires ledger version 6 */
 } hf_grant_role;
 
 /* Returns a static name such as "SELL", or "UNRECOGNISED" for an unlisted value. */

@@ -67,6 +67,16 @@ bool put_stock_key_list(struct message *message, uint32_t number, const char *na
     return true;
 }
 
+bool put_purchase_limit_list(struct message *message, uint32_t number, const char *name,
+                             const hf_purchase_limit *limits, size_t count, struct error *error)
+{
+    if (!encode_check_list(name, limits, count, error)) {
+        return false;
+    }
+    put_purchase_limits(message, number, limits, count);
+    return true;
+}
+
 bool put_text_list(struct message *message, uint32_t number, const char *name,
                    const char *const *texts, size_t count, struct error *error)
 {

@@ -79,6 +79,8 @@ bool put_line_list(struct message *message, uint32_t number, const char *name, c
                    size_t count, struct error *error);
 bool put_stock_key_list(struct message *message, uint32_t number, const char *name,
                         const hf_stock_key *keys, size_t count, struct error *error);
+bool put_purchase_limit_list(struct message *message, uint32_t number, const char *name,
+                             const hf_purchase_limit *limits, size_t count, struct error *error);
 bool put_text_list(struct message *message, uint32_t number, const char *name,
                    const char *const *texts, size_t count, struct error *error);
 bool put_u32_list(struct message *message, uint32_t number, const char *name,

@@ -14,7 +14,8 @@
 #include "output/table.h"
 
 /* Role names, indexed by hf_grant_role. */
-static const char *const roles[] = {NULL, "read", "sell", "stock", "admin", "backup", "record"};
+static const char *const roles[] = {NULL,    "read",   "sell",   "stock",
+                                    "admin", "backup", "record", "availability"};
 #define ROLE_COUNT (sizeof roles / sizeof *roles)
 
 static bool parse_role(const char *word, hf_grant_role *role, struct error *error)
@@ -32,10 +33,10 @@ static bool parse_role(const char *word, hf_grant_role *role, struct error *erro
     }
     return nearest != NULL
                ? error_set(error, "unknown role \"%.40s\"; did you mean %s?", word, nearest)
-               : error_set(
-                     error,
-                     "unknown role \"%.40s\"; expected read, sell, record, stock, backup or admin",
-                     word);
+               : error_set(error,
+                           "unknown role \"%.40s\"; expected availability, read, sell, record, "
+                           "stock, backup or admin",
+                           word);
 }
 
 bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char **channel,
@@ -60,7 +61,7 @@ bool parse_grant(char *word, hf_grant *grant, const char **warehouse, const char
         *slash = '\0';
         *channel = slash + 1;
         if (slash[1] == '\0') {
-            return error_set(error, "\"%.40s/\" has an empty channel; for all orders, use %.40s",
+            return error_set(error, "\"%.40s/\" has an empty channel; for all channels, use %.40s",
                              word, word);
         }
     }

@@ -134,7 +134,7 @@ static bool has_grant(const struct ledger_grant *grants, uint32_t count,
 }
 
 /* Returns whether the change removes every grant that is limited to a sales channel, and also adds
- * a grant to sell in all channels. An old client can make this change by accident. It does not know
+ * such a role for all channels. An old client can make this change by accident. It does not know
  * the channel field, so it loses that field when it reads a user and writes the user back. */
 static bool drops_channels(const struct ledger_grants *before, const struct ledger_grants *after)
 {
@@ -145,8 +145,8 @@ static bool drops_channels(const struct ledger_grants *before, const struct ledg
         return false;
     }
     for (uint32_t i = 0; i < after->count; i++) {
-        bool sells = wanted[i].role == LEDGER_ROLE_SELL || wanted[i].role == LEDGER_ROLE_RECORD;
-        if (sells && !has_grant(present, before->count, &wanted[i])) {
+        if (ledger_role_takes_channel(wanted[i].role) &&
+            !has_grant(present, before->count, &wanted[i])) {
             return true;
         }
     }

@@ -14,7 +14,8 @@ struct posting {
     struct stock_slot *stock;
     enum history_op op;
     struct stock_quantities change;
-    struct bytes document; /* the id of the order, transfer or count, if any */
+    struct bytes document;       /* the id of the order, transfer or count, if any */
+    const struct bytes *channel; /* the order's channel, or NULL to record none */
     /* Source of the actor and reason. NULL if the ledger makes the change by itself. */
     const struct ledger_command *command;
     /*

@@ -146,6 +146,21 @@ bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct
                            const struct ledger_promise_time *by, uint32_t *records_left,
                            struct ledger_stock_sum *sum, struct error *error);
 
+/* ---- availability ---- */
+
+/* The state that the SKUs of one availability read share. */
+struct availability_query {
+    const struct pool_record *warehouses; /* without duplicates */
+    struct bytes channel;                 /* empty for orders without a channel */
+    uint32_t lots_read;                   /* starts at 0 */
+};
+
+/* Sets *units to what a new order with FILL_UNITS would get of a valid SKU, without purchase
+ * limits. *is_known is false if the SKU is missing or retired in all of the warehouses. Fails with
+ * ERROR_ARGUMENT if the query exceeds LIMIT_AVAILABILITY_LOTS. */
+bool ledger_get_availability(struct ledger *ledger, struct availability_query *query,
+                             struct bytes sku, int64_t *units, bool *is_known, struct error *error);
+
 /* ---- validation ---- */
 
 /* Validates the allocation fields of a command. A CheckStock request is passed in as the equivalent

@@ -85,6 +85,8 @@ struct ledger_result {
      * count or SetStock found too few units on hand. */
     int64_t removed_marks;
     struct bytes lots; /* the lots that were moved, corrected or pinned (lot.h) */
+    /* The command's purchase limits that cover a line but have ended (allocation.h). */
+    struct bytes ended_limits;
 };
 
 /* Receives the result of each command, in order, and the command's position in the entry. A batch

@@ -393,7 +393,8 @@ static inline int64_t order_line_reacquirable(const struct order_line *line)
 }
 
 /* Identifies the request that created an order, so that a retry is recognized in any order state.
- * All 0 if the request had no id, or the ledger was at version 1. */
+ * All 0 if the request had no id, or the ledger was at version 1. From ledger version 6 on, a
+ * request with `fill` always has `fields`. */
 struct order_request {
     uint64_t id;     /* hash of the request id */
     uint64_t fields; /* hash of the request's fields (idempotency.c) */
@@ -578,10 +579,12 @@ struct history_record {
     struct bytes import_id;
     /* From ledger version 5 on: */
     bool forced; /* the command had `force` */
+    /* From ledger version 6 on: available_before is 0 only because quotas protected the units. */
+    bool had_only_quota_units;
     /* When the order was confirmed. Set only if the row changes the order's open units. */
     int64_t confirmed_ms;
     struct bytes metadata;
-    struct bytes channel; /* QUOTA: the channel whose quota was put or removed */
+    struct bytes channel; /* of the quota or, from ledger version 6 on, of the order */
     struct bytes lots;    /* the change of each lot (lot.h) */
     int64_t blocked_before;
     int64_t blocked_after;

@@ -23,17 +23,25 @@ enum ledger_role {
     LEDGER_ROLE_ADMIN = 4,  /* everything; never limited to a warehouse or SKU prefix */
     LEDGER_ROLE_BACKUP = 5, /* backups and archiving; never limited to a warehouse or prefix */
     LEDGER_ROLE_RECORD = 6, /* SELL, and `force` on order commands */
+    LEDGER_ROLE_AVAILABILITY = 7, /* only GetAvailability and Identify */
 };
 
-#define LEDGER_VERSION_BACKUP_ROLE   4
-#define LEDGER_VERSION_RECORD_ROLE   5
-#define LEDGER_VERSION_GRANT_CHANNEL 5
+#define LEDGER_VERSION_BACKUP_ROLE       4
+#define LEDGER_VERSION_RECORD_ROLE       5
+#define LEDGER_VERSION_GRANT_CHANNEL     5
+#define LEDGER_VERSION_AVAILABILITY_ROLE 6
+
+static inline bool ledger_role_takes_channel(enum ledger_role role)
+{
+    return role == LEDGER_ROLE_SELL || role == LEDGER_ROLE_RECORD ||
+           role == LEDGER_ROLE_AVAILABILITY;
+}
 
 struct ledger_grant {
     enum ledger_role role;
     uint32_t warehouse;      /* 0 for all warehouses */
     struct bytes sku_prefix; /* empty for all SKUs */
-    struct bytes channel;    /* sales channel, or empty for all; only for SELL and RECORD */
+    struct bytes channel;    /* sales channel, or empty for all */
 };
 
 /* A sequence of grants, encoded as in entries and records. */

@@ -116,6 +116,12 @@
 /* Maximum SKUs in a SumStock. Each takes two searches in the state. The stock levels and expected
  * deliveries that are found count against LIMIT_PAGE_RECORDS. */
 #define LIMIT_SUMMED_SKUS 1000
+/* Maximum SKUs in a GetAvailability, and maximum SKUs times warehouses. Rate limits count one call
+ * for each LIMIT_LOOKUPS_PER_CALL lookups. Lots are read only while their sweep is behind. */
+#define LIMIT_AVAILABILITY_SKUS    1000
+#define LIMIT_AVAILABILITY_LOOKUPS 12288
+#define LIMIT_AVAILABILITY_LOTS    65536
+#define LIMIT_LOOKUPS_PER_CALL     256
 /* Maximum lines examined for one page of ListOrders, including those of orders that do not match.
  * Each order counts as one more line. This takes about 10 ms. */
 #define LIMIT_LISTED_LINES 4000
