@@ -90,6 +90,18 @@ class Samples(harness.TestCase):
     def test_the_checkout_guide_by_way_of_the_python_client(self):
         self.check("README.md", "client/python/README.md", "docs/guides/checkout.md")
 
+    def check_payments(self, guide, function):
+        page = harness.WORK.new("page") / guide
+        cases = f"```python\nimport payment_cases\npayment_cases.{function}(globals())\n```\n"
+        page.write_text((pages.SOURCES / "docs/guides" / guide).read_text() + cases)
+        self.check(page)
+
+    def test_the_webhook_ships_only_what_is_still_sold(self):
+        self.check_payments("checkout.md", "check_webhook")
+
+    def test_the_outbox_ships_only_what_is_still_sold(self):
+        self.check_payments("order-database.md", "check_outbox")
+
     def test_curl_does_not_retry(self):
         """Without a majority, a node answers 503. A retry would print a warning, and wait."""
         page = harness.WORK.new("page") / "retry.md"
