@@ -11,7 +11,7 @@
 #include "ledger/command.h"
 
 /* Versions that the ledger is raised to in a sequence: none beyond this. */
-#define SEQUENCE_VERSION_KNOWN 5
+#define SEQUENCE_VERSION_KNOWN LEDGER_VERSION
 
 struct command_pool;
 struct command_pool *command_pool_new(void);

@@ -12,9 +12,6 @@
 #include "script_answer.h"
 #include "script_command.h"
 
-/* So that scripts can raise it. */
-#define VERSION_KNOWN 5
-
 void fixture_open(struct fixture *fixture)
 {
     const struct ledger_command raise = {.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION};
@@ -38,7 +35,7 @@ void fixture_reopen(struct fixture *fixture)
         store = trace_store_wrap(fixture->traces, store);
     }
     ledger_close(fixture->ledger);
-    fixture->ledger = ledger_open_knowing(store, VERSION_KNOWN, &error);
+    fixture->ledger = ledger_open(store, &error);
     if (fixture->ledger == NULL) {
         fail_msg("%s", error.text);
     }
