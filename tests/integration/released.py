@@ -160,6 +160,8 @@ def transcript_of(commit):
             if missing := _missing(commit):
                 raise unittest.SkipTest(missing)
             archives = ["ledger/libledger.a", f"{release.base}/libbase.a"]
+            if release.ledger_version >= 5:  # its generator consults the model
+                archives.insert(0, "tests/model/libmodel.a")
             _build(release, archives)
             model = release.sources / "tests" / "model"
             lib = release.sources / "tests" / "lib"
@@ -206,6 +208,8 @@ if __name__ == "__main__":
             print(find(each).directory)
         transcript_of(SECOND)
         transcript_of(THIRD)
+        transcript_of(FOURTH)
+        find(FOURTH)
         gateway_of(find(SECOND))
         gateway_of(find(THIRD))
     except unittest.SkipTest as missing:

@@ -6,6 +6,7 @@ ledgers apply them (tests/model/transcript.c), and the transcripts must be equal
 """
 
 import collections
+import functools
 import itertools
 import re
 import subprocess
@@ -21,21 +22,26 @@ ORDINARY = [(3501, 98, 2000)]
 SPECIAL = [(seed, 1, 2000) for seed in (7, 107, 207, 17, 67, 117, 167, 217, 267)]
 BACKDATED = [(seed, 1, 2000) for seed in range(6, 306, 10)]
 WIDE = [(199, 1, 2000)]
-# No command returns these.
-ONLY_FROM_READS = {"WAREHOUSE_NOT_FOUND"}
+WITH_LOTS = [(1000050, 20, 2000)]
 
 
 def output_of(*command: object, given: bytes = b"") -> bytes:
     return subprocess.run(list(map(str, command)), input=given, stdout=subprocess.PIPE, check=True).stdout
 
 
+@functools.cache
+def generated(commit: str, run: tuple[int, int, int]) -> bytes:
+    return output_of(released.transcript_of(commit), "generate", *run)
+
+
 class Release71cdb36(unittest.TestCase):
     commit = released.SECOND
     runs = ORDINARY + SPECIAL
     versions = frozenset({1, 2, 3})
+    only_from_reads = frozenset({"WAREHOUSE_NOT_FOUND"})
 
     def entries_of(self, runs: list[tuple[int, int, int]]) -> bytes:
-        return b"".join(output_of(released.transcript_of(self.commit), "generate", *run) for run in runs)
+        return b"".join(generated(self.commit, run) for run in runs)
 
     def assert_same_transcript(self, entries: bytes) -> bytes:
         version = released.LEDGER_VERSIONS[self.commit]
@@ -58,7 +64,7 @@ class Release71cdb36(unittest.TestCase):
         release = released.Release(self.commit)
         header = release.sources / release.base / "include" / "base" / "verdicts.h"
         known = set(re.findall(r"X\(([A-Z_]+), \d+,", header.read_text()))
-        self.assertEqual(verdicts, known - ONLY_FROM_READS)
+        self.assertEqual(verdicts, known - self.only_from_reads)
         versions = collections.Counter(map(int, re.findall(rb"^digest \w+ version (\d+)", transcript, re.MULTILINE)))
         self.assertEqual(set(versions), self.versions)
         self.assertGreater(min(versions.values()), 1000)
@@ -72,9 +78,16 @@ class Release5a1dc35(Release71cdb36):
     runs = ORDINARY + SPECIAL + BACKDATED
     versions = frozenset({1, 2, 3, 4})
 
-    def test_every_option_of_every_command_succeeds_at_version_4(self) -> None:
+    def test_every_option_of_every_command_succeeds_at_the_newest_version(self) -> None:
         unused = output_of(released.transcript_of(self.commit), "unused", given=self.entries_of(self.runs))
         self.assertEqual(unused.decode().splitlines(), [])
+
+
+class Release4cd54ad(Release5a1dc35):
+    commit = released.FOURTH
+    runs = ORDINARY + WITH_LOTS
+    versions = frozenset({1, 2, 3, 4, 5})
+    only_from_reads = frozenset()
 
 
 if __name__ == "__main__":

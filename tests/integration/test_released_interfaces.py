@@ -247,5 +247,10 @@ class LibraryOfThird(Library):
     may_grow = MAY_GROW_SINCE_THIRD
 
 
+class LibraryOfFourth(Library):
+    commit = released.FOURTH
+    may_grow = MAY_GROW_SINCE_THIRD
+
+
 if __name__ == "__main__":
     harness.main()

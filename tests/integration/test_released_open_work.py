@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A cluster of release 5a1dc35 is upgraded under load while work is open, and raised to ledger version 5.
+"""A cluster of release 5a1dc35 is upgraded under load while work is open, and raised to the newest ledger version.
 
 The open work is in released_stories.py. The clients of that release are used throughout, and also meet the results
 of version 5.

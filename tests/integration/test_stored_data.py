@@ -5,6 +5,7 @@ import fcntl
 import json
 import os
 import pathlib
+import re
 import subprocess
 import tarfile
 import tempfile
@@ -25,6 +26,8 @@ CORRECTED = {
     # Nothing is available in a disabled warehouse.
     '"warehouse":3,"on_hand":5,"reserved":0,"available":5,': '"warehouse":3,"on_hand":5,"reserved":0,"available":0,',
 }
+# From ledger version 5 on, an outage of over a minute postpones the expiry of a pending adjustment.
+POSTPONED = re.compile("^ends_at$")
 
 
 class StoredData(harness.TestCase):
@@ -60,7 +63,9 @@ class StoredData(harness.TestCase):
         found = run.stdout.splitlines()
         self.assertEqual(len(found), len(expected), run.stderr)
         for was, now in zip(expected, found, strict=True):
-            difference = released.difference(released.stored_parts(was), json.loads(now), released.STORED_VARIES)
+            stored = released.stored_parts(was)
+            varies = POSTPONED if fixture.name == "4cd54ad" and "asked_at" in stored else released.STORED_VARIES
+            difference = released.difference(stored, json.loads(now), varies)
             self.assertIsNone(difference, f"\nwas: {was}\nnow: {now}")
 
     def check_playground(self, release):
@@ -82,7 +87,7 @@ class StoredData(harness.TestCase):
 
     def test_every_release_has_a_fixture(self):
         self.assertEqual(
-            {each.name for each in FIXTURES.iterdir()}, {*(commit[:7] for commit in released.COMMITS), "5a1dc35"}
+            {each.name for each in FIXTURES.iterdir()}, {commit[:7] for commit in released.LEDGER_VERSIONS}
         )
 
     def test_playground_of_124d93f(self):
@@ -112,6 +117,10 @@ class StoredData(harness.TestCase):
         fixture = FIXTURES / "5a1dc35"
         self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
 
+    def test_backup_of_4cd54ad(self):
+        fixture = FIXTURES / "4cd54ad"
+        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
+
     def continue_archive(self, archive, endpoints):
         """Returns the timelines. The archive's last point must be a new command's."""
         archiver = Archiver(endpoints, archive, "--interval", "20ms", "--keep", "30d")
@@ -127,18 +136,30 @@ class StoredData(harness.TestCase):
         self.assertGreaterEqual(json.loads(check.stdout)["log_index"], index)
         return timelines(archive)
 
-    def test_archive_of_5a1dc35_is_restored_and_gets_a_second_timeline(self):
-        fixture = FIXTURES / "5a1dc35"
+    def check_second_timeline(self, release):
+        fixture = FIXTURES / release
         archive = self.unpack(fixture / "archive.tar.xz") / "archive"
         (stored,) = timelines(archive)
         first, second = self.continue_archive(archive, self.check_restore(fixture, archive).endpoints)
         self.assertEqual((first, second["predecessor"]), (stored, stored["timeline"]))
 
-    def test_playground_of_5a1dc35_continues_its_archive(self):
-        archive = self.unpack(FIXTURES / "5a1dc35" / "archive.tar.xz") / "archive"
+    def check_continued_timeline(self, release):
+        archive = self.unpack(FIXTURES / release / "archive.tar.xz") / "archive"
         (stored,) = timelines(archive)
-        (continued,) = self.continue_archive(archive, self.check_playground("5a1dc35"))
+        (continued,) = self.continue_archive(archive, self.check_playground(release))
         self.assertEqual([each["first_index"] for each in continued["ranges"]], [stored["ranges"][0]["first_index"]])
+
+    def test_archive_of_5a1dc35_is_restored_and_gets_a_second_timeline(self):
+        self.check_second_timeline("5a1dc35")
+
+    def test_playground_of_5a1dc35_continues_its_archive(self):
+        self.check_continued_timeline("5a1dc35")
+
+    def test_archive_of_4cd54ad_is_restored_and_gets_a_second_timeline(self):
+        self.check_second_timeline("4cd54ad")
+
+    def test_playground_of_4cd54ad_continues_its_archive(self):
+        self.check_continued_timeline("4cd54ad")
 
 
 if __name__ == "__main__":

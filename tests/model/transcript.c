@@ -10,8 +10,8 @@
  * out, because they are not an interface. `unused` lists the commands and fields that never succeed
  * at the newest ledger version.
  *
- * This file is also compiled against the sources of releases 71cdb36 and 5a1dc35, in which
- * LEDGER_VERSION is 3 and 4.
+ * This file is also compiled against the sources of releases 71cdb36, 5a1dc35 and 4cd54ad, in
+ * which LEDGER_VERSION is 3, 4 and 5.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -101,6 +101,13 @@ static void add_rare_cases(struct sequence_entry *entry, struct command_pool *po
                 entry->index % 8 == 1 ? LEDGER_RESERVE_SET_LINES : LEDGER_RESERVE_ADD_LINES;
             edit->has_ttl = true;
             edit->ttl_ms = limit_ms;
+#if LEDGER_VERSION >= 5
+        } else if (command->kind == LEDGER_PUT_LOT || command->kind == LEDGER_BLOCK_LOT ||
+                   command->kind == LEDGER_UNBLOCK_LOT) {
+            struct ledger_command *annotated = command_pool_add(pool, command);
+            annotated->metadata = BYTES_LITERAL("{\"case\":7}");
+            entry->commands[i] = annotated;
+#endif
         } else if (command->kind == LEDGER_RAISE_VERSION) {
             struct ledger_command change = {.kind = LEDGER_CHANGE_SETTINGS,
                                             .has_default_ttl = true,
@@ -196,6 +203,28 @@ static void print_version_4_fields(const struct ledger_result *result)
 #endif
 }
 
+static void print_version_5_fields(const struct ledger_result *result)
+{
+#if LEDGER_VERSION >= 5
+    const struct stock_record *stock = &result->stock;
+    if (result->has_stock) {
+        printf(" quotas=%" PRId64 ",%" PRId64 " in_lots=%" PRId64 " blocked=%" PRId64
+               " short_dated=%" PRId64,
+               stock->quota_count, stock->quota_remaining, stock->in_lots, stock->blocked,
+               stock->short_dated);
+    }
+    if (result->has_undo) {
+        print_stock_key("next", result->stock_sku, result->stock_warehouse);
+    }
+    printf(" removed_marks=%" PRId64 " lots=", result->removed_marks);
+    for (size_t i = 0; i < result->lots.len; i++) {
+        printf("%02x", result->lots.data[i]);
+    }
+#else
+    (void)result;
+#endif
+}
+
 static void print_result(void *context, uint32_t position, const struct ledger_result *result)
 {
     const struct replica *replica = context;
@@ -221,6 +250,9 @@ static void print_result(void *context, uint32_t position, const struct ledger_r
     }
     if (replica->released_version >= 4) {
         print_version_4_fields(result);
+    }
+    if (replica->released_version >= 5) {
+        print_version_5_fields(result);
     }
     printf("\n");
 }
