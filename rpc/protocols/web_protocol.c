@@ -7,6 +7,7 @@
 #include "web_protocol.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <time.h>
 
@@ -154,11 +155,40 @@ static enum call_step encode_reply(struct rpc_call *call, struct error *error)
     return step;
 }
 
+/* Returns the reply's remaining lifetime in a cache, rounded down. The registry's time is not used,
+ * because it may not have advanced while a slow handler ran. */
+static uint64_t cache_seconds(const struct rpc_call *call)
+{
+    if (!call->headers.is_get || call->stream != NULL || call->cache_until_ms == 0) {
+        return 0;
+    }
+    struct timespec now;
+    clock_gettime(CLOCK_MONOTONIC, &now);
+    uint64_t now_ms = (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
+    return call->cache_until_ms > now_ms ? (call->cache_until_ms - now_ms) / 1000 : 0;
+}
+
+static void add_cache_control(const struct rpc_call *call, struct answer_fields *head)
+{
+    uint64_t seconds = cache_seconds(call);
+    if (seconds == 0) {
+        ANSWER_ADD_LITERAL(head, "cache-control", "no-store");
+        return;
+    }
+    snprintf(head->cache_control, sizeof head->cache_control, "%s, max-age=%" PRIu64,
+             call->is_public ? "public" : "private", seconds);
+    ANSWER_ADD(head, "cache-control", bytes_of_string(head->cache_control));
+    /* Another user of the same cache may be allowed to see other rows. */
+    ANSWER_ADD_LITERAL(head, "vary", "authorization, cookie");
+}
+
 static void begin(const struct rpc_call *call, struct answer_fields *head)
 {
     bool is_stream = call->stream != NULL;
-    fill_head(head, call->registry, is_stream ? 200 : call->http_status, call->form->type,
-              &call->reply_headers);
+    answer_begin(head, is_stream ? 200 : call->http_status, &call->reply_headers);
+    ANSWER_ADD(head, "content-type", bytes_of_string(call->form->type));
+    add_cache_control(call, head);
+    web_add_standard_headers(head, call->registry);
     if (!is_stream) {
         web_add_length(head, call->prefix_bytes + call->reply.len);
     }

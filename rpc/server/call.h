@@ -84,6 +84,8 @@ struct rpc_call {
     struct header_list reply_headers;
     struct call_ending *ending; /* trailers and error details; NULL if there are none */
     int http_status;            /* HTTP status of a JSON reply; 0 if not set */
+    bool is_public;             /* shared caches may keep the reply */
+    uint64_t cache_until_ms;    /* 0 if the reply must not be cached */
     struct buffer reply;        /* the reply message, encoded in place for the protocol */
     struct bytes body;          /* the bytes to send: `reply`, or a page */
     size_t body_sent;           /* bytes of prefix and body already sent */

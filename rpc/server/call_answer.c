@@ -259,6 +259,13 @@ void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *
     call_add_field(&call->reply_headers, name, value);
 }
 
+void rpc_call_allow_caching(struct rpc_call *call, uint64_t until_ms, bool is_public)
+{
+    assert(call->state == CALL_HANDLED);
+    call->cache_until_ms = until_ms;
+    call->is_public = is_public;
+}
+
 /* Retry-After is in whole seconds, so the delay is rounded up to at least 1 second. */
 void rpc_call_set_retry_delay(struct rpc_call *call, uint64_t delay_ms)
 {

@@ -372,6 +372,11 @@ void rpc_call_set_cancelled(struct rpc_call *call,
  * (both asserted). */
 void rpc_call_set_metadata(struct rpc_call *call, const char *name, const char *value);
 
+/* Lets HTTP caches keep the reply to a GET until the monotonic time `until_ms`. Shared caches may
+ * keep it only if `is_public` is set. Errors and streams are never cached. Call it before
+ * answering. */
+void rpc_call_allow_caching(struct rpc_call *call, uint64_t until_ms, bool is_public);
+
 /* Tells the client how long to wait before retrying. Call it before failing with
  * RESOURCE_EXHAUSTED. The delay is sent as RPC_RETRY_PUSHBACK or Retry-After, depending on the
  * protocol. 0 means a short delay of unknown length. */
