@@ -177,9 +177,10 @@ class Messages:
         ]
 
     def query_members(self, method: Method) -> list[Member]:
-        """Without the two that hf_call_options has."""
+        """Without those that hf_call_options has. The request of GetReport was released with max_age_ms."""
         members = self.members(method.request.name)
-        return [member for member in members if member.name not in ("consistency", "min_log_index")]
+        options = {"consistency", "min_log_index"} | (set() if method.name == "GetReport" else {"max_age_ms"})
+        return [member for member in members if member.name not in options]
 
     def request_members(self) -> dict[str, tuple[Member, list[str]]]:
         """The generated members of hf_request, and the commands that take each."""

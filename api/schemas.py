@@ -48,7 +48,7 @@ SUMS = {"StockSum", "StockPlace", "KindSum"}
 SAID_ONCE: Mapping[Side, Mapping[str, Iterable[str]]] = {
     Side.REQUEST: {
         "holdfast.v1.SetStockRequest": ("warehouse", "request_id", "requested_at", "actor", "reason", "remark", "trace_id", "resent"),
-        "holdfast.v1.GetStockRequest": ("min_log_index",),
+        "holdfast.v1.GetStockRequest": ("min_log_index", "max_age"),
         "holdfast.v1.ListStockRequest": ("page_token",),
     },
     Side.REPLY: {

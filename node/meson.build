@@ -73,6 +73,7 @@ node_sources = files(
   'recovery/standby_contact.c',
   'recovery/survivor_check.c',
   'requests/admission.c',
+  'requests/bounded_read.c',
   'requests/call_limits.c',
   'requests/cluster_guard.c',
   'requests/command_reader.c',

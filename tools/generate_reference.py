@@ -76,7 +76,16 @@ def paragraphs(*parts: str) -> str:
 
 PACKAGE = "holdfast.v1."
 COMMAND_FIELDS = ("request_id", "requested_at", "actor", "reason", "remark", "trace_id", "resent")
-READ_FIELDS = ("consistency", "min_log_index", "log_index", "age", "page_size", "page_token", "next_page_token")
+READ_FIELDS = (
+    "consistency",
+    "max_age",
+    "min_log_index",
+    "log_index",
+    "age",
+    "page_size",
+    "page_token",
+    "next_page_token",
+)
 
 
 class ApiPage:
@@ -111,7 +120,8 @@ class ApiPage:
         for field in fields:
             if is_command and field.name in COMMAND_FIELDS:
                 continue
-            if field.name in READ_FIELDS and name in self.inline:
+            is_special = (name, field.name) == (f"{PACKAGE}GetReportRequest", "max_age")
+            if field.name in READ_FIELDS and name in self.inline and not is_special:
                 common.append(f"`{field.name}`")
                 continue
             kind = self.link(field.type_name[1:]) or field.Type.Name(field.type).removeprefix("TYPE_").lower()

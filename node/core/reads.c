@@ -201,6 +201,8 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
         TAILQ_REMOVE(&unconfirmed, read, next);
         if (read->cancelled) {
             end_failed(reads, read, READ_CANCELLED);
+        } else if (read->round_times_out && read->until_ms <= now_ms) {
+            end_failed(reads, read, READ_UNANSWERED);
         } else {
             TAILQ_INSERT_TAIL(&reads->unconfirmed, read, next);
         }

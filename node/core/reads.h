@@ -59,9 +59,10 @@ struct state_read {
     /* The owner may set this at any time if it no longer wants the answer. */
     bool cancelled;
     enum read_consistency consistency;
-    uint64_t min_index; /* lowest applied index at which the read may be answered */
-    uint64_t until_ms;  /* monotonic deadline for reaching the index, or 0 for none */
-    size_t bytes;       /* memory used by the read, counted against max_bytes */
+    uint64_t min_index;   /* lowest applied index at which the read may be answered */
+    uint64_t until_ms;    /* monotonic deadline for reaching the index, or 0 for none */
+    bool round_times_out; /* until_ms also ends the wait for the round, with READ_UNANSWERED */
+    size_t bytes;         /* memory used by the read, counted against max_bytes */
 
     /* Private to reads.c. */
     TAILQ_ENTRY(state_read) next;

@@ -17,9 +17,10 @@
 
 struct query {
     const ProtobufCMessageDescriptor *request;
-    /* Offsets of the two freshness fields that every read request has. */
+    /* Offsets of the freshness fields that every read request has. */
     size_t consistency_offset;
     size_t min_log_index_offset;
+    size_t max_age_offset;
     bool (*check)(const void *request, struct error *error); /* may be NULL */
     bool (*run)(struct query_run *run, const void *request);
     bool needs_view; /* a slow read, which runs in the thread pool on a snapshot of the state */
@@ -35,6 +36,7 @@ static const struct query queries[] = {
     {&holdfast__v1__##name##_request__descriptor,                                                  \
      offsetof(Holdfast__V1__##Name##Request, consistency),                                         \
      offsetof(Holdfast__V1__##Name##Request, min_log_index),                                       \
+     offsetof(Holdfast__V1__##Name##Request, max_age),                                             \
      check,                                                                                        \
      query_run_##name,                                                                             \
      slow,                                                                                         \
@@ -64,6 +66,21 @@ static void *decode(const struct query *query, struct arena *arena, struct bytes
     return protobuf_c_message_unpack(query->request, &arena->allocator, request.len, request.data);
 }
 
+static bool read_max_age(const Google__Protobuf__Duration *max_age, uint64_t *max_age_ms,
+                         struct error *error)
+{
+    int64_t ms = 0;
+    if (max_age != NULL &&
+        (!proto_duration_from(max_age->seconds, max_age->nanos, "max_age", &ms, error) || ms == 0 ||
+         ms > LIMIT_SUMMARY_AGE_MS)) {
+        return error_set(error,
+                         "max_age must be from 1 ms to %d s; omit it for a linearizable read",
+                         LIMIT_SUMMARY_AGE_MS / 1000);
+    }
+    *max_age_ms = (uint64_t)ms;
+    return true;
+}
+
 bool query_check(const struct query *query, struct arena *arena, struct bytes request,
                  struct query_freshness *freshness, struct error *error)
 {
@@ -71,17 +88,27 @@ bool query_check(const struct query *query, struct arena *arena, struct bytes re
     if (!message_check(query->request, request, error)) {
         return false;
     }
-    /* The request's type varies, so its two freshness fields are found by their byte offsets. */
+    /* The request's type varies, so its freshness fields are found by their byte offsets. */
     const char *decoded = decode(query, arena, request);
     if (decoded == NULL) {
         return error_set(error, "cannot decode %s", query->request->short_name);
     }
     const void *consistency = decoded + query->consistency_offset;
     const void *min_log_index = decoded + query->min_log_index_offset;
+    const void *max_age = decoded + query->max_age_offset;
     bool stale =
         *(const Holdfast__V1__Consistency *)consistency == HOLDFAST__V1__CONSISTENCY__STALE;
     freshness->consistency = stale ? READ_STALE : READ_LINEARIZABLE;
     freshness->min_index = *(const uint64_t *)min_log_index;
+    if (!read_max_age(*(Google__Protobuf__Duration *const *)max_age, &freshness->max_age_ms,
+                      error)) {
+        return false;
+    }
+    /* In a STALE report, max_age limits only the reuse of an earlier result. Released dashboards
+     * rely on getting an answer without a leader. */
+    if (stale && query->request == &holdfast__v1__get_report_request__descriptor) {
+        freshness->max_age_ms = 0;
+    }
     return query_check_fields((const void *)decoded, query->fields, error) &&
            (query->check == NULL || query->check(decoded, error));
 }

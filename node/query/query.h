@@ -31,6 +31,7 @@ bool query_needs_view(const struct query *query);
 struct query_freshness {
     enum read_consistency consistency;
     uint64_t min_index;
+    uint64_t max_age_ms; /* if not 0, it replaces `consistency` (requests/bounded_read.h) */
 };
 
 /* Validates a request and extracts its freshness requirement. Returns false and sets `error` if the

@@ -29,24 +29,19 @@ static bool read_lead_time(const Google__Protobuf__Duration *lead_time, int64_t 
                      LIMIT_LEAD_TIME_DAYS);
 }
 
+bool query_report_is_summary(const Holdfast__V1__GetReportRequest *request)
+{
+    return request->max_age != NULL && request->max_rows <= LIMIT_SUMMARY_ROWS &&
+           request->page_token[0] == '\0';
+}
+
 static bool check_max_age(const Holdfast__V1__GetReportRequest *request, struct error *error)
 {
-    const Google__Protobuf__Duration *max_age = request->max_age;
-    int64_t ms;
-    if (max_age == NULL) {
-        return true;
-    }
-    if (!proto_duration_from(max_age->seconds, max_age->nanos, "max_age", &ms, error)) {
-        return false;
-    }
-    if (ms <= 0 || ms > LIMIT_SUMMARY_AGE_MS) {
-        return error_set(error, "max_age must be more than 0 and at most %d s",
-                         LIMIT_SUMMARY_AGE_MS / 1000);
-    }
-    return (request->consistency == HOLDFAST__V1__CONSISTENCY__STALE &&
-            request->max_rows <= LIMIT_SUMMARY_ROWS && request->page_token[0] == '\0') ||
+    return request->max_age == NULL || request->consistency != HOLDFAST__V1__CONSISTENCY__STALE ||
+           query_report_is_summary(request) ||
            error_set(error,
-                     "max_age requires the consistency STALE, at most %d rows, and no page_token",
+                     "a STALE report with max_age allows at most %d rows and no page_token; omit "
+                     "consistency",
                      LIMIT_SUMMARY_ROWS);
 }
 
@@ -284,10 +279,10 @@ bool query_run_get_report(struct query_run *run, const void *decoded)
         request.log_index = run->applied_index;
         request.row_bytes = source->row_bytes;
         request.work_bytes = source->work_bytes;
-        /* A request with max_age accepts a cached result. Compute the most rows that such a request
+        /* A summary accepts a cached result. Compute the most rows that such a request
          * may ask for, so that the cached result can serve later requests with any max_rows. */
         struct report_request scan = request;
-        if (((const Holdfast__V1__GetReportRequest *)decoded)->max_age != NULL) {
+        if (query_report_is_summary(decoded)) {
             scan.max_rows = LIMIT_SUMMARY_ROWS;
         }
         source->computed = report_compute(run->ledger, &scan, run->breaks, run->error);

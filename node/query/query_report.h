@@ -19,6 +19,8 @@ struct report_source {
     bool is_exhausted; /* the result has no next page, although the report may have one */
 };
 
+/* Returns true if the request has max_age, and asks for a short first page. */
+bool query_report_is_summary(const Holdfast__V1__GetReportRequest *request);
 /* Converts a validated request. The result points into `message` and `arena`. */
 struct report_request query_report_request(const Holdfast__V1__GetReportRequest *message,
                                            struct arena *arena);

@@ -86,7 +86,7 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
     }
     const Holdfast__V1__GetReportRequest *asked = (const void *)message;
     const struct report_request request = query_report_request(asked, arena);
-    use.is_summary = asked->max_age != NULL;
+    use.is_summary = query_report_is_summary(asked);
     use.is_later_page = request.cursor.len > 0;
     use.source.row_bytes = use.is_summary ? 0 : reuse->row_bytes;
     use.source.work_bytes = reuse->work_bytes;

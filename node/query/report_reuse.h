@@ -1,7 +1,7 @@
 /*
  * report_reuse.h - decides when GetReport is answered from an earlier scan. There are two cases:
  * - A later page comes from the scan that produced its page token.
- * - A request with max_age, called a summary, is answered from the last scan for the same report.
+ * - A summary (query_report_is_summary) is answered from the last scan for the same report.
  *   The two requests may differ in max_rows and max_age.
  *
  * If that scan's result is gone, the request scans again, so eviction never fails a call.

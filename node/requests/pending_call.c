@@ -17,6 +17,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "bounded_read.h"
 #include "call_limits.h"
 #include "query/view_query.h"
 #include "result_reply.h"
@@ -267,6 +268,7 @@ struct pending_read {
     struct requests *requests;
     struct rpc_call *call;
     const struct query *query;
+    struct bounded_read bounded;
     struct buffer request;
     struct buffer reply;
 };
@@ -374,14 +376,21 @@ static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_m
     const ProtobufCMessageDescriptor *type;
     const void *request = query_read_request(pending->query, &requests->arena,
                                              buffer_bytes(&pending->request), &type);
-    const struct report_moment now = {.now_ms = core_now_ms(core),
-                                      .state_age_ms = age_ms != NULL ? *age_ms : 0,
-                                      .state_generation = core->state_generation};
+    struct report_moment now = {.now_ms = core_now_ms(core),
+                                .state_age_ms = age_ms != NULL ? *age_ms : 0,
+                                .state_generation = core->state_generation};
+    if (pending->bounded.max_age_ms != 0) { /* the cache needs the age now, not that on arrival */
+        now.state_age_ms = now.now_ms - pending->bounded.as_of_ms;
+    }
     arena_reset(&requests->replies);
     struct report_use use = report_use_begin(requests->reports, request, &requests->replies, now);
+    if (use.source.cached != NULL && age_ms != NULL) {
+        age_ms = &use.age_ms;
+    }
+    bounded_read_allow_caching(&pending->bounded, requests, pending->call, use.age_ms);
     if (!use.is_summary || use.source.cached == NULL) {
-        view_query_start(core, pending->call, pending->query, &pending->request,
-                         age_ms != NULL ? &use.age_ms : NULL, scoped_caller, &use);
+        view_query_start(core, pending->call, pending->query, &pending->request, age_ms,
+                         scoped_caller, &use);
         return true;
     }
     bool ok = answer_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error);
@@ -402,9 +411,12 @@ static bool read_answer(struct state_read *read, struct error *error)
     struct pending_read *pending = (struct pending_read *)read;
     struct requests *requests = pending->requests;
     bool stale = read->consistency == READ_STALE;
+    bool is_bounded = pending->bounded.max_age_ms != 0;
     trace_read_step(pending, "read");
     uint64_t age_ms = 0;
-    if (stale && !find_stale_age(requests, &age_ms)) {
+    if (is_bounded) {
+        age_ms = bounded_read_age_ms(&pending->bounded, core_now_ms(requests->core));
+    } else if (stale && !find_stale_age(requests, &age_ms)) {
         rpc_call_fail(pending->call, RPC_UNAVAILABLE,
                       "this node has had no contact with a leader since it started, so the age of "
                       "its state is unknown; try again later or use another node");
@@ -416,10 +428,14 @@ static bool read_answer(struct state_read *read, struct error *error)
         pending_read_free(pending);
         return true;
     }
-    const uint64_t *age = stale ? &age_ms : NULL;
-    bool ok = query_needs_view(pending->query)
-                  ? answer_slow_read(pending, age, scoped_caller, error)
-                  : answer_on_loop(pending, age, scoped_caller, NULL, error);
+    const uint64_t *age = stale || is_bounded ? &age_ms : NULL;
+    bool ok;
+    if (query_needs_view(pending->query)) {
+        ok = answer_slow_read(pending, age, scoped_caller, error);
+    } else {
+        bounded_read_allow_caching(&pending->bounded, requests, pending->call, age_ms);
+        ok = answer_on_loop(pending, age, scoped_caller, NULL, error);
+    }
     pending_read_free(pending);
     return ok;
 }
@@ -427,6 +443,11 @@ static bool read_answer(struct state_read *read, struct error *error)
 static void read_failed(struct state_read *read, enum read_failure failure)
 {
     struct pending_read *pending = (struct pending_read *)read;
+    if (read->round_times_out && failure != READ_CANCELLED) {
+        bounded_read_refuse(&pending->bounded, pending->call);
+        pending_read_free(pending);
+        return;
+    }
     switch (failure) {
     case READ_UNANSWERED:
         peers_refuse_call(pending->requests->peers, pending->call, "");
@@ -486,13 +507,21 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
         .call = call,
         .query = query,
     };
+    if (freshness->max_age_ms != 0) {
+        pending->bounded =
+            bounded_read_begin(requests->core, freshness->max_age_ms, &pending->read);
+    }
     buffer_append_bytes(&pending->request, request);
     trace_read_step(pending, "confirm");
     if (core_read(requests->core, &pending->read)) {
         requests_flag_on_cancel(call, &pending->read.cancelled);
         return;
     }
-    refuse_unaccepted(requests, call);
+    if (pending->read.round_times_out) { /* no leader is known */
+        bounded_read_refuse(&pending->bounded, call);
+    } else {
+        refuse_unaccepted(requests, call);
+    }
     pending_read_free(pending);
 }
 

@@ -218,12 +218,14 @@ void ledger_service_read(void *context, struct rpc_call *call, struct bytes mess
         return;
     }
     /* A follower forwards the read if its state is unusable. It also forwards a linearizable read
-     * if it is far behind. A stale read needs no leader. */
+     * if it is far behind. A stale read needs no leader, and one with max_age may not need one.
+     * A fenced node cannot meet max_age, because it misses the writes of the new cluster. */
     if (!query_check(query, &requests->arena, message, &freshness, &error)) {
         rpc_call_fail(call, RPC_INVALID_ARGUMENT, "%s", error.text);
     } else if (!core_has_usable_state(requests->core) && !core_leads(requests->core)) {
         forward_to_leader(requests, call, message, true);
-    } else if (freshness.consistency == READ_STALE) {
+    } else if (freshness.max_age_ms != 0 ? !requests->core->is_fenced
+                                         : freshness.consistency == READ_STALE) {
         pending_call_read(requests, call, query, &freshness, message);
     } else if (!core_knows_leader(requests->core) || fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);

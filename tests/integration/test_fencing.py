@@ -183,6 +183,10 @@ class Fencing(FencingCase):
         read.consistency = ledger_pb2.STALE
         age = node.stubs.ledger.GetStock(read, **limit).age.ToMilliseconds() / 1000
         self.assertGreaterEqual(age, asked - fenced - 0.002)
+        read.max_age.FromSeconds(3600)
+        with self.assertRaises(grpc.RpcError) as refused:
+            node.stubs.ledger.GetStock(read, **limit)
+        self.assertEqual(refused.exception.code(), grpc.StatusCode.UNAVAILABLE)
 
         new.nodes[0].kill()
         self.holdfast(old, "cluster", "unfence")

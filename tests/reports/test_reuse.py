@@ -231,7 +231,7 @@ class Summaries(Case):
 
     def test_invalid_requests(self) -> None:
         changes: list[Message] = [{"maxAge": age} for age in ("0s", "-1s", "86401s")]
-        changes += [{"maxRows": 101}, {"consistency": "LINEARIZABLE"}, {"pageToken": self.page(1)["nextPageToken"]}]
+        changes += [{"maxRows": 101}, {"pageToken": self.page(1)["nextPageToken"]}]
         for change in changes:
             self.assertIn("max_age", self.page(None, **SUMMARY | change)["error"])
 

@@ -9420,11 +9420,13 @@ type GetStockRequest struct {
 	sizeCache     protoimpl.SizeCache
 	unknownFields protoimpl.UnknownFields
 
-	Sku         string               `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
-	Warehouse   uint32               `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
-	Consistency Consistency          `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	MinLogIndex uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"` // wait until the node has applied this log index
-	MaxAge      *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
+	Sku         string      `protobuf:"bytes,1,opt,name=sku,proto3" json:"sku,omitempty"`
+	Warehouse   uint32      `protobuf:"varint,2,opt,name=warehouse,proto3" json:"warehouse,omitempty"`
+	Consistency Consistency `protobuf:"varint,3,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
+	MinLogIndex uint64      `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"` // wait until the node has applied this log index
+	// Any node may answer whose state is at most this old, whatever `consistency` says: 1 ms to 1 day. A node that cannot
+	// catch up returns UNAVAILABLE.
+	MaxAge *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 }
 
 func (x *GetStockRequest) Reset() {
@@ -9502,7 +9504,7 @@ type GetStockResponse struct {
 	Verdict  Verdict              `protobuf:"varint,1,opt,name=verdict,proto3,enum=holdfast.v1.Verdict" json:"verdict,omitempty"` // OK or SKU_NOT_FOUND
 	Stock    *Stock               `protobuf:"bytes,2,opt,name=stock,proto3" json:"stock,omitempty"`
 	LogIndex uint64               `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"` // the reply reflects the log up to this index
-	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`                           // with STALE: the maximum staleness
+	Age      *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`                           // with STALE or max_age: the maximum staleness
 }
 
 func (x *GetStockResponse) Reset() {
@@ -16996,8 +16998,8 @@ type GetReportRequest struct {
 	// Assign changes to the time at which they occurred, instead of the time at which they were booked. REORDER and
 	// ACCURACY always do.
 	ByOccurred bool `protobuf:"varint,15,opt,name=by_occurred,json=byOccurred,proto3" json:"by_occurred,omitempty"`
-	// Accept an earlier result of the same request, if it is at most this old; maximum 1 day. The node then answers at
-	// once, and refreshes the result in the background. Requires STALE, at most 100 rows, and no page_token.
+	// As in other reads. With at most 100 rows and no page_token, an earlier result that is at most this old is returned
+	// at once, and refreshed in the background. STALE allows only such a request, and accepts a node's state of any age.
 	MaxAge *durationpb.Duration `protobuf:"bytes,16,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 }
 

@@ -310,7 +310,7 @@ typedef struct hf_v1_get_stock_response {
     const char *message;
     uint32_t attempts;
     uint64_t log_index; /* the reply reflects the log up to this index */
-    int64_t age_ms; /* with STALE: the maximum staleness */
+    int64_t age_ms; /* with STALE or max_age: the maximum staleness */
     const hf_v1_stock *stock;
 } hf_v1_get_stock_response;
 
@@ -1044,7 +1044,6 @@ typedef struct hf_v1_get_stock_request {
     size_t size;
     const char *sku;
     uint32_t warehouse;
-    int64_t max_age_ms;
 } hf_v1_get_stock_request;
 
 /* Returns the stock level of a SKU in a warehouse. */
@@ -1056,7 +1055,6 @@ typedef struct hf_v1_batch_get_stock_request {
     size_t size;
     size_t keys_count;
     const hf_stock_key *keys; /* at most 10,000 */
-    int64_t max_age_ms;
 } hf_v1_batch_get_stock_request;
 
 /* Returns several stock levels at one log index. */
@@ -1073,7 +1071,6 @@ typedef struct hf_v1_sum_stock_request {
     /* The time to promise for. Required for `arriving`, `overdue`, `undated` and `promisable`. */
     int64_t promise_by_ms;
     const char *pool; /* only the warehouses of this pool; requires ledger version 5 */
-    int64_t max_age_ms;
 } hf_v1_sum_stock_request;
 
 /* Returns each SKU's totals across warehouses, and the quantity available to promise. */
@@ -1091,7 +1088,6 @@ typedef struct hf_v1_get_availability_request {
     const char *pool; /* instead of `warehouses`; requires ledger version 5 */
     /* the sales channel; empty: orders without one. Requires ledger version 5 */
     const char *channel;
-    int64_t max_age_ms;
 } hf_v1_get_availability_request;
 
 /* Returns how many units of each SKU a sales channel can sell, at one log index. */
@@ -1114,7 +1110,6 @@ typedef struct hf_v1_check_stock_request {
     const char *near;
     size_t purchase_limits_count;
     const hf_purchase_limit *purchase_limits; /* as in ReserveRequest; requires ledger version 5 */
-    int64_t max_age_ms;
 } hf_v1_check_stock_request;
 
 /* Checks whether all lines are available, at one log index. */
@@ -1132,7 +1127,6 @@ typedef struct hf_v1_list_stock_request {
     uint32_t warehouse; /* 0: all warehouses */
     bool retired_too; /* include retired SKUs */
     bool overcommitted_only; /* only overcommitted stock levels, including retired ones */
-    int64_t max_age_ms;
 } hf_v1_list_stock_request;
 
 /* Lists stock levels. */
@@ -1144,7 +1138,6 @@ typedef struct hf_v1_list_waiting_adjustments_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_list_waiting_adjustments_request;
 
 /* Lists pending adjustments, oldest first. */
@@ -1155,7 +1148,6 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_waiting_adjustments(
 typedef struct hf_v1_get_item_request {
     size_t size;
     const char *sku;
-    int64_t max_age_ms;
 } hf_v1_get_item_request;
 
 /* Returns the name and barcode of a SKU. Requires ledger version 4. */
@@ -1167,7 +1159,6 @@ typedef struct hf_v1_batch_get_items_request {
     size_t size;
     size_t skus_count;
     const char *const *skus;
-    int64_t max_age_ms;
 } hf_v1_batch_get_items_request;
 
 /* Returns the names and barcodes of up to 1,000 SKUs. Requires ledger version 4. */
@@ -1184,7 +1175,6 @@ typedef struct hf_v1_search_items_request {
     const char *sku_prefix; /* only SKUs with this prefix */
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_search_items_request;
 
 /* Finds items by name or barcode, or lists them. Requires ledger version 4. */
@@ -1195,7 +1185,6 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_search_items(
 typedef struct hf_v1_get_warehouse_request {
     size_t size;
     uint32_t warehouse;
-    int64_t max_age_ms;
 } hf_v1_get_warehouse_request;
 
 /* Returns a warehouse. */
@@ -1207,7 +1196,6 @@ typedef struct hf_v1_list_warehouses_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_list_warehouses_request;
 
 /* Lists the warehouses created with PutWarehouse. */
@@ -1222,7 +1210,6 @@ typedef struct hf_v1_list_quotas_request {
     const char *sku; /* empty: all SKUs */
     uint32_t warehouse; /* 0: all warehouses */
     const char *channel; /* empty: all channels */
-    int64_t max_age_ms;
 } hf_v1_list_quotas_request;
 
 /* Lists quotas, by stock level and then by priority. Requires ledger version 5. */
@@ -1238,7 +1225,6 @@ typedef struct hf_v1_list_lots_request {
     const char *sku_prefix; /* only SKUs with this prefix */
     const char *lot; /* empty: all lots */
     bool recalled_only;
-    int64_t max_age_ms;
 } hf_v1_list_lots_request;
 
 /* Lists lots by SKU and then by id, including those without units. Requires ledger version 5. */
@@ -1257,7 +1243,6 @@ typedef struct hf_v1_list_lot_stock_request {
     uint32_t warehouse; /* 0: all warehouses */
     const char *lot; /* empty: all lots */
     int64_t expires_before_ms; /* only lots with an earlier expires_at */
-    int64_t max_age_ms;
 } hf_v1_list_lot_stock_request;
 
 /* Lists the units of each lot, by stock level and then by expiry. Requires ledger version 5. */
@@ -1272,7 +1257,6 @@ typedef struct hf_v1_trace_lot_request {
     const char *sku;
     const char *lot;
     uint32_t warehouse; /* 0: all warehouses */
-    int64_t max_age_ms;
 } hf_v1_trace_lot_request;
 
 /* Lists where the units of a lot came from, and which orders got them. Requires ledger version
@@ -1285,7 +1269,6 @@ typedef struct hf_v1_list_pools_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_list_pools_request;
 
 /* Lists pools by name. Requires ledger version 5. */
@@ -1299,7 +1282,6 @@ typedef struct hf_v1_get_transfer_request {
     /* Return the last closed transfer with this id instead. It is kept for order_retention.
      * Requires ledger version 4. */
     bool closed;
-    int64_t max_age_ms;
 } hf_v1_get_transfer_request;
 
 /* Returns a transfer that is in transit or, on request, closed. */
@@ -1312,7 +1294,6 @@ typedef struct hf_v1_list_transfers_request {
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
     bool closed; /* list the closed transfers instead; requires ledger version 4 */
-    int64_t max_age_ms;
 } hf_v1_list_transfers_request;
 
 /* Lists transfers in transit, or closed ones, by id and without their lines. */
@@ -1323,7 +1304,6 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_transfers(
 typedef struct hf_v1_get_count_request {
     size_t size;
     const char *count_id;
-    int64_t max_age_ms;
 } hf_v1_get_count_request;
 
 /* Returns a count and its progress. */
@@ -1335,7 +1315,6 @@ typedef struct hf_v1_list_counts_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_list_counts_request;
 
 /* Lists the counts opened in the last 90 days, by id. */
@@ -1349,7 +1328,6 @@ typedef struct hf_v1_list_count_lines_request {
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
     hf_count_lines which;
-    int64_t max_age_ms;
 } hf_v1_list_count_lines_request;
 
 /* Lists a count's expected and counted quantities, or its uncounted SKUs. */
@@ -1360,7 +1338,6 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_count_lines(
 typedef struct hf_v1_get_order_request {
     size_t size;
     const char *order_id;
-    int64_t max_age_ms;
 } hf_v1_get_order_request;
 
 /* Returns an order and its lines. */
@@ -1378,7 +1355,6 @@ typedef struct hf_v1_list_orders_request {
     int64_t expires_before_ms; /* only with ACTIVE */
     /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
     bool confirmed_only;
-    int64_t max_age_ms;
 } hf_v1_list_orders_request;
 
 /* Lists orders by state and SKU. */
@@ -1388,7 +1364,6 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_list_orders(
 
 typedef struct hf_v1_get_settings_request {
     size_t size;
-    int64_t max_age_ms;
 } hf_v1_get_settings_request;
 
 /* Returns the ledger settings with their defaults and ranges. */
@@ -1400,7 +1375,6 @@ typedef struct hf_v1_list_users_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_list_users_request;
 
 /* Lists users and their grants. */
@@ -1421,7 +1395,6 @@ typedef struct hf_v1_list_history_request {
     const char *order_id;
     bool newest_first;
     bool all_skus; /* all SKUs, in log order */
-    int64_t max_age_ms;
 } hf_v1_list_history_request;
 
 /* Lists stock changes by SKU, order, time or actor. */
@@ -1438,7 +1411,6 @@ typedef struct hf_v1_sum_history_request {
     int64_t since_ms; /* inclusive */
     int64_t until_ms; /* exclusive; a past time makes all pages consistent */
     const char *actor;
-    int64_t max_age_ms;
 } hf_v1_sum_history_request;
 
 /* Totals the stock changes by operation, for one SKU or each. May take seconds. */
@@ -1453,7 +1425,6 @@ typedef struct hf_v1_list_past_stock_request {
     const hf_stock_key *keys; /* at most 1,000; empty: all stock levels, paginated */
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    int64_t max_age_ms;
 } hf_v1_list_past_stock_request;
 
 /* Returns stock levels as of a past time. */
@@ -1485,9 +1456,9 @@ typedef struct hf_v1_get_report_request {
     /* Assign changes to the time at which they occurred, instead of the time at which they were
      * booked. REORDER and ACCURACY always do. */
     bool by_occurred;
-    /* Accept an earlier result of the same request, if it is at most this old; maximum 1 day.
-     * The node then answers at once, and refreshes the result in the background. Requires STALE,
-     * at most 100 rows, and no page_token. */
+    /* As in other reads. With at most 100 rows and no page_token, an earlier result that is at
+     * most this old is returned at once, and refreshed in the background. STALE allows only such
+     * a request, and accepts a node's state of any age. */
     int64_t max_age_ms;
 } hf_v1_get_report_request;
 

@@ -353,9 +353,30 @@ static void reads_are_bounded(void **state)
     reads_free(reads);
 }
 
+static void test_a_round_times_out_only_on_request(void **state)
+{
+    (void)state;
+    struct reads *reads = setup();
+    struct call brief = a_read(READ_LINEARIZABLE, 0);
+    brief.read.until_ms = 100;
+    struct call patient = brief;
+    brief.read.round_times_out = true;
+    assert_true(reads_add(reads, &brief.read) && reads_add(reads, &patient.read));
+    reads_sweep(reads, 99);
+    assert_waits(&brief);
+    reads_sweep(reads, 100);
+    assert_waits(&patient);
+    reads_confirmed(reads, 1, 5);
+    assert_true(answer(reads, 5));
+    assert_ended(&brief, READ_UNANSWERED);
+    assert_ended(&patient, ANSWERED);
+    reads_free(reads);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_round_times_out_only_on_request),
         cmocka_unit_test(reads_are_answered_one_by_one_behind_their_index),
         cmocka_unit_test(a_round_answers_those_who_joined_it),
         cmocka_unit_test(a_failed_round_leaves_others_alone),
