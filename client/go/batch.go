@@ -57,7 +57,7 @@ func isBatchable(ctx context.Context, request proto.Message, options []grpc.Call
 	_, isCommand := commandNumbers[request.ProtoReflect().Descriptor().FullName()]
 	switch request := request.(type) {
 	case *holdfastv1.GetStockRequest: // without the other fields, it is encoded like a StockKey
-		return request.Consistency == holdfastv1.Consistency_LINEARIZABLE && request.MinLogIndex == 0
+		return request.Consistency == holdfastv1.Consistency_LINEARIZABLE && request.MinLogIndex == 0 && request.MaxAge == nil
 	case interface{ GetTraceId() string }:
 		return request.GetTraceId() == "" && isCommand
 	}
@@ -243,7 +243,7 @@ func (b *batcher) flush(q *queue) {
 // batch was sent, and must not report an unknown outcome merely because the node is unreachable.
 func (b *batcher) begin(q *queue, waiters []*waiter) bool {
 	sent := &batch{waiters: waiters, waiting: len(waiters), began: time.Now()}
-	node, ctx := b.client.beginAttempt(withToken(context.Background(), q.key.token), false, sent.began)
+	node, ctx := b.client.beginAttempt(withToken(context.Background(), q.key.token), (*endpoints).choose, sent.began)
 	if node == nil {
 		return false
 	}

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/test/bufconn"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/durationpb"
 
 	"holdfast/client/go/holdfastv1"
 )
@@ -468,7 +469,7 @@ func TestWaitingReadsShareARequest(t *testing.T) {
 		return ended
 	}
 	var slot *received
-	for _, request := range []*holdfastv1.GetStockRequest{{}, {}, {MinLogIndex: 1}, {Consistency: holdfastv1.Consistency_STALE}} {
+	for _, request := range []*holdfastv1.GetStockRequest{{}, {}, {MinLogIndex: 1}, {Consistency: holdfastv1.Consistency_STALE}, {MaxAge: durationpb.New(time.Second)}} {
 		read(request)
 		if r := s.next(); slot == nil { // two fill the slots, and the others never wait
 			slot = r

@@ -207,6 +207,8 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 	var ended outcome
 	if client.isUnlimited.Load() && call.isBatchable && len(call.encoded) < maxBatchBytes {
 		ended = client.batcher.attempt(attempt, call, token, reply, options)
+	} else if isBounded(call.request) {
+		ended = call.sendBounded(attempt, token, reply, options)
 	} else {
 		ended = call.send(attempt, token, reply, options)
 	}
@@ -221,7 +223,11 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 // send makes an attempt in a request of its own.
 func (call *call) send(ctx context.Context, token string, reply any, options []grpc.CallOption) outcome {
 	began := time.Now()
-	node, ctx := call.client.beginAttempt(withToken(ctx, token), call.isSpread, began)
+	choose := (*endpoints).choose
+	if call.isSpread {
+		choose = (*endpoints).chooseAny
+	}
+	node, ctx := call.client.beginAttempt(withToken(ctx, token), choose, began)
 	if node == nil {
 		return outcome{result: refused, refusal: ErrClosed}
 	}
@@ -345,17 +351,14 @@ func (client *Client) endStream(node *endpoint, began time.Time, told report, ha
 	}
 }
 
-// beginAttempt returns the node to ask, or nil if the client is closed, and the context for the request.
-func (client *Client) beginAttempt(ctx context.Context, isSpread bool, now time.Time) (*endpoint, context.Context) {
+// beginAttempt returns the node to ask, or nil if the client is closed, and the context for the request. choose runs under the lock.
+func (client *Client) beginAttempt(ctx context.Context, choose func(*endpoints, time.Time) *endpoint, now time.Time) (*endpoint, context.Context) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
 	if client.isClosed {
 		return nil, ctx
 	}
-	node := client.endpoints.choose(now)
-	if isSpread {
-		node = client.endpoints.chooseAny(now)
-	}
+	node := choose(client.endpoints, now)
 	client.endpoints.begin(node, now)
 	return node, guard(ctx, node.identity, client.endpoints.retired)
 }

@@ -30,6 +30,7 @@ type endpoint struct {
 	failures     int  // in a row
 	failedAt     time.Time
 	suspectUntil time.Time
+	olderUntil   time.Time // until then, it is assumed not to support max_age (bounded.go)
 	usedAt       time.Time
 	isVerified   bool   // it is reachable and, unless it was given, known to be the hinted node (hints.go)
 	isProbed     bool   // a probe is in flight

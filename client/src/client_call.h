@@ -67,6 +67,10 @@ struct call {
      * is retried. */
     char *only_endpoint;
     bool uses_any_node; /* true if the call goes to a random node instead of the leader */
+    /* True for a read with max_age, which is the last field of `request`. A node of an older
+     * release gets only the bytes before that field, which are a linearizable read. */
+    bool is_bounded;
+    size_t max_age_offset;
     /* If true, the call is not retried after an attempt that may have been executed. */
     bool at_most_once;
     enum gathered_as gathered_as;
@@ -92,6 +96,7 @@ struct call {
     struct attempt_error *last_failure;
     size_t endpoint;           /* while ATTEMPTING: the index of the endpoint */
     uint64_t attempt_began_ms; /* valid while ATTEMPTING */
+    bool sent_max_age;         /* valid while ATTEMPTING */
     uint64_t pause_ends_ms;    /* valid while PAUSING */
 
     /* The result and its recipient. */

@@ -278,6 +278,13 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         }
         update_read_batching(call, outcome);
     }
+    /* The node is healthy, so it has not become suspect. Only reads with max_age avoid it. */
+    if (last.class == ATTEMPT_REFUSED && call->sent_max_age &&
+        retry_is_older_node(outcome->status, outcome->message)) {
+        endpoint->older_until_ms = uv_now(dispatch->loop) + ENDPOINT_OLDER_MS;
+        last.class = ATTEMPT_NOT_EXECUTED;
+        call->last_class = last.class;
+    }
     /* Release the endpoint only after the updates above. Once it has no calls in flight, a new
      * leader hint may evict its entry. */
     endpoints_end(&dispatch->connections.endpoints, call->endpoint);
@@ -327,8 +334,14 @@ static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callba
         metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
     }
     uint64_t until_ms = begin_attempt(call, index, now_ms);
-    rpc_client_call(dispatch->connections.endpoints.items[index].connection, call->path,
-                    buffer_bytes(&call->request), until_ms, metadata, metadata_count, done, call);
+    const struct endpoint *endpoint = &dispatch->connections.endpoints.items[index];
+    struct bytes request = buffer_bytes(&call->request);
+    call->sent_max_age = call->is_bounded && endpoint->older_until_ms <= now_ms;
+    if (call->is_bounded && !call->sent_max_age) {
+        request.len = call->max_age_offset;
+    }
+    rpc_client_call(endpoint->connection, call->path, request, until_ms, metadata, metadata_count,
+                    done, call);
 }
 
 /* ---- sending a batch ---- */
@@ -474,6 +487,18 @@ static bool is_batchable(const struct call *call)
             call->dispatch->gathers_reads);
 }
 
+static size_t choose_endpoint(const struct call *call, uint64_t now_ms)
+{
+    struct dispatch *dispatch = call->dispatch;
+    const struct endpoints *endpoints = &dispatch->connections.endpoints;
+    if (call->is_bounded) {
+        return endpoints_choose_bounded(endpoints, random_next(&dispatch->random), now_ms);
+    }
+    return call->uses_any_node
+               ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
+               : endpoints_choose(endpoints, now_ms);
+}
+
 static void attempt(struct call *call)
 {
     struct dispatch *dispatch = call->dispatch;
@@ -493,12 +518,7 @@ static void attempt(struct call *call)
         return;
     }
     if (call->only_endpoint == NULL) {
-        const struct endpoints *endpoints = &dispatch->connections.endpoints;
-        size_t chosen =
-            call->uses_any_node
-                ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)
-                : endpoints_choose(endpoints, now_ms);
-        send_to(call, chosen, now_ms, on_attempt_done);
+        send_to(call, choose_endpoint(call, now_ms), now_ms, on_attempt_done);
         return;
     }
     struct error error;

@@ -99,6 +99,21 @@ size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, 
     return choose_from(endpoints, (size_t)(random % endpoints->count), now_ms);
 }
 
+size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t random, uint64_t now_ms)
+{
+    assert(endpoints->count > 0);
+    size_t candidates[LIMIT_CLIENT_ENDPOINTS];
+    size_t count = 0;
+    for (size_t i = 0; i < endpoints->count; i++) {
+        const struct endpoint *entry = &endpoints->items[i];
+        if (endpoint_is_usable(entry) && !endpoint_is_suspect(entry, now_ms) &&
+            entry->older_until_ms <= now_ms) {
+            candidates[count++] = i;
+        }
+    }
+    return count > 0 ? candidates[random % count] : endpoints_choose_any(endpoints, random, now_ms);
+}
+
 /* Returns the least recently used entry that may be evicted, or ENDPOINT_NONE. The preferred entry
  * is kept, because `preferred` refers to it by index. */
 static size_t find_evictable(const struct endpoints *endpoints)

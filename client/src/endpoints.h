@@ -49,6 +49,7 @@ struct endpoint {
     uint32_t failures; /* number of consecutive failures */
     uint64_t failed_at_ms;
     uint64_t suspect_until_ms;
+    uint64_t older_until_ms; /* until then, the node is assumed not to support max_age */
     uint64_t used_at_ms;
     uint32_t calls;   /* number of calls in flight; the entry is not evicted unless this is 0 */
     void *connection; /* owned by the caller; initially NULL */
@@ -77,6 +78,13 @@ size_t endpoints_choose(const struct endpoints *endpoints, uint64_t now_ms);
 /* Like endpoints_choose, but starts at a random endpoint. For calls that need not go to the
  * leader. */
 size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, uint64_t now_ms);
+/* Like endpoints_choose_any, but for a read with max_age. Chooses a node of an older release only
+ * if all others are suspect. */
+size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t random,
+                                uint64_t now_ms);
+
+/* A node that refused max_age gets it again after this time, because it may have been upgraded. */
+#define ENDPOINT_OLDER_MS 10000
 
 /* Returns the index of an address, or ENDPOINT_NONE if it is not in the table. */
 size_t endpoints_lookup(const struct endpoints *endpoints, const char *address);

@@ -38,9 +38,9 @@ bool pager_take(struct pager *pager, void *page, hf_verdict verdict, const char 
     if (verdict != HF_OK) {
         return error_set(background_last_error(), "%s", message);
     }
-    /* With HF_STALE, another node may serve the next page. That node must have applied at least
+    /* Another node may serve the next page of a stale read. That node must have applied at least
      * this page's log index. */
-    if (pager->options.consistency == HF_STALE) {
+    if (pager->options.consistency != HF_LINEARIZABLE) {
         pager->options.min_log_index = log_index;
     }
     return true;

@@ -9,6 +9,12 @@ bool read_encode(struct request *request, const struct read_method *method, cons
                  const hf_call_options *options)
 {
     bool encoded = encode_read(&request->call->request, method, message, options, &request->error);
+    if (encoded && options != NULL && options->consistency >= HF_BOUNDED) {
+        request->call->is_bounded = true;
+        request->call->max_age_offset = request->call->request.len;
+        encoded = encode_max_age(&request->call->request, method, message,
+                                 options->consistency - HF_BOUNDED, &request->error);
+    }
     request->takes_read_options = true;
     request->call->uses_any_node = options != NULL && options->consistency == HF_STALE;
     request_check(request, encoded);

@@ -38,6 +38,9 @@ class Ledger:
             self.changed.notify_all()
 
     def read(self, method, request):
+        if method == "GetAvailability":
+            with self.changed:
+                return pb.GetAvailabilityResponse(available=[self.stocks.get(sku, 0) for sku in request.skus], log_index=self._index)
         if method != "GetStock":
             raise Unknown(method)
         with self.changed:

@@ -188,6 +188,7 @@ class Node(grpc.GenericRpcHandler):
         self.predecessor = None
         self.incarnation = number  # hints expect the node's number
         self.is_old = False  # as the releases that report their cluster only in Status, and check no guard
+        self.knows_max_age = True  # if not, it also lacks GetAvailability
         self.probes = []  # (path, metadata) of each health check and Status call
         self.turned_away = 0  # requests that were meant for another node or cluster
         self._cluster = cluster
@@ -306,6 +307,10 @@ class Node(grpc.GenericRpcHandler):
 
     def _answer(self, name, body, context):
         attempt, step = self._note(name, body, context)
+        if not self.knows_max_age and name == "GetAvailability":
+            self._fail(node_says("UNIMPLEMENTED"), context)
+        if not self.knows_max_age and name == "GetStock" and attempt.message.HasField("max_age"):
+            self._fail(node_says("INVALID_ARGUMENT", words="unknown field, number 30: this node is older than the client"), context)
         if step.what == "answer":
             reply = self._execute(attempt, context)
             context.send_initial_metadata(self._report(step))

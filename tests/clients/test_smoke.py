@@ -33,7 +33,7 @@ MEDUSA_CASES = (
 
 
 class Checkout:
-    """The case that all clients share. A subclass provides the command of its driver."""
+    """The cases that all clients share. A subclass provides the command of its driver."""
 
     def ask(self, **line):
         outcome = self.driver.ask(**line, timeoutMs=int(harness.seconds(CALL_SECONDS) * 1000)).outcome(2 * CALL_SECONDS)
@@ -66,6 +66,8 @@ class Checkout:
         self.call("Reserve", orderId="paid", lines=teapots(4))
         self.call("Reserve", orderId="abandoned", lines=teapots(5))
         self.call("Reserve", "INSUFFICIENT_STOCK", orderId="refused", lines=teapots(2))
+        page = self.ask(call="GetAvailability", request={"skus": ["MUG", "TEAPOT"], "maxAge": "2s"}).result
+        self.assertEqual((page["available"], page["unknownSkus"]), (["0", "1"], ["MUG"]))
         self.assert_stock(on_hand=10, reserved=9)
 
         # The order holds enough for two such deductions, so a retry that was executed again would change the stock.
@@ -82,6 +84,11 @@ class Checkout:
 
         self.assertEqual(self.driver.ask(close=True).outcome().outcome, "ok")
         self.assertEqual(self.driver.close(), 0)
+
+    def test_bounded_staleness(self):
+        command = [sys.executable, prepare.HERE / "run_cases.py", "--only", "BoundedStaleness", *self.driver_command()]
+        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
 
 
 class C(Checkout, harness.TestCase):

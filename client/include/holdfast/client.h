@@ -114,14 +114,23 @@ HF_API void hf_free(void *object);
 /* Returns the library version, such as "0.1.0". */
 HF_API const char *hf_version(void);
 
-/* The consistency of a read. The values match Consistency in ledger.proto. */
+/* The consistency of a read. The first two values match Consistency in ledger.proto. */
 typedef enum hf_consistency {
     /* Includes every write acknowledged before the call. Sent to the leader if it is known. */
     HF_LINEARIZABLE = 0,
     /* Reads a node's local state. The reply's `age_ms` is an upper bound on its staleness. These
      * reads are spread across the nodes and do not need a quorum. */
-    HF_STALE = 1
+    HF_STALE = 1,
+    /* HF_BOUNDED + n is the result of hf_max_age(n). HF_BOUNDED itself is invalid. */
+    HF_BOUNDED = 0x40000000
 } hf_consistency;
+
+/* Returns the consistency of a read that is like HF_STALE, but whose data is at most `ms` old. The
+ * read fails with HF_INVALID_ARGUMENT unless `ms` is 1 to 86,400,000.
+ *
+ *     hf_call_options options = {.consistency = hf_max_age(2000)};
+ */
+HF_API hf_consistency hf_max_age(int64_t ms);
 
 typedef struct hf_call_options {
     uint32_t timeout_ms;         /* 0: the client's setting */

@@ -12,7 +12,7 @@ import type { Endpoint, Endpoints } from "./endpoints";
 import { HoldfastError, wordsOf } from "./errors";
 import type { Hints } from "./hints";
 import { asResent, type Call } from "./requests";
-import { attemptTimeoutMs, classify, isRefusal, longestPauseMs, pauseMs, type Failure } from "./retry";
+import { attemptTimeoutMs, classify, isOlderNode, isRefusal, longestPauseMs, pauseMs, type Failure } from "./retry";
 import { interrupted } from "./underway";
 
 export interface Nodes {
@@ -76,6 +76,13 @@ export function learn({ endpoints, hints }: Nodes, endpoint: Endpoint, beganAt: 
   }
 }
 
+function choose(endpoints: Endpoints, call: Call, now: number): Endpoint {
+  if (call.asLinearizable !== undefined) {
+    return endpoints.chooseBounded(Math.random(), now);
+  }
+  return call.isSpread ? endpoints.chooseAny(Math.random(), now) : endpoints.choose(now);
+}
+
 async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, signal: AbortSignal): Promise<Outcome> {
   const { endpoints, connections } = nodes;
   let token: string | undefined;
@@ -86,10 +93,11 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
     return { failure: "denied", where: "not sent", words: `cannot get the token: ${wordsOf(error)}` };
   }
   const beganAt = performance.now();
-  const endpoint = call.isSpread ? endpoints.chooseAny(Math.random(), beganAt) : endpoints.choose(beganAt);
+  const endpoint = choose(endpoints, call, beganAt);
+  const fallback = endpoint.olderUntil > beganAt ? call.asLinearizable?.() : undefined;
   endpoints.begin(endpoint, beganAt);
   const guard = nodes.hints.guard(endpoint);
-  const end = await connections.call(endpoint.address, { path: call.path, request: bytes, token, guard, signal }, until - beganAt);
+  const end = await connections.call(endpoint.address, { path: call.path, request: fallback ?? bytes, token, guard, signal }, until - beganAt);
   endpoints.end(endpoint);
   const reply = end.body === undefined ? undefined : call.decode(end.body);
   const failure = end.code === status.OK ? "unknown" : classify(end.code, end.isSent, end.isMarked);
@@ -97,6 +105,10 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
     learn(nodes, endpoint, beganAt, reply === undefined ? failure : undefined, end.report);
   }
   const words = end.code === status.OK ? "invalid reply" : end.words;
+  if (call.asLinearizable !== undefined && fallback === undefined && isOlderNode(failure, words)) {
+    endpoints.markOlder(endpoint, performance.now());
+    return { failure: "notExecuted", where: endpoint.address, words };
+  }
   return reply === undefined ? { failure, where: endpoint.address, words, toldMs: end.toldMs } : { reply };
 }
 

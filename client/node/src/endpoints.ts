@@ -11,6 +11,8 @@ const MOST_GIVEN = 16;
 const MOST = 32;
 const SUSPECT_MIN_MS = 100;
 const SUSPECT_MAX_MS = 10_000;
+/** A node that refused maxAge gets it again after this time, because it may have been upgraded. */
+const OLDER_MS = 10_000;
 
 /** host:port, with an IPv6 address in brackets. */
 const ADDRESS = /^(?:\[[0-9a-fA-F:.]+\]|[^\s:,[\]/]{1,253}):(\d{1,5})$/;
@@ -22,6 +24,8 @@ export interface Endpoint {
   failures: number;
   failedAt: number;
   suspectUntil: number;
+  /** Until then, it is assumed not to support maxAge. */
+  olderUntil: number;
   usedAt: number;
   /** Under way: it is kept meanwhile. */
   calls: number;
@@ -39,7 +43,7 @@ function isAddress(text: string): boolean {
 }
 
 function newEndpoint(address: string, isGiven: boolean, now: number): Endpoint {
-  return { address, isGiven, failures: 0, failedAt: 0, suspectUntil: 0, usedAt: now, calls: 0, isVerified: false, isProbed: false, identity: undefined };
+  return { address, isGiven, failures: 0, failedAt: 0, suspectUntil: 0, olderUntil: 0, usedAt: now, calls: 0, isVerified: false, isProbed: false, identity: undefined };
 }
 
 function readAddresses(list: string | readonly string[]): string[] {
@@ -89,6 +93,16 @@ export class Endpoints {
   /** For one that any node answers as well. */
   chooseAny(random: number, now: number): Endpoint {
     return this.#chooseFrom(this.#at(random), now);
+  }
+
+  /** For a read with maxAge. Returns a node of an older release only if all others are suspect. */
+  chooseBounded(random: number, now: number): Endpoint {
+    const candidates = this.#all.filter((each) => (each.isGiven || each.isVerified) && Math.max(each.suspectUntil, each.olderUntil) <= now);
+    return candidates[Math.floor(random * candidates.length)] ?? this.chooseAny(random, now);
+  }
+
+  markOlder(endpoint: Endpoint, now: number): void {
+    endpoint.olderUntil = now + OLDER_MS;
   }
 
   begin(endpoint: Endpoint, now: number): void {

@@ -23,7 +23,9 @@ export async function* iterate(
       return;
     }
     // Another node may serve the next stale page, and must not be behind this one.
-    const isStale = "consistency" in request && request.consistency === "STALE";
+    const isStale =
+      ("consistency" in request && request.consistency === "STALE") ||
+      ("maxAge" in request && request.maxAge !== undefined);
     next = { ...request, pageToken: page.nextPageToken, ...(isStale ? { minLogIndex: page.logIndex } : {}) };
   }
 }

@@ -34,6 +34,8 @@ export interface Call {
   bytes: Buffer;
   /** Any node answers as well as the leader. */
   isSpread: boolean;
+  /** Set for a read with maxAge. Encodes it for a node of an older release: a linearizable read meets any maxAge. */
+  asLinearizable: (() => Buffer) | undefined;
   /** Undefined: the reply is none. */
   decode(body: Buffer): object | undefined;
 }
@@ -300,12 +302,16 @@ export function makeCall(name: MethodName, request: object): Call {
     if (bytes.length > MOST_BYTES) {
       throw new RangeError(`the request has ${bytes.length} bytes; the maximum is ${MOST_BYTES}. Split it into smaller requests`);
     }
-    checkFields(identified, method.requestType.decode(bytes));
+    const sent = method.requestType.decode(bytes);
+    checkFields(identified, sent);
+    // In a STALE report, maxAge limits only the reuse of a result, which older nodes support.
+    const isBounded = sent["maxAge"] !== undefined && !(name === "getReport" && sent["consistency"] === "STALE");
     return {
       path: `/${LedgerDefinition.fullName}/${method.name}`,
       command,
       bytes,
       isSpread: given["consistency"] === "STALE",
+      asLinearizable: isBounded ? () => Buffer.from(method.requestType.encode({ ...sent, maxAge: undefined, consistency: "LINEARIZABLE" }).finish()) : undefined,
       decode: decodeWith(method.responseType, command),
     };
   } catch (error) {

@@ -113,8 +113,9 @@ bool encode_read(struct buffer *out, const struct read_method *method, const voi
 {
     struct message message = {out, 0};
     if (options != NULL && options->consistency != HF_LINEARIZABLE &&
-        options->consistency != HF_STALE) {
-        return error_set(error, "consistency is %d; expected HF_LINEARIZABLE or HF_STALE",
+        options->consistency != HF_STALE && options->consistency < HF_BOUNDED) {
+        return error_set(error,
+                         "consistency is %d; expected HF_LINEARIZABLE, HF_STALE or hf_max_age(ms)",
                          (int)options->consistency);
     }
     if (!method->encode(&message, request, error)) {
@@ -122,10 +123,31 @@ bool encode_read(struct buffer *out, const struct read_method *method, const voi
         return false;
     }
     if (options != NULL) {
-        put_number(&message, number_of(method->descriptor, "consistency"), options->consistency);
+        put_number(&message, number_of(method->descriptor, "consistency"),
+                   options->consistency == HF_STALE ? HF_STALE : HF_LINEARIZABLE);
         put_number(&message, number_of(method->descriptor, "min_log_index"),
                    options->min_log_index);
     }
+    return message_fits(&message, error);
+}
+
+hf_consistency hf_max_age(int64_t ms)
+{
+    return ms >= 1 && ms <= LIMIT_SUMMARY_AGE_MS ? (hf_consistency)(HF_BOUNDED + ms) : HF_BOUNDED;
+}
+
+bool encode_max_age(struct buffer *out, const struct read_method *method, const void *request,
+                    int64_t max_age_ms, struct error *error)
+{
+    if (max_age_ms < 1 || max_age_ms > LIMIT_SUMMARY_AGE_MS) {
+        return error_set(error, "the argument of hf_max_age must be 1 to %d", LIMIT_SUMMARY_AGE_MS);
+    }
+    if (method->descriptor == &holdfast__v1__get_report_request__descriptor &&
+        ((const hf_v1_get_report_request *)request)->max_age_ms != 0) {
+        return error_set(error, "both max_age_ms and hf_max_age are given; use only one");
+    }
+    struct message message = {out, out->len};
+    put_time(&message, number_of(method->descriptor, "max_age"), max_age_ms);
     return message_fits(&message, error);
 }
 

@@ -71,6 +71,9 @@ struct read_method {
 /* Encodes a read with its consistency options. `options` may be NULL. */
 bool encode_read(struct buffer *out, const struct read_method *method, const void *request,
                  const hf_call_options *options, struct error *error);
+/* Appends max_age to a read with hf_max_age, which encode_read has encoded as linearizable. */
+bool encode_max_age(struct buffer *out, const struct read_method *method, const void *request,
+                    int64_t max_age_ms, struct error *error);
 
 /* Helpers for the generated encoders. Each put_* function validates the list that it writes. */
 bool encode_check_list(const char *name, const void *items, size_t count, struct error *error);

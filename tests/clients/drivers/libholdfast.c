@@ -281,7 +281,7 @@ static hf_command read_command(const char *name, json_t *request, hf_line *lines
     return command;
 }
 
-/* The one call that waits; a case makes no other one beside it. */
+/* This call waits; a case makes no other one beside it. */
 static int execute_atomic(struct call *call, const hf_command *commands, size_t count,
                           const hf_call_options *options)
 {
@@ -321,6 +321,48 @@ static int submit_commands(struct call *call, const char *method, const hf_call_
     return hf_submit(client, commands, i, options, on_commands, call);
 }
 
+static void read_freshness(json_t *request, hf_call_options *options)
+{
+    const char *max_age = json_string_value(json_object_get(request, "maxAge"));
+    if (max_age != NULL) {
+        options->consistency = hf_max_age((int64_t)(strtod(max_age, NULL) * 1000));
+    } else if (json_object_get(request, "consistency") != NULL) {
+        options->consistency = HF_STALE;
+    }
+    options->min_log_index = (uint64_t)number_of(json_object_get(request, "minLogIndex"));
+}
+
+/* Blocks until the reply arrives. */
+static void get_availability(struct call *call, const hf_call_options *options)
+{
+    const char *skus[MOST_LINES];
+    json_t *list = json_object_get(call->request, "skus");
+    const hf_v1_get_availability_request request = {
+        .size = sizeof request, .skus = skus, .skus_count = json_array_size(list)};
+    assert(request.skus_count <= MOST_LINES);
+    for (size_t i = 0; i < request.skus_count; i++) {
+        skus[i] = json_string_value(json_array_get(list, i));
+    }
+    hf_v1_get_availability_response *reply;
+    hf_verdict verdict = hf_v1_get_availability(client, &request, options, &reply);
+    if (verdict > 0) {
+        json_t *available = json_array();
+        json_t *unknown = json_array();
+        for (size_t i = 0; i < reply->available_count; i++) {
+            json_array_append_new(available, json_sprintf("%" PRId64, reply->available[i]));
+        }
+        for (size_t i = 0; i < reply->unknown_skus_count; i++) {
+            json_array_append_new(unknown, json_string(reply->unknown_skus[i]));
+        }
+        say(call->id, json_pack("{s:s, s:{s:o, s:o}}", "outcome", "answer", "result", "available",
+                                available, "unknownSkus", unknown));
+    } else {
+        say(call->id, failure(verdict, reply->message));
+    }
+    free_call(call);
+    hf_free(reply);
+}
+
 static void begin_call(json_t *id, json_t *line)
 {
     const char *method = json_string_value(json_object_get(line, "call"));
@@ -331,11 +373,13 @@ static void begin_call(json_t *id, json_t *line)
     call->request = json_deep_copy(json_object_get(line, "request"));
     int refused;
     if (strcmp(method, "GetStock") == 0) {
-        const char *consistency = json_string_value(json_object_get(call->request, "consistency"));
         hf_stock_key key = {.sku = json_string_value(json_object_get(call->request, "sku"))};
-        options.consistency = consistency != NULL ? HF_STALE : HF_LINEARIZABLE;
-        options.min_log_index = (uint64_t)number_of(json_object_get(call->request, "minLogIndex"));
+        read_freshness(call->request, &options);
         refused = hf_submit_get_stocks(client, &key, 1, &options, on_stock, call);
+    } else if (strcmp(method, "GetAvailability") == 0) {
+        read_freshness(call->request, &options);
+        get_availability(call, &options);
+        return;
     } else {
         refused = submit_commands(call, method, &options);
     }

@@ -287,6 +287,16 @@ static void wrong_arguments_never_leave_the_process(void **state)
     assert_int_equal(hf_execute(client, &command, 1, &options, NULL), HF_INVALID_ARGUMENT);
     assert_int_equal(hf_get_status(client, fake_cluster_address(fixture->nodes, 0), &options, NULL),
                      HF_INVALID_ARGUMENT);
+    static const int64_t invalid_ages[] = {INT64_MIN, -1, 0, 86400001, INT64_C(1) << 32 | 5};
+    for (size_t i = 0; i < sizeof invalid_ages / sizeof *invalid_ages; i++) {
+        options = (hf_call_options){.consistency = hf_max_age(invalid_ages[i])};
+        assert_int_equal(hf_get_stock(client, "A", 1, &options, NULL), HF_INVALID_ARGUMENT);
+        assert_non_null(strstr(hf_last_error(), "hf_max_age must be 1 to 86400000"));
+    }
+    options = (hf_call_options){.consistency = hf_max_age(1000)};
+    assert_int_equal(hf_call(client, &command, &options, NULL), HF_INVALID_ARGUMENT);
+    const hf_v1_get_report_request report = {.size = sizeof report, .max_age_ms = 5};
+    assert_int_equal(hf_v1_get_report(client, &report, &options, NULL), HF_INVALID_ARGUMENT);
     options = (hf_call_options){.consistency = (hf_consistency)2};
     assert_int_equal(hf_get_stock(client, "A", 1, &options, NULL), HF_INVALID_ARGUMENT);
     assert_int_equal(hf_get_stocks(client, &key, 1, &options, NULL), HF_INVALID_ARGUMENT);

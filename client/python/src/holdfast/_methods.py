@@ -63,7 +63,13 @@ class Method:
 
     def is_stale(self, request: Any) -> bool:
         """Any node can answer as well."""
-        return self.is_read and getattr(request, "consistency", pb.LINEARIZABLE) == pb.STALE
+        return self.is_read and (getattr(request, "consistency", pb.LINEARIZABLE) == pb.STALE or self.is_bounded(request))
+
+    def is_bounded(self, request: Any) -> bool:
+        """Whether max_age bounds the read. In a STALE report it limits only the reuse of a result, which older nodes support."""
+        if "max_age" not in request.DESCRIPTOR.fields_by_name or not request.HasField("max_age"):
+            return False
+        return self.name != "GetReport" or bool(request.consistency != pb.STALE)
 
     def has_verdict(self, request: Any, reply: Any) -> bool:
         """What a node has answered says so; another message, or none, does not."""

@@ -19,6 +19,7 @@ from typing import Callable, Optional, Union
 
 SUSPECT_MIN = 0.1  # seconds
 SUSPECT_MAX = 10.0
+OLDER_PERIOD = 10.0  # a node that refused max_age gets it again after this time, because it may have been upgraded
 MOST = 32  # addresses: what was given, and leaders that nodes have named
 MAX_RETIRED = 8
 
@@ -37,6 +38,7 @@ class Place:
         self.failures = 0  # in a row
         self.failed_at = 0.0
         self.suspect_until = 0.0
+        self.older_until = 0.0  # until then, it is assumed not to support max_age
         self.is_verified = False  # it is reachable and, unless it was given, known to be the hinted node
         self.is_probed = False  # a probe is in flight
         self.identity = ""  # expected of a hinted node
@@ -98,6 +100,18 @@ class Places:
         with self._lock:
             place = self._from(random.choice(self._places) if any_node else self._preferred, time.monotonic())
             return place, guard(place.identity, self._retired)
+
+    def choose_bounded(self, now: float) -> tuple[Place, list[tuple[str, str]], bool]:
+        """Like `choose`, for a read with max_age. The flag marks a node of an older release, chosen only if all others are suspect."""
+        with self._lock:
+            usable = [place for place in self._places if place.given or place.is_verified]
+            candidates = [place for place in usable if max(place.suspect_until, place.older_until) <= now]
+            place = self._from(random.choice(candidates or usable), now)
+            return place, guard(place.identity, self._retired), place.older_until > now
+
+    def mark_older(self, place: Place) -> None:
+        with self._lock:
+            place.older_until = time.monotonic() + OLDER_PERIOD
 
     def _from(self, first: Place, now: float) -> Place:
         """The first from here on that is not suspect; where all are, the one that is for the shortest time."""

@@ -93,6 +93,22 @@ def _judge(method: Method, request: Any, end: End) -> Sense:
     return Sense.DOUBT
 
 
+def _is_older_node(end: End) -> bool:
+    """Matches messages, because released nodes have no code for their refusal of max_age."""
+    messages = ("this node is older than the client", "max_age requires the consistency STALE")
+    is_invalid = end.code is grpc.StatusCode.INVALID_ARGUMENT
+    return end.code is grpc.StatusCode.UNIMPLEMENTED or (is_invalid and any(each in end.words for each in messages))
+
+
+def _as_linearizable(request: Any) -> Any:
+    """For a node of an older release. A linearizable read meets any max_age."""
+    copy = type(request)()
+    copy.CopyFrom(request)
+    copy.ClearField("max_age")
+    copy.ClearField("consistency")
+    return copy
+
+
 def _pause(attempts: int, sense: Sense, end: End) -> float:
     """A node that has too much to do may tell for how long. Not all who were told so come back at once."""
     own: float = min(PAUSE_MIN * 2 ** min(attempts - 1, 16), PAUSE_MAX) * random.uniform(0.5, 1)
@@ -140,16 +156,25 @@ class Call:
         while True:
             now = time.monotonic()
             seconds = min(max(self._timeout / 4, ATTEMPT_MIN), deadline - now)
-            place, guard = self._places.choose(any_node=self._method.is_stale(self._request))
+            request = self._request
+            if self._method.is_bounded(request):
+                place, guard, is_older = self._places.choose_bounded(now)
+                if is_older:
+                    request = _as_linearizable(request)
+            else:
+                place, guard = self._places.choose(any_node=self._method.is_stale(request))
             if self._may_have_been_executed:
                 self._request.resent = True
             attempts += 1
-            end = yield Attempt(place, self._request, max(seconds, 0.001), guard)
+            end = yield Attempt(place, request, max(seconds, 0.001), guard)
             assert end is not None
             sense = _judge(self._method, self._request, end)
             _learn(self._places, place, sense, now, end)
             if sense is Sense.ANSWERED:
                 return end.reply
+            if self._method.is_bounded(request) and _is_older_node(end):
+                self._places.mark_older(place)
+                sense = Sense.NOT_EXECUTED
             self._may_have_been_executed |= sense is Sense.DOUBT and not self._method.is_read
             left = deadline - time.monotonic() - LAST_ATTEMPT
             goes_on = sense is not Sense.REFUSED and left > 0

@@ -3,6 +3,7 @@ package holdfast.client;
 import com.google.protobuf.Message;
 import holdfast.client.AttemptEnd.Kind;
 import holdfast.client.Endpoints.Endpoint;
+import holdfast.client.Endpoints.Route;
 import holdfast.client.HoldfastException.Reason;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -33,6 +34,8 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     private final Context context;
     private final CallOptions options;
     private final Endpoint endpoint;
+    private final boolean isBounded;
+    private final boolean omitsMaxAge;
     private final long beganAtMs = Nodes.nowMs();
     private final Metadata headers;
     private final Metadata replyMetadata = new Metadata();
@@ -46,12 +49,16 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
      * @param context from {@link Nodes#callersContext}
      * @param timeoutMs 0: any
      */
-    Attempt(Nodes nodes, MethodDescriptor<Q, R> method, String token, Context context, boolean anyNode, long timeoutMs) {
+    Attempt(Nodes nodes, MethodDescriptor<Q, R> method, String token, Context context, Route route, long timeoutMs) {
         this.nodes = nodes;
         this.method = method;
         this.context = context;
         headers = credentials(token);
-        endpoint = nodes.endpoints.begin(anyNode, headers);
+        isBounded = route == Route.BOUNDED;
+        synchronized (nodes.endpoints) { // no other call may mark the endpoint in between
+            endpoint = nodes.endpoints.begin(route, headers);
+            omitsMaxAge = isBounded && nodes.endpoints.isOlder(endpoint, Nodes.nowMs());
+        }
         CallOptions traced = CallOptions.DEFAULT.withStreamTracerFactory(new Tracers());
         options = timeoutMs > 0 ? traced.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS) : traced;
     }
@@ -77,7 +84,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             call = channel.newCall(method, options);
             call.start(this, headers);
             call.request(messages);
-            call.sendMessage(request);
+            call.sendMessage(omitsMaxAge ? Requests.linearizable(request) : request);
             call.halfClose();
         } catch (RuntimeException e) {
             giveUp();
@@ -138,6 +145,10 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
         if (!isGivenUp) {
             replyMetadata.merge(trailers);
             learn(end.kind);
+        }
+        if (isBounded && !omitsMaxAge && end.isOlderNode()) {
+            nodes.endpoints.markOlder(endpoint);
+            end = AttemptEnd.unanswered(false, end.words);
         }
         nodes.endpoints.end(endpoint);
         closed(end);

@@ -75,6 +75,13 @@ final class AttemptEnd {
         return counts ? new AttemptEnd(kind, reason, words, Long.parseLong(pauseMs)) : this;
     }
 
+    /** Matches messages, because released nodes have no code for their refusal of max_age. */
+    boolean isOlderNode() {
+        return reason == Reason.UNSUPPORTED
+                || reason == Reason.INVALID
+                        && (words.contains("this node is older than the client") || words.contains("max_age requires the consistency STALE"));
+    }
+
     static AttemptEnd refused(Reason reason, String words) {
         return new AttemptEnd(Kind.REFUSED, reason, words);
     }

@@ -101,6 +101,7 @@ final class Batcher {
             GetStockRequest read = (GetStockRequest) request;
             return read.getConsistencyValue() == 0
                     && read.getMinLogIndex() == 0
+                    && !read.hasMaxAge()
                     && read.getUnknownFields().asMap().isEmpty()
                     && read.getSerializedSize() < MAX_BYTES;
         }
@@ -247,7 +248,7 @@ final class Batcher {
                     method,
                     queue.token,
                     Context.ROOT,
-                    false,
+                    Endpoints.Route.LEADER,
                     Math.max(1, latestMs(members) - Nodes.nowMs()));
             this.queue = queue;
             this.members = members;

@@ -30,6 +30,17 @@ final class Endpoints {
     static final long SUSPECT_MAX_MS = 10_000;
     static final int MAX_RETIRED = 8;
 
+    /** A node that refused max_age gets it again after this time, because it may have been upgraded. */
+    static final long OLDER_MS = 10_000;
+
+    /** Which nodes suit a call. */
+    enum Route {
+        LEADER,
+        ANY,
+        /** A read with max_age. It goes to a node of an older release only if all others are suspect. */
+        BOUNDED
+    }
+
     private static final Metadata.Key<String> EXPECT = Attempt.key("holdfast-expect");
     private static final Metadata.Key<String> RETIRED = Attempt.key("holdfast-retired");
 
@@ -40,6 +51,7 @@ final class Endpoints {
         private int failures;
         private long failedAtMs;
         private long suspectUntilMs = Long.MIN_VALUE;
+        private long olderUntilMs = Long.MIN_VALUE;
         private long usedAtMs;
         private int attempts;
 
@@ -110,13 +122,32 @@ final class Endpoints {
         return preferred.address;
     }
 
-    /** The endpoint for the next attempt, until {@link #end}: the preferred one, or any. Adds its guard to the headers. */
-    synchronized Endpoint begin(boolean any, Metadata headers) {
-        Endpoint chosen = chooseFrom(any ? random.nextInt(all.size()) : all.indexOf(preferred), clockMs.getAsLong());
+    /** The endpoint for the next attempt, until {@link #end}. Adds its guard to the headers. */
+    synchronized Endpoint begin(Route route, Metadata headers) {
+        Endpoint chosen = choose(route, clockMs.getAsLong());
         chosen.attempts++;
         chosen.usedAtMs = clockMs.getAsLong();
         guard(headers, chosen.identity, String.join(",", retiredClusters));
         return chosen;
+    }
+
+    private Endpoint choose(Route route, long nowMs) {
+        if (route == Route.BOUNDED) {
+            List<Endpoint> candidates = new ArrayList<>(all);
+            candidates.removeIf(each -> !(each.isGiven || each.isVerified) || Math.max(each.suspectUntilMs, each.olderUntilMs) > nowMs);
+            if (!candidates.isEmpty()) {
+                return candidates.get(random.nextInt(candidates.size()));
+            }
+        }
+        return chooseFrom(route == Route.LEADER ? all.indexOf(preferred) : random.nextInt(all.size()), nowMs);
+    }
+
+    synchronized void markOlder(Endpoint endpoint) {
+        endpoint.olderUntilMs = clockMs.getAsLong() + OLDER_MS;
+    }
+
+    synchronized boolean isOlder(Endpoint endpoint, long atMs) {
+        return endpoint.olderUntilMs > atMs;
     }
 
     /** Adds the metadata that makes the wrong node refuse a request. */

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
 import holdfast.v1.Command;
 import holdfast.v1.ExecuteRequest;
+import holdfast.v1.GetReportRequest;
 import java.security.SecureRandom;
 import java.time.Instant;
 
@@ -65,6 +66,17 @@ final class Requests {
     static boolean isStale(Message request) {
         FieldDescriptor consistency = request.getDescriptorForType().findFieldByName("consistency");
         return consistency != null && request.hasField(consistency);
+    }
+
+    /** In a STALE report, max_age limits only the reuse of a result, which older nodes support. */
+    static boolean isBounded(Message request) {
+        FieldDescriptor maxAge = request.getDescriptorForType().findFieldByName("max_age");
+        return maxAge != null && request.hasField(maxAge) && !(request instanceof GetReportRequest && isStale(request));
+    }
+
+    /** For a node of an older release. A linearizable read meets any max_age. */
+    static <Q extends Message> Q linearizable(Q request) {
+        return built(request.toBuilder().clearField(field(request, "max_age")).clearField(field(request, "consistency")));
     }
 
     private static FieldDescriptor field(Message request, String name) {

@@ -2,6 +2,7 @@ package holdfast.client;
 
 import com.google.protobuf.Message;
 import holdfast.client.AttemptEnd.Kind;
+import holdfast.client.Endpoints.Route;
 import holdfast.client.HoldfastException.Reason;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
@@ -19,7 +20,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
     private final MethodDescriptor<Q, R> method;
     private final Context context;
     private final boolean isAsync;
-    private final boolean isStale;
+    private final Route route;
     private final long deadlineMs;
     private final long attemptMs;
     private final PendingCall<R> answer;
@@ -40,7 +41,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
         private R reply;
 
         OneAttempt(String token, long timeoutMs, Runnable freeSlot) {
-            super(nodes, method, token, context, isStale, timeoutMs);
+            super(nodes, method, token, context, route, timeoutMs);
             this.freeSlot = freeSlot;
         }
 
@@ -94,7 +95,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
         context = nodes.callersContext();
         isBatchable = nodes.batcher != null && Batcher.takes(request);
         attemptMs = Backoff.attemptMs(timeoutMs);
-        isStale = method.isSafe() && Requests.isStale(request);
+        route = method.isSafe() ? routeOf(request) : Route.LEADER;
         deadlineMs = Nodes.nowMs() + timeoutMs;
         answer = new PendingCall<>(this, request);
     }
@@ -112,6 +113,13 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
             call.attempt();
         }
         return call.answer;
+    }
+
+    private static Route routeOf(Message read) {
+        if (Requests.isBounded(read)) {
+            return Route.BOUNDED;
+        }
+        return Requests.isStale(read) ? Route.ANY : Route.LEADER;
     }
 
     private void attempt() {

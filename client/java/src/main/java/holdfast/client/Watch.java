@@ -50,7 +50,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         private boolean isSpoilt;
 
         Stream() {
-            super(nodes, LedgerMethods.WATCH, Attempt.tokenOf(nodes), context, true, 0);
+            super(nodes, LedgerMethods.WATCH, Attempt.tokenOf(nodes), context, Endpoints.Route.ANY, 0);
         }
 
         @Override

@@ -342,6 +342,10 @@ class BatcherTest {
         node.next();
         client.getStockAsync(read.toBuilder().setMinLogIndex(1).build());
         client.getStockAsync(read.toBuilder().setConsistency(Consistency.STALE).build());
+        GetStockRequest.Builder bounded = read.toBuilder();
+        bounded.getMaxAgeBuilder().setSeconds(1);
+        client.getStockAsync(bounded.build());
+        assertInstanceOf(GetStockRequest.class, node.next().request);
         assertInstanceOf(GetStockRequest.class, node.next().request);
         assertInstanceOf(GetStockRequest.class, node.next().request);
 
