@@ -344,6 +344,14 @@ static bool has_stale_option(const struct cli *cli)
     return option->kind != OPTION_END;
 }
 
+static const char *stale_read_hint(const struct cli *cli)
+{
+    if (cli->reading.options.consistency > HF_BOUNDED) {
+        return "; to read older data, raise --max-age or replace it with --stale";
+    }
+    return has_stale_option(cli) ? "; to read without a leader, use --stale" : "";
+}
+
 /* Reports HF_UNREACHABLE. The remedy depends on whether no node is running or the nodes have no
  * leader, so this first asks the nodes for their status. */
 static void diagnose_unreachable(struct cli *cli, const struct endpoints *endpoints,
@@ -360,8 +368,7 @@ static void diagnose_unreachable(struct cli *cli, const struct endpoints *endpoi
         cli_fail(
             cli, EXIT_CODE_UNREACHED,
             "the cluster is unavailable; nothing was changed. %.*s; see: holdfast cluster status%s",
-            (int)text.len, (const char *)text.data,
-            has_stale_option(cli) ? "; to read without a leader, use --stale" : "");
+            (int)text.len, (const char *)text.data, stale_read_hint(cli));
     } else {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);

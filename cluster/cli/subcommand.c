@@ -31,6 +31,7 @@ struct invocation {
     struct command_option options[MAX_OPTIONS + 1]; /* specific to this subcommand */
     struct command_option common[MAX_OPTIONS + 1];  /* accepted by every subcommand */
     int64_t min_index;
+    int64_t max_age_ms;
     const char *occurred_at; /* the text of --occurred-at */
 };
 
@@ -174,6 +175,8 @@ static void invocation_init(struct invocation *invocation, const struct subcomma
                 FLAG_OPTION(
                     "stale", &cli->reading.stale,
                     "Read from any node, even without a leader, and report the data's maximum age"),
+                DURATION_OPTION("max-age", &invocation->max_age_ms, 1, LIMIT_SUMMARY_AGE_MS,
+                                "Read from any node whose data is at most this old, such as 2s"),
                 NUMBER_OPTION("min-index", &invocation->min_index, "N", 0, INT64_MAX,
                               "Wait until the responding node has applied log index N")));
     }
@@ -350,7 +353,7 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
 
 /* ---- running ---- */
 
-/* After a read with --stale, prints how old the data may be. */
+/* After a read with --stale or --max-age, prints how old the data may be. */
 static void report_age(const struct cli *cli)
 {
     const struct reading *reading = &cli->reading;
@@ -369,8 +372,12 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
     if (!parse(cli, argc, argv)) {
         return;
     }
-    render_options.age = cli->reading.stale;
     cli->reading.options.consistency = cli->reading.stale ? HF_STALE : HF_LINEARIZABLE;
+    if (invocation->max_age_ms != 0) {
+        cli->reading.options.consistency = hf_max_age(invocation->max_age_ms);
+        cli->reading.stale = true;
+    }
+    render_options.age = cli->reading.stale;
     cli->reading.options.min_log_index = (uint64_t)invocation->min_index;
     if (validate(cli, subcommand) && parse_occurred_at(cli, invocation->occurred_at, &request) &&
         (!subcommand->reads || cli_connect(cli))) {

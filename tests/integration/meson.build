@@ -46,6 +46,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 
 # The gate runs these programs whole. All others are in the suite 'full'.
 gate_programs = [
+  'max_age',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
   'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
@@ -77,6 +78,7 @@ endforeach
 foreach each : [
     ['bad_input', 120, 2],
     ['reads', 240, 3],
+    ['max_age', 240, 1],
     ['watch', 240, 2],
     ['disk_faults', 240, 3],
     ['damage', 300, 3],

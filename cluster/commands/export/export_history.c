@@ -340,7 +340,7 @@ static bool check_position(struct export *export)
     enum position_search search =
         position->log_index != 0 ? POSITION_KEEP_SEARCHING : POSITION_FOUND;
     /* A lagging node must not answer, because the change would appear to be missing. */
-    if (options.consistency == HF_STALE && options.min_log_index < position->log_index) {
+    if (options.consistency != HF_LINEARIZABLE && options.min_log_index < position->log_index) {
         options.min_log_index = position->log_index;
     }
     filter.sku = position->sku[0] != '\0' ? position->sku : NULL;
