@@ -86,6 +86,9 @@ void results_add(void *context, uint32_t position, const struct ledger_result *r
     if (result->lots.len != 0) {
         buffer_append_bytes(&results->texts, result->lots);
     }
+    if (result->ended_limits.len != 0) {
+        buffer_append_bytes(&results->texts, result->ended_limits);
+    }
     for (uint32_t i = 0; i < lines; i++) {
         results->lines[results->line_count++] = result->failed_lines[i];
         buffer_append_bytes(&results->texts, result->failed_lines[i].sku);
@@ -126,6 +129,8 @@ void results_settle(struct results *results)
         text += item->stock_sku.len;
         item->lots.data = text;
         text += item->lots.len;
+        item->ended_limits.data = text;
+        text += item->ended_limits.len;
         item->failed_lines = line;
         for (uint32_t k = 0; k < item->failed_line_count; k++, line++) {
             line->sku.data = text;

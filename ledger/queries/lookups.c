@@ -8,6 +8,7 @@
  */
 #include <stdlib.h>
 
+#include "commands/allocation/purchase_limits.h"
 #include "commands/command_lines.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
@@ -163,6 +164,7 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
         ledger_command_has_sources(reserve)) {
         set_placed_lines(ledger, check.lines, result);
     }
+    ledger_report_ended_limits(ledger, reserve, result);
     return ledger_take_error(ledger, error);
 }
 

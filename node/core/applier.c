@@ -220,6 +220,7 @@ static bool report_results(struct applier *applier, const struct entry *entry, s
         const struct ledger_result *result = &applier->results.items[i];
         if (!result->replayed) {
             applier->tally.verdicts[result->verdict]++;
+            applier->tally.ended_limits += result->ended_limits.len != 0;
         }
         env->result(env->context, entry, result);
     }

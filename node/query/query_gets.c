@@ -3,6 +3,9 @@
 
 #include "query_parts.h"
 #include "requests/reply.h"
+#include "requests/result_reply.h"
+
+enum { CHECK_ENDED_LIMITS_FIELD = 5 };
 
 /* Looks up one stock level and fills in *response. Returns false on a storage error. */
 static bool fill_stock(struct query_run *run, const char *sku, uint32_t warehouse,
@@ -96,6 +99,7 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
         response.log_index = run->applied_index;
         response.age = run->age;
         reply_pack(run->response, &response.base);
+        result_reply_pack_limit_keys(run->response, CHECK_ENDED_LIMITS_FIELD, result.ended_limits);
     }
     buffer_free(&limits);
     free(lines);

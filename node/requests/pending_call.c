@@ -69,6 +69,7 @@ static struct ledger_result shorten(const struct ledger_result *result)
 {
     struct ledger_result shortened = *result;
     shortened.lots.len = 0;
+    shortened.ended_limits.len = 0; /* the message still warns */
     shortened.failed_line_count = result->failed_line_count > 0 ? 1 : 0;
     shortened.placed_line_count = result->placed_line_count == 1 ? 1 : 0;
     shortened.backordered_line_count = result->backordered_line_count == 1 ? 1 : 0;

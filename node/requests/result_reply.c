@@ -4,6 +4,7 @@
  */
 #include "result_reply.h"
 
+#include "ledger/allocation.h"
 #include "reply.h"
 #include "wire_write.h"
 
@@ -87,6 +88,14 @@ static void put_lots(struct buffer *out, uint32_t field, struct arena *arena, st
     }
 }
 
+void result_reply_pack_limit_keys(struct buffer *out, uint32_t field, struct bytes limits)
+{
+    struct purchase_limit limit;
+    for (struct reader in = reader_of(limits); purchase_limit_next(&in, &limit);) {
+        put_text(out, field, limit.key);
+    }
+}
+
 void result_reply_pack(struct buffer *out, struct arena *arena, const struct ledger_result *result)
 {
     const char *message =
@@ -131,6 +140,9 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
     }
     if (result->lots.len != 0) {
         put_lots(out, 26, arena, result->lots);
+    }
+    if (result->ended_limits.len != 0) {
+        result_reply_pack_limit_keys(out, 27, result->ended_limits);
     }
 }
 

@@ -15,5 +15,7 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
 /* Appends the result as an element of ExecuteResponse.results. */
 void result_reply_pack_item(struct buffer *out, struct arena *arena,
                             const struct ledger_result *result);
+/* Appends the keys of a list of purchase limits as a repeated field. */
+void result_reply_pack_limit_keys(struct buffer *out, uint32_t field, struct bytes limits);
 
 #endif

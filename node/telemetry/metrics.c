@@ -342,6 +342,10 @@ static void write_stock_and_orders(const struct metrics *metrics, struct metrics
     metric_begin(text, METRIC_COUNTER, "holdfast_stock_units_total",
                  "Units in the stock changes applied by this node, by history kind.");
     write_kinds(tally->moves.units, has_units, text);
+    metric_begin(
+        text, METRIC_COUNTER, "holdfast_ended_purchase_limits_total",
+        "Order commands accepted with a purchase limit that covered a line but had ended.");
+    metric_number(text, tally->ended_limits);
     metric_begin(text, METRIC_COUNTER, "holdfast_commands_total",
                  "Commands applied by this node, excluding duplicates.");
     for (int verdict = LEDGER_OK; verdict < LEDGER_VERDICTS; verdict++) {

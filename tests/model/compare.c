@@ -288,6 +288,7 @@ bool model_result_equal(const struct ledger_result *a, const struct ledger_resul
         !same_signed("correction", a->correction, b->correction, difference) ||
         !same_signed("removed_marks", a->removed_marks, b->removed_marks, difference) ||
         !lots_equal(a->lots, b->lots, difference) ||
+        !same_bytes("ended_limits", a->ended_limits, b->ended_limits, difference) ||
         !same_signed("has_undo", a->has_undo, b->has_undo, difference) ||
         !same_unsigned("restored", a->undo.restored, b->undo.restored, difference) ||
         !same_unsigned("skipped", a->undo.skipped, b->undo.skipped, difference) ||

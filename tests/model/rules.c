@@ -566,6 +566,9 @@ void rules_show_hold(struct model *model, const struct ledger_command *command,
                                     : order->expires_hold_ms + model->credits_ms;
         places_show(model, command, result);
         waiting_show(model, command, result);
+        if (result->verdict == LEDGER_OK && model_version(model) >= 6) {
+            result->ended_limits = terms_ended_limits(model, command);
+        }
     }
 }
 

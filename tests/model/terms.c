@@ -111,11 +111,45 @@ static bool has_wrong_end(const struct model *model, const struct ledger_command
     const struct limit_list named = terms_read_limits(command->purchase_limits);
     for (uint32_t i = 0; i < named.count; i++) {
         int64_t left_ms = named.items[i].until_ms - model->time_ms;
-        if ((left_ms <= 0 && !command->force) || left_ms > DAY_MS * 366 * 10) {
+        if ((left_ms <= 0 && !command->force && model_version(model) < 6) ||
+            left_ms > DAY_MS * 366 * 10) {
             return true;
         }
     }
     return false;
+}
+
+/* From version 6 on, a request's ended limits are ignored. */
+static struct bytes named_limits(struct model *model, const struct ledger_command *command)
+{
+    const struct limit_list named = terms_read_limits(command->purchase_limits);
+    struct buffer list = {0};
+    for (uint32_t i = 0; i < named.count; i++) {
+        if (named.items[i].until_ms > model->time_ms || model_version(model) < 6) {
+            purchase_limit_write(&list, &named.items[i]);
+        }
+    }
+    struct bytes kept = state_text(model, buffer_bytes(&list));
+    buffer_free(&list);
+    return kept;
+}
+
+struct bytes terms_ended_limits(struct model *model, const struct ledger_command *command)
+{
+    const struct limit_list named = terms_read_limits(command->purchase_limits);
+    struct buffer list = {0};
+    for (uint32_t i = 0; i < named.count; i++) {
+        bool covers = false;
+        for (uint32_t k = 0; k < command->line_count; k++) {
+            covers |= applies_to(&named.items[i], command->lines[k].sku);
+        }
+        if (covers && named.items[i].until_ms <= model->time_ms) {
+            purchase_limit_write(&list, &named.items[i]);
+        }
+    }
+    struct bytes kept = state_text(model, buffer_bytes(&list));
+    buffer_free(&list);
+    return kept;
 }
 
 bool terms_resolve(struct model *model, const struct ledger_command *command,
@@ -138,7 +172,7 @@ bool terms_resolve(struct model *model, const struct ledger_command *command,
         }
     }
     terms->limits = merge(model, inherited.limits, terms->limits);
-    terms->limits = merge(model, terms->limits, command->purchase_limits);
+    terms->limits = merge(model, terms->limits, named_limits(model, command));
     if (terms->limits.len == 0 && command->purchase_limits.len == 0) {
         return true;
     }

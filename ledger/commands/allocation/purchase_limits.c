@@ -104,6 +104,45 @@ struct bytes ledger_merge_purchase_limits(struct ledger *ledger, struct bytes ol
     return record_cache_copy(&ledger->cache, buffer_bytes(merged));
 }
 
+struct bytes ledger_current_purchase_limits(struct ledger *ledger, struct bytes limits)
+{
+    struct buffer *current = ledger_encode_buffer(ledger);
+    write_current_limits(ledger, current, limits, bytes_of(NULL, 0));
+    return current->len == limits.len ? limits
+                                      : record_cache_copy(&ledger->cache, buffer_bytes(current));
+}
+
+static bool covers_a_line(const struct purchase_limit *limit, const struct ledger_command *command)
+{
+    for (uint32_t i = 0; i < command->line_count; i++) {
+        if (limit->sku.len == 0 || bytes_equal(limit->sku, command->lines[i].sku)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void ledger_report_ended_limits(struct ledger *ledger, const struct ledger_command *command,
+                                struct ledger_result *result)
+{
+    if (!ledger_has(ledger, FEATURE_ENDED_LIMITS_IGNORED)) {
+        return;
+    }
+    struct buffer *ended = ledger_encode_buffer(ledger);
+    struct purchase_limit limit;
+    for (struct reader in = reader_of(command->purchase_limits);
+         purchase_limit_next(&in, &limit);) {
+        if (has_ended(ledger, &limit) && covers_a_line(&limit, command)) {
+            purchase_limit_write(ended, &limit);
+        }
+    }
+    if (ended->len != 0) {
+        result->ended_limits = record_cache_copy(&ledger->cache, buffer_bytes(ended));
+        result->message = "a purchase limit has ended and no longer applies; if the sale is still "
+                          "open, check its `until` and the time zone";
+    }
+}
+
 /* The counters that apply to one SKU, according to a list of limits. If several limits share a
  * counter, the counter is listed once, with the lowest of their maximums. */
 struct sku_counters {

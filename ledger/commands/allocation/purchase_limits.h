@@ -21,6 +21,11 @@
  * one in `newer` wins. The result lives in the record cache, or is one of the two lists. */
 struct bytes ledger_merge_purchase_limits(struct ledger *ledger, struct bytes older,
                                           struct bytes newer);
+/* Returns the limits that have not ended. The result lives in the record cache, or is `limits`. */
+struct bytes ledger_current_purchase_limits(struct ledger *ledger, struct bytes limits);
+/* Sets result->ended_limits, and a warning as the result's message if there are any. */
+void ledger_report_ended_limits(struct ledger *ledger, const struct ledger_command *command,
+                                struct ledger_result *result);
 
 /* Adds `change` to the counter of each limit in `limits` that covers the SKU. Skips a counter if a
  * limit in the list `except` uses the same counter and covers the SKU too. */

@@ -19,6 +19,7 @@
 #include "base/codec.h"
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
+#include "commands/allocation/purchase_limits.h"
 #include "commands/command_lines.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_list.h"
@@ -460,6 +461,9 @@ void ledger_report_hold(const struct order_context *context)
     if (lists_lines && result->verdict == LEDGER_OK) {
         result->placed_line_count = list_units(order, order_line_kept, &ledger->placed);
         result->placed_lines = ledger->placed.items;
+    }
+    if (context->command->purchase_limits.len != 0 && result->verdict == LEDGER_OK) {
+        ledger_report_ended_limits(ledger, context->command, result);
     }
     bool may_keep_backorders = context->command->kind == LEDGER_CONFIRM ||
                                (context->command->mode == LEDGER_RESERVE_SET_LINES &&

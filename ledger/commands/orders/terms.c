@@ -54,15 +54,16 @@ static enum ledger_verdict resolve_channel(struct order_context *context, struct
     return LEDGER_OK;
 }
 
-/* Refuses a purchase limit whose end time is too far ahead or in the past. A limit that has ended
- * would silently allow any quantity, so it is accepted only with `force`. */
+/* Refuses a purchase limit whose end time is too far ahead. Older ledger versions also refuse one
+ * that has ended, unless the command is forced. */
 static enum ledger_verdict check_limit_ends(const struct order_context *context)
 {
     int64_t now_ms = ledger_now_ms(context->ledger);
     struct reader list = reader_of(context->command->purchase_limits);
     struct purchase_limit limit;
     while (purchase_limit_next(&list, &limit)) {
-        if (limit.until_ms <= now_ms && !context->command->force) {
+        if (limit.until_ms <= now_ms && !context->command->force &&
+            !ledger_has(context->ledger, FEATURE_ENDED_LIMITS_IGNORED)) {
             context->result->message = "`until` of a purchase limit is in the past; check the time "
                                        "zone, or omit a limit that has ended";
             return LEDGER_TIME_OUT_OF_RANGE;
@@ -81,9 +82,13 @@ static enum ledger_verdict resolve_limits(struct order_context *context, struct 
 {
     struct ledger *ledger = context->ledger;
     struct bytes *limits = &context->terms.limits;
+    struct bytes named = context->command->purchase_limits;
     struct error why;
+    if (ledger_has(ledger, FEATURE_ENDED_LIMITS_IGNORED)) {
+        named = ledger_current_purchase_limits(ledger, named);
+    }
     *limits = ledger_merge_purchase_limits(ledger, inherited, *limits);
-    *limits = ledger_merge_purchase_limits(ledger, *limits, context->command->purchase_limits);
+    *limits = ledger_merge_purchase_limits(ledger, *limits, named);
     if (!purchase_limits_check(*limits, &why)) {
         snprintf(ledger->message, sizeof ledger->message,
                  "%.200s, counting those that the order has or inherits; repeat their keys and end "

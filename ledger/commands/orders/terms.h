@@ -16,8 +16,8 @@
 enum ledger_verdict ledger_merge_terms(struct order_context *context);
 
 /* Sets context->terms to the terms that the order will have after the command. Refuses a change of
- * channel, too many limits, and a limit whose end is in the past or too far ahead. Load the
- * replaced order first. */
+ * channel, too many limits, and a limit whose end is too far ahead. Load the replaced order first.
+ */
 static inline enum ledger_verdict ledger_resolve_terms(struct order_context *context)
 {
     const struct ledger_command *command = context->command;

@@ -393,8 +393,7 @@ static inline int64_t order_line_reacquirable(const struct order_line *line)
 }
 
 /* Identifies the request that created an order, so that a retry is recognized in any order state.
- * All 0 if the request had no id, or the ledger was at version 1. From ledger version 6 on, a
- * request with `fill` always has `fields`. */
+ * All 0 if the request had no id, or the ledger was at version 1. */
 struct order_request {
     uint64_t id;     /* hash of the request id */
     uint64_t fields; /* hash of the request's fields (idempotency.c) */

@@ -89,15 +89,23 @@ static const struct fixture_case cases[] = {
      "wait 49h\n"
      "tick\n"
      "count L => 0\n"},
-    {"a limit that has ended no longer applies, and is refused in a request",
+    {"a limit that has ended no longer applies",
      "set A 10 => OK 10/0 v1\n"
      "reserve o A=2 ttl=2d limit=ann:2:1d => OK ACTIVE\n"
      "wait 25h\n"
      "reserve o A=5 set => OK ACTIVE\n"
-     "sell p A=1 limit=ann:2:1d => TIME_OUT_OF_RANGE\n"
-     "sell p A=1 force limit=ann:2:1d => OK DEDUCTED\n"
+     "reserve o A=5 limit=ann:2:1d => OK replayed ACTIVE\n"
+     "reserve o A=5 ttl=3d limit=ann:2:1d => OK ACTIVE\n"
+     "sell p A=3 limit=ann:2:1d => OK DEDUCTED\n"
+     "sell q A=2 limit=ann:2:1d limit=bob:1:2d => LIMIT_EXCEEDED | A 2>1 LIMIT_EXCEEDED\n"
      "sell q A=1 limit=ann:2:3700d => TIME_OUT_OF_RANGE\n"
      "count L => 0\n"},
+    {"ledger version 5 refuses a limit that has ended",
+     "version 1\n"
+     "raise 5 => OK\n"
+     "set A 10 => OK 10/0 v1\n"
+     "sell p A=1 limit=ann:2:-1h => TIME_OUT_OF_RANGE\n"
+     "sell p A=1 force limit=ann:2:-1h => OK DEDUCTED\n"},
     {"a jump of the clock does not purge a counter",
      "set A 10 => OK 10/0 v1\n"
      "sell o A=2 limit=ann:2:1d => OK DEDUCTED\n"
