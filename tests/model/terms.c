@@ -464,6 +464,37 @@ static void check_line(struct model *model, const struct ledger_command *command
     }
 }
 
+/* A refused line is offered only what the limits still allow, and that offer counts against them.
+ */
+static void limit_offer(struct model *model, const struct limit_list *limits, int64_t *units,
+                        struct ledger_failed_line *line)
+{
+    for (uint32_t i = 0; i < limits->count; i++) {
+        const struct purchase_limit *limit = &limits->items[i];
+        if (limit->until_ms > model->time_ms && applies_to(limit, line->sku) &&
+            line->available > greater(ceiling_of(model, limit) - units[i], 0)) {
+            line->available = greater(ceiling_of(model, limit) - units[i], 0);
+            line->reason = LEDGER_LIMIT_EXCEEDED;
+        }
+    }
+    for (uint32_t i = 0; i < limits->count; i++) {
+        if (terms_count_in(limits, line->sku, &limits->items[i])) {
+            units[i] = add_units(units[i], line->available);
+        }
+    }
+}
+
+static void limit_offers(struct model *model, const struct limit_list *limits, int64_t *units)
+{
+    for (uint32_t i = 0; i < model->wants.count; i++) {
+        const struct ledger_failed_line *line = failure_of(model, &model->wants.items[i]);
+        if (line != NULL &&
+            (line->reason == LEDGER_INSUFFICIENT_STOCK || line->reason == LEDGER_LIMIT_EXCEEDED)) {
+            limit_offer(model, limits, units, &model->failed.items[line - model->failed.items]);
+        }
+    }
+}
+
 void terms_check_limits(struct model *model, const struct ledger_command *command,
                         struct ledger_result *result)
 {
@@ -491,6 +522,9 @@ void terms_check_limits(struct model *model, const struct ledger_command *comman
         if (is_last && is_incomplete(model, command, want->sku)) {
             memcpy(units, before_sku, sizeof units);
         }
+    }
+    if (model_version(model) >= 6 && command->fill != LEDGER_FILL_UNITS) {
+        limit_offers(model, &limits, units);
     }
     sort_failures(model, result);
 }

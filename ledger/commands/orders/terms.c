@@ -131,6 +131,15 @@ static void plan_existing_units(const struct order_context *context, bool is_edi
     }
 }
 
+static void refuse_beyond(const struct order_context *context, struct summed_line *line,
+                          int64_t allowance)
+{
+    line->reason = LEDGER_LIMIT_EXCEEDED;
+    line->available = allowance;
+    context->result->message =
+        "a line exceeds a purchase limit; its \"available\" is the remaining allowance";
+}
+
 /* Checks one line against the purchase limits. Adds the granted units to the planned values of the
  * counters (purchase_limits.h), and returns the number of granted units. */
 static int64_t plan_line(const struct order_context *context, struct summed_line *line)
@@ -142,14 +151,29 @@ static int64_t plan_line(const struct order_context *context, struct summed_line
     int64_t allowance =
         ledger_purchase_allowance(context->ledger, context->terms.limits, line->sku);
     if (line->quantity > allowance) {
-        line->reason = LEDGER_LIMIT_EXCEEDED;
-        line->available = allowance;
+        refuse_beyond(context, line, allowance);
         granted = context->command->fill == LEDGER_FILL_UNITS ? allowance : 0;
-        context->result->message =
-            "a line exceeds a purchase limit; its \"available\" is the remaining allowance";
     }
     ledger_plan_purchase(context->ledger, context->terms.limits, line->sku, granted);
     return granted;
+}
+
+/* Divides the allowance that the accepted lines have left among the refused ones. The order then
+ * fits its limits if each refused line is reduced to its `available`. */
+static void limit_refused_lines(const struct order_context *context)
+{
+    for (uint32_t i = 0; i < context->lines->count; i++) {
+        struct summed_line *line = &context->lines->items[i];
+        if (line->reason != LEDGER_INSUFFICIENT_STOCK && line->reason != LEDGER_LIMIT_EXCEEDED) {
+            continue;
+        }
+        int64_t allowance =
+            ledger_purchase_allowance(context->ledger, context->terms.limits, line->sku);
+        if (line->available > allowance) {
+            refuse_beyond(context, line, allowance);
+        }
+        ledger_plan_purchase(context->ledger, context->terms.limits, line->sku, line->available);
+    }
 }
 
 enum ledger_verdict ledger_check_added_limits(const struct order_context *context, bool is_edit)
@@ -192,6 +216,10 @@ void ledger_check_purchase_limits(const struct order_context *context, bool is_e
         if (!is_complete && command->fill == LEDGER_FILL_LINES && command->split_lines) {
             ledger_plan_purchase(ledger, limits, lines->items[i - 1].sku, -granted);
         }
+    }
+    /* With FILL_UNITS, the caller reduces the refused lines and checks them again. */
+    if (command->fill != LEDGER_FILL_UNITS && ledger_has(ledger, FEATURE_REFUSALS_WITHIN_LIMITS)) {
+        limit_refused_lines(context);
     }
 }
 

@@ -38,8 +38,8 @@ static inline bool ledger_changes_limits(const struct order_context *context)
  * count toward the limit. A forced command is not refused. */
 enum ledger_verdict ledger_check_added_limits(const struct order_context *context, bool is_edit);
 /* Refuses the lines that would raise the units counted against a purchase limit above its maximum,
- * unless the command is forced. Lines that are already refused are skipped. With `is_edit`, the
- * lines replace the order's open units. */
+ * unless the command is forced. A line that lacks stock is offered no more than the limits leave.
+ * With `is_edit`, the lines replace the order's open units. */
 void ledger_check_purchase_limits(const struct order_context *context, bool is_edit);
 /* Reduces each line of a new order to the quantity that the purchase limits still allow for its
  * SKU. If they allow none, the line stays unchanged, and ledger_check_purchase_limits refuses

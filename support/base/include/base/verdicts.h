@@ -26,7 +26,7 @@
     X(COUNT_STALE, 17, 409, "the stock level changed after it was counted")                        \
     X(COUNT_CLOSED, 18, 409, "the count is closed")                                                \
     X(TRANSFER_STATE, 19, 409, "the transfer's state does not allow this command")                 \
-    X(LIMIT_EXCEEDED, 20, 422, "the request exceeds a ledger limit")                               \
+    X(LIMIT_EXCEEDED, 20, 422, "the request exceeds a purchase limit or a ledger limit")           \
     X(IDEMPOTENCY_MISMATCH, 21, 422, "this request id was already used with different parameters") \
     X(REQUEST_EXPIRED, 22, 410, "the request is too old for duplicate detection")                  \
     X(MALFORMED_COMMAND, 23, 400, "the command is malformed")                                      \

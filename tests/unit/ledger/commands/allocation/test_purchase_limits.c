@@ -126,6 +126,19 @@ static const struct fixture_case cases[] = {
      "wait 49h\n"
      "tick\n"
      "count L => 0\n"},
+    {"a refusal offers the smaller of the stock and the allowance",
+     "set A 3 => OK 3/0 v1\n"
+     "sell o A=2 limit=ann:2:1d => OK DEDUCTED\n"
+     "reserve p A=2 limit=ann:2:1d => LIMIT_EXCEEDED | A 2>0 LIMIT_EXCEEDED\n"
+     "reserve p A=2 fill=lines limit=ann:2:1d => LIMIT_EXCEEDED | A 2>0 LIMIT_EXCEEDED\n"
+     "reserve p A=3 limit=bob:2:1d => INSUFFICIENT_STOCK | A 3>1 INSUFFICIENT_STOCK\n"},
+    {"the quantities that a refusal offers can be ordered together",
+     "set A 2 => OK 2/0 v1\n"
+     "set B 9 => OK 9/0 v1\n"
+     "set C 9 => OK 9/0 v1\n"
+     "reserve o A=3 B=5 C=1 limit=ann:4:1d => INSUFFICIENT_STOCK | A 3>2 INSUFFICIENT_STOCK | B "
+     "5>1 LIMIT_EXCEEDED\n"
+     "reserve o A=2 B=1 C=1 limit=ann:4:1d => OK ACTIVE\n"},
     {"a refused batch counts nothing",
      "set A 10 => OK 10/0 v1\n"
      "& sell o A=2 limit=ann:2:1d => BATCH_REFUSED\n"
