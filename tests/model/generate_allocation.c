@@ -315,6 +315,8 @@ static void change_retry(struct generator *g, struct ledger_command *command)
         command->near = some_position(g);
     } else if (what == 7 && command->kind == LEDGER_PUT_QUOTA) {
         command->priority++;
+    } else if (what <= 15 && command->fill != LEDGER_FILL_ALL) {
+        command->request_id = generator_text(g, "repeat", what);
     } else if (what > 15 && command->kind == LEDGER_RESERVE) {
         add_limits(g, command);
     }

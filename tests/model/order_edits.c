@@ -211,14 +211,16 @@ void rules_deduct_now(struct model *model, const struct ledger_command *command,
     if (order != NULL) {
         model->replaced = (struct bytes){0}; /* nothing is taken over */
         terms_keep(model, command);
-        if (!places_choose(model, command, result)) {
+        bool is_repeat = rules_repeats_partial(model, command);
+        if (!is_repeat && !places_choose(model, command, result)) {
             rules_show_hold(model, command, result);
             return;
         }
         result->verdict = LEDGER_OK;
         if (order->state == ORDER_ACTIVE) {
             result->verdict = LEDGER_ORDER_CONFLICT;
-        } else if (state_outcome(order, 2) != ORDER_DEDUCTED || !was_sold_this(model, order)) {
+        } else if (state_outcome(order, 2) != ORDER_DEDUCTED ||
+                   !(is_repeat || was_sold_this(model, order))) {
             result->verdict = rules_closed_verdict(order);
         }
         result->replayed = result->verdict == LEDGER_OK;

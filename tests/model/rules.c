@@ -409,12 +409,15 @@ bool rules_has_too_many_lines(const struct model *model, uint32_t count,
 /* True if something is to be done for the order, which is open: lines to hold, left in
  * model->wants, or a later end. Otherwise `result` has the verdict. */
 static bool adds_something(struct model *model, const struct order_record *order,
-                           const struct ledger_command *command, struct ledger_result *result)
+                           const struct ledger_command *command, bool is_repeat,
+                           struct ledger_result *result)
 {
     bool whole = command->mode == LEDGER_RESERVE_WHOLE;
-    uint32_t fresh;
-    if (model_version(model) < 2 ? !fits_order_1(model, order, whole, &fresh)
-                                 : !fits_order(model, order, command, result, &fresh)) {
+    uint32_t fresh = 0;
+    if (is_repeat) {
+        /* a partial order is not topped up */
+    } else if (model_version(model) < 2 ? !fits_order_1(model, order, whole, &fresh)
+                                        : !fits_order(model, order, command, result, &fresh)) {
         result->verdict = LEDGER_ORDER_CONFLICT;
         return false;
     }
@@ -599,6 +602,32 @@ bool rules_repeats_first(struct model *model, const struct ledger_command *comma
     return true;
 }
 
+bool rules_repeats_partial(struct model *model, const struct ledger_command *command)
+{
+    const struct wish *first = first_of(model, command->order_id);
+    if (model_version(model) < 6 || command->fill == LEDGER_FILL_ALL || first == NULL ||
+        !requests_same(first, model->sent, &model->wants)) {
+        return false;
+    }
+    const struct order_record *order = state_order_now(state_order(model, command->order_id));
+    for (uint32_t i = 0; i < order->line_count; i++) {
+        const struct order_line *line = &order->lines[i];
+        int64_t asked = 0;
+        int64_t ordered = 0;
+        for (uint32_t k = 0; k < command->line_count; k++) {
+            asked += bytes_equal(command->lines[k].sku, line->sku) ? command->lines[k].quantity : 0;
+        }
+        for (uint32_t k = 0; k < order->line_count; k++) {
+            ordered += bytes_equal(order->lines[k].sku, line->sku) ? order->lines[k].reserved : 0;
+        }
+        if (asked == 0 || ordered > asked ||
+            (line->released | line->expired | line->returned | line->backordered) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* An order remembers the request that made it, from version 2 on. */
 void rules_note_first(struct model *model, const struct ledger_command *command)
 {
@@ -614,7 +643,8 @@ void rules_note_first(struct model *model, const struct ledger_command *command)
 }
 
 static void reserve_more(struct model *model, const struct order_record *order,
-                         const struct ledger_command *command, struct ledger_result *result)
+                         const struct ledger_command *command, bool is_repeat,
+                         struct ledger_result *result)
 {
     if (order->state != ORDER_ACTIVE) {
         result->verdict = rules_closed_verdict(order);
@@ -622,7 +652,7 @@ static void reserve_more(struct model *model, const struct order_record *order,
         result->verdict = LEDGER_LIMIT_EXCEEDED;
     } else if (command->mode == LEDGER_RESERVE_SET_LINES) {
         rules_set_lines(model, order, command, result);
-    } else if (!adds_something(model, order, command, result)) {
+    } else if (!adds_something(model, order, command, is_repeat, result)) {
         /* the verdict is there */
     } else if (!requests_in_time(model, command)) {
         result->verdict = LEDGER_REQUEST_EXPIRED;
@@ -662,10 +692,11 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         rules_show_hold(model, command, result);
         return;
     }
-    if (!places_choose(model, command, result)) {
+    bool is_repeat = rules_repeats_partial(model, command);
+    if (!is_repeat && !places_choose(model, command, result)) {
         /* the pool is refused */
     } else if (order != NULL) {
-        reserve_more(model, order, command, result);
+        reserve_more(model, order, command, is_repeat, result);
     } else if (!requests_in_time(model, command)) {
         result->verdict = LEDGER_REQUEST_EXPIRED;
     } else if (!places_refuse(model, command, result) &&

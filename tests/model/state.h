@@ -1093,6 +1093,8 @@ struct limit_list {
 };
 
 struct limit_list terms_read_limits(struct bytes encoded);
+/* True if the command restates the request that created a partial order, which is still intact. */
+bool rules_repeats_partial(struct model *model, const struct ledger_command *command);
 struct bytes terms_ended_limits(struct model *model, const struct ledger_command *command);
 bool terms_are_few_enough(const struct limit_list *list);
 /* Returns true if the list counts the SKU in the counter with that key and end time. */

@@ -24,9 +24,13 @@
 #include "commands/stock/movement.h"
 #include "records/store_access.h"
 
-static enum ledger_verdict check_existing(struct order_context *sale)
+static enum ledger_verdict check_existing(struct order_context *sale, struct order_request request)
 {
     const struct order_record *order = &sale->order->record;
+    if (ledger_repeats_partial_order(sale, request)) {
+        sale->result->replayed = true;
+        return LEDGER_OK;
+    }
     sale->terms = order->terms;
     enum ledger_verdict verdict = ledger_place_lines(sale);
     if (verdict != LEDGER_OK) {
@@ -99,11 +103,11 @@ static void check_lines(struct order_context *sale)
     ledger_check_purchase_limits(sale, false);
 }
 
-static enum ledger_verdict check(struct order_context *sale)
+static enum ledger_verdict check(struct order_context *sale, struct order_request request)
 {
     struct ledger *ledger = sale->ledger;
     if (sale->order->found) {
-        return check_existing(sale);
+        return check_existing(sale, request);
     }
     if (!ledger_request_is_timely(ledger, sale->command)) {
         return LEDGER_REQUEST_EXPIRED;
@@ -177,7 +181,7 @@ void ledger_execute_deduct_now(struct ledger *ledger, const struct ledger_comman
     if (ledger_replay_creating_request(&sale, request)) {
         return;
     }
-    result->verdict = check(&sale);
+    result->verdict = check(&sale, request);
     if (ledger_should_apply(ledger, result)) {
         apply(&sale, request);
     }

@@ -68,3 +68,32 @@ bool ledger_reduce_to_granted(const struct order_context *context)
     context->result->message = NULL;
     return true;
 }
+
+/* Returns true if no line of the order has lost units, and no SKU has more than is requested. */
+static bool is_intact_part(const struct order_record *order, const struct line_set *requested)
+{
+    uint32_t at = 0;
+    for (uint32_t i = 0; i < requested->count;) {
+        struct bytes sku = requested->items[i].sku;
+        int64_t left = 0;
+        do {
+            left = smaller(left + requested->items[i++].quantity, INT64_MAX / 2);
+        } while (i < requested->count && !line_set_begins_sku(requested, i));
+        for (; at < order->line_count && bytes_equal(order->lines[at].sku, sku); at++) {
+            const struct order_line *line = &order->lines[at];
+            left -= line->reserved;
+            if (left < 0 || order_line_kept(line) - line->backordered != line->reserved) {
+                return false;
+            }
+        }
+    }
+    return at == order->line_count;
+}
+
+bool ledger_repeats_partial_order(const struct order_context *context, struct order_request request)
+{
+    const struct order_record *order = &context->order->record;
+    return context->command->fill != LEDGER_FILL_ALL && context->order->found &&
+           ledger_has(context->ledger, FEATURE_PARTIAL_REPEATS) &&
+           request.fields == order->request.fields && is_intact_part(order, context->lines);
+}

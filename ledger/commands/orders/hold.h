@@ -86,6 +86,11 @@ void line_change_reacquire(struct line_change *change, const struct order_line *
  * accepts partial fulfillment (`fill`). Returns true if it reduced the lines. The caller must then
  * check them again. Returns false if no line was refused, or if no units can be granted. */
 bool ledger_reduce_to_granted(const struct order_context *context);
+/* Returns true if the command has `fill` and the same fields as the request that created the order,
+ * and the order still answers that request. context->lines must be the command's lines, unplaced.
+ */
+bool ledger_repeats_partial_order(const struct order_context *context,
+                                  struct order_request request);
 
 /* ---- placement.c ---- */
 

@@ -36,8 +36,8 @@ static bool is_edit(const struct order_context *reserve)
 }
 
 /* Checks a Reserve for an existing order. Unless the mode is SET_LINES, reduces the context's lines
- * to those that must be added. */
-static enum ledger_verdict check_existing(struct order_context *reserve)
+ * to those that must be added. A repeat of a partial order adds none. */
+static enum ledger_verdict check_existing(struct order_context *reserve, bool is_partial_repeat)
 {
     struct ledger *ledger = reserve->ledger;
     struct ledger_result *result = reserve->result;
@@ -51,7 +51,9 @@ static enum ledger_verdict check_existing(struct order_context *reserve)
     if (verdict != LEDGER_OK || is_edit(reserve)) {
         return verdict;
     }
-    if (!ledger_order_has_lines(reserve, reserve->command->mode == LEDGER_RESERVE_WHOLE)) {
+    if (is_partial_repeat) {
+        reserve->lines->count = 0;
+    } else if (!ledger_order_has_lines(reserve, reserve->command->mode == LEDGER_RESERVE_WHOLE)) {
         if (ledger_has(ledger, FEATURE_EXACT_RESERVE) &&
             ledger_lines_verdict(ledger, reserve->lines, result) != LEDGER_OK) {
             result->message =
@@ -102,7 +104,7 @@ static enum ledger_verdict check_new_lines(struct order_context *reserve)
     return ledger_lines_verdict(reserve->ledger, reserve->lines, reserve->result);
 }
 
-static enum ledger_verdict check(struct order_context *reserve)
+static enum ledger_verdict check(struct order_context *reserve, struct order_request request)
 {
     struct ledger *ledger = reserve->ledger;
     struct ledger_result *result = reserve->result;
@@ -120,9 +122,10 @@ static enum ledger_verdict check(struct order_context *reserve)
     if (verdict != LEDGER_OK) {
         return verdict;
     }
-    verdict = ledger_place_lines(reserve);
+    bool is_partial_repeat = ledger_repeats_partial_order(reserve, request);
+    verdict = is_partial_repeat ? LEDGER_OK : ledger_place_lines(reserve);
     if (verdict == LEDGER_OK && reserve->order->found) {
-        verdict = check_existing(reserve);
+        verdict = check_existing(reserve, is_partial_repeat);
     }
     if (verdict != LEDGER_OK || result->replayed) {
         return verdict;
@@ -183,7 +186,7 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
     struct order_request request = ledger_order_request(&reserve);
     if (!ledger_replay_creating_request(&reserve, request)) {
         bool existed = reserve.order->found;
-        result->verdict = check(&reserve);
+        result->verdict = check(&reserve, request);
         if (ledger_should_apply(ledger, result)) {
             apply(&reserve, request);
         }
