@@ -154,17 +154,19 @@ enum {
     ROW_WAREHOUSE_DISABLED = 2,
     ROW_CROSSED_ZERO = 4,
     ROW_FORCED = 8,
-    ROW_FLAGS = 15
+    ROW_ONLY_QUOTA_UNITS = 16,
+    ROW_FLAGS = 31
 };
 
 static void write_sparse(struct buffer *out, const struct history_record *row)
 {
     write_u8(out, SPARSE_FORMAT);
     write_u8(out, (uint8_t)row->op);
-    write_u8(out, (uint8_t)((row->retired ? ROW_RETIRED : 0) |
-                            (row->warehouse_disabled ? ROW_WAREHOUSE_DISABLED : 0) |
-                            (row->crossed_zero ? ROW_CROSSED_ZERO : 0) |
-                            (row->forced ? ROW_FORCED : 0)));
+    write_u8(out,
+             (uint8_t)((row->retired ? ROW_RETIRED : 0) |
+                       (row->warehouse_disabled ? ROW_WAREHOUSE_DISABLED : 0) |
+                       (row->crossed_zero ? ROW_CROSSED_ZERO : 0) | (row->forced ? ROW_FORCED : 0) |
+                       (row->had_only_quota_units ? ROW_ONLY_QUOTA_UNITS : 0)));
     sparse_write(out, row, numbers, SPARSE_COUNT(numbers));
     /* Write a placeholder for the mask, and fill it in once the texts have been written. */
     size_t mask_at = out->len;
@@ -191,6 +193,7 @@ static void read_sparse(struct reader *in, struct history_record *row)
     row->warehouse_disabled = (flags & ROW_WAREHOUSE_DISABLED) != 0;
     row->crossed_zero = (flags & ROW_CROSSED_ZERO) != 0;
     row->forced = (flags & ROW_FORCED) != 0;
+    row->had_only_quota_units = (flags & ROW_ONLY_QUOTA_UNITS) != 0;
     sparse_read(in, row, numbers, SPARSE_COUNT(numbers));
     unsigned mask = read_u16(in);
     in->failed = in->failed || mask >> SPARSE_COUNT(texts) != 0;

@@ -211,8 +211,7 @@ static struct level_state state_of(const struct level_change *sum)
 {
     struct level_state state = {.on_hand = clamp(sum->on_hand, 0, LIMIT_QUANTITY)};
     state.sellable = state.on_hand - clamp(sum->unsellable, 0, state.on_hand);
-    state.available =
-        sum->retired > 0 ? 0 : state.sellable - clamp(sum->withheld, 0, state.sellable);
+    state.is_in_stock = sum->retired <= 0 && state.sellable > larger(sum->withheld, 0);
     return state;
 }
 

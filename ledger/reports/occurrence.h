@@ -25,7 +25,7 @@
 struct level_state {
     int64_t on_hand;
     int64_t sellable;
-    int64_t available;
+    bool is_in_stock; /* some units are available, if only to the channels of quotas */
 };
 
 /* A change of the numbers that determine a struct level_state, or a sum of such changes. */

@@ -105,7 +105,7 @@ static void close_interval(void *context, int64_t end_ms, struct level_state sta
     if (end_ms <= walk->covered_ms) {
         return;
     }
-    if (walk->scan->demand != NULL && state.available > 0) {
+    if (walk->scan->demand != NULL && state.is_in_stock) {
         demand_add_availability(walk->scan->demand, walk->covered_ms, end_ms);
     }
     double length_ms = (double)(end_ms - walk->covered_ms);
@@ -113,7 +113,7 @@ static void close_interval(void *context, int64_t end_ms, struct level_state sta
     walk->on_hand_integral += length_ms * (double)state.on_hand;
     if (!walk->current.stock->retired) {
         walk->current.figures.on_sale_ms += length_ms;
-        walk->current.figures.sold_out_ms += state.available > 0 ? 0 : length_ms;
+        walk->current.figures.sold_out_ms += state.is_in_stock ? 0 : length_ms;
     }
 }
 
@@ -126,9 +126,9 @@ static struct level_state state_before(const struct history_record *row,
     return (struct level_state){
         .on_hand = before.on_hand,
         .sellable = larger(STOCK_SELLABLE(&before) - row->blocked_before, 0),
-        .available = row->has_available ? row->available_before
-                                        : before.on_hand - before.reserved - before.backordered -
-                                              stock->safety_stock,
+        .is_in_stock = row->has_available ? row->available_before > 0 || row->had_only_quota_units
+                                          : before.on_hand - before.reserved - before.backordered >
+                                                stock->safety_stock,
     };
 }
 
@@ -213,7 +213,7 @@ static void end_level_without_later_rows(struct level_scan *walk)
         end_pass(walk);
     } else {
         end_level(walk, (struct level_state){stock->on_hand, stock_sellable(stock),
-                                             stock_available_if_enabled(stock)});
+                                             stock_available_without_quotas(stock) > 0});
     }
 }
 

@@ -185,6 +185,8 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("time_ms", a->time_ms, b->time_ms, difference) &&
            same_signed("occurred_ms", a->occurred_ms, b->occurred_ms, difference) &&
            same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) &&
+           same_signed("had_only_quota_units", a->had_only_quota_units, b->had_only_quota_units,
+                       difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&
            same_signed("blocked_before", a->blocked_before, b->blocked_before, difference) &&

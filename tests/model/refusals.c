@@ -34,4 +34,7 @@ void refusals_tell(struct model *model, const struct ledger_command *command,
     struct history_record *row = &stock->changes.items[stock->changes.count - 1].row;
     row->requested = line->requested;
     row->available = line->available;
+    if (model_version(model) >= 6) {
+        row->channel = state_text(model, command->channel);
+    }
 }

@@ -299,6 +299,14 @@ static void add_availability(const struct model *model, struct stock *stock, boo
         row->crossed_zero = before != NULL && !row->warehouse_disabled &&
                             before->was_in_stock != change->was_in_stock;
     }
+    if (model_version(model) >= 6 && before != NULL) {
+        struct stock_record unprotected = before->after;
+        unprotected.quota_remaining = 0;
+        row->had_only_quota_units = row->available_before == 0 && for_sale(&unprotected) > 0;
+    }
+    if (model_version(model) >= 6 && history_op_is_of_order(row->op)) {
+        row->channel = state_order_now(state_order(model, row->order_id))->terms.channel;
+    }
 }
 
 static struct change *add_alarm(struct model *model, struct stock *stock, enum history_op op,

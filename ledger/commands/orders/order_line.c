@@ -123,6 +123,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                    .confirmed =
                        change->confirmed + (order->record.confirmed_ms != 0 ? held_change : 0)},
         .document = order->id,
+        .channel = &order->record.terms.channel,
         .line_lots = &line->lots,
         .command = change->command,
         .occurred_ms = change->occurred_ms,

@@ -27,6 +27,13 @@
 
 /* ---- history rows ---- */
 
+static inline bool has_only_quota_units(const struct ledger *ledger,
+                                        const struct stock_record *stock)
+{
+    return stock->quota_remaining != 0 && stock_available_if_enabled(stock) == 0 &&
+           stock_available_without_quotas(stock) > 0 && ledger_has(ledger, FEATURE_CHANNEL_HISTORY);
+}
+
 /* Fills in the row from the stock level as it is before the posting. The row functions are inline,
  * because they run for every line of every order. */
 static inline void begin_row(struct history_record *row, const struct ledger *ledger,
@@ -44,6 +51,11 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
         row->warehouse_disabled = stock->disabled;
         row->available_before = stock_available_if_enabled(stock);
         row->available_after = row->available_before;
+        row->had_only_quota_units = has_only_quota_units(ledger, stock);
+    }
+    if (posting->channel != NULL && posting->channel->len != 0 &&
+        history_op_is_of_order(posting->op) && ledger_has(ledger, FEATURE_CHANNEL_HISTORY)) {
+        row->channel = *posting->channel;
     }
     if (stock->has_lots != 0) {
         row->blocked_before = row->blocked_after = stock->blocked;
@@ -314,6 +326,7 @@ void ledger_record_edit(struct ledger *ledger, struct stock_slot *slot,
     assert(edit.op != HISTORY_POLICY || !stock_has_same_policies(stock, before));
     begin_row(&row, ledger, &edit);
     row.available_before = stock_available_if_enabled(before);
+    row.had_only_quota_units = has_only_quota_units(ledger, before);
     if (edit.op == HISTORY_POLICY) {
         row.low_stock_threshold_before = before->low_stock_threshold;
         row.low_stock_threshold = stock->low_stock_threshold;
@@ -388,6 +401,9 @@ void ledger_record_refusal(struct ledger *ledger, struct stock_slot *slot,
     begin_row(&row, ledger, &refusal);
     row.requested = line->requested;
     row.available = line->available;
+    if (ledger_has(ledger, FEATURE_CHANNEL_HISTORY)) {
+        row.channel = command->channel;
+    }
     save_with_row(ledger, slot, &row);
 }
 
