@@ -11,11 +11,17 @@
  * promisable, because their arrival time is unknown (docs/internals/decisions.md, 25).
  */
 #include <inttypes.h>
+#include <stdlib.h>
 
 #include "commands/admin/warehouse.h"
 #include "commands/lots/level_lots.h"
 #include "commands/stock/signed_stock.h"
 #include "ledger/allocation.h"
+#include "records/store_access.h"
+
+/* The stock levels of a pool up to this size are looked up one by one, instead of scanned. A
+ * request then needs no more lookups than an availability read may. */
+enum { SMALL_POOL_WAREHOUSES = LIMIT_AVAILABILITY_LOOKUPS / LIMIT_SUMMED_SKUS };
 
 /* Adds a non-negative amount to *sum, saturating at INT64_MAX. */
 static void add_saturating(int64_t *sum, int64_t amount)
@@ -253,6 +259,36 @@ static bool scan(struct query *query, enum ledger_kind kind, struct bytes sku, s
            !query->failed;
 }
 
+static int compare_places(const void *a, const void *b)
+{
+    uint32_t left = ((const struct ledger_stock_place *)a)->warehouse;
+    uint32_t right = ((const struct ledger_stock_place *)b)->warehouse;
+    return (left > right) - (left < right);
+}
+
+/* Reads the SKU's stock levels in order of warehouse. Only those that exist count against the
+ * caller's limit, so lookups never cost more of it than a scan. */
+static bool gather_levels(struct query *query, struct bytes sku)
+{
+    struct ledger *ledger = query->ledger;
+    if (query->pool == NULL || query->pool->count > SMALL_POOL_WAREHOUSES) {
+        return scan(query, LEDGER_KIND_STOCK, sku, gather_stock);
+    }
+    for (uint32_t i = 0; i < query->pool->count; i++) {
+        struct ledger_key key;
+        struct bytes value;
+        ledger_key_stock(&key, (struct stock_key){sku, query->pool->warehouses[i]});
+        if (ledger_get(ledger, &key, &value) &&
+            !gather_stock(query, ledger_key_bytes(&key), value)) {
+            return false;
+        }
+    }
+    if (query->count > 1) {
+        qsort(ledger->places.items, query->count, sizeof *ledger->places.items, compare_places);
+    }
+    return ledger_take_error(ledger, query->error);
+}
+
 bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct pool_record *pool,
                            const struct ledger_promise_time *by, uint32_t *records_left,
                            struct ledger_stock_sum *sum, struct error *error)
@@ -264,7 +300,7 @@ bool ledger_sum_pool_stock(struct ledger *ledger, struct bytes sku, const struct
     if (!ledger_id_check("sku", sku, &why)) { /* an invalid SKU has no stock levels */
         return true;
     }
-    bool is_summed = scan(&query, LEDGER_KIND_STOCK, sku, gather_stock) &&
+    bool is_summed = gather_levels(&query, sku) &&
                      (by == NULL || scan(&query, LEDGER_KIND_ARRIVALS, sku, gather_arrivals)) &&
                      sum_places(&query, sku, sum);
     buffer_free(&query.arriving_lots);

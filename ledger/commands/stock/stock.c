@@ -13,8 +13,10 @@
 #include "commands/orders/cover.h"
 #include "records/store_access.h"
 
-/* Reads a stock level into `slot`, which must be zeroed except for its key. */
-static void read_stock(struct ledger *ledger, const struct ledger_key *key, struct stock_slot *slot)
+/* Reads a stock level into `slot`, which must be zeroed except for its key. Only a slot that
+ * `may_change` gets the record's hash and alert state. */
+static inline void read_stock(struct ledger *ledger, const struct ledger_key *key,
+                              struct stock_slot *slot, bool may_change)
 {
     struct bytes value;
     bool disabled =
@@ -25,7 +27,7 @@ static void read_stock(struct ledger *ledger, const struct ledger_key *key, stru
         slot->record = (struct stock_record){0};
     }
     slot->record.disabled = disabled;
-    if (slot->found) {
+    if (slot->found && may_change) {
         slot->hash = ledger_record_hash(key, value);
         slot->is_low = stock_is_low(&slot->record);
         slot->is_overcommitted = stock_overcommitted(&slot->record) > 0;
@@ -48,7 +50,7 @@ static inline struct stock_slot *load_stock(struct ledger *ledger, struct stock_
         slot->key = (struct stock_key){bytes_of(ledger_key_bytes(entry.key).data, level.sku.len),
                                        level.warehouse};
         slot->record_key = entry.key;
-        read_stock(ledger, &key, slot);
+        read_stock(ledger, &key, slot, true);
         if (slot->record.has_lots != 0 && refreshes_lots && ledger->result != NULL) {
             ledger_begin_guard(ledger);
             ledger_refresh_lots(ledger, slot, NULL);
@@ -71,7 +73,7 @@ void ledger_read_stock(struct ledger *ledger, struct stock_key level, struct sto
 {
     struct ledger_key key;
     *slot = (struct stock_slot){.key = level};
-    read_stock(ledger, ledger_key_stock(&key, level), slot);
+    read_stock(ledger, ledger_key_stock(&key, level), slot, false);
 }
 
 void ledger_save_stock(struct ledger *ledger, struct stock_slot *slot)
