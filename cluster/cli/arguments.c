@@ -228,8 +228,9 @@ static bool option_choose(const struct command_option *option, const char *what,
         snprintf(choice_list.text + len, sizeof choice_list.text - len, "%s%s", i > 0 ? ", " : "",
                  option->choices[i]);
     }
-    return error_set(error, "%s: invalid value \"%.64s\"; expected one of %s", what, value,
-                     choice_list.text);
+    return error_set(error, "%s: invalid value \"%.64s\"; expected one of %s%s%s", what, value,
+                     choice_list.text, option->choice_hint != NULL ? ". " : "",
+                     option->choice_hint != NULL ? option->choice_hint : "");
 }
 
 /* Saves a warehouse option for the caller to resolve. A repeated option reuses its entry. */
@@ -382,6 +383,7 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
             argv[out->operand_count++] = argv[i];
         } else if (strcmp(word, "--") == 0) {
             options_ended = true;
+            out->are_operands_literal = out->operand_count == 0;
         } else if (!parse_option(syntax, argc, argv, &i, out, error)) {
             return false;
         }

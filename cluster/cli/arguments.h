@@ -49,7 +49,8 @@ struct command_option {
     /* A NULL-terminated list. For OPTION_CHOICE, these are the allowed values. For a text option,
      * they are suggestions for shell completion. */
     const char *const *choices;
-    const char **values; /* for OPTION_LIST: an array with values_max elements */
+    const char *choice_hint; /* added to the error for an invalid choice; may be NULL */
+    const char **values;     /* for OPTION_LIST: an array with values_max elements */
     size_t values_max;
     bool *given; /* set to true if the option is on the command line; may be NULL */
     /* For OPTION_TIME: rejects a bare number, which would be read as seconds although the user may
@@ -123,6 +124,7 @@ extern const struct command_option builtin_options[];
 struct arguments {
     char **operands; /* in command-line order */
     int operand_count;
+    bool are_operands_literal; /* all of them follow `--` */
     bool help;
     bool version;
     /* The OPTION_WAREHOUSE options that were given. The caller resolves their values, because

@@ -327,6 +327,26 @@ static bool resolve_warehouse_options(struct cli *cli)
     return true;
 }
 
+/* Refuses a valid id for a new order or transfer if it has the form of a line, because the user has
+ * probably forgotten the id. */
+static bool check_new_id(struct cli *cli, const struct subcommand *subcommand)
+{
+    hf_command_kind kind = subcommand->sends;
+    bool is_new = kind == HF_RESERVE || kind == HF_DEDUCT_NOW || kind == HF_SHIP_TRANSFER;
+    char copy[LIMIT_ID_BYTES + 1];
+    struct line_argument line;
+    struct error error;
+    snprintf(copy, sizeof copy, "%s", *subcommand->id.target);
+    if (!is_new || cli->arguments.are_operands_literal || !parse_line(copy, &line, &error)) {
+        return true;
+    }
+    error_set(&error,
+              "\"%s\" looks like a line, but %s must come first. If it is the id, put -- before "
+              "it, after all options",
+              *subcommand->id.target, subcommand->id.what);
+    return cli_usage_error(cli, error.text);
+}
+
 static bool validate(struct cli *cli, const struct subcommand *subcommand)
 {
     struct error error;
@@ -341,6 +361,9 @@ static bool validate(struct cli *cli, const struct subcommand *subcommand)
         *subcommand->id.target = cli->arguments.operands[0];
         if (!check_id(subcommand->id.what, bytes_of_string(*subcommand->id.target), &error)) {
             return cli_usage_error(cli, error.text);
+        }
+        if (!check_new_id(cli, subcommand)) {
+            return false;
         }
     }
     int first_line_operand = has_id ? 1 : 0;

@@ -322,6 +322,11 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
     if (command->kind == HF_SET_STOCK && message->stock != NULL) {
         warn_about_backorders(cli, message->stock);
     }
+    if (command->kind == HF_PUT_QUOTA && message->stock != NULL &&
+        request->starts_at_ms > message->stock->updated_at_ms) {
+        cli_note(cli, "the quota protects nothing until it starts, so any order can take its units "
+                      "before then. To keep them for the channel, omit --from");
+    }
     if (command->kind == HF_SHIP_TRANSFER) {
         warn_about_shipment(cli, request->transfer_id);
     }

@@ -49,7 +49,7 @@ const struct subcommand quota_put_subcommand = {
     .details =
         "The units that would be available without quotas go to the active quotas in order of "
         "priority. The rest is public. An order of the channel takes the quota's share first, and "
-        "then public units. No quota revokes a hold.\n\n"
+        "then public units. No quota revokes a hold, or protects anything before it starts.\n\n"
         "This command replaces the channel's whole quota, so omitted options return to their "
         "defaults. An active quota keeps its used units; to start from 0, remove it first. A stock "
         "level can have 8 quotas, and cannot also have a backorder limit.",

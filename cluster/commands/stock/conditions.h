@@ -38,6 +38,7 @@ bool check_arrival(struct cli *cli);
     CHOICE_OPTION("from", &from_choice, "CONDITION", condition_names,                              \
                   "Move units in this condition, which they keep: sellable (the default), "        \
                   "damaged or inspection",                                                         \
+                  .choice_hint = "To name the source warehouse, use --warehouse W or SKU=QTY@W",   \
                   .given = &has_from, __VA_ARGS__)
 
 /* Sets request.from_condition from FROM_CONDITION_OPTION. Use it as the subcommand's `check`. */
