@@ -27,6 +27,7 @@ PROMISE = ("arriving", "overdue", "undated", "promisable")
 OMITTED_UNLESS = {
     "HistoryRow.available": f"{ALERT} || value->op == HF_OP_RESERVE_FAILED",
     "CheckStockResponse.placed_lines": "false",
+    "CheckStockResponse.ended_limits": "false",
     "Grant.channel": "false",
     "Order.channel": "false",
     "Order.purchase_limits": "false",

@@ -67,7 +67,8 @@ function told(row) {
     default: {
       // What has come, and is reserved now, is seen there.
       const waits = row.backorderedChange;
-      return waits !== 0 && waits !== -row.reservedChange ? `backordered ${change(waits)}` : '';
+      const backordered = waits !== 0 && waits !== -row.reservedChange ? `backordered ${change(waits)}` : '';
+      return [backordered, row.channel && `channel ${nameText(row.channel)}`].filter(Boolean).join(', ');
     }
   }
 }

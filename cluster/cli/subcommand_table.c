@@ -27,6 +27,7 @@
     X(NULL, stock_retire) \
     X(NULL, stock_get) \
     X(NULL, stock_list) \
+    X(NULL, stock_available) \
     X(NULL, stock_sum) \
     X(NULL, stock_promise) \
     X(NULL, stock_check) \

@@ -347,6 +347,8 @@ static void append_edits(struct buffer *out, const hf_v1_history_row *row)
     }
     if (row->op == HF_OP_QUOTA) {
         append_quota_edit(out, row);
+    } else if (row->channel[0] != '\0') {
+        buffer_printf(out, "%schannel %s", out->len > 0 ? ", " : "", row->channel);
     }
     buffer_append(out, "", 1);
 }

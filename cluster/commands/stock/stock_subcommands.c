@@ -13,6 +13,7 @@
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
+#include "commands/orders/limit_options.h"
 #include "net_figure.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -306,6 +307,12 @@ const struct subcommand stock_list_subcommand = {
 /* ---- check ---- */
 
 static hf_v1_check_stock_request check = {.size = sizeof check};
+static struct limit_options limits;
+
+static bool resolve_check_options(struct cli *cli)
+{
+    return limit_options_apply(cli, &limits, &request) && resolve_sources(cli);
+}
 
 static void print_availability(const struct cli *cli,
                                const hf_v1_check_stock_response *availability)
@@ -313,6 +320,9 @@ static void print_availability(const struct cli *cli,
     if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_check_stock_response, availability);
         return;
+    }
+    if (availability->ended_limits_count > 0) {
+        cli_note(cli, "--limit-until is in the past, so the purchase limits no longer apply");
     }
     if (availability->failed_lines_count == 0) {
         puts(check.allow_backorder ? "all lines are available or can be backordered"
@@ -338,6 +348,8 @@ static void run_check(struct cli *cli)
     check.sources_count = request.source_count;
     check.pool = request.pool;
     check.near = request.near;
+    check.purchase_limits = request.purchase_limits;
+    check.purchase_limits_count = request.purchase_limits_count;
     check.split = request.split;
     check.split_lines = request.split_lines;
     hf_verdict verdict =
@@ -366,9 +378,9 @@ const struct subcommand stock_check_subcommand = {
                             "Count units that can be backordered as available"),
                 TEXT_OPTION("channel", &check.channel, "NAME", LIMIT_CHANNEL_BYTES,
                             "Check for an order of this sales channel, with its quotas"),
-                SOURCES_OPTIONS),
+                LIMIT_OPTIONS(limits), SOURCES_OPTIONS),
     .lines = true,
-    .check = resolve_sources,
+    .check = resolve_check_options,
     .reads = true,
     .run = run_check,
 };

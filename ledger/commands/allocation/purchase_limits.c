@@ -138,8 +138,8 @@ void ledger_report_ended_limits(struct ledger *ledger, const struct ledger_comma
     }
     if (ended->len != 0) {
         result->ended_limits = record_cache_copy(&ledger->cache, buffer_bytes(ended));
-        result->message = "a purchase limit has ended and no longer applies; if the sale is still "
-                          "open, check its `until` and the time zone";
+        result->message = "`until` of a purchase limit is in the past, so the limit no longer "
+                          "applies; if the sale is still open, check the time zone";
     }
 }
 
