@@ -62,6 +62,8 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__list_lots_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__list_lot_stock_request__descriptor, "{\"sku\":\"A\"}"},
         {&holdfast__v1__trace_lot_request__descriptor, "{\"sku\":\"A\",\"lot\":\"K\"}"},
+        {&holdfast__v1__get_availability_request__descriptor,
+         "{\"skus\":[\"A\",\"B\"],\"warehouses\":[1,2],\"channel\":\"app\"}"},
         {&holdfast__v1__list_pools_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__sum_stock_request__descriptor, "{\"skus\":[\"A\"],\"pool\":\"eu\"}"},
         {&holdfast__v1__check_stock_request__descriptor,

@@ -50,7 +50,7 @@ gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
   'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
-  'allocation', 'cli_allocation', 'lots',
+  'allocation', 'cli_allocation', 'lots', 'storefront',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -124,6 +124,7 @@ foreach each : [
     ['access', 120, 2],
     ['scopes', 90, 1],
     ['allocation', 90, 1],
+    ['storefront', 120, 1],
     ['upload', 400, 1],
     ['node_identity', 240, 2],
     ['jwt_providers', 60, 1],

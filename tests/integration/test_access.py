@@ -29,8 +29,16 @@ from disk_faults import Disk, crash_before_it_is_stored
 from harness import BUILD, SOURCES, WORK, holdfast, seconds, spawn, wait_until
 from load import Load
 
-ROLES = ("read", "sell", "stock", "backup", "admin")
-FULFILS = {"read": {"read"}, "sell": {"read", "sell"}, "stock": {"read", "stock"}, "backup": {"backup"}, "admin": set(ROLES)}
+ROLES = ("availability", "read", "sell", "stock", "backup", "admin")
+READING = {"availability", "read", "status", "any"}
+FULFILS = {
+    "availability": {"availability"},
+    "read": READING,
+    "sell": READING | {"sell"},
+    "stock": READING | {"stock"},
+    "backup": {"backup", "status"},
+    "admin": READING | set(ROLES),
+}
 STRANGER = {"UNAUTHENTICATED", 401}
 LESSER = {"PERMISSION_DENIED", 403}
 DENIED = 3  # the exit status of the holdfast command
@@ -189,7 +197,7 @@ class EachMethod(AccessCase):
                         for who, token in strangers.items():
                             self.assertEqual(self.outcomes(node, channel, path, token, b"{}"), STRANGER, who)
                         for role, token in self.tokens.items():
-                            may = need in FULFILS[role] or need == "status" or (need == "any" and role != "backup")
+                            may = need in FULFILS[role]
                             body = b"{" if may else b"{}"
                             self.assertEqual(self.outcomes(node, channel, path, token, body), {"INVALID_ARGUMENT", 400} if may else LESSER, role)
 

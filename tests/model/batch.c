@@ -50,6 +50,7 @@ static void keep_skus(struct model *model, struct results *results)
     for (size_t i = 0; i < results->count; i++) {
         results->items[i].stock_sku = state_text(model, results->items[i].stock_sku);
         results->items[i].lots = state_text(model, results->items[i].lots);
+        results->items[i].ended_limits = state_text(model, results->items[i].ended_limits);
     }
 }
 

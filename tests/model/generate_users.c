@@ -8,8 +8,8 @@ static void give_grants(struct generator *g, struct ledger_command *command)
     struct buffer room = {.data = g->grants, .capacity = sizeof g->grants};
     uint32_t count = below(g, 4);
     for (uint32_t i = 0; i < count; i++) {
-        struct ledger_grant grant = {.role = (enum ledger_role)(1 + below(g, 6))};
-        if (grant.role < LEDGER_ROLE_ADMIN || grant.role == LEDGER_ROLE_RECORD || chance(g, 20)) {
+        struct ledger_grant grant = {.role = (enum ledger_role)(1 + below(g, 7))};
+        if (grant.role < LEDGER_ROLE_ADMIN || grant.role >= LEDGER_ROLE_RECORD || chance(g, 20)) {
             grant.warehouse = below(g, 3);
             grant.sku_prefix = chance(g, 300) ? generator_sku(below(g, 3)) : bytes_of(NULL, 0);
         }

@@ -313,7 +313,8 @@ static void put_pool(struct buffer *out, const struct ledger_command *command)
 
 static void put_user(struct buffer *out, const struct ledger_command *command)
 {
-    static const char *const roles[] = {"?", "read", "sell", "stock", "admin", "backup", "record"};
+    static const char *const roles[] = {"?",     "read",   "sell",   "stock",
+                                        "admin", "backup", "record", "availability"};
     struct ledger_grant grants[LIMIT_GRANTS];
     struct ledger_limit limits[LIMIT_CALL_LIMITS];
     put_text(out, command->user);
@@ -323,7 +324,7 @@ static void put_user(struct buffer *out, const struct ledger_command *command)
     }
     bool good = ledger_grants_read(&command->grants, grants);
     for (uint32_t i = 0; good && i < command->grants.count; i++) {
-        buffer_printf(out, " grant=%s", roles[grants[i].role <= 6 ? grants[i].role : 0]);
+        buffer_printf(out, " grant=%s", roles[grants[i].role <= 7 ? grants[i].role : 0]);
         if (grants[i].sku_prefix.len != 0) {
             buffer_printf(out, ":");
             put_text(out, grants[i].sku_prefix);

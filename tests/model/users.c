@@ -24,10 +24,11 @@ static bool good_grants(const struct ledger_grants *grants)
     bool good = grants->count <= 16 && ledger_grants_read(grants, each);
     for (uint32_t i = 0; good && i < grants->count; i++) {
         bool everywhere = each[i].warehouse == 0 && each[i].sku_prefix.len == 0;
-        good = (int)each[i].role >= 1 && (int)each[i].role <= 6 &&
-               (everywhere || (int)each[i].role < 4 || (int)each[i].role == 6) &&
+        good = (int)each[i].role >= 1 && (int)each[i].role <= 7 &&
+               (everywhere || (int)each[i].role < 4 || (int)each[i].role >= 6) &&
                each[i].sku_prefix.len <= 255 && bytes_is_text(each[i].sku_prefix);
-        bool sells = each[i].role == LEDGER_ROLE_SELL || each[i].role == LEDGER_ROLE_RECORD;
+        bool sells = each[i].role == LEDGER_ROLE_SELL || each[i].role == LEDGER_ROLE_RECORD ||
+                     each[i].role == LEDGER_ROLE_AVAILABILITY;
         good = good && (each[i].channel.len == 0 ||
                         (sells && each[i].channel.len <= 64 && bytes_is_text(each[i].channel)));
     }
@@ -124,7 +125,8 @@ static bool widens_channel(const struct user_record *user, const struct ledger_g
     bool gets_channel = false;
     bool gains = false;
     for (const struct ledger_grant *get = gets; get < gets + grants->count; get++) {
-        bool is_gain = get->role == LEDGER_ROLE_SELL || get->role == LEDGER_ROLE_RECORD;
+        bool is_gain = get->role == LEDGER_ROLE_SELL || get->role == LEDGER_ROLE_RECORD ||
+                       get->role == LEDGER_ROLE_AVAILABILITY;
         for (const struct ledger_grant *old = had; old < had + user->grants.count; old++) {
             had_channel |= old->channel.len != 0;
             is_gain &= old->channel.len != 0 || old->role != get->role ||

@@ -40,7 +40,7 @@ foreach path : [
     'commands/stock/policy', 'commands/stock/stock_commands',
     'commands/transfers/shipment', 'commands/transfers/transfer',
     'foresight', 'machine',
-    'queries/changes', 'queries/history', 'queries/query', 'queries/stock_sums',
+    'queries/availability_read', 'queries/changes', 'queries/history', 'queries/query', 'queries/stock_sums',
   ]
   name = fs.name(path)
   test('ledger-' + name,

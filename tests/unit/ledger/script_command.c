@@ -25,7 +25,8 @@ static void read_sources(struct ledger_sources *sources, const char *text)
 /* "sell", "stock:A@2": of SKUs that begin with A, in warehouse 2 */
 static void add_grant(const struct words *words, char *text, struct script_command *into)
 {
-    static const char *const roles[] = {"", "read", "sell", "stock", "admin", "backup", "record"};
+    static const char *const roles[] = {"",      "read",   "sell",   "stock",
+                                        "admin", "backup", "record", "availability"};
     struct ledger_grants *grants = &into->command.grants;
     struct ledger_grant grant = {0};
     struct buffer room = {

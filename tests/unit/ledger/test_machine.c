@@ -168,7 +168,9 @@ static void versions_are_pinned(void **state)
         [5] = "9822a4ba1e1f20180ee7a60e131add1d",
     };
     (void)state;
-    for (uint16_t version = 1; version <= LEDGER_VERSION; version++) {
+    enum { PINNED = (sizeof digests / sizeof *digests) - 1 };
+    _Static_assert(PINNED >= LEDGER_VERSION - 1, "only the unreleased version may lack a digest");
+    for (uint16_t version = 1; version <= PINNED; version++) {
         struct random_commands random;
         struct buffer entry = {0};
         struct run run;

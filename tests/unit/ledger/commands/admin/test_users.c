@@ -287,7 +287,7 @@ static void grants_that_say_nothing_clear_are_refused(void **state)
         const char *message;
     } bad[] = {
         {{.role = 0}, "grants[0]: role is 0"},
-        {{.role = 7}, "grants[0]: role is 7"},
+        {{.role = 8}, "grants[0]: role is 8"},
         {{.role = LEDGER_ROLE_BACKUP, .warehouse = 1}, "BACKUP role cannot be restricted"},
         {{.role = LEDGER_ROLE_ADMIN, .warehouse = 1}, "omit sku_prefix"},
         {{.role = LEDGER_ROLE_ADMIN, .sku_prefix = TEXT("A")}, "omit sku_prefix"},

@@ -23,8 +23,33 @@ static const struct fixture_case cases[] = {
      "reserve o A=12 fill=units id=r => OK ACTIVE placed A=10\n"
      "adjust A +5 => OK 15/10 v2\n"
      "reserve o A=12 fill=units id=r => OK replayed ACTIVE placed A=10\n"
-     "reserve o A=12 fill=units id=s => ORDER_CONFLICT ACTIVE | A 12>10 ORDER_CONFLICT\n"
+     "reserve o A=12 fill=units id=s => OK replayed ACTIVE placed A=10\n"
+     "reserve o A=13 fill=units id=t => ORDER_CONFLICT ACTIVE | A 13>10 ORDER_CONFLICT\n"
      "stock A => 15/10 v2\n"},
+    {"a repeat renews the hold, and takes nothing from another source",
+     "set A 3 => OK 3/0 v1\n"
+     "reserve o A=5 B=1 fill=units sources=1,2 ttl=10m => OK ACTIVE placed A=3\n"
+     "set A@2 9 => OK 9/0 v1\n"
+     "wait 9m\n"
+     "reserve o A=5 B=1 fill=units sources=1,2 ttl=10m => OK ACTIVE placed A=3\n"
+     "wait 9m\n"
+     "deduct o => OK DEDUCTED\n"
+     "reserve o A=5 B=1 fill=units sources=1,2 => ORDER_DEDUCTED DEDUCTED\n"},
+    {"a repeat conflicts with an order that has lost units or gained other lines",
+     "set A 3 => OK 3/0 v1\n"
+     "set B 3 => OK 3/0 v1\n"
+     "reserve o A=5 fill=units => OK ACTIVE placed A=3\n"
+     "release o A=1 => OK ACTIVE existed\n"
+     "reserve o A=5 fill=units => ORDER_CONFLICT ...\n"
+     "reserve p A=5 fill=units => OK ACTIVE placed A=1\n"
+     "reserve p B=1 add => OK ACTIVE\n"
+     "reserve p A=5 fill=units => ORDER_CONFLICT ...\n"},
+    {"a partial sale can be repeated until units are returned",
+     "set A 3 => OK 3/0 v1\n"
+     "sell o A=5 fill=units => OK DEDUCTED placed A=3\n"
+     "sell o A=5 fill=units => OK replayed DEDUCTED placed A=3\n"
+     "return o A=1 => OK DEDUCTED\n"
+     "sell o A=5 fill=units => ORDER_DEDUCTED DEDUCTED\n"},
     {"the grant respects quotas and purchase limits",
      "set A 10 => OK 10/0 v1\n"
      "set B 10 => OK 10/0 v1\n"

@@ -1,0 +1,170 @@
+/*
+ * test_availability.c - after random commands, the availability read equals what a Reserve with
+ * FILL_UNITS grants in a copy of the ledger, at the same ledger time.
+ *
+ *   test_availability [SEEDS]
+ */
+#include "cmocka_test.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "generate.h"
+#include "generator.h"
+#include "ledger/allocation.h"
+#include "memory_store.h"
+
+enum { COMMANDS = 1000, PROBE_EVERY = 15, SKUS = 4, WAREHOUSES = 3 };
+enum { QUOTAS, BLOCKED_LOTS, SAFETY_STOCK, BACKORDERS, DISABLED, GRANTED, SITUATIONS };
+
+static uint64_t seed_count = 40;
+static uint64_t seen[SITUATIONS];
+
+static void note_situations(struct ledger *ledger, struct bytes sku, const struct pool_record *pool)
+{
+    for (uint32_t i = 0; i < pool->count; i++) {
+        struct stock_record stock;
+        struct error error;
+        bool found;
+        assert_true(ledger_get_stock(ledger, sku, pool->warehouses[i], &stock, &found, &error));
+        seen[QUOTAS] += stock.quota_remaining > 0;
+        seen[BLOCKED_LOTS] += stock.blocked + stock.short_dated > 0;
+        seen[SAFETY_STOCK] += stock.safety_stock > 0;
+        seen[BACKORDERS] += stock.backordered > 0;
+        seen[DISABLED] += found && stock.disabled;
+    }
+}
+
+struct grant {
+    enum ledger_verdict verdict;
+    int64_t units;
+};
+
+static void take_grant(void *context, uint32_t position, const struct ledger_result *result)
+{
+    struct grant *grant = context;
+    (void)position;
+    *grant = (struct grant){.verdict = result->verdict};
+    for (uint32_t i = 0; i < result->placed_line_count; i++) {
+        grant->units += result->placed_lines[i].quantity;
+    }
+}
+
+/* Applies an entry without advancing ledger time. `command` may be NULL. */
+static struct grant apply(struct ledger *ledger, uint64_t *index,
+                          const struct ledger_command *command)
+{
+    const struct sequence_entry entry = {
+        .time_ms = ledger_time_ms(ledger), .commands = &command, .count = command != NULL};
+    struct buffer encoded = {0};
+    struct grant grant = {0};
+    struct error error;
+    sequence_entry_encode(&entry, &encoded);
+    assert_true(ledger_apply(ledger, ++*index, buffer_bytes(&encoded), take_grant, &grant, &error));
+    buffer_free(&encoded);
+    return grant;
+}
+
+static void probe_sku(struct ledger *ledger, uint64_t *index, uint32_t sku, struct generator *g,
+                      uint64_t seed)
+{
+    static const char *const channels[] = {"", "app", "web", "App"};
+    const char id[] = {'?', (char)('a' + sku), '\0'};
+    const struct ledger_line line = {generator_sku(sku), 0, LIMIT_QUANTITY};
+    struct ledger_command reserve = {.kind = LEDGER_RESERVE,
+                                     .request_id = bytes_of_string(id),
+                                     .order_id = bytes_of_string(id),
+                                     .lines = &line,
+                                     .line_count = 1,
+                                     .channel = bytes_of_string(channels[below(g, 4)]),
+                                     .fill = LEDGER_FILL_UNITS};
+    struct pool_record pool = {.count = 1 + below(g, WAREHOUSES)};
+    uint32_t first = below(g, WAREHOUSES);
+    for (uint32_t i = 0; i < pool.count; i++) {
+        pool.warehouses[i] = 1 + ((first + i) % WAREHOUSES);
+        reserve.sources.warehouses[reserve.sources.count++] = pool.warehouses[i];
+    }
+    struct availability_query query = {.warehouses = &pool, .channel = reserve.channel};
+    struct error error;
+    int64_t units;
+    bool is_known;
+    note_situations(ledger, line.sku, &pool);
+    assert_true(ledger_get_availability(ledger, &query, line.sku, &units, &is_known, &error));
+    const struct grant grant = apply(ledger, index, &reserve);
+    if (units != grant.units || (!is_known && grant.verdict != LEDGER_SKU_NOT_FOUND)) {
+        fail_msg("seed %" PRIu64 ", entry %" PRIu64 ": %" PRId64
+                 " available, but Reserve granted %" PRId64 " (%s)",
+                 seed, *index, units, grant.units, ledger_verdict_name(grant.verdict));
+    }
+    seen[GRANTED] += units > 0;
+}
+
+static void probe(const struct memory_store *store, uint64_t index, uint64_t seed)
+{
+    const struct ledger_command allow_lines = {.kind = LEDGER_CHANGE_SETTINGS,
+                                               .request_id = BYTES_LITERAL("?settings"),
+                                               .has_most_lines = true,
+                                               .settings.most_lines = WAREHOUSES};
+    struct generator g = {.random = {seed ^ (index << 32)}};
+    struct memory_store *copy = memory_store_copy(store);
+    struct error error;
+    struct ledger *ledger = ledger_open(memory_store_interface(copy), &error);
+    assert_non_null(ledger);
+    assert_int_equal(apply(ledger, &index, &allow_lines).verdict, LEDGER_OK);
+    /* Overdue holds must not expire between the read and the Reserve. */
+    while (ledger_next_due_ms(ledger) <= ledger_time_ms(ledger)) {
+        apply(ledger, &index, NULL);
+    }
+    for (uint32_t sku = 0; sku < SKUS; sku++) {
+        probe_sku(ledger, &index, sku, &g, seed);
+    }
+    ledger_close(ledger);
+    memory_store_free(copy);
+}
+
+static void run_seed(uint64_t seed)
+{
+    struct command_pool *pool = command_pool_new();
+    struct memory_store *store = memory_store_new();
+    struct sequence sequence = {0};
+    struct buffer encoded = {0};
+    struct error error;
+    struct ledger *ledger = ledger_open(memory_store_interface(store), &error);
+    generate_sequence_without_model(&sequence, pool, seed, COMMANDS);
+    for (uint32_t i = 0; i < sequence.count; i++) {
+        const struct sequence_entry *entry = &sequence.entries[i];
+        buffer_clear(&encoded);
+        sequence_entry_encode(entry, &encoded);
+        assert_true(ledger_apply(ledger, entry->index, buffer_bytes(&encoded), NULL, NULL, &error));
+        if (i % PROBE_EVERY == 0 && ledger_version(ledger) == LEDGER_VERSION) {
+            probe(store, entry->index, seed);
+        }
+    }
+    ledger_close(ledger);
+    buffer_free(&encoded);
+    sequence_free(&sequence);
+    memory_store_free(store);
+    command_pool_free(pool);
+}
+
+static void the_read_equals_what_reserve_grants(void **state)
+{
+    (void)state;
+    for (uint64_t i = 0; i < seed_count; i++) {
+        run_seed(FIRST_SEED_WITH_LOTS + i);
+    }
+    for (int i = 0; i < SITUATIONS; i++) {
+        if (seen[i] < seed_count) {
+            fail_msg("situation %d occurred only %" PRIu64 " times", i, seen[i]);
+        }
+    }
+}
+
+int main(int argc, char **argv)
+{
+    const struct CMUnitTest tests[] = {cmocka_unit_test(the_read_equals_what_reserve_grants)};
+    if (argc == 2) {
+        seed_count = strtoull(argv[1], NULL, 10);
+    }
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
