@@ -275,6 +275,8 @@ LIMITS = {
     "Reads": {
         "LIMIT_QUERY_ITEMS": "Items in a BatchGetStock or CheckStock",
         "LIMIT_SUMMED_SKUS": "SKUs in a SumStock",
+        "LIMIT_AVAILABILITY_SKUS": "SKUs in a GetAvailability",
+        "LIMIT_AVAILABILITY_LOOKUPS": "SKUs times warehouses in a GetAvailability",
         "LIMIT_PAGE_ROWS": "Rows in a page",
         "LIMIT_REPORT_ROWS": "Rows in a page of a report",
         "LIMIT_REPORT_DAYS": "Period of a report",
