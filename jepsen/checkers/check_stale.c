@@ -7,6 +7,7 @@
  * - A stale read reports the age of its data, `age_ms`. It must include every command that was
  *   acknowledged at least that long before the read was invoked. The node measures the age when it
  *   serves the read, which is after the invocation, so this check is lenient.
+ * - A read with max_age is a stale read. Neither its reported age nor its real age may be greater.
  * - A read with min_index must be served at that log index or later.
  */
 #include <inttypes.h>
@@ -29,6 +30,37 @@ static bool is_read(const struct operation *operation)
            operation->function != FUNCTION_READ_EVENTS;
 }
 
+/* Returns a command that was acknowledged at least `age_ms` before the read was invoked, but that
+ * the read lacks. Returns NAME_NONE if there is none. */
+static uint32_t missed_command(const struct history *history, const struct log_progress *progress,
+                               const struct operation *read, int64_t age_ms)
+{
+    uint32_t last = log_progress_before(history, progress, read->invoked_ns - age_ms * 1000000);
+    return last != NAME_NONE && read->log_index < operation_at(history, last)->log_index
+               ? last
+               : NAME_NONE;
+}
+
+/* Returns false if the read `at` violates its max_age, which is in `number`. */
+static bool check_max_age(struct check *check, const struct history *history, uint32_t at,
+                          const struct log_progress *progress, const struct check_options *options)
+{
+    const struct operation *read = operation_at(history, at);
+    uint32_t missed = missed_command(history, progress, read, read->number + options->age_slack_ms);
+    if (missed != NAME_NONE) {
+        check_invalid(check, CHECK_NAMES(at, missed),
+                      "a read is older than its max_age of %" PRId64 " ms", read->number);
+        return false;
+    }
+    if (read->age_ms > read->number) {
+        check_invalid(check, CHECK_NAMES(at),
+                      "a read with a max_age of %" PRId64 " ms reports an age of %" PRIu32 " ms",
+                      read->number, read->age_ms);
+        return false;
+    }
+    return true;
+}
+
 /* Checks the read `at`. Of the operations that had completed when it was invoked, `newest` has the
  * highest log index. It is NAME_NONE if there are none. */
 static void check_read(struct check *check, const struct history *history, uint32_t at,
@@ -36,7 +68,7 @@ static void check_read(struct check *check, const struct history *history, uint3
                        const struct check_options *options)
 {
     const struct operation *read = operation_at(history, at);
-    if (read->log_index < (uint64_t)read->number) { /* `number` is the read's min_index */
+    if (!read->has_max_age && read->log_index < (uint64_t)read->number) { /* min_index */
         check_invalid(check, CHECK_NAMES(at),
                       "answered at %" PRIu64 ", though at least %" PRId64 " was asked for",
                       read->log_index, read->number);
@@ -48,11 +80,9 @@ static void check_read(struct check *check, const struct history *history, uint3
         }
         return;
     }
-    int64_t cutoff_ns =
-        read->invoked_ns - (read->age_ms + options->age_slack_ms) * INT64_C(1000000);
-    uint32_t last_acknowledged = log_progress_before(history, progress, cutoff_ns);
-    if (last_acknowledged != NAME_NONE &&
-        read->log_index < operation_at(history, last_acknowledged)->log_index) {
+    uint32_t last_acknowledged =
+        missed_command(history, progress, read, read->age_ms + options->age_slack_ms);
+    if (last_acknowledged != NAME_NONE) {
         check_invalid(check, CHECK_NAMES(at, last_acknowledged),
                       "a stale read says that it is at most %" PRIu32
                       " ms old, but lacks what was acknowledged %" PRId64 " ms before it",
@@ -71,6 +101,8 @@ void check_stale(struct check *check, const struct history *history,
     struct log_progress progress = log_progress(history);
     int64_t linearizable = 0;
     int64_t stale = 0;
+    int64_t bounded = 0;
+    int64_t too_old = 0;
     int64_t max_age_ms = 0;
     for (uint32_t event = 0; event < history->events; event++) {
         uint32_t at = history->event_operations.items[event];
@@ -98,11 +130,17 @@ void check_stale(struct check *check, const struct history *history,
             if (operation->stale && operation->age_ms > max_age_ms) {
                 max_age_ms = operation->age_ms;
             }
+            if (operation->has_max_age) {
+                bounded++;
+                too_old += !check_max_age(check, history, at, &progress, options);
+            }
             check_read(check, history, at, newest_at[at], &progress, options);
         }
     }
     check_add_fact(check, "linearizable-reads", linearizable);
     check_add_fact(check, "stale-reads", stale);
+    check_add_fact(check, "bounded-reads", bounded);
+    check_add_fact(check, "beyond-max-age", too_old);
     check_add_fact(check, "oldest-ms", max_age_ms);
     free(newest_at);
     free(progress.operations);

@@ -278,6 +278,7 @@ struct event {
     bool resumed;         /* READ_EVENTS: a new stream resumed at the consumer's position */
     bool stale;           /* reads only */
     uint64_t min_index;
+    uint32_t max_age_ms; /* the bound of a stale read, or 0; excludes min_index */
     /* The time of a backdated command (as_of or occurred_at) in Unix milliseconds, or 0. A
      * command cannot have both a time and an expected version. */
     int64_t at_ms;

@@ -229,7 +229,11 @@ static bool read_consistency(struct reading *reading, uint32_t value)
         !edn_is_keyword(reading->edn, node, "linearizable")) {
         return reading_fail(reading, "consistency", ":linearizable or :stale");
     }
-    return reading_u64(reading, value, "min-index", &reading->event->min_index);
+    struct event *event = reading->event;
+    return reading_u64(reading, value, "min-index", &event->min_index) &&
+           reading_u32(reading, value, "max-age-ms", &event->max_age_ms) &&
+           (event->max_age_ms == 0 || event->min_index == 0 ||
+            reading_fail(reading, "max-age-ms", "absent if there is a :min-index"));
 }
 
 static bool read_condition(struct reading *reading, uint32_t value, const char *key,

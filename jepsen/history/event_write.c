@@ -230,6 +230,7 @@ static void write_request(struct buffer *out, const struct event *event)
         write_keyword(out, "consistency", "stale");
     }
     write_nonzero(out, "min-index", (int64_t)event->min_index);
+    write_nonzero(out, "max-age-ms", event->max_age_ms);
 }
 
 /* ---- responses ---- */

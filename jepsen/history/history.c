@@ -166,7 +166,7 @@ static int64_t numeric_argument(const struct event *event)
     case FUNCTION_READ_DIGEST:
         return event->node;
     default:
-        return (int64_t)event->min_index;
+        return event->max_age_ms != 0 ? event->max_age_ms : (int64_t)event->min_index;
     }
 }
 
@@ -212,6 +212,7 @@ static bool add_invocation(struct history *history, const struct event *event, s
         .from_outside = event->from_outside,
         .disabled = event->disabled,
         .stale = event->stale,
+        .has_max_age = event->max_age_ms != 0,
         .add_lines = event->add_lines,
         .set_lines = event->set_lines,
         .final = event->final,

@@ -45,7 +45,7 @@ struct operation {
      * - PutQuota: the priority
      * - UndoImport: not an argument, but the correction from the response
      * - READ_DIGEST: the node
-     * - other reads: min_index */
+     * - other reads: max_age_ms if has_max_age is set, and otherwise min_index */
     int64_t number;
     uint32_t log_position;
     uint32_t invoked;   /* event number of the invocation */
@@ -76,6 +76,7 @@ struct operation {
     bool replayed : 1;
     bool existed : 1;
     bool stale : 1;
+    bool has_max_age : 1;
     bool add_lines : 1;
     bool set_lines : 1;
     bool final : 1;

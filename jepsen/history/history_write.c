@@ -44,7 +44,11 @@ static void set_number(struct event *event, const struct operation *operation)
     case FUNCTION_UNDO_IMPORT:
         break;
     default:
-        event->min_index = (uint64_t)operation->number;
+        if (operation->has_max_age) {
+            event->max_age_ms = (uint32_t)operation->number;
+        } else {
+            event->min_index = (uint64_t)operation->number;
+        }
         break;
     }
 }

@@ -1,7 +1,7 @@
 /*
  * queries.c - a workload that reads stock levels, availability, orders and histories while
- * orders are placed. Reads are linearizable or stale. Some set a minimum log index, which is
- * either the highest that the client has seen or slightly beyond it.
+ * orders are placed. Reads are linearizable, stale, or have a max_age. Some set a minimum log
+ * index, which is either the highest that the client has seen or slightly beyond it.
  *
  * Every third client only reads, and never sets a minimum index. These clients keep getting
  * responses from a node that is partitioned from the others. A client that writes would block
@@ -28,6 +28,10 @@ static hf_call_options draw_freshness(struct client *client, bool is_read_only)
 {
     struct random *random = client_random(client);
     uint64_t seen_index = client_log_index(client);
+    if (draw_below(random, 4) == 0) {
+        /* 1 ms to 4 s: from less than a heartbeat to more than an election. */
+        return (hf_call_options){.consistency = hf_max_age(INT64_C(1) << draw_below(random, 13))};
+    }
     if (is_read_only) {
         return (hf_call_options){.consistency =
                                      draw_below(random, 3) == 0 ? HF_STALE : HF_LINEARIZABLE};

@@ -18,7 +18,10 @@ static struct event read_invocation(enum event_function function, const hf_call_
 {
     return (struct event){
         .function = function,
-        .stale = options != NULL && options->consistency == HF_STALE,
+        .stale = options != NULL && options->consistency != HF_LINEARIZABLE,
+        .max_age_ms = options != NULL && options->consistency > HF_BOUNDED
+                          ? options->consistency - HF_BOUNDED
+                          : 0,
         .min_index = options != NULL ? options->min_log_index : 0,
     };
 }

@@ -19,6 +19,7 @@ foreach name, each : {
     'corruption': {'command': files('test_corruption.py'), 'timeout': 960, 'suites': ['full']},
     'runner': {'command': files('test_runner.py'), 'timeout': 900, 'suites': ['full']},
     'sale': {'command': files('test_sale.py'), 'timeout': 1800, 'suites': ['full']},
+    'max_age': {'command': files('test_max_age.py'), 'timeout': 1800, 'suites': ['full']},
     'planted': {'command': files('test_planted.py'), 'timeout': 900, 'suites': ['full']},
   }
   if 'chaos_' + name in not_sanitized
@@ -27,6 +28,6 @@ foreach name, each : {
   # These runs need most of the machine to reach their rate. Beside other tests they would be extended many times.
   alone = name.startswith('mixed') or name in ['corruption', 'sale']
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
-    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted', 'sale'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
+    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted', 'sale', 'max_age'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
     is_parallel: not alone, priority: alone ? 2 : 1)
 endforeach

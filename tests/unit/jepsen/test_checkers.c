@@ -140,6 +140,13 @@ static void test_acknowledged(void **state)
     "{:type :ok, :process 1, :f :read-stock, :value {:verdict :ok, :log-index " #index             \
     ", :age-ms " #age ", :stocks {'A' nil}}, :time " #began "100000}\n"
 
+/* Invoked at 500 ms. */
+#define BOUNDED_READ(index, age, max_age)                                                          \
+    "{:type :invoke, :process 1, :f :read-stock, :value {:stocks ['A'], :consistency :stale, "     \
+    ":max-age-ms " #max_age "}, :time 500000000}\n"                                                \
+    "{:type :ok, :process 1, :f :read-stock, :value {:verdict :ok, :log-index " #index             \
+    ", :age-ms " #age ", :stocks {'A' nil}}, :time 500100000}\n"
+
 static void test_stale(void **state)
 {
     (void)state;
@@ -151,6 +158,13 @@ static void test_stale(void **state)
            ACKNOWLEDGED READ_A(1, 7, 1, 1, 1) READ_A(2, 6, 1, 1, 1));
     expect(check_stale, CHECK_VALID, NULL, ACKNOWLEDGED STALE_READ(4, 1000, 500));
     expect(check_stale, CHECK_INVALID, "at most 100 ms old", ACKNOWLEDGED STALE_READ(4, 100, 500));
+    expect(check_stale, CHECK_VALID, NULL, ACKNOWLEDGED BOUNDED_READ(4, 600, 600));
+    expect(check_stale, CHECK_VALID, NULL, ACKNOWLEDGED BOUNDED_READ(5, 0, 100));
+    expect(check_stale, CHECK_INVALID, "older than its max_age of 100 ms",
+           ACKNOWLEDGED BOUNDED_READ(4, 600, 100));
+    expect(check_stale, CHECK_INVALID, "reports an age of 101 ms",
+           ACKNOWLEDGED BOUNDED_READ(5, 101, 100));
+    expect(check_stale, CHECK_INVALID, "at most 10 ms old", ACKNOWLEDGED BOUNDED_READ(4, 10, 600));
     expect(check_stale, CHECK_INVALID, "at least 9 was asked for",
            "{:type :invoke, :process 1, :f :read-stock, :value {:stocks ['A'], :consistency "
            ":stale, :min-index 9}}\n"
