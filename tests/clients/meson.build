@@ -27,6 +27,12 @@ if not sanitized
       timeout: 120)
   endforeach
 
+  test('clients_max_age_upgrade', python,
+    args: files('test_max_age_upgrade.py'),
+    suite: ['clients', 'integration', 'releases', 'full'],
+    env: integration_environment,
+    depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
+    timeout: 600)
   test('clients_c', python,
     args: files('test_c.py'),
     suite: ['clients', 'integration', 'full'],
