@@ -285,6 +285,19 @@ static int64_t check_stock(struct shop *shop, const struct shelf *shelf, uint32_
     return result.failed_line_count != 0 ? result.failed_lines[0].available : line.quantity;
 }
 
+static int64_t get_availability(struct shop *shop, const struct shelf *shelf, uint32_t channel)
+{
+    const struct pool_record warehouse = {1, {shelf->warehouse}};
+    struct availability_query query = {.warehouses = &warehouse, .channel = channel_name(channel)};
+    struct error error;
+    int64_t units;
+    bool is_known;
+    if (!ledger_get_availability(shop->ledger, &query, shelf->sku, &units, &is_known, &error)) {
+        story_fail(shop->story, "GetAvailability failed: %s", error.text);
+    }
+    return units;
+}
+
 static void compare_quotas(struct shop *shop, const struct shelf *shelf,
                            const struct stock_record *level, const struct division *division)
 {
@@ -300,6 +313,8 @@ static void compare_quotas(struct shop *shop, const struct shelf *shelf,
     }
     expect(shop, shelf, "all shares plus the units", NO_CHANNEL, sum, division->without_quotas);
     for (uint32_t channel = 0; channel < CHANNELS; channel++) {
+        expect(shop, shelf, "GetAvailability", channel, get_availability(shop, shelf, channel),
+               division->available[channel]);
         expect(shop, shelf, "CheckStock", channel, check_stock(shop, shelf, channel),
                division->available[channel]);
     }
