@@ -33,6 +33,13 @@ if not sanitized
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs, libholdfast_driver],
     timeout: 600)
+  test('example_shop', python,
+    args: files('test_shop.py'),
+    suite: ['clients', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 240)
+
   test('clients_c', python,
     args: files('test_c.py'),
     suite: ['clients', 'integration', 'full'],

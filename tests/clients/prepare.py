@@ -50,7 +50,7 @@ def generated_go_code(directory):
 
 
 def go_client():
-    """Returns a directory with the programs `driver` and `unit-tests`. Fails if the generated code is out of date."""
+    """Returns a directory with `driver`, `shop` and `unit-tests`. Fails if the generated code is out of date."""
     tools.require("go", "protoc")
     package = CLIENTS / "go"
 
@@ -63,7 +63,7 @@ def go_client():
         run(package / "generate", place, directory=package, env=environment)
         if generated_go_code(place) != generated_go_code(package):
             raise RuntimeError("client/go/holdfastv1 does not match ledger.proto. Run client/go/generate.")
-        run("go", "build", "-o", place, "./internal/driver", directory=package, env=environment)
+        run("go", "build", "-o", place, "./internal/driver", "./examples/shop", directory=package, env=environment)
         run("go", "test", "-c", "-vet=off", "-o", place / "unit-tests", directory=package, env=environment)
 
     toolchain = run("go", "env", "GOVERSION", "GOFLAGS", directory=HERE)

@@ -1,0 +1,120 @@
+// What customers, the payment provider and the warehouse do to an order. Every function is safe to repeat.
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"time"
+
+	pb "holdfast/client/go/holdfastv1"
+)
+
+type status string
+
+const (
+	// The shop has a step to complete: see steps.go.
+	reserving  status = "reserving"
+	deducting  status = "deducting"
+	cancelling status = "cancelling"
+	refunding  status = "refunding"
+
+	// The order waits for someone else, or is finished.
+	refused     status = "refused"
+	unpaid      status = "unpaid"
+	readyToShip status = "ready to ship"
+	shipped     status = "shipped"
+	cancelled   status = "cancelled"
+	refunded    status = "refunded"
+	inReview    status = "in review"
+)
+
+type order struct {
+	ID        string
+	Customer  string
+	Lines     []*pb.Line
+	Channel   string
+	Status    status
+	Problem   string
+	CreatedAt time.Time
+	PaymentID string
+	PaidAt    time.Time // when the shop learned of the payment
+}
+
+// checkOut stores the cart as an order, and holds its units. A double click finds the stored order.
+func (s *shop) checkOut(ctx context.Context, o *order) error {
+	defer s.db.lock(o.ID)()
+	var stored order
+	err := s.db.load("orders", o.ID, &stored)
+	if errors.Is(err, fs.ErrNotExist) {
+		stored = *o
+		stored.Status, stored.CreatedAt = reserving, time.Now()
+		err = s.db.save("orders", o.ID, stored)
+	}
+	if err != nil {
+		return err
+	}
+	return s.completeSteps(ctx, &stored)
+}
+
+// recordPayment handles the provider's event, which may arrive twice, late, or after a cancellation.
+func (s *shop) recordPayment(ctx context.Context, orderID, paymentID string) error {
+	return s.update(ctx, orderID, func(o *order) error {
+		switch {
+		case o.PaymentID == paymentID: // a duplicate
+		case o.PaymentID != "": // the customer has paid twice
+			return s.refund(o.ID, paymentID)
+		case o.Status == unpaid:
+			o.Status, o.PaymentID, o.PaidAt = deducting, paymentID, time.Now()
+		default:
+			o.Status, o.PaymentID, o.PaidAt = refunding, paymentID, time.Now()
+		}
+		return nil
+	})
+}
+
+func (s *shop) cancel(ctx context.Context, orderID string) error {
+	return s.update(ctx, orderID, func(o *order) error {
+		switch o.Status {
+		case shipped:
+			return fmt.Errorf("%w: the order has shipped", errConflict)
+		case unpaid, readyToShip, inReview:
+			o.Status = cancelling
+		}
+		return nil
+	})
+}
+
+// ship must succeed before the parcel leaves. From then on, the order cannot be cancelled.
+func (s *shop) ship(ctx context.Context, orderID string) error {
+	return s.update(ctx, orderID, func(o *order) error {
+		if o.Status != readyToShip && o.Status != shipped {
+			return fmt.Errorf("%w: the order is %s", errConflict, o.Status)
+		}
+		o.Status = shipped
+		return nil
+	})
+}
+
+// update stores a change of an order, and then acts on it. It first completes any interrupted step. Otherwise a
+// delayed Deduct could arrive after a Cancel, and reacquire the units.
+func (s *shop) update(ctx context.Context, orderID string, change func(*order) error) error {
+	defer s.db.lock(orderID)()
+	var o order
+	if err := s.db.load("orders", orderID, &o); err != nil {
+		return err
+	}
+	if err := s.completeSteps(ctx, &o); err != nil {
+		return err
+	}
+	before := o.Status
+	if err := change(&o); err != nil || o.Status == before {
+		return err
+	}
+	if err := s.db.save("orders", o.ID, o); err != nil {
+		return err
+	}
+	return s.completeSteps(ctx, &o)
+}
