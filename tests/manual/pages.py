@@ -5,6 +5,7 @@ Every block of commands or code is run by test_samples.py, unless an HTML commen
     <!-- not run: REASON -->    it cannot be run in a test
     <!-- run by: PATH -->       that test runs it
     <!-- compiled by: PATH -->  it is a fragment, which that test compiles
+    <!-- from: PATH -->         it is an exact excerpt of that file, which a test runs
     <!-- file: NAME -->         it is saved under this name for a later block, as is a block of data
 
 `<!-- all samples not run: REASON -->` and `<!-- all samples run by: PATH -->` apply to a whole page.
@@ -18,7 +19,7 @@ import re
 import textwrap
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
-MARKS = ("not run", "run by", "compiled by", "file")
+MARKS = ("not run", "run by", "compiled by", "from", "file")
 RUNNABLE = {"sh", "console", "python"}
 DATA = {"clojure", "csv", "ini", "json", "text", "xml", "yaml"}
 FENCE = re.compile(r"^(?: *<!-- (.*?) -->\n)?( *)```(.*)\n((?:.*\n)*?)\2```$", re.MULTILINE)
@@ -66,8 +67,10 @@ def block_problem(block):
     """Why a block is neither run nor properly marked, or None."""
     if block.mark not in ("", *MARKS) or (block.mark and not block.argument):
         return f"invalid mark {block.mark!r}; tests/manual/pages.py lists the marks"
-    if block.mark in ("run by", "compiled by") and not (SOURCES / block.argument).is_file():
+    if block.mark in ("run by", "compiled by", "from") and not (SOURCES / block.argument).is_file():
         return f"{block.argument} does not exist"
+    if block.mark == "from" and block.text not in (SOURCES / block.argument).read_text():
+        return f"the block differs from {block.argument}; copy it again"
     if not block.mark and block.language not in RUNNABLE | DATA:
         return f"a block in the language {block.language!r} cannot be run; mark it as tests/manual/pages.py describes"
     return None

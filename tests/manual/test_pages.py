@@ -71,6 +71,10 @@ class Blocks(unittest.TestCase):
                 problems.append(f"{page}: an indented code block; use a fenced one")
         self.assertEqual(problems, [])
 
+    def test_an_outdated_excerpt_is_found(self):
+        (block,) = pages.blocks("<!-- from: client/go/examples/shop/main.go -->\n```go\npackage other\n```\n")
+        self.assertIn("differs", pages.block_problem(block))
+
 
 class Reference(unittest.TestCase):
     def check(self, *arguments):
