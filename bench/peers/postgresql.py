@@ -76,7 +76,7 @@ class PostgreSQL(Peer):
         self.programs = [str(versions[-1] / name) if versions else name for name in ("postgres", "initdb", "psql", "pgbench")]
         self._postgres, self._initdb, self._psql, self._pgbench = self.programs
 
-    def _start(self, place: Workplace, clients: int) -> None:
+    def start(self, place: Workplace, clients: int) -> None:
         self._place = place
         self._loads = 0
         self._server = ["-h", "127.0.0.1", "-p", place.port, "-U", "postgres"]
@@ -97,7 +97,7 @@ class PostgreSQL(Peer):
         self._sql = [self._psql, *self._server, "-X", "-v", "ON_ERROR_STOP=1", "-q", "-d", "postgres"]
 
     def open(self, place: Workplace, clients: int) -> None:
-        self._start(place, clients)
+        self.start(place, clients)
         place.run(self._sql, SCHEMA)
 
     def query(self, sql: str) -> str:
@@ -137,7 +137,7 @@ class PostgreSQL(Peer):
         return figures
 
     def check_out(self, place: Workplace, load: Checkout) -> dict[str, Figures]:
-        self._start(place, load.clients)
+        self.start(place, load.clients)
         place.run([*self._sql, "-v", f"skus={load.skus}", "-f", CHECKOUT_SCHEMA])
         if load.retention_seconds:
             place.run([*self._sql, "-c", "create index on history (at)"])

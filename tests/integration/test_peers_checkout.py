@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""bench/peers/run and bench/scale/run in their short forms, with real nodes, the Go client, Redis and PostgreSQL."""
+"""The benchmarks peers, scale and pages in their short forms, with real nodes, the Go client, Redis and PostgreSQL."""
 
 import os
 import pathlib
@@ -67,6 +67,15 @@ class Checkout(harness.TestCase):
         ratios = re.findall(r"^ratio: .* ([\d.]+)$", run.stdout, re.MULTILINE)
         self.assertEqual([float(ratio) > 0 for ratio in ratios], [True] * 11, run.stdout)
         self.assertIn("warning: not the standard run", run.stdout)
+
+    def test_the_page_benchmark_yields_its_ratios(self) -> None:
+        tools.go_modules(SOURCES / "bench/pages/page_load")
+        command = [SOURCES / "bench/pages/run", "--build", harness.BUILD, "--levels", "5000", "--memory", "256MiB"]
+        command += ["--rounds", "1", "--seconds", "1", "--clients", "2", "--rate", "20"]
+        environment = {**os.environ, **tools.GO_ENVIRONMENT, "GOPROXY": "off"}
+        run = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
+        self.assertEqual(run.returncode, 0, run.stderr)
+        self.assertEqual(len(re.findall(r" [\d.]+ \([\d.]+ to [\d.]+\)$", run.stdout, re.MULTILINE)), 6, run.stdout)
 
 
 if __name__ == "__main__":
