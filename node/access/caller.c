@@ -78,7 +78,7 @@ static void add_grant(struct caller *caller, enum access_need role, struct bytes
     caller->grants[caller->grant_count++] = grant;
     caller->needs |= needs_satisfied_by(role);
     caller->unscoped_needs |= is_unscoped ? grant.needs : 0;
-    caller->has_channel_grants |= channel.len != 0;
+    caller->sells_in_channel |= channel.len != 0 && role != NEED_AVAILABILITY;
 }
 
 void caller_grant_in_channel(struct caller *caller, enum access_need role, struct bytes sku_prefix,
@@ -112,20 +112,36 @@ struct bytes caller_grant_prefix(const struct caller *caller, const struct calle
     return bytes_of(caller->sku_prefixes.data + grant->prefix, grant->prefix_len);
 }
 
-static bool has_channel(const struct caller *caller, struct bytes channel)
+static bool needs_channel_for(const struct caller_grant *grant, enum access_need need)
+{
+    return (needs_satisfied_by(grant->role) & ~grant->needs & BIT(need)) != 0;
+}
+
+struct bytes caller_first_channel(const struct caller *caller, enum access_need need)
 {
     for (size_t i = 0; i < caller->grant_count; i++) {
-        if (bytes_equal(caller_channel_name(&caller->grants[i].channel), channel)) {
+        if (needs_channel_for(&caller->grants[i], need)) {
+            return caller_channel_name(&caller->grants[i].channel);
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
+static bool has_channel(const struct caller *caller, enum access_need need, struct bytes channel)
+{
+    for (size_t i = 0; i < caller->grant_count; i++) {
+        if (needs_channel_for(&caller->grants[i], need) &&
+            bytes_equal(caller_channel_name(&caller->grants[i].channel), channel)) {
             return true;
         }
     }
     return false;
 }
 
-struct caller *caller_in_channel(const struct caller *caller, struct bytes channel,
-                                 bool is_backdated)
+struct caller *caller_in_channel(const struct caller *caller, enum access_need need,
+                                 struct bytes channel, bool is_backdated)
 {
-    if (channel.len == 0 || !has_channel(caller, channel)) {
+    if (channel.len == 0 || !has_channel(caller, need, channel)) {
         return NULL;
     }
     struct caller *copy = caller_new(bytes_of_string(caller->name));

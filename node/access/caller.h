@@ -51,7 +51,7 @@ struct caller {
     struct caller_grant *grants;
     size_t grant_count;
     struct buffer sku_prefixes;
-    bool has_channel_grants;
+    bool sells_in_channel;         /* a `sell` or `record` grant is limited to a channel */
     struct caller_channel channel; /* set only by caller_in_channel */
 };
 
@@ -68,13 +68,15 @@ void caller_grant_in_channel(struct caller *caller, enum access_need role, struc
                              uint32_t warehouse, struct bytes channel);
 
 /* Returns a new caller, with one reference, in which the grants for `channel` are in effect.
- * Returns NULL if the caller has no such grant.
+ * Returns NULL unless one of those grants needs the channel to satisfy `need`.
  *
  * If `is_backdated` is set, a `sell` grant for the channel takes effect only if the caller also has
  * the role `record` or `stock`. The reason is that a backdated sale and its return can create units
  * that are available to all channels. */
-struct caller *caller_in_channel(const struct caller *caller, struct bytes channel,
-                                 bool is_backdated);
+struct caller *caller_in_channel(const struct caller *caller, enum access_need need,
+                                 struct bytes channel, bool is_backdated);
+/* Returns the first channel for which caller_in_channel succeeds, or an empty name. */
+struct bytes caller_first_channel(const struct caller *caller, enum access_need need);
 
 static inline struct caller *caller_retain(struct caller *caller)
 {

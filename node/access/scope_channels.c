@@ -31,16 +31,6 @@ static enum scope_answer read_order(struct scope_call *call, struct bytes order_
     return scope_charge_lines(call, order.line_count, error);
 }
 
-static struct bytes first_channel(const struct caller *caller)
-{
-    for (size_t i = 0; i < caller->grant_count; i++) {
-        if (caller->grants[i].channel.len != 0 && caller->grants[i].role != NEED_AVAILABILITY) {
-            return caller_channel_name(&caller->grants[i].channel);
-        }
-    }
-    return bytes_of(NULL, 0);
-}
-
 /* Returns the channel for which the command acts, which is empty if there is none. */
 static struct bytes channel_of_command(const struct caller *caller, enum access_need need,
                                        const struct ledger_command *command,
@@ -56,7 +46,7 @@ static struct bytes channel_of_command(const struct caller *caller, enum access_
     /* The order does not exist, so the command can only leave a tombstone. A grant for any
      * channel allows that. Use the caller's first channel, unless the caller has the permission
      * without a channel. */
-    return caller_may_touch_some(caller, need, none, 0) ? none : first_channel(caller);
+    return caller_may_touch_some(caller, need, none, 0) ? none : caller_first_channel(caller, need);
 }
 
 enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need need,
@@ -77,7 +67,7 @@ enum scope_answer scope_enter_channel(struct scope_call *call, enum access_need 
     if (answer != SCOPE_WITHIN) {
         return answer;
     }
-    *in_channel = caller_in_channel(caller, channel_of_command(caller, need, command, &order),
+    *in_channel = caller_in_channel(caller, need, channel_of_command(caller, need, command, &order),
                                     command->occurred_at_ms != 0);
     if (*in_channel == NULL || command->replaces.len == 0) {
         return SCOPE_WITHIN;

@@ -736,7 +736,7 @@ static void append_hint(struct error *error, const char *hint)
 enum scope_answer scope_authorize(struct scope_call *call, enum access_need need,
                                   struct ledger_command *command, struct error *error)
 {
-    if (!call->caller->has_channel_grants || command->order_id.len == 0) {
+    if (!call->caller->sells_in_channel || command->order_id.len == 0) {
         return authorize(call, need, command, error);
     }
     struct caller *in_channel;

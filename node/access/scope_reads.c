@@ -230,13 +230,15 @@ static enum scope_answer authorize_availability(const struct scope_check *scope_
 {
     const Holdfast__V1__GetAvailabilityRequest *request = scope_check->request;
     const struct caller *caller = scope_check->call->caller;
-    struct caller *in_channel = caller_in_channel(caller, bytes_of_string(request->channel), false);
+    struct caller *in_channel =
+        caller_in_channel(caller, NEED_AVAILABILITY, bytes_of_string(request->channel), false);
     enum scope_answer answer = SCOPE_WITHIN;
     for (size_t i = 0; i < request->n_skus && answer == SCOPE_WITHIN; i++) {
         answer = authorize_available_sku(scope_check, in_channel != NULL ? in_channel : caller,
                                          bytes_of_string(request->skus[i]));
     }
-    if (answer == SCOPE_OUTSIDE && in_channel == NULL && caller->has_channel_grants) {
+    if (answer == SCOPE_OUTSIDE && in_channel == NULL &&
+        caller_first_channel(caller, NEED_AVAILABILITY).len != 0) {
         const struct error why = *scope_check->error;
         error_set(scope_check->error, "%.400s. Name your role's channel in the request", why.text);
     }

@@ -140,6 +140,27 @@ class Storefront(AccessCase):
         for path in ("/holdfast.v1.Cluster/Status", "/holdfast.v1.Ledger/ListPools", "/metrics", "/openapi.json"):
             self.assertEqual(ask_http(self.node.client_address, path, token)[0], 403, path)
 
+    def test_the_roles_channel_does_not_affect_orders(self):
+        """Every user has such a grant once `anonymous` has it."""
+        for roles in ("sell@1 availability/web", "sell@1 sell/till availability/web"):
+            stubs = Stubs(self.node.client_address, token=self.token(roles))
+            self.addCleanup(stubs.close)
+            order = self.order(1)
+            commands = [{"reserve": {**order, "channel": each, "request_id": new_id()}} for each in ("", "web")]
+            reply = stubs.ledger.Execute(api.ExecuteRequest(commands=commands), timeout=harness.seconds(10))
+            self.assertEqual([result.verdict for result in reply.results], [api.OK, api.ORDER_CONFLICT])
+
+    def test_a_denial_mentions_channels_only_if_the_needed_role_has_one(self):
+        for roles, method, fields, hint in (
+            ("sell@2 availability/web", "Reserve", self.order(1), "A role for a channel"),
+            ("sell/till@2", "GetAvailability", {"skus": [self.sku]}, "your role's channel"),
+        ):
+            with self.assertRaises(grpc.RpcError) as failure:
+                self.user(roles)(method, **fields)
+            self.assertEqual(failure.exception.code(), DENIED)
+            self.assertNotIn(hint, failure.exception.details())
+        self.assert_fails(DENIED, "your role's channel", self.available, self.user("availability/web"))
+
     def test_rate_limits_count_lookups(self):
         user = self.user("availability --limits 'GetAvailability 1/s burst=10'")
         for skus in (1, 1, 1, 48):
