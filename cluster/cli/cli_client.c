@@ -228,6 +228,20 @@ static void end_if_interrupted(void *user)
     }
 }
 
+/* Returns true if a node was reached, but withheld its status from this caller, as it does from the
+ * role `availability`. Without a leader, it reports that it cannot authenticate callers. */
+static bool is_status_withheld(const struct nodes *nodes)
+{
+    for (size_t i = 0; i < nodes->count; i++) {
+        const hf_status *status = nodes->items[i].status;
+        if (status != NULL && (status->verdict == HF_DENIED ||
+                               strstr(status->message, "cannot authenticate callers") != NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns true, and sets `reason`, if no node is reachable. */
 static bool no_node_is_reachable(const struct cli *cli, const struct endpoints *endpoints,
                                  struct error *reason)
@@ -237,7 +251,7 @@ static bool no_node_is_reachable(const struct cli *cli, const struct endpoints *
         return true;
     }
     nodes_ask(&nodes, cli->client, endpoints, PROBE_TIMEOUT_MS);
-    bool found = nodes_most_current(&nodes) != NULL;
+    bool found = nodes_most_current(&nodes) != NULL || is_status_withheld(&nodes);
     if (!found) {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);
@@ -369,6 +383,8 @@ static void diagnose_unreachable(struct cli *cli, const struct endpoints *endpoi
             cli, EXIT_CODE_UNREACHED,
             "the cluster is unavailable; nothing was changed. %.*s; see: holdfast cluster status%s",
             (int)text.len, (const char *)text.data, stale_read_hint(cli));
+    } else if (is_status_withheld(&nodes)) {
+        cli_fail(cli, EXIT_CODE_UNREACHED, "%s", message);
     } else {
         const char *cause;
         int len = cli_error_cause(nodes.items[0].status->message, &cause);

@@ -9,7 +9,7 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
-from command import DONE, REFUSED, USAGE
+from command import DONE, REFUSED, UNREACHED, USAGE
 from holdfast.v1 import ledger_pb2 as api
 from test_access import AccessCase, ask_http, new_id
 from test_scopes import User
@@ -160,6 +160,12 @@ class Storefront(AccessCase):
             self.assertEqual(failure.exception.code(), DENIED)
             self.assertNotIn(hint, failure.exception.details())
         self.assert_fails(DENIED, "your role's channel", self.available, self.user("availability/web"))
+
+    def test_a_failed_read_is_not_blamed_on_the_role(self):
+        command = "stock available {sku} --min-index 999999999 --timeout 500ms"
+        output = self.holdfast(command, UNREACHED, self.token("availability"))
+        self.assertNotIn("role read", output)
+        self.assertNotIn("cannot reach any node", output)
 
     def test_rate_limits_count_lookups(self):
         user = self.user("availability --limits 'GetAvailability 1/s burst=10'")
