@@ -206,7 +206,8 @@ void replica_write(struct replica *replica, struct entry *const *entries, size_t
     replica->last_index += count;
     assert(replica->write_count < LIMIT_LOG_WRITES);
     size_t position = (replica->write_head + replica->write_count++) % LIMIT_LOG_WRITES;
-    replica->writes[position] = (struct replica_write){replica->generation, replica->last_index};
+    replica->writes[position] =
+        (struct replica_write){replica->generation, replica->last_index, replica->now_ms};
     replica->env.write_log(replica->env.context, replica->generation, first, entries, count);
 }
 

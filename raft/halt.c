@@ -29,9 +29,14 @@ void replica_end_halt(struct replica *replica)
     replica->applying = NULL;
 }
 
+bool replica_avoids_leadership(const struct replica *replica)
+{
+    return replica->is_halted || replica_resigned_recently(replica);
+}
+
 bool replica_postpones_campaign(const struct replica *replica)
 {
-    if (!replica->is_halted || replica->state != REPLICA_FOLLOWER) {
+    if (!replica_avoids_leadership(replica) || replica->state != REPLICA_FOLLOWER) {
         return false;
     }
     if (replica->abstains || PLANTED(HALTED_NEVER_CAMPAIGNS)) {

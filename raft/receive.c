@@ -289,6 +289,9 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
         replica->refused_count++;
         return true;
     }
+    if (replica_stall_drops(replica, message)) {
+        return true;
+    }
     switch (message->type) {
     case PEER_APPEND_ENTRIES:
         return receive_append_entries(replica, peer_id, message, error);

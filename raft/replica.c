@@ -136,6 +136,7 @@ static bool log_written(struct replica *replica, uint64_t generation, uint64_t l
             error, "the log reported an unexpected write up to %" PRIu64 " of generation %" PRIu64,
             last_index, generation);
     }
+    replica->stall.written_ms = replica->now_ms;
     if (generation != replica->generation && !PLANTED(OLD_GENERATION_COMPLETION)) {
         return true; /* rule 4: the log was truncated after this write was queued */
     }
@@ -194,6 +195,7 @@ bool replica_tick(struct replica *replica, uint64_t now_ms, struct error *error)
     if (!replica_call_begin(replica, now_ms, error)) {
         return false;
     }
+    replica_stall_tick(replica);
     bool ticked = tick(replica, error);
     if (ticked) {
         replica_reads_tick(replica);
@@ -226,7 +228,7 @@ bool replica_can_submit(const struct replica *replica)
 {
     return replica->started && !replica->broken && replica->state == REPLICA_LEADER &&
            (!replica->is_halted || PLANTED(HALTED_TAKES_COMMANDS)) &&
-           replica->barrier_term == replica->term &&
+           replica->barrier_term == replica->term && !replica_is_resigning(replica) &&
            (replica->transfer.to == 0 || PLANTED(SUBMIT_WHILE_TRANSFERRING)) &&
            inflight_entries(replica) < replica->limits.inflight_entries &&
            replica->inflight_bytes < replica->limits.inflight_bytes &&

@@ -12,6 +12,7 @@
  *   transfer.c    leadership transfer (rule 13)
  *   halt.c        operation while the state machine is damaged
  *   lost_log.c    operation after acknowledged entries were lost (rule 16)
+ *   stall.c       operation while the disk is stalled or slow (rule 17)
  *   read_index.c  linearizable reads
  *   freshness.c   the age of the applied state, for stale reads
  *   apply.c       passes committed, durable entries to the state machine (rule 9)
@@ -37,6 +38,19 @@
 struct replica_write {
     uint64_t generation;
     uint64_t last_index;
+    uint64_t queued_ms;
+};
+
+/* The state of stall.c. */
+struct replica_stall {
+    uint64_t written_ms; /* when a write last completed */
+    /* Leader only: a committed entry that must be durable by deadline_ms; 0 if there is none. */
+    uint64_t awaited_index;
+    uint64_t deadline_ms;
+    uint64_t commit_index;  /* deadline_ms allows for the entries up to this one */
+    uint64_t resigned_term; /* 0 if the replica has never resigned */
+    uint64_t resigned_ms;
+    uint64_t resignations;
 };
 
 struct replica_peer {
@@ -193,6 +207,8 @@ struct replica {
     size_t inflight_bytes;    /* size of the unapplied entries from own_first_index on */
     struct replica_transfer transfer;
 
+    struct replica_stall stall;
+
     /* State of halt.c. */
     bool is_halted;
     bool abstains;            /* the replica neither votes nor campaigns */
@@ -322,9 +338,20 @@ bool replica_begin_install(struct replica *replica, const struct raft_update *up
 void replica_install_when_drained(struct replica *replica);
 void replica_snapshots_close(struct replica *replica);
 
+/* stall.c */
+/* Resigns if the leader's disk has fallen behind a quorum of followers. */
+void replica_stall_tick(struct replica *replica);
+/* Returns true on a leader that has resigned, until libraft steps down. */
+bool replica_is_resigning(const struct replica *replica);
+bool replica_resigned_recently(const struct replica *replica);
+/* Returns true if the incoming message must be dropped. */
+bool replica_stall_drops(const struct replica *replica, const struct peer_message *message);
+
 /* halt.c */
-/* Returns true if the TIMEOUT event must be withheld from libraft, so that a halted replica does
- * not campaign yet. */
+/* Returns true if the replica should lead only if no other voter can. */
+bool replica_avoids_leadership(const struct replica *replica);
+/* Returns true if the TIMEOUT event must be withheld from libraft, so that a replica that avoids
+ * leadership does not campaign yet. */
 bool replica_postpones_campaign(const struct replica *replica);
 /* Clears the halted state, after the owner has obtained a usable state. */
 void replica_end_halt(struct replica *replica);

@@ -71,6 +71,9 @@ void replica_send_message(struct replica *replica, uint64_t peer_id,
     if (peer == NULL) {
         return; /* peer_id is 0 or this replica's own id */
     }
+    if (replica_is_resigning(replica)) {
+        return;
+    }
     if (is_request(message->type)) {
         peer->asked = true;
     }

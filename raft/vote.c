@@ -49,12 +49,12 @@ void replica_begin_voter_override(struct replica *replica, const struct raft_eve
     struct raft *raft = &replica->raft;
     /* The override applies when a vote request reaches one of two kinds of follower:
      * - a non-voter;
-     * - a halted voter (halt.c). A halted voter delays becoming a candidate, so libraft would keep
-     *   believing in a leader that has gone silent, and would deny the vote. */
+     * - a voter that avoids leadership (halt.c). It delays becoming a candidate, so libraft would
+     *   keep believing in a leader that has gone silent, and would deny the vote. */
     voter_override->is_active =
         event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE &&
-        raft_state(raft) == RAFT_FOLLOWER && (!is_voter(replica) || replica->is_halted) &&
-        !PLANTED(NO_VOTE_LENT);
+        raft_state(raft) == RAFT_FOLLOWER &&
+        (!is_voter(replica) || replica_avoids_leadership(replica)) && !PLANTED(NO_VOTE_LENT);
     if (!voter_override->is_active) {
         return;
     }

@@ -31,6 +31,9 @@ bool core_can_serve(const struct core *core)
     if (!core_has_usable_state(core) || damage_find(core, DAMAGE_LOG_TAIL) != NULL) {
         return false;
     }
+    if (replica_stalled_ms(core->replica) != 0) {
+        return false;
+    }
     if (!core_leads(core)) {
         /* heard_ms is nonzero once a leader has announced the ledger time. */
         return core_has_leader_contact(core) && core->clock.heard_ms != 0;

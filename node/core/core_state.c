@@ -114,7 +114,8 @@ bool core_is_behind(const struct core *core)
 {
     struct replica_status status;
     replica_status_get(core->replica, &status);
-    return status.last_index > status.applied_index + LIMIT_READ_LAG;
+    return status.last_index > status.applied_index + LIMIT_READ_LAG ||
+           replica_stalled_ms(core->replica) != 0;
 }
 
 bool core_state_age(const struct core *core, uint64_t *age_ms)

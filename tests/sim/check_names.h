@@ -32,6 +32,7 @@
     X(SPACE, "space")                                                                              \
     X(VERSION, "version")                                                                          \
     X(RESERVE, "reserve")                                                                          \
+    X(STALL, "stall")                                                                              \
     X(LIVENESS, "liveness")                                                                        \
     X(QUIET, "quiet")                                                                              \
     X(FAIL_STOP, "fail-stop")                                                                      \

@@ -431,6 +431,9 @@ static void quiet(struct cluster *cluster)
     if (!cluster->world.failed) {
         quiet_spell(cluster);
     }
+    if (!cluster->world.failed) {
+        drill_stalls(cluster);
+    }
     membership_call_back(&cluster->membership);
     cluster_wait_settled(cluster);
 }
@@ -493,6 +496,7 @@ static void storm(struct cluster *cluster, uint64_t until_event)
     low_disks_begin_storm(&cluster->low_disks);
     damages_begin_storm(cluster);
     lost_tails_begin_storm(cluster);
+    stalls_begin_storm(cluster);
     sim_clients_go(&cluster->clients);
     while (!world->failed && world->event_count < until_event && world->now_us < end_us) {
         world_run_until(world, world->now_us + SLICE_US);

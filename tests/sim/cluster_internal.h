@@ -5,6 +5,7 @@
  *   spoilt.c   states that went wrong
  *   damages.c  damaged states and log segments
  *   lost_tails.c  logs that lose acknowledged entries
+ *   stalls.c   stalled and slow disks
  *   drills.c   what is asked of a quiet cluster besides
  */
 #ifndef TESTS_SIM_CLUSTER_INTERNAL_H
@@ -88,6 +89,11 @@ void damages_wait_for_repair(struct cluster *cluster);
 
 void lost_tails_begin_storm(struct cluster *cluster);
 void lost_tails_wait_for_repair(struct cluster *cluster);
+
+/* ---- stalls.c ---- */
+
+void stalls_begin_storm(struct cluster *cluster);
+void drill_stalls(struct cluster *cluster);
 
 /* ---- drills.c: the cluster is quiet, has settled, and has settled again after it ---- */
 

@@ -5,7 +5,7 @@ sim_sources = files(
   'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c',
   'cluster.c', 'damages.c', 'drills.c', 'faults.c', 'flash_sale.c', 'grocery.c', 'handovers.c', 'low_disks.c', 'membership.c', 'moves.c', 'operation.c', 'plan.c', 'replacements.c', 'request.c', 'shelf.c', 'sim_client.c', 'sim_net.c', 'sim_node.c', 'sim_node_env.c',
   'sim_node_damage.c', 'sim_node_log.c', 'lost_tails.c', 'checks_lost_tail.c', 'sim_node_pool.c', 'sim_node_room.c', 'sim_node_turn.c',
-  'space.c', 'spoilt.c', 'stats.c', 'trace.c', 'upgrades.c', 'witnesses.c', 'world.c')
+  'space.c', 'spoilt.c', 'stalls.c', 'stats.c', 'trace.c', 'upgrades.c', 'witnesses.c', 'world.c')
 sim_main = [files('last_words.c', 'main.c'), planted_sources]
 sim_private = [include_directories('.'), test_support, raft_private, storage_private]
 sim_lib = static_library('sim', sim_sources,
@@ -52,6 +52,7 @@ sim_runs = {
   'lots': ['--seed', '930001', '--seeds', sanitized ? '10' : '100', '--climate', 'lots'] + (sanitized ? [] : ['--complete']),
   'damage': ['--seed', '880001', '--seeds', sanitized ? '10' : '100', '--climate', 'damage'] + (sanitized ? [] : ['--complete']),
   'lost_tails': ['--seed', '910001', '--seeds', sanitized ? '10' : '100', '--climate', 'lost-tails'] + (sanitized ? [] : ['--complete']),
+  'stalls': ['--seed', '940001', '--seeds', sanitized ? '10' : '100', '--climate', 'stalls'],
   # A leader continues from a delayed message or an old stamp, restarts, and then takes a peer's time.
   'delayed_time': ['--seed', '4629190147', '--seeds', '1'],
   'old_stamp': ['--seed', '1865542562', '--seeds', '1'],

@@ -485,6 +485,17 @@ static void bend_to_lost_tails(struct plan *plan, struct random *random)
     plan->lost_tail_gap_us = between_magnitudes(random, 50000, 500000);
 }
 
+/* Disks stall. All members stay sound voters, so that the others are a quorum in the drill. */
+static void bend_to_stalls(struct plan *plan, struct random *random)
+{
+    keep_members(plan);
+    plan->change_gap_us = 0;
+    plan->spoil_permille = 0;
+    plan->wipe_permille = 0;
+    plan->fault_gap_us *= 4;
+    plan->stall_gap_us = between_magnitudes(random, 500000, 4000000);
+}
+
 void plan_bend(struct plan *plan, struct random *random, enum climate climate)
 {
     if (climate != CLIMATE_SWARM) {
@@ -550,6 +561,9 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
         break;
     case CLIMATE_LOST_TAILS:
         bend_to_lost_tails(plan, random);
+        break;
+    case CLIMATE_STALLS:
+        bend_to_stalls(plan, random);
         break;
     case CLIMATE_SHELF:
         plan->has_erp = true;

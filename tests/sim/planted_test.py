@@ -65,6 +65,7 @@ HELD_UP = ("--climate", "held-up")
 DAMAGE = ("--climate", "damage")
 FLASH_SALE = ("--climate", "flash-sale")
 LOST_TAILS = ("--climate", "lost-tails")
+STALLS = ("--climate", "stalls")
 
 CAUGHT = {
     "ack-before-quorum": Planted(("applied", "acknowledged"), 10),
@@ -121,6 +122,8 @@ CAUGHT = {
     "low-disk-leads-on": Planted(("reserve",), 40, LOW_DISKS),
     "low-disk-for-ever": Planted(("reserve",), 10, LOW_DISKS),
     "low-disk-goes-round": Planted(("reserve",), 60, LOW_DISKS, first=6),
+    "stalled-leads-on": Planted(("stall",), 20, STALLS),
+    "stalled-stores-term": Planted(("stall",), 20, STALLS),
     "scan-halts": Planted(("repair",), 20, DAMAGE),
     # Or by the ledger, which is asked to apply the failed entry again.
     "halted-applies": Planted(("repair", "fail-stop"), 20, DAMAGE, "the ledger is already at index"),

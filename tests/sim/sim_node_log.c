@@ -8,6 +8,8 @@
  */
 #include "sim_node_internal.h"
 
+#define STALL_POLL_US 20000
+
 static void appended(void *owner, void *object, uint64_t life);
 
 static void take_run(struct sim_node *node)
@@ -102,6 +104,11 @@ static void appended(void *owner, void *object, uint64_t life)
     (void)object;
     if (life != node->life) {
         world_was_idle(node->world);
+        return;
+    }
+    if (node->stalled_until_us > node->world->now_us) {
+        world_was_idle(node->world);
+        world_after(node->world, STALL_POLL_US, appended, node, NULL, life);
         return;
     }
     write_run(node);

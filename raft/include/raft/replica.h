@@ -372,6 +372,19 @@ bool replica_abdicate(struct replica *replica, uint64_t to, uint64_t now_ms, boo
  * instead of keeping them for slow followers. 0 clears the mark. */
 void replica_discard_entries(struct replica *replica, uint64_t up_to);
 
+/* ---- stalled disks (rule 17; see stall.c) ---- */
+
+/* The stall timeout is this or the election timeout, whichever is longer. */
+#define REPLICA_STALL_MS 1000
+/* For this long after it has resigned, a replica delays its campaigns like a halted one. */
+#define REPLICA_RESIGNED_MS 60000
+
+/* Returns how long the log has made no progress on a pending write, or 0 if that is less than three
+ * stall timeouts. */
+uint64_t replica_stalled_ms(const struct replica *replica);
+/* Returns how often this replica has given up leadership because of its disk. */
+uint64_t replica_resignations(const struct replica *replica);
+
 /* ---- membership ---- */
 
 /* A membership change affects one node, and only one change can be in progress at a time. */

@@ -121,6 +121,10 @@
       "a disk that was low on space once counts as low forever")                                   \
     X(LOW_DISK_GOES_ROUND, "low-disk-goes-round", "disk reserve",                                  \
       "a node that is low on disk space transfers leadership every time it is elected")            \
+    X(STALLED_LEADS_ON, "stalled-leads-on", "rule 17",                                             \
+      "a leader whose disk has stalled keeps sending heartbeats")                                  \
+    X(STALLED_STORES_TERM, "stalled-stores-term", "rule 17",                                       \
+      "a node writes a new term to its stalled disk")                                              \
     /* ---- repair ---- */                                                                         \
     X(SCAN_HALTS, "scan-halts", "repair",                                                          \
       "a node stops applying for damage that only a scan has found")                               \
