@@ -109,6 +109,7 @@ node_sources = files(
   'telemetry/call_trace_spans.c',
   'telemetry/hot_skus.c',
   'telemetry/metrics.c',
+  'telemetry/stall_report.c',
   'telemetry/stock_census.c',
   'watch/watch_batch.c',
   'watch/watch_feed.c',

@@ -479,6 +479,7 @@ static void on_upkeep(uv_timer_t *timer)
         "manifest",
         cluster_guard_learn_predecessor(&node->guard, &node->core, node->peers.transport, &error),
         &error);
+    stall_report_log(&node->reported.stall, &node->core);
     update_health(node);
     peers_sync_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);

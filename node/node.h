@@ -31,6 +31,7 @@
 #include "tables/table_service.h"
 #include "telemetry/call_trace.h"
 #include "telemetry/metrics.h"
+#include "telemetry/stall_report.h"
 #include "watch/watch.h"
 
 /* Owns all parts of a node. Each part holds pointers to the few others that it needs. */
@@ -72,6 +73,7 @@ struct node {
         uint64_t notice_ms;         /* time of the last "client" warning */
         uint64_t slow_iteration_ms; /* time of the last "slow-turn" warning */
         struct snapshot_seen snapshots;
+        struct stall_report stall;
     } reported;
 
     uv_timer_t replica_timer;   /* wakes the loop for Raft's timeouts */

@@ -17,6 +17,7 @@
 #include "requests/proto_time.h"
 #include "requests/read_only.h"
 #include "snapshot_service.h"
+#include "telemetry/stall_report.h"
 
 /* Storage for the Damage messages that a StatusResponse points to. */
 struct damage_description {
@@ -120,6 +121,9 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     (void)fence_split_brain(&peers->fence, core_now_ms(peers->core), &split_brain);
     response.split_brain = split_brain.text;
     response.fenced = fence_is_set(&peers->fence);
+    struct error stall = {0};
+    (void)stall_report_describe(peers->core, &stall);
+    response.disk_stall = stall.text;
     struct error read_only = {0};
     (void)read_only_is_on(peers->core, &read_only);
     response.read_only = read_only.text;

@@ -169,6 +169,12 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_log_write_duration_seconds",
                  "Duration of Raft log writes, including the sync to disk.");
     metric_durations(text, &writes);
+    metric_gauge_ms(text, "holdfast_disk_stalled_seconds",
+                    "Time for which a log write has been pending; 0 unless the disk is stalled.",
+                    (int64_t)replica_stalled_ms(core->replica));
+    metric_counter(text, "holdfast_disk_resignations_total",
+                   "Times this node gave up leadership because its disk was stalled or slow.",
+                   replica_resignations(core->replica));
     metric_gauge(text, "holdfast_snapshot_index",
                  "Log index of the last snapshot; 0 if there is none.",
                  snapshots_stored_index(core->snapshots));

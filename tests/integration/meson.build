@@ -192,6 +192,7 @@ foreach each : [
     ['memory', 240, 1],
     ['prefetch', 120, 1],
     ['failover', 180, 0],
+    ['stalled_disk', 300, 0],
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],
   ]

@@ -136,6 +136,7 @@ typedef struct hf_status {
     uint64_t verified_records;
     uint64_t verified_files;
     uint64_t files_to_verify; /* includes verified_files */
+    const char *disk_stall;   /* describes a log write that is pending for seconds; "": none */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

@@ -42,6 +42,7 @@ static void fill_status(hf_status *status, struct arena *arena,
     status->timeline_start_index = reply->timeline_start_index;
     status->remote = reply->remote;
     status->split_brain = decode_text(arena, reply->split_brain);
+    status->disk_stall = decode_text(arena, reply->disk_stall);
     status->fenced = reply->fenced;
     if (reply->verifying != NULL) {
         status->verified_records = reply->verifying->records_checked;

@@ -60,6 +60,8 @@ static void tabulate_state(struct table *table, const struct row *row)
         table_text(table, "REMOVED");
     } else if (status->fenced) {
         table_text(table, "FENCED");
+    } else if (status->disk_stall[0] != '\0') {
+        table_text(table, "DISK STALLED");
     } else if (status->state == HF_SERVER_LEADER && status->transferring_to != 0) {
         table_text(table, "STEPPING DOWN");
     } else if (fetching != NULL && fetching->installing) {
