@@ -25,8 +25,12 @@
 #include "requests/reply.h"
 #include "requests/requests.h"
 
+/* How long the voters may take to sync the empty entry that precedes a change. */
+#define PROBE_MS 5000
+
 enum change_state {
     CHANGE_CONFIRMING, /* waiting for the linearizable read that confirms "unchanged" */
+    CHANGE_PROBING,    /* waiting for the resulting voters to sync a new entry */
     CHANGE_PROPOSED,   /* waiting for the entry to be applied */
     CHANGE_TRANSFERRING,
 };
@@ -41,7 +45,9 @@ struct cluster_change {
     struct replica_change requested; /* kind 0 means a leadership transfer to requested.id */
     char *address;                   /* the copy that requested.address points to */
     uint64_t term;                   /* the term in which the change or transfer began */
-    uint64_t index;                  /* log index of the proposed change */
+    uint64_t index;                  /* log index of the probe, then of the proposed change */
+    uint64_t members_version;        /* when the probe began */
+    uint64_t probe_deadline_ms;
     struct buffer reply;
 };
 
@@ -298,13 +304,17 @@ static void poll_transfer(struct cluster_change *change)
     }
 }
 
+static void poll_probe(struct cluster_change *change);
+
 void cluster_changes_poll(struct cluster_changes *changes)
 {
     struct cluster_change *next;
     for (struct cluster_change *change = changes->first; change != NULL; change = next) {
         next = change->next;
         assert(change->state != CHANGE_CONFIRMING);
-        if (change->state == CHANGE_PROPOSED) {
+        if (change->state == CHANGE_PROBING) {
+            poll_probe(change);
+        } else if (change->state == CHANGE_PROPOSED) {
             poll_proposal(change);
         } else {
             poll_transfer(change);
@@ -378,6 +388,70 @@ static void propose(struct cluster_change *change)
     wait_for_outcome(change, CHANGE_PROPOSED);
 }
 
+/* A voter that seems reachable may have just died, or have a stalled disk. A change that depends on
+ * it would never commit, so the resulting voters must first sync a new entry, the probe. */
+static void probe_or_propose(struct cluster_change *change)
+{
+    struct core *core = change->peers->core;
+    struct replica_member members[LIMIT_NODES];
+    const struct contacts_view view = core_contacts_view(core, members);
+    /* The replica refuses a change while another one is uncommitted. */
+    if (!contacts_change_alters_voters(&view, &change->requested) ||
+        replica_members_index(core->replica) > replica_committed_members_index(core->replica)) {
+        propose(change);
+        return;
+    }
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    change->index = status.last_index + 1;
+    change->members_version = replica_members_version(core->replica);
+    change->probe_deadline_ms = view.now_ms + PROBE_MS;
+    proposer_want_tick(core->proposer);
+    wait_for_outcome(change, CHANGE_PROBING);
+}
+
+static bool is_probe_synced(const struct cluster_change *change, struct error *why)
+{
+    const struct core *core = change->peers->core;
+    struct replica_member members[LIMIT_NODES];
+    uint64_t synced[LIMIT_NODES];
+    struct replica_status status;
+    const struct contacts_view view = core_contacts_view(core, members);
+    replica_status_get(core->replica, &status);
+    for (size_t i = 0; i < view.member_count; i++) {
+        synced[i] = members[i].id == view.self_id
+                        ? status.durable_index
+                        : replica_match_index(core->replica, members[i].id);
+    }
+    /* If the log is stuck, the probe may not fit in flight. The change can be the remedy, as when
+     * the stalled one of two voters is removed, so the last entry then serves as the probe. */
+    bool is_stuck = status.commit_index < status.last_index && status.last_index < change->index &&
+                    view.now_ms >= change->probe_deadline_ms;
+    return contacts_quorum_has_synced(&view, &change->requested, synced,
+                                      is_stuck ? status.last_index : change->index, why) &&
+           cluster_allows_change(change->peers, &change->requested, why);
+}
+
+static void poll_probe(struct cluster_change *change)
+{
+    const struct core *core = change->peers->core;
+    struct error why;
+    if (!can_accept_change(change->peers) || core->term != change->term) {
+        unlink_change(change);
+        end_not_leading(change);
+    } else if (replica_members_version(core->replica) != change->members_version) {
+        unlink_change(change);
+        end_failed(change, RPC_FAILED_PRECONDITION,
+                   "another membership change is in progress; wait for it to finish");
+    } else if (is_probe_synced(change, &why)) {
+        unlink_change(change);
+        propose(change);
+    } else if (core_now_ms(core) >= change->probe_deadline_ms) {
+        unlink_change(change);
+        end_failed(change, RPC_FAILED_PRECONDITION, why.text);
+    }
+}
+
 void cluster_change_members(struct cluster_changes *changes, struct rpc_call *call,
                             const struct replica_change *requested)
 {
@@ -395,7 +469,7 @@ void cluster_change_members(struct cluster_changes *changes, struct rpc_call *ca
     } else if (!cluster_allows_change(change->peers, &change->requested, &why)) {
         end_failed(change, RPC_FAILED_PRECONDITION, why.text);
     } else {
-        propose(change);
+        probe_or_propose(change);
     }
 }
 

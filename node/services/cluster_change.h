@@ -9,7 +9,7 @@
  *   was proposed.
  * - Otherwise the change is proposed, or the transfer is started. A membership change is reported
  *   as successful only if this node has applied it, and is still in the term in which it proposed
- *   the change.
+ *   the change. Before the voters change, a majority of the resulting ones must sync a new entry.
  *
  * At most one membership change and one leadership transfer are in progress at a time. Requests
  * that wait for the linearizable read count toward the limit on pending reads.

@@ -66,6 +66,7 @@ gate_cases = {
   'released_open_work': ['FromThirdRelease.test_open_work'],
   'released_upgrade': ['FromSecondRelease.test_there_and_back_under_load'],
   'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
+  'stalled_disk': ['Removal.test_a_removal_cannot_depend_on_a_stalled_disk'],
 }
 integration_programs = [holdfastd, holdfastd_next, holdfast, gateway, disk_faults, clock_offset, integration_stubs]
 foreach name, cases : sanitized ? {} : gate_cases

@@ -100,6 +100,31 @@ class Stalls(StallCase):
             disk.mend()
 
 
+class Removal(StallCase):
+    def assert_refused(self, cluster, removed, broken):
+        leader = cluster.leader()
+        done = harness.holdfast("cluster", "remove", removed.id, "--timeout", "60s", endpoints=leader.client_address)
+        self.assertEqual(done.returncode, 1, done)
+        self.assertIn(f"node {broken.id} ", done.stderr)
+        self.assertIn("would lose its quorum", done.stderr)
+        self.assertEqual(len(status_of(leader).members), 3)
+
+    def test_a_removal_cannot_depend_on_a_stalled_disk(self):
+        cluster, disks = self.open_with_disks(election_timeout_ms=1000)
+        stalled, sound = cluster.followers()
+        disks[stalled].fail("sync /log/ 600000")
+        self.addCleanup(stalled.kill)
+        self.assert_refused(cluster, sound, stalled)
+        done = harness.holdfast("cluster", "remove", stalled.id, endpoints=cluster.endpoints)
+        self.assertEqual(done.returncode, 0, done)
+
+    def test_a_removal_cannot_depend_on_a_voter_that_has_just_died(self):
+        cluster, _ = self.open_with_disks(election_timeout_ms=2000)
+        dead, sound = cluster.followers()
+        dead.kill()
+        self.assert_refused(cluster, sound, dead)
+
+
 if __name__ == "__main__":
     HAS_MOUNTS = mounts.enter_private_mounts()
     harness.main()

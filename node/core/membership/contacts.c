@@ -81,19 +81,55 @@ static bool votes_after_change(const struct replica_member *member,
     return member->role == REPLICA_VOTER;
 }
 
+bool contacts_change_alters_voters(const struct contacts_view *view,
+                                   const struct replica_change *change)
+{
+    for (size_t i = 0; i < view->member_count; i++) {
+        const struct replica_member *member = &view->members[i];
+        if (member->id != view->self_id &&
+            votes_after_change(member, change) != (member->role == REPLICA_VOTER)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool contacts_quorum_has_synced(const struct contacts_view *view,
+                                const struct replica_change *change, const uint64_t *synced,
+                                uint64_t index, struct error *why)
+{
+    size_t voters = 0;
+    size_t working = 0;
+    uint64_t late_id = 0;
+    for (size_t i = 0; i < view->member_count; i++) {
+        if (!votes_after_change(&view->members[i], change)) {
+            continue;
+        }
+        voters++;
+        if (synced[i] >= index) {
+            working++;
+        } else {
+            late_id = view->members[i].id;
+        }
+    }
+    return working * 2 > voters ||
+           error_set(why,
+                     "node %" PRIu64 " did not sync a new log entry in time, so after this change "
+                     "the cluster would lose its quorum (%zu of %zu voters). Check that node and "
+                     "its disk, or remove it instead",
+                     late_id, working, voters);
+}
+
 bool contacts_allow_change(const struct contacts *contacts, const struct contacts_view *view,
                            const struct replica_change *change, uint64_t match_index,
                            struct error *why)
 {
-    bool changes_voters = false;
     size_t voters = 0;
     size_t reachable = 0;
     uint64_t silent_id = 0;
     for (size_t i = 0; i < view->member_count; i++) {
         const struct replica_member *member = &view->members[i];
-        bool votes = votes_after_change(member, change);
-        changes_voters = changes_voters || votes != (member->role == REPLICA_VOTER);
-        if (!votes) {
+        if (!votes_after_change(member, change)) {
             continue;
         }
         voters++;
@@ -105,7 +141,7 @@ bool contacts_allow_change(const struct contacts *contacts, const struct contact
     }
     /* A change that leaves the voters as they are needs no check. A removal of this node, the
      * leader, also passes here, because the replica refuses it later. */
-    if (!changes_voters || (change->kind == REPLICA_REMOVE && change->id == view->self_id)) {
+    if (!contacts_change_alters_voters(view, change)) {
         return true;
     }
     if (change->kind == REPLICA_PROMOTE && !contacts_is_reachable(contacts, view, change->id)) {
