@@ -124,6 +124,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct error stall = {0};
     (void)stall_report_describe(peers->core, &stall);
     response.disk_stall = stall.text;
+    response.duplicate_node = (char *)(uintptr_t)transport_duplicate(peers->transport);
     struct error read_only = {0};
     (void)read_only_is_on(peers->core, &read_only);
     response.read_only = read_only.text;

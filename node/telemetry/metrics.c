@@ -54,6 +54,9 @@ static void write_raft(const struct metrics *metrics, const struct replica_statu
     metric_gauge(text, "holdfast_serving",
                  "1 if this node serves requests, directly or by forwarding them.",
                  metrics->is_serving);
+    metric_gauge(text, "holdfast_duplicate_node",
+                 "1 if a peer ran twice in the last five minutes. Status reports its addresses.",
+                 transport_duplicate(metrics->peers->transport)[0] != '\0');
     metric_gauge(text, "holdfast_raft_leader", "1 if this node is the leader.",
                  status->state == REPLICA_LEADER);
     metric_gauge(text, "holdfast_raft_leader_id", "Id of the current leader; 0 if unknown.",

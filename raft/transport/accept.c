@@ -74,6 +74,7 @@ static bool established_on_frame(struct connection *connection, struct frame_con
                                  struct error *error)
 {
     struct peer *peer = connection->owner;
+    peer->heard_ms = uv_now(peer->transport->loop);
     if (content->kind == FRAME_MEMBER_HOSTS) {
         node_hosts_learn(peer->transport, &content->members);
         return true;
@@ -180,18 +181,12 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
     transport_report(connection->transport, who, reason);
 }
 
-/* Refuses a connection whose certificate is not for a known node host, without revealing this
- * node's identity. The refusal is marked as temporary, because this node's list of members may be
- * out of date. An older release would treat the refusal as final, so a connection from such a
- * release is closed without an answer. */
-static void refuse_certificate(struct connection *connection, const struct hello *theirs,
+/* Sends a refusal after which the other end retries, without revealing this node's identity. An
+ * older release would treat the refusal as final, so its connection is closed without an answer. */
+static void refuse_temporarily(struct connection *connection, const struct hello *theirs,
                                const char *reason)
 {
     static const struct hello anonymous_hello = {.protocol_version = PEER_PROTOCOL_VERSION};
-    struct transport *transport = connection->transport;
-    char who[128];
-    snprintf(who, sizeof who, "an unidentified peer from %s",
-             address_plain(connection->remote_host));
     /* checks_hosts is set by the releases that understand a temporary refusal. */
     if (theirs->checks_hosts) {
         bool queued =
@@ -202,6 +197,18 @@ static void refuse_certificate(struct connection *connection, const struct hello
         remove_pending(connection);
         connection_close(connection);
     }
+}
+
+/* Refuses a connection whose certificate is not for a known node host. The refusal is temporary,
+ * because this node's list of members may be out of date. */
+static void refuse_certificate(struct connection *connection, const struct hello *theirs,
+                               const char *reason)
+{
+    struct transport *transport = connection->transport;
+    char who[128];
+    snprintf(who, sizeof who, "an unidentified peer from %s",
+             address_plain(connection->remote_host));
+    refuse_temporarily(connection, theirs, reason);
     transport_report(transport, who, reason);
 }
 
@@ -225,11 +232,17 @@ static void establish(struct connection *connection, struct peer *peer, const st
     peer->incoming_session = theirs->session;
     peer->incoming_number = theirs->connection;
     peer->incoming_incarnation = theirs->incarnation;
+    memcpy(peer->incoming_address, theirs->peer_address, sizeof peer->incoming_address);
+    peer->heard_ms = uv_now(peer->transport->loop);
+    peer->contested_ms = 0;
     connection->handler = &established_handler;
     connection->owner = peer;
     send_acceptance(connection, peer, theirs);
     dial_skip_backoff(peer);
     marks_report_remembered(peer, theirs);
+    if (peer->state == DIAL_CONNECTED && peer->outgoing_session != theirs->session) {
+        connection_fail(peer->outgoing, CONNECTION_LOST, "another process has replaced this peer");
+    }
 }
 
 static void establish_bulk(struct connection *connection, struct peer *peer,
@@ -250,7 +263,7 @@ static bool is_older(const struct peer *peer, const struct hello *hello)
 }
 
 static bool admit_hello(const struct connection *connection, const struct hello *theirs,
-                        struct peer **peer, uint64_t *removed_index, struct error *why)
+                        uint64_t *removed_index, struct error *why)
 {
     struct transport *transport = connection->transport;
     *removed_index = 0;
@@ -261,12 +274,23 @@ static bool admit_hello(const struct connection *connection, const struct hello 
                   theirs->node_id);
         return false;
     }
-    if (!hello_check(&transport->self, theirs, why) ||
-        !transport_admits(transport, theirs, removed_index, why) || transport->closing) {
-        return false;
+    return hello_check(&transport->self, theirs, why) &&
+           transport_admits(transport, theirs, removed_index, why) && !transport->closing;
+}
+
+/* Refuses the connection, and returns true, if another process has the sender's node id. */
+static bool refuse_duplicate(struct connection *connection, const struct hello *theirs)
+{
+    struct peer *peer = transport_find_peer(connection->transport, theirs->node_id);
+    struct error why;
+    enum duplicate_verdict verdict =
+        peer != NULL ? duplicates_check(peer, theirs, &why) : DUPLICATE_NO;
+    if (verdict == DUPLICATE_PROVEN) {
+        refuse(connection, theirs, why.text, 0);
+    } else if (verdict == DUPLICATE_POSSIBLE) {
+        refuse_temporarily(connection, theirs, why.text);
     }
-    *peer = peers_find_or_add(transport, theirs, why);
-    return *peer != NULL;
+    return verdict != DUPLICATE_NO;
 }
 
 /* Returns true if the hello names a removed node of this cluster. Such a node would fail the
@@ -322,7 +346,6 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
         refuse_ancestor(connection, &content->hello);
         return true;
     }
-    struct peer *peer = NULL;
     struct error why;
     if (connection->tls != NULL && !node_hosts_admit(connection, &content->hello, &why) &&
         !was_removed(connection->transport, &content->hello)) {
@@ -330,11 +353,16 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
         return true;
     }
     uint64_t removed_index;
-    bool accepted = admit_hello(connection, &content->hello, &peer, &removed_index, &why);
+    bool accepted = admit_hello(connection, &content->hello, &removed_index, &why);
     if (connection->ended) {
         return true; /* a callback has closed the transport */
     }
-    if (!accepted) {
+    if (accepted && refuse_duplicate(connection, &content->hello)) {
+        return true;
+    }
+    struct peer *peer =
+        accepted ? peers_find_or_add(connection->transport, &content->hello, &why) : NULL;
+    if (peer == NULL) {
         refuse(connection, &content->hello, why.text, removed_index);
     } else if (is_older(peer, &content->hello)) {
         /* This connection is obsolete. While it waited in the listen backlog, the peer abandoned it

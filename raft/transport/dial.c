@@ -212,7 +212,8 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
                          theirs->node_id);
     }
     uint64_t removed_index;
-    return transport_admits(transport, theirs, &removed_index, why);
+    return transport_admits(transport, theirs, &removed_index, why) &&
+           duplicates_check(peer, theirs, why) == DUPLICATE_NO;
 }
 
 /* Handles a refusal in which the peer claims that this node's data directory was wiped. The claim
@@ -274,6 +275,11 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     bool acceptable = dial_accepts(peer, &content->hello, error);
     if (connection->ended || !acceptable) {
         return acceptable; /* if the connection has ended, a callback closed the transport */
+    }
+    peer->outgoing_session = content->hello.session;
+    if (peer->incoming != NULL && peer->incoming_session != peer->outgoing_session) {
+        connection_close(peer->incoming); /* of the silent process that this one replaces */
+        peer->incoming = NULL;
     }
     marks_report_remembered(peer, &content->hello);
     enter_state(peer, DIAL_CONNECTED, NO_DEADLINE);

@@ -14,7 +14,7 @@ raft_codec_sources = files('frame_decode.c', 'frame_encode.c')
 raft_transport_sources = [
   raft_codec_sources,
   files('accept.c', 'bulk.c', 'connection.c', 'connection_tls.c', 'dial.c', 'hello.c', 'marks.c', 'node_hosts.c',
-    'peer_list.c', 'transport.c')]
+    'duplicates.c', 'peer_list.c', 'transport.c')]
 raft_transport_lib = static_library('raft_transport', raft_transport_sources, peer_proto[1],
   include_directories: '../include',
   dependencies: [base_dep, tls_dep, raft_dep, uv, protobuf_c])

@@ -91,6 +91,7 @@ struct peer {
     /* The number of recent failed attempts, which determines the delay before the next one. */
     unsigned failures;
     uint64_t connected_ms;
+    uint64_t outgoing_session; /* of the process that answered */
     /* The peer understands member_hosts and temporary refusals. This flag and the next come from
      * the peer's answer to the hello. */
     bool checks_hosts;
@@ -104,6 +105,12 @@ struct peer {
     uint64_t incoming_session;
     uint64_t incoming_number;
     uint64_t incoming_incarnation;
+    char incoming_address[LIMIT_ADDRESS_BYTES + 1]; /* hello.peer_address */
+    uint64_t heard_ms;                              /* when the last frame arrived on it */
+    /* The first and the last of a series of hellos from other processes with this id; 0 if there
+     * was none (duplicates.c). */
+    uint64_t contested_ms;
+    uint64_t last_contested_ms;
 
     struct bulk bulk;
 
@@ -150,6 +157,8 @@ struct transport {
     unsigned reports_in_window;
     struct report reports[PEER_REPORTS_KEPT]; /* ring buffer of recent reports */
     size_t report_next;
+    struct error duplicate; /* describes the last node that ran twice */
+    uint64_t duplicate_until_ms;
 
     struct random random; /* jitter for reconnection delays */
     uint64_t connections_made;
@@ -218,6 +227,19 @@ bool dial_send_hello(struct connection *connection, enum hello_purpose purpose);
 bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *why);
 /* Returns the socket address of the outgoing connection, or NULL if the peer is not connected. */
 const struct sockaddr *dial_connected_address(const struct peer *peer);
+
+/* duplicates.c */
+/* A process that is silent for this long can be replaced. Members send a ping every second. */
+#define DUPLICATE_SILENCE_MS 3000
+/* A frame that arrives this long after another process's hello was not merely in transit. */
+#define DUPLICATE_PROOF_MS 1000
+/* A refused process exits, so the report must outlast it. */
+#define DUPLICATE_REPORT_MS 300000
+enum duplicate_verdict { DUPLICATE_NO, DUPLICATE_POSSIBLE, DUPLICATE_PROVEN };
+/* Checks whether a valid hello or answer comes from a second process with the peer's id. Sets `why`
+ * unless the result is DUPLICATE_NO. */
+enum duplicate_verdict duplicates_check(struct peer *peer, const struct hello *theirs,
+                                        struct error *why);
 
 /* marks.c */
 /* Returns the last mark that this node received from the peer. */

@@ -135,8 +135,9 @@ typedef struct hf_status {
     /* The progress of the verification that is running on the node. All are 0 if there is none. */
     uint64_t verified_records;
     uint64_t verified_files;
-    uint64_t files_to_verify; /* includes verified_files */
-    const char *disk_stall;   /* describes a log write that is pending for seconds; "": none */
+    uint64_t files_to_verify;   /* includes verified_files */
+    const char *disk_stall;     /* describes a log write that is pending for seconds; "": none */
+    const char *duplicate_node; /* describes a peer that has recently run twice; "": none */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

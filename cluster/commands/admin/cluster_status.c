@@ -156,6 +156,7 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
             warn(answer, "warning: ", "", answer->status->clock_warning);
             warn(answer, "ALARM: ", "", answer->status->digest_alarm);
             warn(answer, "ALARM: ", "", answer->status->disk_stall);
+            warn(answer, "ALARM: ", " reports", answer->status->duplicate_node);
             warn_of_damage(answer);
             if (answer->status->history_waits && answer->status->state == HF_SERVER_LEADER) {
                 warn(answer, "warning: ", "",

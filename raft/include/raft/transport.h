@@ -217,6 +217,8 @@ void transport_set_fenced(struct transport *transport, bool is_fenced);
 /* Sets this node's mark (raft/peer_mark.h). If the mark has changed, sends it to the connected
  * peers. Peers that connect later receive it too. */
 void transport_announce_mark(struct transport *transport, uint64_t sequence, uint64_t term);
+/* Describes a node that has recently run twice, or returns "". */
+const char *transport_duplicate(const struct transport *transport);
 /* Returns the port that the transport listens on. */
 uint16_t transport_port(const struct transport *transport);
 

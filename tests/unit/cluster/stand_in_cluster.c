@@ -319,6 +319,7 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                           .digest = "00",
                           .clock_warning = "",
                           .split_brain = "",
+                          .duplicate_node = "",
                           .disk_stall = "",
                           .ledger_version = 1,
                           .ledger_version_known = 2,

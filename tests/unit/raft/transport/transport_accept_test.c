@@ -376,13 +376,46 @@ static void a_newer_connection_replaces_the_older(void **state)
     raw_wait_closed(fixture, late_fd);
     raw_number(fixture, second, 3);
     wait_for(fixture, a->received_count == 3);
-    /* Another session is a peer that was started again. */
+    /* Another session is a peer that was started again, once the first is silent. */
+    node_peer(a, 2)->heard_ms -= DUPLICATE_SILENCE_MS;
     int third = raw_member(fixture, 2, 1, 2, 1);
     raw_wait_closed(fixture, second);
     raw_number(fixture, third, 4);
     wait_for(fixture, a->received_count == 4);
     assert_true(received_number(a, 3, 2, 4));
     assert_int_equal(a->connection_rejected, 0);
+}
+
+static struct frame_content answer_to_copy(struct fixture *fixture)
+{
+    struct frame_content answer;
+    struct hello hello = hello_of(2, 1);
+    int fd = raw_connect(fixture, 1);
+    hello.checks_hosts = true;
+    snprintf(hello.peer_address, sizeof hello.peer_address, "%s", fixture->address[3]);
+    raw_send_frame(fixture, fd, frame_of_hello(&hello));
+    raw_read_frame(fixture, fd, &answer);
+    return answer;
+}
+
+static void a_second_process_is_refused_while_the_first_sends(void **state)
+{
+    struct fixture *fixture = *state;
+    members(fixture, 2);
+    struct node *a = node_open(fixture, 1);
+    int first = raw_member(fixture, 2, 1, 1, 1);
+    assert_true(answer_to_copy(fixture).is_temporary);
+    assert_string_equal(transport_duplicate(a->transport), "");
+
+    node_peer(a, 2)->contested_ms -= DUPLICATE_PROOF_MS;
+    raw_number(fixture, first, 1);
+    wait_for(fixture, a->received_count == 1);
+    const struct frame_content answer = answer_to_copy(fixture);
+    assert_false(answer.is_temporary);
+    assert_non_null(strstr(answer.refusal, "node 2 runs twice"));
+    assert_string_equal(transport_duplicate(a->transport), answer.refusal);
+    assert_string_not_equal(node_peer(a, 2)->advertised_text, fixture->address[3]);
+    assert_true(raw_is_open(first));
 }
 
 /* Both in one turn of the loop, so that the older has whole messages in the socket when the newer
@@ -431,6 +464,7 @@ int main(void)
         together(a_member_that_talks_rubbish_loses_its_connection_only),
         together(random_bytes_do_no_harm),
         together(a_newer_connection_replaces_the_older),
+        together(a_second_process_is_refused_while_the_first_sends),
         together(a_message_of_the_older_never_comes_after_one_of_the_newer),
     };
     return cmocka_run_group_tests_name("transport_accept", tests, NULL, NULL);
