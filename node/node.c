@@ -19,6 +19,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/random.h>
+#include <sys/resource.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -566,6 +567,22 @@ static void connect_parts(struct node *node)
     };
 }
 
+/* Returns how many clients fit into the limit on open files. A node that cannot open a file of its
+ * own must stop, so it keeps NODE_OWN_DESCRIPTORS, or three quarters of a small limit. */
+static size_t connection_limit(void)
+{
+    struct rlimit files;
+    if (getrlimit(RLIMIT_NOFILE, &files) != 0 ||
+        files.rlim_cur >= LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS) {
+        return LIMIT_CONNECTIONS;
+    }
+    size_t own = files.rlim_cur / 4 * 3;
+    size_t connections = files.rlim_cur - (own < NODE_OWN_DESCRIPTORS ? own : NODE_OWN_DESCRIPTORS);
+    log_warning("descriptors", LOG_NUMBER("connections", connections),
+                LOG_TEXT("message", "lowered the maximum number of client connections to fit"));
+    return connections;
+}
+
 static bool open_network(struct node *node, struct error *error)
 {
     static const struct rpc_call_tracer call_tracer = {begin_trace, call_trace_returned,
@@ -589,6 +606,7 @@ static bool open_network(struct node *node, struct error *error)
         .pages = node->pages.list,
         .page_count = node->pages.count,
         .limits.call_bytes = node->options->memory.calls,
+        .limits.connections = connection_limit(),
         .needs = json_needs,
         .host_names = node->options->host_names,
         .host_names_option = "--host-names",

@@ -88,6 +88,7 @@ foreach each : [
     ['log_loss', 300, 2],
     ['reverted_directory', 300, 2],
     ['duplicate_node', 240, 1],
+    ['remedies', 300, 1],
     ['verification', 240, 1],
     ['released_upgrade', 600, 3],
     ['released_open_work', 600, 2],

@@ -1,0 +1,39 @@
+#!/usr/bin/python3
+"""A node under a tight limit keeps running, and the manual's remedies work when they are needed."""
+
+import pathlib
+import re
+import resource
+import socket
+
+import harness  # first: it finds grpcio and the stubs
+
+# isort: split
+from command import REFUSED, CommandCase
+from harness import WORK, wait_until
+from recovery import run
+from test_damage import metrics
+from test_log_loss import LogLossCase, status_of
+from test_shipped_files import image_environment
+
+
+class Remedies(LogLossCase, CommandCase):
+    def test_idle_connections_cannot_use_up_the_open_files(self):
+        hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (hard, hard))
+        cluster = self.new_cluster(1)
+        (node,) = cluster.nodes
+        command = node.command()
+        node.command = lambda: ["prlimit", "--nofile=1024", *command]
+        cluster.start()
+        host, port = node.client_address.split(":")
+        idle = [self.enterContext(socket.create_connection((host, port), harness.seconds(10))) for _ in range(1100)]
+        wait_until(lambda: node.log_events("client"), "no connection is refused")
+        self.assertLess(len(list(pathlib.Path(f"/proc/{node.process.pid}/fd").iterdir())), 512)
+        for each in idle:
+            each.close()
+        self.sell(cluster, "tea", 1)
+
+
+if __name__ == "__main__":
+    harness.main()
