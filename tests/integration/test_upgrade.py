@@ -45,6 +45,11 @@ class Upgrade(harness.TestCase):
             return f"ledger version {newer}: node 3 supports {now}; upgrade them first" in result.stderr
 
         wait_until(refused_for_one, "all nodes have told what they know", 60, 0.1)
+        unchanged = self.upgrade(cluster)
+        self.assertEqual(unchanged.returncode, 1, unchanged)
+        self.assertIn(f"ledger version {newer}: node 3 supports {now}; upgrade them first", unchanged.stderr)
+        shown = holdfast("cluster", "status", "--wide", endpoints=cluster.endpoints).stdout
+        self.assertEqual([shown.count(f"(ledger {each})") for each in (now, newer)], [1, 2])
         self.assertTrue(all(status.ledger_version < newer for status in cluster.statuses()))
         self.replace(cluster, cluster.nodes[2], HOLDFASTD_NEXT)
         wait_until(

@@ -5,11 +5,15 @@
  * If some nodes are not ready, the leader refuses and names them, and the exit status is 1. The
  * command is safe to repeat.
  */
+#include <inttypes.h>
 #include <stdio.h>
 
 #include "cli/subcommand.h"
+#include "every_node.h"
 #include "output/render.h"
 #include "output/table.h"
+
+#define STATUS_TIMEOUT_MS 3000
 
 static const char *const upgrade_headings[] = {">LEDGER VERSION", "CHANGED", ">INDEX", NULL};
 
@@ -27,6 +31,41 @@ static void print_upgrade(const struct cli *cli, const hf_upgrade *upgrade)
     table_end(&table);
 }
 
+/* Names the members that keep the ledger at `version`, if another member supports a newer one. */
+static void report_older_nodes(struct cli *cli, const struct nodes *nodes, uint32_t version)
+{
+    const hf_status *most_current = nodes_most_current(nodes);
+    struct buffer older = {0};
+    uint32_t newest = version;
+    for (size_t i = 0; most_current != NULL && i < most_current->member_count; i++) {
+        const hf_status *status = nodes_status_of(nodes, most_current->members[i].node_id);
+        if (status != NULL && status->ledger_version_known <= version) {
+            buffer_printf(&older, "%snode %" PRIu64 " supports %" PRIu32, older.len > 0 ? ", " : "",
+                          status->node_id, status->ledger_version_known);
+        } else if (status != NULL && status->ledger_version_known > newest) {
+            newest = status->ledger_version_known;
+        }
+    }
+    if (newest > version && older.len > 0) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "not every member supports ledger version %" PRIu32 ": %.*s; upgrade them first",
+                 newest, (int)older.len, (const char *)older.data);
+    }
+    buffer_free(&older);
+}
+
+static void explain_unchanged(struct cli *cli, uint32_t version)
+{
+    struct endpoints endpoints;
+    struct nodes nodes;
+    if (cli_split_endpoints(cli, &endpoints)) {
+        nodes_ask(&nodes, cli->client, &endpoints, STATUS_TIMEOUT_MS);
+        report_older_nodes(cli, &nodes, version);
+        nodes_free(&nodes);
+        endpoints_free(&endpoints);
+    }
+}
+
 static int64_t target_version;
 
 static void run_upgrade(struct cli *cli)
@@ -37,6 +76,9 @@ static void run_upgrade(struct cli *cli)
             cli, hf_raise_ledger_version(cli->client, (uint32_t)target_version, NULL, &upgrade));
         if (verdict == HF_OK) {
             print_upgrade(cli, upgrade);
+            if (upgrade->unchanged && target_version == 0) {
+                explain_unchanged(cli, upgrade->ledger_version);
+            }
         } else if (verdict == HF_OUTCOME_UNKNOWN) {
             cli_fail(cli, EXIT_CODE_OUTCOME_UNKNOWN, "%s; run the same command again",
                      upgrade->message);

@@ -137,7 +137,11 @@ static void tabulate_contact(struct table *table, const struct row *row)
 
 static void tabulate_version(struct table *table, const struct row *row)
 {
-    table_text(table, row->status->version);
+    /* Releases can share a version number, and differ only in the ledger version. */
+    char text[64];
+    snprintf(text, sizeof text, "%.32s (ledger %" PRIu32 ")", row->status->version,
+             row->status->ledger_version_known);
+    table_text(table, text);
 }
 
 static void tabulate_cluster(struct table *table, const struct row *row)
