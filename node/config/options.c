@@ -343,7 +343,11 @@ static bool parse_client_addresses(struct node_options *options, struct raw_opti
     raw_options_set_default(raw_options, OPTION_ADVERTISE_CLIENT, options->client_address,
                             "--client-address");
     options->advertise_client = memory_strdup(raw_options->value[OPTION_ADVERTISE_CLIENT]);
-    if (!check_advertisable(options->advertise_client, "--advertise-client", error)) {
+    /* A recovery serves no clients, and the container image sets a wildcard address. */
+    bool is_recovery = raw_options->value[OPTION_RESTORE] != NULL ||
+                       raw_options->value[OPTION_FORCE_NEW_CLUSTER] != NULL;
+    if (!is_recovery &&
+        !check_advertisable(options->advertise_client, "--advertise-client", error)) {
         return false;
     }
     options->host_names = host_names_of(raw_options->value[OPTION_HOST_NAMES],

@@ -34,6 +34,16 @@ class Remedies(LogLossCase, CommandCase):
             each.close()
         self.sell(cluster, "tea", 1)
 
+    def test_recoveries_work_with_the_variables_of_the_image(self):
+        cluster = self.open_cluster(1)
+        volume = WORK.new("volume")
+        self.run_holdfast("backup", volume / "backup", "--holdfastd", harness.HOLDFASTD, endpoints=cluster.endpoints)
+        variables = image_environment() | {"HOLDFAST_DATA": volume / "data"}
+        inside = ["env", *(f"{name}={value}" for name, value in variables.items()), harness.HOLDFASTD]
+        done = run(*inside, "--restore", volume / "backup", "--id", 1, "--peer-address", cluster.nodes[0].peer_address)
+        self.assertEqual(done.returncode, 0, done)
+        self.assertIn("--confirm-data-loss", run(*inside, "--force-new-cluster", volume / "new").stdout)
+
 
 if __name__ == "__main__":
     harness.main()

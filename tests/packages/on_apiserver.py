@@ -149,6 +149,9 @@ class ControlPlane(harness.TestCase):
     def test_the_life_of_a_release(self):
         manifest = SOURCES / "packaging/kubernetes/holdfast.yaml"
         self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", manifest)
+        (pod,) = re.findall(r"```yaml\n(apiVersion: v1\nkind: Pod\n.*?)```", MANUAL, re.DOTALL)
+        wait_until(lambda: self.attempt("kubectl", "get", "sa", "default").returncode == 0, "the account", 60, 1)
+        self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", "-", input=pod)
 
         archive = EVERYTHING["archive"] | {"destination": "s3://shop/holdfast", "claimName": "", "envSecret": "s3"}
         values = EVERYTHING | {"archive": archive, "zoneSpreading": "required"}
