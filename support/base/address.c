@@ -185,9 +185,11 @@ void address_describe_lookup_failure(const char *host, bool is_unknown, const ch
                                      struct error *message)
 {
     if (is_unknown) {
-        error_set(message,
-                  "the host name %s is unknown; check its spelling and this machine's DNS settings",
-                  host);
+        error_set(
+            message,
+            "the host name %s is unknown; check its spelling and this machine's DNS settings, "
+            "or wait a minute if the name is new",
+            host);
     } else {
         error_set(message,
                   "cannot resolve the host name %s (%s); check this machine's DNS settings", host,

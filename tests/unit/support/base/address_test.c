@@ -179,7 +179,8 @@ static void names_that_lead_nowhere_are_named(void **state)
     address_describe_lookup_failure("stock-9", true, "unknown node or service", &words);
     assert_string_equal(
         words.text,
-        "the host name stock-9 is unknown; check its spelling and this machine's DNS settings");
+        "the host name stock-9 is unknown; check its spelling and this machine's DNS settings, "
+        "or wait a minute if the name is new");
     address_describe_lookup_failure("stock-9", false, "temporary failure", &words);
     assert_non_null(strstr(words.text, "stock-9 (temporary failure)"));
 }
