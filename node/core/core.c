@@ -260,7 +260,7 @@ bool core_propose(struct core *core, struct proposal *proposal)
 {
     return core_leads(core) && !core->is_fenced &&
            (core_has_usable_state(core) || PLANTED(HALTED_TAKES_COMMANDS)) &&
-           (!disk_watch_is_low(core->disk_watch) || proposal->is_revocation ||
+           (!disk_watch_is_low(core->disk_watch) || proposal->may_use_reserve ||
             PLANTED(LOW_DISK_IGNORED)) &&
            proposer_add(core->proposer, proposal);
 }

@@ -358,7 +358,7 @@ bool core_is_behind(const struct core *core);
 bool core_state_age(const struct core *core, uint64_t *age_ms);
 /* Queues a proposal (proposer.h). Returns false if this node is not the leader, it is fenced, its
  * state is unusable or the queue is full. While the disk is low (disk_watch.h), only commands that
- * revoke access are accepted. */
+ * revoke access or change settings are accepted. */
 bool core_propose(struct core *core, struct proposal *proposal);
 /* Queues a read (reads.h). Returns false if the state is unusable or the queue is full. A
  * linearizable read is also refused if no leader is known. */

@@ -14,6 +14,8 @@
 #include "core.h"
 
 #define MIB (UINT64_C(1) << 20)
+/* Half of the default reserve. */
+#define CRITICAL_BYTES (256 * MIB)
 
 struct disk_watch {
     struct pool_work work; /* must be the first member */
@@ -238,6 +240,12 @@ bool disk_watch_free_bytes(const struct disk_watch *watch, uint64_t *free_bytes)
 bool disk_watch_is_low(const struct disk_watch *watch)
 {
     return watch->is_low;
+}
+
+bool disk_watch_is_critical(const struct disk_watch *watch)
+{
+    return watch->is_low && watch->free_bytes < reserve_of(watch) / 2 &&
+           watch->free_bytes < CRITICAL_BYTES;
 }
 
 enum peer_disk disk_watch_report(const struct disk_watch *watch)

@@ -5,8 +5,8 @@
  * A full disk is fatal (rule 2 in docs/internals/replication.md). When free space falls below
  * core_config.disk_reserve_bytes:
  * - The leader refuses commands, because they grow the log. It still accepts commands that revoke a
- *   user's access. Reads continue, and so do the cluster's own entries (barriers, expiry and
- *   membership changes).
+ *   user's access or change settings. Reads continue, and so do the cluster's own entries
+ * (barriers, expiry and membership changes).
  * - The leader transfers leadership, because another node may have space.
  * - A follower keeps replicating, because the cluster may need it for a majority.
  * - A snapshot is taken early, because trimming the log frees space (see snapshots.c).
@@ -50,6 +50,9 @@ void disk_watch_upkeep(struct disk_watch *watch);
 bool disk_watch_free_bytes(const struct disk_watch *watch, uint64_t *free_bytes);
 /* Returns true if free space fell below the reserve and has not yet recovered to 9/8 of it. */
 bool disk_watch_is_low(const struct disk_watch *watch);
+/* Returns true if there is too little space even for a backup. A backup keeps obsolete files alive,
+ * but an operator needs one before purging history, so it may use a part of the reserve. */
+bool disk_watch_is_critical(const struct disk_watch *watch);
 /* Returns the disk status that this node reports to its leader. */
 enum peer_disk disk_watch_report(const struct disk_watch *watch);
 /* Returns true and sets `why` if this node, as the leader, must refuse commands. */

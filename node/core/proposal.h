@@ -54,9 +54,9 @@ struct proposal {
      * queue (a "lane" in waiting.h). A client's number can change over time. The cluster's own
      * commands use 0. */
     uint32_t caller;
-    /* True if the proposal revokes access. It is then accepted even if free space is below the disk
-     * reserve. */
-    bool is_revocation;
+    /* True if the proposal revokes access or changes settings. It is then accepted even if free
+     * space is below the disk reserve. */
+    bool may_use_reserve;
 
     /* Private to the proposer. */
     STAILQ_ENTRY(proposal) next;

@@ -145,10 +145,11 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
     /* needs_disk_reserve makes the node refuse the call when disk space is low. Commands that
-     * revoke access are exempt. A LEDGER_BATCH is skipped here, because admit_atomic takes the flag
-     * from the commands in the batch. */
-    admitted->needs_disk_reserve |=
-        command->kind != LEDGER_BATCH && !command_is_revocation(command);
+     * revoke access are exempt, and so are settings, which can free space. A LEDGER_BATCH is
+     * skipped here, because admit_atomic takes the flag from the commands in the batch. */
+    admitted->needs_disk_reserve |= command->kind != LEDGER_BATCH &&
+                                    command->kind != LEDGER_CHANGE_SETTINGS &&
+                                    !command_is_revocation(command);
 }
 
 static bool admit(struct decoding *decoding, struct admitted *admitted, struct error *error)

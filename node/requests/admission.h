@@ -64,7 +64,7 @@ struct admitted {
     uint32_t command_count;
     uint32_t line_count;
     /* True if the call must be refused when disk space is low. That is the case unless all its
-     * commands only revoke access. */
+     * commands only revoke access or change settings. */
     bool needs_disk_reserve;
 };
 

@@ -175,7 +175,7 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
                      .command_count = admitted->command_count,
                      .line_count = admitted->line_count,
                      .caller = admitted->queue_key,
-                     .is_revocation = !admitted->needs_disk_reserve},
+                     .may_use_reserve = !admitted->needs_disk_reserve},
         .requests = requests,
         .call = call,
         .shape = shape,
@@ -547,15 +547,15 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
 }
 
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
-                               size_t message_bytes, uint32_t queue_key, bool may_revoke)
+                               size_t message_bytes, uint32_t queue_key, bool may_be_exempt)
 {
     if (requests->core->is_fenced) {
         peers_refuse_call(requests->peers, call, "");
         return true;
     }
-    /* Commands that revoke access are accepted even if disk space is low. `may_revoke` is true if
+    /* Revocations and settings are accepted even if disk space is low. `may_be_exempt` is true if
      * this call could be such a command. */
-    if (!may_revoke && pending_call_refused_for_disk(requests, call)) {
+    if (!may_be_exempt && pending_call_refused_for_disk(requests, call)) {
         return true;
     }
     return refuse_if_full(call,

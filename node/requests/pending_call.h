@@ -37,11 +37,11 @@ bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *c
  * cheap. Each fails the call and returns true if its queue has no space for `message_bytes`.
  *
  * pending_call_shed_command also rejects the call if the node is low on disk space, or is fenced
- * (its cluster was replaced by a recovered one). Set `may_revoke` if the command might revoke a
+ * (its cluster was replaced by a recovered one). Set `may_be_exempt` if the command might revoke a
  * user's access. The disk space check is then skipped. `queue_key` is the caller's fair-queuing
  * key. */
 bool pending_call_shed_command(struct requests *requests, struct rpc_call *call,
-                               size_t message_bytes, uint32_t queue_key, bool may_revoke);
+                               size_t message_bytes, uint32_t queue_key, bool may_be_exempt);
 bool pending_call_shed_read(struct requests *requests, struct rpc_call *call, size_t message_bytes);
 
 #endif

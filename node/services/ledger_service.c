@@ -129,10 +129,11 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
     }
     uint32_t queue_key = call_queue_key(requests->peers, call);
     enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
-    /* Revoking access must work even if disk space is low. A batch is not decoded yet, so assume
-     * for now that it contains a revocation. */
-    bool may_revoke = shape == PENDING_BATCH || command_may_be_revocation(kind);
-    if (pending_call_shed_command(requests, call, message.len, queue_key, may_revoke)) {
+    /* Revocations and settings must work even if disk space is low. A batch is not decoded yet, so
+     * assume for now that it contains a revocation. */
+    bool may_be_exempt =
+        shape == PENDING_BATCH || kind == LEDGER_CHANGE_SETTINGS || command_may_be_revocation(kind);
+    if (pending_call_shed_command(requests, call, message.len, queue_key, may_be_exempt)) {
         return;
     }
     struct call_batch rate_count = call_batch_of(service->limits, call);
@@ -165,8 +166,7 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
         if (authorization.has_admin_command && shape == PENDING_BATCH) {
             access_audit_batch(requests->access, call);
         }
-        /* The commands are decoded now. Check the disk space unless all of them only revoke
-         * access. */
+        /* The commands are decoded now. Check the disk space unless all of them are exempt. */
         if (!admitted.needs_disk_reserve || !pending_call_refused_for_disk(requests, call)) {
             call_batch_charge(&rate_count);
             pending_call_propose(requests, call, &admitted, shape, &authorization.scope.claims);

@@ -44,6 +44,22 @@ class Remedies(LogLossCase, CommandCase):
         self.assertEqual(done.returncode, 0, done)
         self.assertIn("--confirm-data-loss", run(*inside, "--force-new-cluster", volume / "new").stdout)
 
+    def test_history_can_be_saved_and_purged_below_the_reserve(self):
+        cluster = self.open_cluster(1)
+        (node,) = cluster.nodes
+        self.sell(cluster, "tea", 3)
+        self.assertEqual(node.terminate(), 0)
+        node.told += ["--disk-reserve", 1 << 40]
+        cluster.start()
+        wait_until(lambda: "reserve" in status_of(node).refuses, "the disk is not low", 30)
+        saved = WORK.new("saved")
+        for step in (
+            ("backup", saved / "backup", "--holdfastd", harness.HOLDFASTD),
+            ("export", "history", "--done", saved / "history.csv"),
+            ("settings", "history_retention=30d", "--remove-history"),
+        ):
+            self.run_holdfast(*step, endpoints=cluster.endpoints)
+
 
 if __name__ == "__main__":
     harness.main()

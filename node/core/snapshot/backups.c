@@ -250,7 +250,7 @@ static bool may_begin(const struct backups *backups, struct error *why)
     if (!core_has_usable_state(core)) {
         return error_set(why, "the state of this node is being repaired: use another node");
     }
-    if (disk_watch_is_low(core->disk_watch)) {
+    if (disk_watch_is_critical(core->disk_watch)) {
         return error_set(why, "the disk of this node is nearly full: use another node");
     }
     return !fetching_is_staged(core->fetching) ||
@@ -453,7 +453,7 @@ void backups_upkeep(struct backups *backups)
 {
     struct error ignored; /* if the pool refuses the job, the next upkeep retries */
     bool is_needed = is_client_active(backups) && backups->final_description.len == 0 &&
-                     !disk_watch_is_low(backups->core->disk_watch);
+                     !disk_watch_is_critical(backups->core->disk_watch);
     if (backups->phase == BACKUPS_HELD && !is_needed) {
         close_reader(backups);
         (void)start_work(backups, BACKUPS_REMOVING, remove_files, remove_done, &ignored);

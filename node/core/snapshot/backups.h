@@ -3,7 +3,7 @@
  *
  * The checkpoint is created on request and read in parts. It is removed when the client has
  * finished, when no request has arrived for the configured time (checkpoint_kept_ms), or when disk
- * space is low.
+ * space is critically low.
  *
  *   idle -> taking (pool) -> held <-> reading (pool)
  *                              \-> removing (pool) -> idle

@@ -253,6 +253,10 @@ static void a_disk_that_runs_low_comes_first(void **state)
     sim_disk_set_capacity(world->nodes[1].disk, UINT64_MAX / 8);
     world->nodes[1].core.config.disk_reserve_bytes = UINT64_MAX / 4;
     WORLD_UNTIL(world, 5000, disk_watch_is_low(world->nodes[1].core.disk_watch));
+    assert_false(disk_watch_is_critical(world->nodes[1].core.disk_watch));
+    sim_disk_set_capacity(world->nodes[1].disk,
+                          sim_disk_used_bytes(world->nodes[1].disk) + (64 << 20));
+    WORLD_UNTIL(world, 5000, disk_watch_is_critical(world->nodes[1].core.disk_watch));
     WORLD_UNTIL(world, 1000, world_count_names(world, 1, "checkpoint.") == 0);
     assert_non_null(strstr(why_not_read(world, 1, name, 0, 0), "low disk space"));
     assert_false(backups_begin(world->nodes[1].core.backups, &waiter.wait, &why));
