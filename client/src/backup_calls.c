@@ -159,7 +159,7 @@ static hf_verdict decode_finish(void *object, struct bytes reply, uint32_t attem
     return verdict;
 }
 
-/* Decodes the reply to hf_abandon_backup, which carries no data. */
+/* Decodes a reply that carries no data. */
 static hf_verdict decode_nothing(void *object, struct bytes reply, uint32_t attempts,
                                  struct error *error)
 {
@@ -265,6 +265,20 @@ hf_verdict hf_finish_incremental_backup(hf_client *client, const char *endpoint,
         request_pin_endpoint(&request, endpoint);
     }
     return request_wait(&request, METHOD_PATH(finish_backup), options, out);
+}
+
+hf_verdict hf_confirm_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                             const hf_call_options *options)
+{
+    struct request request;
+    if (request_begin(&request, client, REQUEST_WAITS, &REPLY_NOTHING, REPLY_ARENA_BYTES)) {
+        Holdfast__V1__FinishBackupRequest message = HOLDFAST__V1__FINISH_BACKUP_REQUEST__INIT;
+        message.backup_id = (char *)backup_id;
+        message.verified = true;
+        request_check(&request, encode(&request, backup_id, &message.base));
+        request_pin_endpoint(&request, endpoint);
+    }
+    return request_wait(&request, METHOD_PATH(finish_backup), options, NULL);
 }
 
 hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,

@@ -278,6 +278,16 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
         requests_reply(call, &response.base);
         return;
     }
+    if (request->verified) {
+        if (hash128_equal(parse_backup_id(request->backup_id), service->finished_id)) {
+            service->verified_ms = service->finished_ms;
+            requests_reply(call, &response.base);
+        } else {
+            rpc_call_fail(call, RPC_FAILED_PRECONDITION,
+                          "backup_id is not the last backup that this node finished");
+        }
+        return;
+    }
     if (!skip_files(service->requests->core->backups, request, &why) ||
         !backups_finish(service->requests->core->backups, parse_backup_id(request->backup_id),
                         &description, &why)) {
@@ -285,6 +295,7 @@ void backup_service_finish(void *context, struct rpc_call *call, struct bytes me
         return;
     }
     service->finished_ms = build_wall_ms();
+    service->finished_id = parse_backup_id(request->backup_id);
     response.description =
         (ProtobufCBinaryData){description.len, (uint8_t *)(uintptr_t)description.data};
     requests_reply(call, &response.base);

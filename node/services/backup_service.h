@@ -14,6 +14,8 @@ struct backup_service {
     uv_timer_t timer;
     struct backup_part *waiting; /* the part that is delayed by the rate limit, or NULL */
     int64_t finished_ms;         /* Unix time of the last complete backup; 0 if none */
+    struct hash128 finished_id;
+    int64_t verified_ms; /* finished_ms of the last backup that passed verification */
 };
 
 void backup_service_begin(void *context, struct rpc_call *call, struct bytes message);

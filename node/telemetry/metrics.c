@@ -266,6 +266,9 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
         text, "holdfast_backup_timestamp_seconds",
         "Unix time of the last backup that was copied completely from this process; 0 if never.",
         metrics->backup->finished_ms);
+    metric_gauge_ms(text, "holdfast_backup_verified_timestamp_seconds",
+                    "Unix time of the last backup from this process that passed verification.",
+                    metrics->backup->verified_ms);
 }
 
 static void write_by_damage_kind(const uint64_t counts[DAMAGE_KINDS], struct metrics_text *text)

@@ -60,6 +60,21 @@ class Remedies(LogLossCase, CommandCase):
         ):
             self.run_holdfast(*step, endpoints=cluster.endpoints)
 
+    def test_a_backup_with_old_programs_says_to_upgrade_and_does_not_count(self):
+        cluster = self.open_cluster(1, program=harness.HOLDFASTD_NEXT)
+        backup = ("backup", WORK.new("saved") / "backup", "--endpoints", cluster.endpoints, "--holdfastd")
+        failed = self.run_holdfast(*backup, harness.HOLDFASTD, status=REFUSED).stderr
+        self.assertIn("Upgrade holdfast and holdfastd on this machine", failed)
+        self.assertNotIn("corrupt", failed)
+        found = metrics(cluster.nodes[0])
+        self.assertGreater(found["holdfast_backup_timestamp_seconds"], 0)
+        self.assertEqual(found["holdfast_backup_verified_timestamp_seconds"], 0)
+        self.run_holdfast(*backup, harness.HOLDFASTD_NEXT)
+        found = metrics(cluster.nodes[0])
+        self.assertEqual(
+            found["holdfast_backup_verified_timestamp_seconds"], found["holdfast_backup_timestamp_seconds"]
+        )
+
 
 if __name__ == "__main__":
     harness.main()

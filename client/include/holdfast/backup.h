@@ -59,6 +59,9 @@ HF_API HF_MUST_CHECK hf_verdict hf_finish_backup(hf_client *client, const char *
                                                  const char *backup_id,
                                                  const hf_call_options *options,
                                                  hf_backup_part **out);
+/* Tells the node that the copy of its last finished backup has passed verification. */
+HF_API hf_verdict hf_confirm_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                                    const hf_call_options *options);
 /* Discards an unfinished backup. */
 HF_API hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,
                                     const hf_call_options *options);

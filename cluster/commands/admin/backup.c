@@ -210,7 +210,7 @@ static enum copy_result copy_from(struct backup_run *run, const struct node_answ
     return outcome;
 }
 
-static enum copy_result check_copy(struct backup_run *run)
+static enum copy_result check_copy(struct backup_run *run, const struct node_answer *node)
 {
     struct error error;
     struct ticker ticker = {.what = "verifying the backup"};
@@ -218,11 +218,23 @@ static enum copy_result check_copy(struct backup_run *run)
     bool good = backup_check(run->program, run->directory.part, &run->summary, &error);
     ticker_end(&ticker);
     if (good) {
+        /* Only the node's metric depends on this call, and earlier releases may refuse it. */
+        const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
+        (void)hf_confirm_backup(run->cli->client, node->endpoint, run->backup->backup_id, &options);
         return COPY_DONE;
     }
     if (error.kind != ERROR_DAMAGED) {
         cli_fail(run->cli, EXIT_CODE_REFUSED, "cannot verify the backup from node %" PRIu64 ": %s",
                  run->backup->node_id, error.text);
+        return COPY_FAILED;
+    }
+    uint64_t supported = backup_supported_version(run->program);
+    if (supported != 0 && supported < node->status->ledger_version) {
+        cli_fail(run->cli, EXIT_CODE_REFUSED,
+                 "cannot verify the backup: the cluster has ledger version %" PRIu32
+                 ", but %s supports only %" PRIu64
+                 ". Upgrade holdfast and holdfastd on this machine",
+                 node->status->ledger_version, run->program, supported);
         return COPY_FAILED;
     }
     run->has_corrupt_copy = true;
@@ -314,7 +326,7 @@ static bool copy_from_any(struct backup_run *run)
     while (outcome == COPY_NODE_FAILED && (node = choose_node(run, was_tried)) != NULL) {
         outcome = copy_from(run, node);
         if (outcome == COPY_DONE) {
-            outcome = check_copy(run);
+            outcome = check_copy(run, node);
         }
     }
     if (outcome == COPY_NODE_FAILED) {

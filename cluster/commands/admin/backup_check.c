@@ -95,6 +95,7 @@ static bool read_summary(FILE *output, const atomic_bool *cancelled, bool may_fa
     char line[1024];
     setvbuf(output, NULL, _IONBF, 0); /* poll cannot see data in a stdio buffer */
     while (wait_for_output(output, cancelled) && fgets(line, sizeof line, output) != NULL) {
+        read_count(line, "ledger version", &summary->supported_version);
         read_count(line, "stocks", &summary->stocks);
         read_count(line, "orders", &summary->orders);
         read_count(line, "history_rows", &summary->history_rows);
@@ -150,6 +151,15 @@ bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled, bool 
     return error_set(error, "%s ended without a result (%s %d)", program,
                      WIFSIGNALED(status) ? "signal" : "exit status",
                      WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status));
+}
+
+uint64_t backup_supported_version(const char *program)
+{
+    char *const argv[] = {(char *)program, (char *)"--version", NULL};
+    struct backup_summary summary;
+    struct error no_digest; /* expected, because nothing is verified */
+    (void)backup_run_holdfastd(argv, NULL, false, &summary, &no_digest);
+    return summary.supported_version;
 }
 
 bool backup_check(const char *program, const char *directory, struct backup_summary *summary,

@@ -11,6 +11,7 @@
 #include "base/error.h"
 
 struct backup_summary {
+    uint64_t supported_version; /* printed by --version */
     uint64_t stocks;
     uint64_t orders;
     uint64_t history_rows;
@@ -29,5 +30,8 @@ bool backup_check(const char *program, const char *directory, struct backup_summ
  * killed as soon as it reports a skipped backup. */
 bool backup_run_holdfastd(char *const *argv, const atomic_bool *cancelled, bool may_fall_back,
                           struct backup_summary *summary, struct error *error);
+
+/* Returns the newest ledger version that this holdfastd supports, or 0 if it does not say. */
+uint64_t backup_supported_version(const char *program);
 
 #endif

@@ -84,6 +84,12 @@ hf_verdict hf_finish_backup(hf_client *client, const char *endpoint, const char 
     return give(out, "description", strlen("description"));
 }
 
+hf_verdict hf_confirm_backup(hf_client *client, const char *endpoint, const char *backup_id,
+                             const hf_call_options *options)
+{
+    return hf_abandon_backup(client, endpoint, backup_id, options);
+}
+
 hf_verdict hf_abandon_backup(hf_client *client, const char *endpoint, const char *backup_id,
                              const hf_call_options *options)
 {
