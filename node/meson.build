@@ -90,6 +90,7 @@ node_sources = files(
   'scrub/disk_scan.c',
   'scrub/scan_plan.c',
   'scrub/scrubber.c',
+  'scrub/segment_watch.c',
   'services/backup_service.c',
   'services/cluster_change.c',
   'services/cluster_service.c',

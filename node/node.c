@@ -52,7 +52,7 @@
  * - prefetching: LIMIT_PREFETCH_PARTS
  * - the console's uploads: TABLE_UPLOADS
  *
- * DNS lookups use whichever threads are idle.
+ * DNS lookups and the check for missing segments use whichever threads are idle.
  */
 #define POOL_THREADS "24"
 
@@ -488,6 +488,7 @@ static void on_upkeep(uv_timer_t *timer)
     snapshot_service_log(&node->reported.snapshots, &node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);
+    segment_watch_upkeep(&node->segment_watch, &node->core);
     if (cluster_is_remote(&node->peers)) {
         standby_contact_upkeep(&node->contact, &node->core);
     }

@@ -20,6 +20,7 @@
 #include "recovery/standby_contact.h"
 #include "requests/cluster_guard.h"
 #include "scrub/scrubber.h"
+#include "scrub/segment_watch.h"
 #include "services/backup_service.h"
 #include "services/handlers.h"
 #include "services/log_service.h"
@@ -44,6 +45,7 @@ struct node {
     struct answer_first answer_first;
     struct stock_prefetch prefetch;
     struct scrubber scrubber;
+    struct segment_watch segment_watch;
     struct standby_contact contact;
     struct certificates certificates;
     struct peers peers;

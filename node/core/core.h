@@ -160,6 +160,9 @@ struct core_config {
     uint64_t digest_interval; /* 0 means DIGEST_INTERVAL_ENTRIES; must be equal on all nodes */
 
     uint64_t accepted_loss_term; /* value of --accept-log-loss, or 0 */
+    /* For a recovery: core_open succeeds even if the log is damaged, missing or behind the state.
+     * core->log is then NULL, and the core cannot be started. */
+    bool opens_without_log;
 
     uint16_t ledger_version_known; /* 0 means LEDGER_VERSION; upgrade tests set other values */
 };

@@ -14,10 +14,10 @@
  *
  * The new log is empty, so nodes that join later receive the snapshot.
  *
- * The recovery fails if the old directory is in use, is damaged or has no log, if the new directory
- * already exists, or on a disk error. It changes the old directory no more than a normal start
- * does. A node refuses to start from an unfinished new directory, because the state there is ahead
- * of the log.
+ * The recovery fails if the old directory is in use, is damaged or has no data, if the new
+ * directory already exists, or on a disk error. It changes the old directory no more than a normal
+ * start does. A node refuses to start from an unfinished new directory, because the state there is
+ * ahead of the log.
  */
 #include "recovery.h"
 
@@ -84,6 +84,7 @@ static bool open_old(struct recovery *recovery, struct error *error)
         .data = recovery->options->data,
         .files = &file_system_posix,
         .new_incarnation = 1, /* unused, because the directory already exists */
+        .opens_without_log = true,
     };
     if (!survivor_check_files(&recovery->check, config.data, config.id, error) ||
         !core_open(&recovery->old, &config, &env, error)) {
@@ -94,11 +95,21 @@ static bool open_old(struct recovery *recovery, struct error *error)
         *error = found->state_error;
         return false;
     }
-    recovery->last_index = log_store_last_index(recovery->old.log);
-    /* The term of the last entry that was loaded from the log, or of the snapshot if none was. */
-    recovery->last_term =
-        found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;
     recovery->term = data_directory_term(recovery->old.directory);
+    if (recovery->old.log != NULL) {
+        recovery->last_index = log_store_last_index(recovery->old.log);
+        /* The term of the last entry that was loaded from the log, or else of the snapshot. */
+        recovery->last_term =
+            found->count > 0 ? found->entries[found->count - 1]->term : found->snapshot.term;
+    } else {
+        /* The state does not record terms. The node's term is an upper bound. */
+        recovery->last_index = core_applied_index(&recovery->old);
+        recovery->last_term = recovery->term;
+        if (recovery->last_index == 0) {
+            *error = found->log_error;
+            return false;
+        }
+    }
     if (recovery->last_index == 0) {
         return error_set(error, "%s has no log: the node never received data from its cluster",
                          recovery->options->data);

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "core/membership/startup_load.h"
 #include "storage/file_check.h"
 
 bool survivor_state_is_intact(const struct survivor_check *check)
@@ -31,11 +32,28 @@ bool survivor_check_files(struct survivor_check *check, const char *data, uint64
     return result != CHECK_FAILED;
 }
 
+static bool describe_unusable_log(struct survivor_check *check, const struct core *core,
+                                  struct error *error)
+{
+    struct log_end marked;
+    if (!log_mark_read(core->config.files, core->config.data,
+                       data_directory_incarnation(core->directory), &marked, error)) {
+        return false;
+    }
+    error_set(&check->log_loss,
+              "only the state can be used. It ends at entry %" PRIu64
+              ", and the log had reached at least entry %" PRIu64 ". The cause: %s",
+              core_applied_index(core), marked.index, core->found->log_error.text);
+    return true;
+}
+
 bool survivor_check_records(struct survivor_check *check, const struct core *core,
                             struct error *error)
 {
     const struct state_store *state = &core->applier.state;
-    if (!log_tail_inspect(core, &check->log_loss, error)) {
+    bool is_inspected = core->log != NULL ? log_tail_inspect(core, &check->log_loss, error)
+                                          : describe_unusable_log(check, core, error);
+    if (!is_inspected) {
         return false;
     }
     if (!survivor_state_is_intact(check)) {

@@ -70,6 +70,19 @@ bool log_segments_list(const struct file_system *files, const char *directory,
     return true;
 }
 
+/* Returns true if the directory can be listed, and lacks the segment. */
+static bool is_missing(const struct file_system *files, const char *directory, uint64_t segment)
+{
+    struct log_segments segments = {0};
+    struct error ignored; /* the caller reports its own error */
+    bool missing = log_segments_list(files, directory, &segments, &ignored);
+    for (size_t i = 0; missing && i < segments.count; i++) {
+        missing = segments.numbers[i] != segment;
+    }
+    free(segments.numbers);
+    return missing;
+}
+
 /* Removes one segment, and adds its size to *bytes. Closing the file with `close_removed` frees its
  * disk space. That must not happen while a crash could still bring the file back, so the file stays
  * open until the removal is durable. */
@@ -80,6 +93,10 @@ static bool remove_segment(const struct file_system *files, const char *director
     uint64_t size = 0;
     char *path = log_segment_path(directory, segment);
     struct file *file = files->open(files->context, path, false, error);
+    if (file == NULL && is_missing(files, directory, segment)) {
+        free(path);
+        return files->sync_directory(files->context, directory, error);
+    }
     bool removed = file != NULL && files->size(file, &size, error) &&
                    files->remove(files->context, path, error) &&
                    files->sync_directory(files->context, directory, error);

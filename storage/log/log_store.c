@@ -504,13 +504,18 @@ bool log_store_trim(struct log_store *store, uint64_t up_to_index, struct error 
     }
     pthread_mutex_lock(&store->removal_lock);
     uint64_t segment = drop_trimmed_batches(store, up_to_index);
-    uint64_t bytes = 0;
     bool trimmed = true;
+    /* Remove the oldest segment first, so that a crash leaves no gap. */
+    for (uint64_t each = store->first_segment; trimmed && each < segment; each++) {
+        uint64_t bytes;
+        trimmed = log_segments_trim(store->files, store->directory, each, each, &bytes, error);
+        if (bytes == 0) {
+            bytes = store->segment_bytes; /* the file was missing, so its size is an estimate */
+        }
+        uint64_t total = atomic_load(&store->disk_bytes);
+        atomic_fetch_sub(&store->disk_bytes, bytes < total ? bytes : total);
+    }
     if (segment > store->first_segment) {
-        /* Remove the oldest segment first, so that a crash leaves no gap. */
-        trimmed = log_segments_trim(store->files, store->directory, store->first_segment,
-                                    segment - 1, &bytes, error);
-        atomic_fetch_sub(&store->disk_bytes, bytes);
         store->first_segment = segment;
     }
     pthread_mutex_unlock(&store->removal_lock);

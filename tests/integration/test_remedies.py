@@ -2,7 +2,6 @@
 """A node under a tight limit keeps running, and the manual's remedies work when they are needed."""
 
 import pathlib
-import re
 import resource
 import socket
 
@@ -74,6 +73,38 @@ class Remedies(LogLossCase, CommandCase):
         self.assertEqual(
             found["holdfast_backup_verified_timestamp_seconds"], found["holdfast_backup_timestamp_seconds"]
         )
+
+    def test_deleted_segments_are_reported_and_repaired(self):
+        cluster = self.open_cluster(3, election_timeout_ms=1000)
+        orders = self.sell(cluster, "tea", 5)
+        for segment in cluster.directory.glob("*/log/*.log"):
+            segment.unlink()
+        wait_until(lambda: all(node.log_events("repaired") for node in cluster.nodes), cluster.describe, 12)
+        for node in cluster.nodes:
+            self.assertIn(".log is missing", node.log_events("damage")[0]["message"])
+            node.kill()
+        cluster.start()
+        self.assert_orders_exist(cluster, orders)
+
+    def test_a_state_without_its_log_creates_a_new_cluster(self):
+        cluster = self.open_cluster(1)
+        (node,) = cluster.nodes
+        orders = self.sell(cluster, "tea", 5)
+        target = node.data.with_name("forced")
+        force = [node.program, "--data", node.data, "--force-new-cluster", target, "--peer-address", node.peer_address]
+        force += ["--confirm-data-loss", status_of(node).cluster_id]
+        self.assertEqual(node.terminate(), 0)
+        for segment in node.data.rglob("*.log"):
+            segment.unlink()
+        refused = run(*force)
+        self.assertRegex(refused.stdout, r"only the state can be used. It ends at entry (\d+), .* entry \1\.")
+        self.assertEqual((refused.returncode, target.exists()), (1, False))
+        done = run(*force, "--accept-damage", "on")
+        self.assertEqual(done.returncode, 0, done)
+        node.data, node.told = target, []
+        cluster.start()
+        self.assert_orders_exist(cluster, orders)
+        cluster.check_sound()
 
 
 if __name__ == "__main__":

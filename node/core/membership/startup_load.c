@@ -108,7 +108,8 @@ static bool open_log(struct core *core, struct startup_load *found, struct error
         core->env.warn(core->env.context, "log", torn.text);
     }
     if (core->log == NULL) {
-        return false;
+        found->log_error = *error;
+        return core->config.opens_without_log;
     }
     /* log_store_open may pass entries to load_record, and then discard them because a snapshot
      * replaces them. Discard those entries from `found` too. */
@@ -119,7 +120,7 @@ static bool open_log(struct core *core, struct startup_load *found, struct error
     return true;
 }
 
-static bool open_state(struct core *core, const struct startup_load *found, struct error *error)
+static bool open_state(struct core *core, struct startup_load *found, struct error *error)
 {
     const char *path = data_directory_state_path(core->directory);
     uint64_t reached_index = found->snapshot.index;
@@ -133,13 +134,18 @@ static bool open_state(struct core *core, const struct startup_load *found, stru
         return false;
     }
     uint64_t applied_index = core->applier.state.ops->applied_index(core->applier.state.state);
-    uint64_t last_index = log_store_last_index(core->log);
+    uint64_t last_index = core->log != NULL ? log_store_last_index(core->log) : applied_index;
     if (applied_index > last_index) {
-        return error_set(error,
-                         "the state in %s has applied entry %" PRIu64
-                         ", but the log ends at %" PRIu64
-                         ": parts of the log are missing; put them back, or " ADVICE_NODE_LOST,
-                         path, applied_index, last_index);
+        error_set(error,
+                  "the state in %s has applied entry %" PRIu64 ", but the log ends at %" PRIu64
+                  ": parts of the log are missing; put them back, or " ADVICE_NODE_LOST,
+                  path, applied_index, last_index);
+        if (!core->config.opens_without_log) {
+            return false;
+        }
+        found->log_error = *error;
+        log_store_close(core->log);
+        core->log = NULL;
     }
     return applied_index >= reached_index ||
            error_refuse(
