@@ -61,8 +61,11 @@ tests:
       - {series: 'holdfast_call_duration_seconds_count{job="holdfast", instance="a", method="holdfast.v1.Ledger/Execute", status="RESOURCE_EXHAUSTED"}', values: "0+100x360"}
       - {series: 'holdfast_calls_overloaded_total{job="holdfast", instance="a"}', values: "5x360"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="1"}', values: "1x360"}
+      - {series: 'holdfast_member_silence_seconds{job="holdfast", instance="a", member="1"}', values: "0x360"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="2"}', values: "1x360"}
+      - {series: 'holdfast_member_silence_seconds{job="holdfast", instance="a", member="2"}', values: "0x360"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="3"}', values: "1x360"}
+      - {series: 'holdfast_member_silence_seconds{job="holdfast", instance="a", member="3"}', values: "0x360"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="4"}', values: "0x360"}
       - {series: 'holdfast_call_duration_seconds_count{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK"}', values: "0+100x360"}
       - {series: 'holdfast_call_duration_seconds_bucket{job="holdfast", instance="a", method="holdfast.v1.Ledger/Reserve", status="OK", verdict="OK", le="0.5"}', values: "0+100x360"}
@@ -131,7 +134,9 @@ tests:
     input_series:
       - {series: 'holdfast_raft_leader{job="holdfast", instance="a"}', values: "1x40"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="1"}', values: "1x40"}
+      - {series: 'holdfast_member_silence_seconds{job="holdfast", instance="a", member="1"}', values: "0x40"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="2"}', values: "1x40"}
+      - {series: 'holdfast_member_silence_seconds{job="holdfast", instance="a", member="2"}', values: "0x40"}
       - {series: 'holdfast_member_voter{job="holdfast", instance="a", member="4"}', values: "0x40"}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"}) or vector(0)', eval_time: 25m, exp_samples: [{labels: "{}", value: 0}]}

@@ -22,6 +22,34 @@ groups:
           summary: "gateway {{ $labels.instance }} is down"
           description: "Clients fail over to the other gateways, if there are any."
 
+      - alert: HoldfastJobAbsent
+        # With service discovery, a pod that is gone has no `up` series. Silent for a job that never had a target.
+        expr: group by (job) (last_over_time(up{job=~"holdfast(-gateway|-archive)?"}[7d])) unless on (job) up
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "all targets of {{ $labels.job }} have disappeared"
+          description: "No other alert can fire for this job. Look for pods that are pending or were deleted."
+
+      - alert: HoldfastVoterSilent
+        # A voter that has never contacted the leader has no silence series.
+        expr: >-
+          group by (job, member) (
+          (holdfast_member_voter == 1 and on (job, instance) holdfast_raft_leader == 1)
+          unless holdfast_member_silence_seconds < 10)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "voter {{ $labels.member }} does not answer the leader"
+          description: "The cluster tolerates one failure less. Run holdfast cluster status."
+
+      - alert: HoldfastNodeRunsTwice
+        expr: holdfast_duplicate_node == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has seen two processes with one node id"
+          description: "holdfast cluster status shows both addresses. Stop the copy, and keep it from restarting."
+
       - alert: HoldfastNoLeader
         expr: sum by (job) (holdfast_raft_leader) == 0
         for: 30s
@@ -89,6 +117,21 @@ groups:
           description: "Two voters tolerate no failure, and four only one. Promote a standby with holdfast cluster promote."
 
       # ---- disks ----
+      - alert: HoldfastDiskStalled
+        expr: holdfast_disk_stalled_seconds > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "a log write of {{ $labels.instance }} has been pending for {{ $value | humanizeDuration }}"
+          description: "The node does not count toward the quorum. Check its volume and the kernel log."
+
+      - alert: HoldfastDiskSlow
+        expr: increase(holdfast_disk_resignations_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} gave up leadership because of its disk"
+          description: "Compare holdfast_log_write_duration_seconds across the nodes."
+
       - alert: HoldfastRefusesCommands
         expr: holdfast_refuses_commands == 1
         for: 1m
@@ -459,6 +502,19 @@ groups:
         annotations:
           summary: "the last backup is {{ $value | humanizeDuration }} old"
           description: "Check the job that runs holdfast backup."
+
+      - alert: HoldfastBackupNotValid
+        # Releases before ledger version 6 do not report their verification, and neither does an archiver.
+        expr: >-
+          max by (job) (max_over_time(holdfast_backup_timestamp_seconds[30d]))
+          > max by (job) (max_over_time(holdfast_backup_verified_timestamp_seconds[30d]))
+          and on (job) holdfast_ledger_version >= 6
+          unless on () holdfast_archive_lag_seconds
+        for: 3h
+        labels: {severity: warning}
+        annotations:
+          summary: "the last backup was copied, but has not passed verification"
+          description: "Read the output of holdfast backup. Its machine may need an upgrade to the nodes' release."
 
       - alert: HoldfastVerifyOverdue
         # Silent until the first verification.

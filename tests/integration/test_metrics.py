@@ -140,6 +140,14 @@ class Shipped(harness.TestCase):
         output, status = promtool("test", "rules", *map(str, sorted(MONITORING.glob("*.rules.test.yml"))))
         self.assertEqual(status, 0, output)
 
+    def test_the_scrape_sample_for_kubernetes_is_valid(self):
+        manual = (harness.SOURCES / "docs/operating/kubernetes.md").read_text()
+        config = harness.WORK.new("sample") / "prometheus.yml"
+        sample = re.search(r"```yaml\n(scrape_configs:.*?)```", manual, re.DOTALL)[1]
+        config.write_text(re.sub(r".*kubernetes_sd_configs.*\n", "", sample))  # Debian's build lacks this discovery
+        output, status = promtool("check", "config", "--syntax-only", str(config))
+        self.assertEqual(status, 0, output)
+
     def test_the_manual_has_advice_for_every_alert(self):
         alerts = re.findall(r"- alert: (\w+)", (MONITORING / "holdfast.rules.yml").read_text())
         advised = re.findall(r"(?m)^\| (Holdfast\w+) \|", manual_section("operating/monitoring.md", "Alerts"))
@@ -190,6 +198,7 @@ class Alerts(harness.TestCase):
 
         dead.kill()
         alerts.add(("HoldfastNodeDown", dead.client_address))
+        alerts.add(("HoldfastVoterSilent", ""))
         self.expect(alerts)
         self.look_at_the_dashboard(read_page(wrong))
 
