@@ -87,6 +87,7 @@ spec:
           imagePullPolicy: IfNotPresent
           securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           command: [holdfastd]
+          lifecycle: {preStop: {exec: {command: [sleep, '5']}}}
           # Every advertised name is fully qualified. A client in another namespace would resolve a short one there.
           env:
             - {name: CLUSTER_DOMAIN, value: cluster.local}

@@ -9,6 +9,7 @@ import json
 import os
 import re
 import secrets
+import shlex
 import subprocess
 import tempfile
 
@@ -180,7 +181,10 @@ class ControlPlane(harness.TestCase):
         self.do("kubectl", "delete", "pvc", "-l", "app=holdfast")
 
         self.helm("install", restoring)
-        self.wait_for_pods("holdfast-restore", 1)
+        (restore,) = self.wait_for_pods("holdfast-restore", 1)
+        self.set_status(restore["metadata"]["name"], {"phase": "Failed"})
+        wait = shlex.split(re.search(r"(?m)^kubectl wait .*", MANUAL)[0])
+        self.do(*wait, "--timeout=2m")  # the manual's command also ends if the Job fails
         self.assertEqual(self.get("pods", "holdfast"), [])
         (restored,) = self.get("pvc", "holdfast")
         self.helm("upgrade", values)

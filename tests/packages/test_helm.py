@@ -47,6 +47,10 @@ class Rendering(harness.TestCase):
     def test_bad_values_are_refused(self):
         for values, message in (
             ({"replicas": 0}, "replicas"),
+            ({"options": {"client-cert": "require"}}, 'holdfastd has no option "client-cert"'),
+            ({"gateway": GATEWAY | {"options": {"adress": ""}}}, 'holdfast-gateway has no option "adress"'),
+            ({"options": {"client-certs": "require"}}, "probe has no certificate"),
+            ({"gateway": GATEWAY | {"options": {"client-ca": "ca.crt"}}}, "probe has no certificate"),
             ({"tls": {"enabled": True}}, "enabled"),
             (SECURED | {"gateway": {"enabled": True}}, "gateway.tokenSecret is not set"),
             (SECURED | {"archive": ARCHIVE | {"tokenSecret": ""}}, "archive.tokenSecret is not set"),
@@ -56,6 +60,12 @@ class Rendering(harness.TestCase):
         ):
             with self.subTest(values), self.assertRaisesRegex(ValueError, message):
                 chart.render("holdfast", values)
+
+    def test_pods_behind_a_service_keep_serving_until_it_drops_them(self):
+        objects = chart.render("holdfast", EVERYTHING)
+        for key in (STATEFUL, ("Deployment", "holdfast-gateway")):
+            (container,) = objects[key]["spec"]["template"]["spec"]["containers"]
+            self.assertEqual(container["lifecycle"]["preStop"]["exec"]["command"], ["sleep", "5"])
 
     def test_services_select_only_their_own_pods(self):
         objects = chart.render("stock", EVERYTHING | {"zoneSpreading": "required"}, hooks=True)

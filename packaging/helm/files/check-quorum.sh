@@ -1,6 +1,7 @@
 #!/bin/sh
 # Fails if an update would delete a voter, or take the quorum from a cluster that has one. It uses only what every
-# release's image has, because an upgrade may also go back to an earlier image. Variables: RELEASE, NODES and LAST_POD.
+# release's image has, because an upgrade may also go back to an earlier image. Variables: RELEASE, NODES, LAST_POD
+# and WAIT_SECONDS.
 set -u
 
 refuse() {
@@ -12,6 +13,11 @@ refuse() {
 # Prints the lines of $1 that match $2.
 matching() {
     printf '%s\n' "$1" | grep -E "$2"
+}
+
+# Prints the ids of the nodes that know a leader, according to the status $1.
+ids_with_leader() {
+    matching "$1" '"leader_id":[1-9]' | sed 's/"members":.*//' | grep -o '"node_id":[0-9]*' | sort -u
 }
 
 # Nodes that answer without a leader may be in an election.
@@ -66,4 +72,15 @@ fi
 if [ "$voters" -lt 3 ] && matching "$members" '"role":"STANDBY"' | grep -q "\"peer_address\":\"$RELEASE-[0-9]"; then
     refuse "restarting a pod would stop the cluster, which has fewer than three voters. Promote its standbys first"
 fi
+
+# An earlier update may be between two pods. It stops the next one soon after the previous one has rejoined.
+before=$(ids_with_leader "$status")
+deadline=$(($(date +%s) + WAIT_SECONDS))
+while :; do
+    sleep 0.5
+    if [ "$(ids_with_leader "$(holdfast cluster status -o json 2>/dev/null)")" != "$before" ]; then
+        refuse "a node has just stopped or rejoined, so an earlier update may still be advancing. Wait for kubectl rollout status statefulset/$RELEASE, and try again"
+    fi
+    [ "$(date +%s)" -lt "$deadline" ] || break
+done
 echo "The update can begin: $spared of $voters voters are available."

@@ -72,6 +72,22 @@ affinity:
 {{ kindIs "string" . | ternary . (toJson .) | quote }}
 {{- end }}
 
+{{/* Keeps a stopping pod serving until the Services have dropped it. */}}
+{{- define "holdfast.lifecycle" -}}
+lifecycle: {preStop: {exec: {command: [sleep, '5']}}}
+{{- end }}
+
+{{/* Fails on an unknown option, because the programs ignore unknown variables. Takes (list ROOT PROGRAM OPTIONS). */}}
+{{- define "holdfast.checkOptions" -}}
+{{- $program := index . 1 }}
+{{- $known := get ((first .).Files.Get "files/options.yaml" | fromYaml) $program }}
+{{- range $name, $_ := last . }}
+{{- if not (has $name $known) }}
+{{- fail (printf "%s has no option %q. See %s --help." $program $name $program) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{/* Options as environment variables. Takes (list PREFIX OPTIONS). */}}
 {{- define "holdfast.options" -}}
 {{- range $name, $value := last . }}

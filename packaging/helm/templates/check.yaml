@@ -33,6 +33,7 @@ spec:
             {{- include "holdfast.names" . | nindent 12 }}
             - {name: RELEASE, value: {{ quote .Release.Name }}}
             - {name: LAST_POD, value: {{ .Release.Name }}-{{ sub (int .Values.replicas) 1 }}}
+            - {name: WAIT_SECONDS, value: '20'} # longer than a pod's probes and its preStop delay
             - {name: HOLDFAST_ENDPOINTS, value: '{{ include "holdfast.endpoints" . }}'}
             {{- if and .Values.tls.secret (ne .Values.tls.mode "accept") }}
             - {name: HOLDFAST_TLS_CA, value: /etc/holdfast/ca/ca.crt}

@@ -1,6 +1,10 @@
 {{- if .Values.gateway.enabled }}
 {{- $name := printf "%s-gateway" .Release.Name }}
-{{- $gateway := .Values.gateway -}}
+{{- $gateway := .Values.gateway }}
+{{- include "holdfast.checkOptions" (list . "holdfast-gateway" $gateway.options) }}
+{{- if and $gateway.tlsSecret (get $gateway.options "client-ca") (ne (get $gateway.options "client-certs" | toString) "none") }}
+{{- fail "gateway.options.client-ca needs client-certs: none, because the readiness probe has no certificate." }}
+{{- end -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -39,6 +43,7 @@ spec:
         - name: gateway
           {{- include "holdfast.container" . | nindent 10 }}
           command: [holdfast-gateway]
+          {{- include "holdfast.lifecycle" . | nindent 10 }}
           {{- with $gateway.envSecret }}
           envFrom:
             - secretRef: {name: {{ quote . }}}

@@ -1,3 +1,7 @@
+{{- include "holdfast.checkOptions" (list . "holdfastd" .Values.options) }}
+{{- if eq (get .Values.options "client-certs" | toString) "require" }}
+{{- fail "options.client-certs cannot be require, because the readiness probe has no certificate. To authenticate clients, set access.adminTokenSecret." }}
+{{- end }}
 {{- $name := .Release.Name -}}
 apiVersion: v1
 kind: Service
@@ -59,6 +63,7 @@ spec:
         - name: holdfastd
           {{- include "holdfast.container" . | nindent 10 }}
           command: [holdfastd]
+          {{- include "holdfast.lifecycle" . | nindent 10 }}
           # Every advertised name is fully qualified. A client in another namespace would resolve a short one there.
           env:
             {{- include "holdfast.names" . | nindent 12 }}
