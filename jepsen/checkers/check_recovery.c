@@ -14,6 +14,9 @@
  * active during a cleanup, so a command must also get a response within the limit after the cleanup
  * starts.
  *
+ * A stalled disk or a clone leaves a working quorum. If it is the only fault of its storm, commands
+ * must also get responses while it lasts.
+ *
  * The nemesis (the fault injector) records a :not-healthy event if the cluster did not become
  * healthy in time, for example because a node is down, is not a voter, or lags behind. That event
  * makes the history invalid even if commands got responses.
@@ -23,6 +26,8 @@
 
 #include "check.h"
 #include "faults.h"
+
+#define PROGRESS_LIMIT_NS INT64_C(5000000000)
 
 struct recovery {
     struct check *check;
@@ -167,6 +172,29 @@ static void check_storm(struct recovery *recovery, const struct fault_window *la
     }
 }
 
+static void check_progress(const struct recovery *recovery, const struct fault_window *window)
+{
+    const struct history *history = recovery->history;
+    if (!bytes_equal(window->name, BYTES_LITERAL("disk-stall")) &&
+        !bytes_equal(window->name, BYTES_LITERAL("clone"))) {
+        return;
+    }
+    int64_t from_ns = window->from_ns;
+    int64_t limit_ns = from_ns + PROGRESS_LIMIT_NS;
+    while (limit_ns <= window->until_ns && limit_ns <= recovery->commands_end_ns) {
+        uint32_t found = first_answered(history, from_ns, limit_ns);
+        if (found == NAME_NONE || history->operations.items[found].completed_ns > limit_ns) {
+            check_invalid(recovery->check, CHECK_NAMES(found),
+                          "during %.*s, no command was answered from %.1f s to %.1f s",
+                          (int)window->name.len, (const char *)window->name.data,
+                          (double)from_ns / 1e9, (double)limit_ns / 1e9);
+            return;
+        }
+        from_ns = history->operations.items[found].completed_ns + 1;
+        limit_ns = from_ns + PROGRESS_LIMIT_NS;
+    }
+}
+
 /* Checks all storms. Returns the number of faults, not counting actions without a duration
  * (fault_window.moment). */
 static uint32_t check_storms(struct recovery *recovery)
@@ -181,6 +209,9 @@ static uint32_t check_storms(struct recovery *recovery)
             if (!recovery->windows[i].moment) {
                 faults++;
             }
+        }
+        if (faults == 1) {
+            check_progress(recovery, last);
         }
         if (faults > 0) {
             check_storm(recovery, last, faults);

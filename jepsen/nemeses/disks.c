@@ -146,6 +146,20 @@ static bool start_slow(struct nemesis_context *context, void **state, struct buf
     return start_rule(context, &rule, state, value, error);
 }
 
+/* Hits one node, the leader in two of three cases, so that the others remain a quorum. */
+static bool start_stall(struct nemesis_context *context, void **state, struct buffer *value,
+                        struct error *error)
+{
+    const struct rule rule = {"sync", "log/", nemesis_draw(context, 4) == 0 ? "2000" : "10000"};
+    struct host_list victims = nemesis_members_leader_first(context);
+    victims.ids[0] = victims.ids[nemesis_draw(context, 3) / 2];
+    victims.count = 1;
+    buffer_printf(value, "{:ms %s ", rule.fault);
+    record_victims(context, &victims, state, value);
+    buffer_printf(value, "}");
+    return set_rule(context, &victims, &rule, error);
+}
+
 static bool stop_slow(struct nemesis_context *context, void *state, struct buffer *value,
                       struct error *error)
 {
@@ -349,6 +363,15 @@ const struct nemesis nemesis_disk_slow = {
     .help = "syncs, writes or reads take 10 to 200 ms on one or more nodes",
     .needs_disk_faults = true,
     .start = start_slow,
+    .stop = stop_slow,
+};
+const struct nemesis nemesis_disk_stall = {
+    .name = "disk-stall",
+    .kind = KIND,
+    .help = "syncs of the log take 2 or 10 seconds on one node",
+    .needs_disk_faults = true,
+    .min_nodes = 3,
+    .start = start_stall,
     .stop = stop_slow,
 };
 const struct nemesis nemesis_disk_full = {

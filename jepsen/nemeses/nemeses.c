@@ -11,14 +11,15 @@ extern const struct nemesis nemesis_kill_one, nemesis_kill_leader, nemesis_kill_
     nemesis_pause_leader, nemesis_pause_majority; /* processes.c */
 extern const struct nemesis nemesis_clock_jump, nemesis_clock_skew,
     nemesis_clock_strobe; /* clocks.c */
-extern const struct nemesis nemesis_disk_error, nemesis_disk_slow, nemesis_disk_full,
-    nemesis_disk_low, nemesis_power_cut_one, nemesis_power_cut_majority,
+extern const struct nemesis nemesis_disk_error, nemesis_disk_slow, nemesis_disk_stall,
+    nemesis_disk_full, nemesis_disk_low, nemesis_power_cut_one, nemesis_power_cut_majority,
     nemesis_power_cut_all; /* disks.c */
 extern const struct nemesis nemesis_flip_log, nemesis_flip_state, nemesis_flip_tables,
     nemesis_flip_any;                              /* flips.c */
 extern const struct nemesis nemesis_corrupt_state; /* corruption.c */
 extern const struct nemesis nemesis_member_replace, nemesis_member_grow, nemesis_member_lost,
     nemesis_leader_transfer, nemesis_snapshots; /* member_changes.c */
+extern const struct nemesis nemesis_clone;      /* clones.c */
 
 const struct nemesis *const nemeses[] = {
     &nemesis_partition_one,
@@ -47,6 +48,7 @@ const struct nemesis *const nemeses[] = {
     &nemesis_clock_strobe,
     &nemesis_disk_error,
     &nemesis_disk_slow,
+    &nemesis_disk_stall,
     &nemesis_disk_full,
     &nemesis_disk_low,
     &nemesis_power_cut_one,
@@ -62,5 +64,6 @@ const struct nemesis *const nemeses[] = {
     &nemesis_member_lost,
     &nemesis_leader_transfer,
     &nemesis_snapshots,
+    &nemesis_clone,
     NULL,
 };

@@ -278,7 +278,7 @@ bool nodes_start(struct nodes *nodes, uint32_t id, struct error *error)
     if (node->joins && !nodes_learn_cluster_id(nodes, error)) {
         return error_wrap(error, "node %u can't join", id);
     }
-    pid_t pid = nodes_spawn(nodes, id, error);
+    pid_t pid = nodes_spawn(nodes, id, node, error);
     if (pid > 0) {
         node->pid = pid;
         node->exited_on_its_own = false;

@@ -97,6 +97,10 @@ bool nodes_wipe(struct nodes *nodes, uint32_t id, struct error *error);
 /* Creates a node with the next id and a new disk, but does not start it. Returns the id, or 0 on
  * error. */
 uint32_t nodes_add(struct nodes *nodes, struct error *error);
+/* Starts a second process on a copy of a running node's data. There can be one clone at a time. */
+bool nodes_start_clone(struct nodes *nodes, uint32_t id, struct error *error);
+/* Kills the clone, and deletes its data. */
+bool nodes_remove_clone(struct nodes *nodes, struct error *error);
 /* Simulates a power cut: kills the node, discards unsynced data and remounts its disk. */
 bool nodes_cut_power(struct nodes *nodes, uint32_t id, struct error *error);
 /* Like nodes_cut_power, but for several nodes at the same moment. */

@@ -34,6 +34,7 @@ struct nodes {
     uint32_t election_timeout_ms;
     uint32_t end_timeout_ms; /* time allowed for exiting after SIGTERM */
     uint64_t disk_bytes;
+    pid_t clone_pid; /* positive while there is a clone */
     const hf_tls *tls;
     char *directory; /* all paths are absolute */
     char *program;   /* path of holdfastd */
@@ -62,7 +63,7 @@ struct node *nodes_of(struct nodes *nodes, uint32_t id);
 /* Formats a string like printf. The caller frees the result. */
 char *nodes_format(const char *format, ...) __attribute__((format(printf, 1, 2)));
 /* Starts the node's process. Returns its pid, or -1 on error. */
-pid_t nodes_spawn(struct nodes *nodes, uint32_t id, struct error *error);
+pid_t nodes_spawn(struct nodes *nodes, uint32_t id, const struct node *node, struct error *error);
 /* Opens a libholdfast client that connects from the operator's host. Returns NULL on error. */
 hf_client *nodes_open_client(struct nodes *nodes, const char *endpoints, struct error *error);
 /* Asks the running nodes for the cluster id if it is not known yet, and stores it in

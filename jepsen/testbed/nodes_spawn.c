@@ -44,9 +44,9 @@ static void strings_free(struct strings *strings)
     }
 }
 
-static void build_arguments(struct nodes *nodes, uint32_t id, struct strings *strings)
+static void build_arguments(struct nodes *nodes, uint32_t id, const struct node *node,
+                            struct strings *strings)
 {
-    const struct node *node = nodes_of(nodes, id);
     strings_add(strings, memory_strdup(nodes->program));
     strings_add(strings, nodes_format("--id=%u", id));
     strings_add(strings, nodes_format("--data=%s", node->data));
@@ -158,12 +158,11 @@ static _Noreturn void exec_node(struct nodes *nodes, uint32_t id, int log, int n
     _exit(127);
 }
 
-pid_t nodes_spawn(struct nodes *nodes, uint32_t id, struct error *error)
+pid_t nodes_spawn(struct nodes *nodes, uint32_t id, const struct node *node, struct error *error)
 {
-    const struct node *node = nodes_of(nodes, id);
     struct strings arguments = {0};
     struct strings environment = {0};
-    build_arguments(nodes, id, &arguments);
+    build_arguments(nodes, id, node, &arguments);
     build_environment(nodes, node, &environment);
     int log = open(node->log, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
     int null_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);

@@ -17,6 +17,7 @@ foreach name, each : {
     'mixed': {'command': [files('test_mixed.py'), '30s'], 'timeout': 960, 'suites': ['full']},
     'mixed_long': {'command': [files('test_mixed.py'), '2m'], 'timeout': 960, 'suites': ['full']},
     'corruption': {'command': files('test_corruption.py'), 'timeout': 960, 'suites': ['full']},
+    'progress': {'command': files('test_progress.py'), 'timeout': 1800, 'suites': ['full']},
     'runner': {'command': files('test_runner.py'), 'timeout': 900, 'suites': ['full']},
     'sale': {'command': files('test_sale.py'), 'timeout': 1800, 'suites': ['full']},
     'max_age': {'command': files('test_max_age.py'), 'timeout': 1800, 'suites': ['full']},
@@ -26,8 +27,8 @@ foreach name, each : {
     continue
   endif
   # These runs need most of the machine to reach their rate. Beside other tests they would be extended many times.
-  alone = name.startswith('mixed') or name in ['corruption', 'sale']
+  alone = name.startswith('mixed') or name in ['corruption', 'progress', 'sale']
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
-    depends: [chaos, recheck, holdfastd, name in ['runner', 'planted', 'sale', 'max_age'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
+    depends: [chaos, recheck, holdfastd, name in ['runner', 'progress', 'planted', 'sale', 'max_age'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
     is_parallel: not alone, priority: alone ? 2 : 1)
 endforeach

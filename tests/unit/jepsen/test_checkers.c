@@ -298,6 +298,13 @@ static void test_recovery(void **state)
     expect_with(check_recovery, &options, CHECK_VALID, NULL,
                 FAULT("start-kill", 1) FAULT("stop-kill", 2) ANSWERED(3, 4) FAULT("start-kill", 5)
                     FAULT("stop-kill", 6) FAULT("digests", 40));
+    /* A single stalled disk must not stop the cluster, even while it lasts. */
+    expect_with(check_recovery, &options, CHECK_VALID, NULL,
+                FAULT("start-disk-stall", 1) ANSWERED(2, 3) ANSWERED(6, 7)
+                    FAULT("stop-disk-stall", 10) ANSWERED(11, 12));
+    expect_with(check_recovery, &options, CHECK_INVALID, "during disk-stall, no command",
+                FAULT("start-disk-stall", 1) ANSWERED(2, 3) ANSWERED(4, 9)
+                    FAULT("stop-disk-stall", 10) ANSWERED(11, 12));
     /* answered, but not well */
     expect_with(check_recovery, &options, CHECK_INVALID, "at 8.0 s the cluster was not healthy",
                 FAULT("start-kill", 1) FAULT("stop-kill", 2) ANSWERED(2, 3)
