@@ -182,7 +182,7 @@ CAUGHT = {
     "raise-unasked": Planted(("version",), 10, UPGRADES),
     "raise-uninvited": Planted(("version",), 20, UPGRADES),
     "unknown-version-applied": Planted(("version",), 20, UPGRADES),
-    "version-lowered": Planted(("model",), 250, UPGRADES, first=96),
+    "version-lowered": Planted(("model",), 250, UPGRADES, first=126),
     "local-clock-expiry": Planted(("model", "digest"), 5),
     "credit-lost": Planted(("clock",), 5),
     "stamp-by-wall-clock": Planted(("clock",), 20),
