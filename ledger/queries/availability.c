@@ -23,6 +23,16 @@ static uint32_t update_lot_totals(struct ledger *ledger, struct stock_slot *leve
     return count;
 }
 
+/* In a large ledger, a lookup spends most of its time waiting for memory. */
+static void prefetch_level(const struct ledger_store *store, struct stock_key level)
+{
+    struct ledger_key key;
+    if (level.sku.len != 0 && store->ops->prefetch != NULL) {
+        store->ops->prefetch(store->store, LEDGER_KIND_STOCK,
+                             ledger_key_bytes(ledger_key_stock(&key, level)));
+    }
+}
+
 bool ledger_get_availability(struct ledger *ledger, struct availability_query *query,
                              struct bytes sku, int64_t *units, bool *is_known, struct error *error)
 {
@@ -32,10 +42,11 @@ bool ledger_get_availability(struct ledger *ledger, struct availability_query *q
     *units = 0;
     *is_known = false;
     for (uint32_t i = 0; i < query->warehouses->count; i++) {
+        uint32_t warehouse = query->warehouses->warehouses[i];
         struct stock_slot level;
         struct summed_line line = {.quantity = LIMIT_QUANTITY, .stock = &level};
-        ledger_read_stock(ledger, (struct stock_key){sku, query->warehouses->warehouses[i]},
-                          &level);
+        prefetch_level(&ledger->store, (struct stock_key){query->upcoming_sku, warehouse});
+        ledger_read_stock(ledger, (struct stock_key){sku, warehouse}, &level);
         if (level.record.has_lots != 0 || level.record.quota_count != 0) {
             record_cache_clear(&ledger->cache); /* lots and quotas are loaded into it */
         }

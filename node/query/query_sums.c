@@ -6,6 +6,8 @@
 #include "query_parts.h"
 #include "requests/reply.h"
 
+enum { PREFETCH_DISTANCE = 2 }; /* in SKUs */
+
 /* Encodes one SKU's sum directly into the response, which avoids an array of all sums. */
 static bool add_sum(struct query_run *run, const char *sku, const struct pool_record *pool,
                     const struct ledger_promise_time *promise_time, uint32_t *record_budget)
@@ -101,6 +103,9 @@ bool query_run_get_availability(struct query_run *run, const void *decoded)
     Holdfast__V1__GetAvailabilityResponse response = HOLDFAST__V1__GET_AVAILABILITY_RESPONSE__INIT;
     for (size_t i = 0; i < request->n_skus; i++) {
         bool is_known;
+        size_t upcoming = i + PREFETCH_DISTANCE;
+        query.upcoming_sku =
+            bytes_of_string(upcoming < request->n_skus ? request->skus[upcoming] : "");
         if (!ledger_get_availability(run->ledger, &query, bytes_of_string(request->skus[i]),
                                      &available[i], &is_known, run->error)) {
             return false;

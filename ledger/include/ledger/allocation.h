@@ -153,6 +153,7 @@ struct availability_query {
     const struct pool_record *warehouses; /* without duplicates */
     struct bytes channel;                 /* empty for orders without a channel */
     uint32_t lots_read;                   /* starts at 0 */
+    struct bytes upcoming_sku;            /* a valid SKU to prefetch for a later call, or empty */
 };
 
 /* Sets *units to what a new order with FILL_UNITS would get of a valid SKU, without purchase
