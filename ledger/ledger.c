@@ -336,6 +336,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         struct ledger_result result = {.log_index = ledger->index, .log_position = log_position};
         ledger_touch(ledger, 1 + command.line_count);
         record_cache_clear(&ledger->cache);
+        ledger_renew_lot_budget(ledger);
         execute_once(ledger, &command, &result);
         if (result.failed_line_count != 0) {
             ledger_record_order_refusal(ledger, &command, &result);

@@ -55,6 +55,7 @@ ledger_sources = files(
   'commands/lots/lot_undo.c',
   'commands/lots/lot_validation.c',
   'commands/lots/named_lots.c',
+  'commands/lots/order_lots.c',
   'commands/lots/pins.c',
   'commands/lines.c',
   'commands/orders/backorder.c',

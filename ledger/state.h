@@ -84,6 +84,9 @@ struct limit_excess {
  * (commands/guard.h). */
 struct command_guard {
     bool is_active;
+    bool is_stopped; /* ledger->error is set only to end the command early */
+    /* How many more lots the command or the expiry sweep may load. It can become negative. */
+    int64_t lots_left;
     struct ledger_failed_line refusal; /* its reason is unspecified unless a rule has failed */
     uint8_t sku[LIMIT_ID_BYTES];       /* storage for refusal.sku, which outlives the rollback */
     char message[640];

@@ -101,6 +101,9 @@ enum ledger_feature {
     FEATURE_PARTIAL_REPEATS = 6,
     /* History rows recorded neither an order's channel, nor that only quotas had units left. */
     FEATURE_CHANNEL_HISTORY = 6,
+    /* A command could load any number of lots. An order whose lots filled its record could not be
+     * shipped. */
+    FEATURE_BOUNDED_LOTS = 6,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

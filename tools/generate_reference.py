@@ -279,6 +279,8 @@ LIMITS = {
         "LIMIT_LEVEL_LOTS": "Lots with units or pins in a stock level",
         "LIMIT_LISTED_LOTS": "Lots in a line of an order or transfer",
         "LIMIT_COMMAND_LOTS": "Lots that a command names",
+        "LIMIT_LOADED_LOTS": "Lots in all stock levels of a command or Execute, except for a release",
+        "LIMIT_PINNED_LINES": "Lines of an order that have pins",
         "LIMIT_DOCUMENT_LOT_BYTES": "Stored size of all lots of an order or transfer",
         "LIMIT_SHELF_LIFE_DAYS": "Minimum shelf life, and shipping window",
     },

@@ -56,6 +56,29 @@ void ledger_refuse(struct ledger *ledger, struct ledger_failed_line line, const 
     va_end(arguments);
 }
 
+void ledger_check_lot_budget(struct ledger *ledger)
+{
+    struct command_guard *guard = &ledger->guard;
+    if (guard->lots_left >= 0 || !guard->is_active || ledger_failed(ledger)) {
+        return;
+    }
+    ledger_refuse(ledger, (struct ledger_failed_line){.reason = LEDGER_LIMIT_EXCEEDED},
+                  "the stock levels of the request have more than %d lots in total; send fewer "
+                  "lines at a time",
+                  LIMIT_LOADED_LOTS);
+    guard->is_stopped = true;
+    error_set(&ledger->error, "the command has too many lots");
+}
+
+/* Makes the store usable again after ledger_check_lot_budget. */
+static void resume(struct ledger *ledger)
+{
+    assert(ledger_is_refused(ledger) && !ledger->gave_up);
+    ledger->guard.is_stopped = false;
+    ledger->error = (struct error){0};
+    ledger->cached_import.tag = 0; /* a read may have cached it as absent */
+}
+
 void ledger_check_document_lots(struct ledger *ledger, size_t bytes)
 {
     if (bytes > LIMIT_DOCUMENT_LOT_BYTES) {
@@ -88,6 +111,10 @@ static void report_refusal(struct ledger *ledger, const struct ledger_command *c
 static void roll_back(struct ledger *ledger, const struct ledger_command *command,
                       struct ledger_result *result)
 {
+    if (ledger->guard.is_stopped) {
+        resume(ledger);
+    }
+    ledger_renew_lot_budget(ledger); /* the result may load a stock level */
     if (!ledger->is_in_batch) {
         ledger_roll_back(ledger);
     }

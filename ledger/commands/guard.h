@@ -37,6 +37,17 @@ static inline bool ledger_is_refused(const struct ledger *ledger)
     return ledger->guard.refusal.reason != LEDGER_VERDICT_UNSPECIFIED;
 }
 
+/* Allows LIMIT_LOADED_LOTS more lots to be loaded. */
+static inline void ledger_renew_lot_budget(struct ledger *ledger)
+{
+    ledger->guard.lots_left =
+        ledger_has(ledger, FEATURE_BOUNDED_LOTS) ? LIMIT_LOADED_LOTS : INT64_MAX;
+}
+
+/* Refuses a guarded command that has loaded too many lots. The rest of the command then runs as
+ * after a storage error: it reads and writes nothing, and so needs no more memory for lots. */
+void ledger_check_lot_budget(struct ledger *ledger);
+
 /* Refuses the command if `bytes`, the encoded size of all lots in one order or transfer, exceeds
  * LIMIT_DOCUMENT_LOT_BYTES. */
 void ledger_check_document_lots(struct ledger *ledger, size_t bytes);

@@ -147,7 +147,8 @@ static uint8_t departure_part(const struct order_record *order)
         has_any = has_any || line->departure.last_ms != 0;
         if (line->departure.first_ms != order->closed_ms ||
             line->departure.last_ms != order->closed_ms ||
-            (line->departure.unmatched | line->departure.marked) != 0) {
+            (line->departure.unmatched | line->departure.marked |
+             line->departure.has_unlisted_lots) != 0) {
             left_at_closing = false;
         }
     }

@@ -47,6 +47,7 @@ static const struct sparse_number departure_numbers[] = {
     {offsetof(struct departure, owed_ms), 0, LIMIT_DUE_MS},
     {offsetof(struct departure, owed_last), 0, LIMIT_QUANTITY},
     {offsetof(struct departure, marked), 0, LIMIT_QUANTITY},
+    {offsetof(struct departure, has_unlisted_lots), 0, 1},
 };
 
 void departure_write(struct buffer *out, const struct departure *departure)

@@ -166,6 +166,22 @@ static void protect_marked_units(const struct picker *picker)
     }
 }
 
+/* From version 6 on, an order ships even if its line cannot list any more lots. */
+static void limit_line(struct model *model, const struct booking *booking)
+{
+    const struct bytes all = *booking->by.line_lots;
+    struct lot_units item;
+    if (model_version(model) < 6 || booking->op != HISTORY_DEDUCT) {
+        lots_limit_list(model, LEVEL_OF(booking), all);
+    } else if (lots_length(all) > LIMIT_LISTED_LOTS) {
+        struct reader in = reader_of(all);
+        for (int i = 0; i < LIMIT_LISTED_LOTS && lot_units_next(&in, &item); i++) {
+            booking->by.line_lots->len = all.len - reader_left(&in);
+        }
+        booking->by.departure->has_unlisted_lots = 1;
+    }
+}
+
 struct bytes lots_choose_leaving(struct model *model, const struct booking *booking)
 {
     const struct level level = LEVEL_OF(booking);
@@ -193,7 +209,7 @@ struct bytes lots_choose_leaving(struct model *model, const struct booking *book
         FOR_EACH_LOT (item, picker.picked) {
             ship(&picker, booking, item);
         }
-        lots_limit_list(model, level, *by->line_lots);
+        limit_line(model, booking);
     }
     if (balance_sellable(*by) < 0 && !booking->command->force && !picker.outcome.effect.was_seen) {
         protect_marked_units(&picker);
@@ -359,10 +375,15 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
     if (command->kind != LEDGER_TRANSFER) {
         chosen = lots_take_named(model, command, line, LEVEL_OF(booking), booking->by.on_hand);
     }
+    bool needs_names = origin != NULL && origin->departure->has_unlisted_lots != 0 &&
+                       !command->discard && lots_quantity(chosen) < balance_sellable(booking->by);
     if (origin != NULL && booking->by.line_lots->len != 0) {
         add_shipped_lots(model, booking, origin, &chosen);
     }
     lots_limit_list(model, line, chosen);
+    if (needs_names) {
+        lots_refuse(model, line, LEDGER_LOT_REQUIRED);
+    }
     if (command->kind != LEDGER_CANCEL && command->kind != LEDGER_CANCEL_TRANSFER &&
         !command->discard) {
         require_names(model, booking, booking->by.on_hand - lots_quantity(chosen));

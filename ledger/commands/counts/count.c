@@ -13,6 +13,8 @@
 
 #include "commands/command.h"
 #include "commands/command_lines.h"
+#include "commands/guard.h"
+#include "ledger/lot.h"
 #include "records/store_access.h"
 
 struct count_slot *ledger_load_count(struct ledger *ledger, struct bytes count_id)
@@ -47,6 +49,18 @@ void ledger_report_count(const struct count_slot *count, struct ledger_result *r
 
 /* ---- lines ---- */
 
+static void charge_counted_lots(struct ledger *ledger, struct bytes lots)
+{
+    struct lot_units item;
+    for (struct reader in = reader_of(lots); lot_units_next(&in, &item);) {
+        ledger->guard.lots_left--;
+    }
+    if (lots.len != 0 && ledger_has(ledger, FEATURE_BOUNDED_LOTS)) {
+        ledger_begin_guard(ledger);
+        ledger_check_lot_budget(ledger);
+    }
+}
+
 struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
                                                const struct count_record *count, struct bytes sku)
 {
@@ -59,6 +73,9 @@ struct count_line_slot *ledger_load_count_line(struct ledger *ledger,
         slot->found =
             ledger_get_copy(ledger, &key, &value, &slot->hash) &&
             stored_count_line_decode(&ledger->times, value, &slot->record, &ledger->error);
+        if (slot->found) {
+            charge_counted_lots(ledger, slot->record.lots);
+        }
     }
     return slot;
 }

@@ -23,6 +23,7 @@
 #include "commands/counts/count.h"
 #include "commands/lots/lot_observations.h"
 #include "commands/stock/adjustments.h"
+#include "commands/stock/stock.h"
 #include "records/store_access.h"
 
 /* ---- selecting the lines ---- */
@@ -70,7 +71,6 @@ static void load_unposted(struct count_command *post)
     while (reader_left(&skus) > 0) {
         line_set_add(post->lines, read_bytes16(&skus), count->warehouse, 0);
     }
-    ledger_load_stocks(ledger, post->lines);
 }
 
 /* ---- check ---- */
@@ -206,6 +206,10 @@ static const char *check_line(struct count_command *post, struct summed_line *li
     return stale_message;
 }
 
+/* The most lots that one line loads: those in stock, those that have moved since it was counted,
+ * and the counted ones, both in the line and in the stock level. */
+enum { MAX_LOTS_OF_LINE = 3 * LIMIT_LEVEL_LOTS + LIMIT_LISTED_LOTS };
+
 static enum ledger_verdict check(struct count_command *post)
 {
     const char *stale_message = NULL;
@@ -219,7 +223,15 @@ static enum ledger_verdict check(struct count_command *post)
         count_load_lines(post);
     }
     for (uint32_t i = 0; i < post->lines->count; i++) {
-        const char *message = check_line(post, &post->lines->items[i]);
+        struct summed_line *line = &post->lines->items[i];
+        if (post->command->line_count == 0) {
+            if (i > 0 && post->ledger->guard.lots_left < MAX_LOTS_OF_LINE) {
+                post->lines->count = i; /* the next PostCount continues here */
+                break;
+            }
+            line->stock = ledger_load_stock(post->ledger, STOCK_KEY_OF(line));
+        }
+        const char *message = check_line(post, line);
         stale_message = stale_message != NULL ? stale_message : message;
     }
     verdict = ledger_lines_verdict(post->ledger, post->lines, post->result);

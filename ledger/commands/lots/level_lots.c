@@ -78,6 +78,7 @@ static struct level_lot *insert_lot(struct ledger *ledger, struct level_lots *lo
     *lot = (struct level_lot){.balance = balance};
     lot->has_record = ledger_read_lot(ledger, lots->level->key.sku, balance.lot, &lot->record);
     ledger_touch(ledger, 1);
+    ledger->guard.lots_left--;
     link_in_order(lots, lot);
     return lot;
 }
@@ -157,6 +158,7 @@ static struct level_lot *load_empty_lot(struct ledger *ledger, struct level_lots
     lot->stored_empty = record_cache_allocate(&ledger->cache, sizeof *lot->stored_empty);
     *lot->stored_empty = lot->balance;
     apply_omission(lots, lot);
+    ledger_check_lot_budget(ledger);
     return lot;
 }
 

@@ -226,6 +226,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
     const struct stock_key source = away.source;
     const struct ledger_command *command = posting->command;
     int64_t unassigned = posting->change.on_hand;
+    int64_t unnamed = unassigned;
     bool carries_lots = posting->line_lots != NULL && posting->line_lots->len != 0;
     /* A Transfer ships and receives in one command. Its named lots have already been used to choose
      * the shipped units. */
@@ -240,6 +241,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
             unassigned = ledger_take_named_lots(ledger, command, receiving.lots, source, unassigned,
                                                 &receiving.arriving);
         }
+        unnamed = unassigned;
         if (carries_lots) {
             unassigned = carry_lots(&receiving, posting, away, unassigned);
         }
@@ -250,6 +252,13 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         }
         ledger_check_lot_list(ledger, source, &receiving.arriving);
         posting->lots = lot_list_encode(ledger, &receiving.arriving);
+    }
+    if (away.has_unlisted_lots && unnamed > 0 && !command->discard &&
+        !quantities_have_marks(posting->change)) {
+        ledger_refuse(ledger, refusal_of(source, LEDGER_LOT_REQUIRED),
+                      "the order had too many lots to store those of " STOCK_KEY_FORMAT
+                      "; return the units with their lots, or for inspection",
+                      STOCK_KEY_ARGUMENTS(source));
     }
     /* The two cancellations have no way to name lots. */
     bool is_cancellation =

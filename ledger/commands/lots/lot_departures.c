@@ -238,7 +238,12 @@ static void add_to_line(struct picking *picking)
         shipped->pinned -= used_pins;
         lot->balance.pinned -= used_pins;
     }
-    ledger_check_lot_list(picking->ledger, picking->lots->level->key, &picking->line);
+    if (picking->posting->op == HISTORY_DEDUCT &&
+        ledger_has(picking->ledger, FEATURE_BOUNDED_LOTS)) {
+        picking->posting->departure->has_unlisted_lots |= picking->line.has_overflowed;
+    } else {
+        ledger_check_lot_list(picking->ledger, picking->lots->level->key, &picking->line);
+    }
     *picking->posting->line_lots = lot_list_encode(picking->ledger, &picking->line);
 }
 

@@ -27,8 +27,9 @@ void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting
 struct units_away {
     struct stock_key source;
     int64_t units;
-    int64_t since_ms;      /* when the first units left */
-    int64_t off_the_books; /* the units that left without reducing the source's quantity */
+    int64_t since_ms;       /* when the first units left */
+    int64_t off_the_books;  /* the units that left without reducing the source's quantity */
+    bool has_unlisted_lots; /* as in struct departure */
 };
 
 /* Chooses the lots for an arrival, and records the arriving units in posting->line_lots. Defined in

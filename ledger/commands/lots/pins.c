@@ -10,6 +10,7 @@
 #include "commands/idempotency.h"
 #include "commands/lots/lot_sweep.h"
 #include "commands/lots/named_lots.h"
+#include "commands/lots/order_lots.h"
 #include "commands/stock/stock.h"
 #include "numbers.h"
 
@@ -179,6 +180,7 @@ void ledger_pin_lots(const struct order_context *reserve)
     }
     if (is_changed) {
         reserve->result->replayed = false;
+        ledger_check_pinned_lines(ledger, reserve->order);
         ledger_save_order(ledger, reserve->order);
     }
 }

@@ -35,6 +35,7 @@
 #include "commands/allocation/purchase_limits.h"
 #include "commands/allocation/quotas.h"
 #include "commands/counts/count.h"
+#include "commands/guard.h"
 #include "commands/lots/lot_sweep.h"
 #include "commands/orders/order.h"
 #include "commands/shared_ids.h"
@@ -160,6 +161,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
     scan_due(ledger, LEDGER_KIND_EXPIRY, ledger->first_expiry_hold_ms, &scan);
     struct reader keys = reader_of(buffer_bytes(scan.keys));
     uint64_t lines = 0;
+    ledger_renew_lot_budget(ledger);
     while (reader_left(&keys) > 0) {
         record_cache_clear(&ledger->cache);
         struct order_slot *order = load_due_order(ledger, read_bytes16(&keys));
@@ -168,7 +170,7 @@ static void sweep_expiry(struct ledger *ledger, uint32_t order_limit, uint64_t l
             return;
         }
         lines += order->record.line_count;
-        if (lines > line_limit) {
+        if (lines > line_limit || ledger->guard.lots_left < 0) {
             scan.next_ms = order->record.expires_hold_ms;
             break;
         }

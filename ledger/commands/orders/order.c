@@ -22,7 +22,7 @@
 #include "commands/allocation/purchase_limits.h"
 #include "commands/command_lines.h"
 #include "commands/guard.h"
-#include "commands/lots/lot_list.h"
+#include "commands/lots/order_lots.h"
 #include "commands/stock/movement.h"
 #include "records/purge_row.h"
 #include "records/store_access.h"
@@ -42,7 +42,7 @@ static void read_order(struct ledger *ledger, const struct ledger_key *key,
     order->lines = record_cache_allocate(&ledger->cache, record->line_count * sizeof *order->lines);
     for (uint32_t i = 0; i < record->line_count; i++) {
         order->lines[i] = record->lines[i];
-        if (order->lines[i].lots.len != 0) {
+        if (order->lines[i].lots.len != 0 || order->lines[i].departure.has_unlisted_lots != 0) {
             ledger_begin_guard(ledger);
         }
     }
@@ -143,15 +143,6 @@ static void remove_purge_row(struct ledger *ledger, const struct order_slot *ord
     }
 }
 
-static void check_size_of_lots(struct ledger *ledger, const struct order_record *order)
-{
-    size_t bytes = 0;
-    for (uint32_t i = 0; i < order->line_count; i++) {
-        bytes += lot_list_maximum_bytes(order->lines[i].lots);
-    }
-    ledger_check_document_lots(ledger, bytes);
-}
-
 /* Writes the order's record and returns its size in bytes. */
 static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
 {
@@ -165,7 +156,7 @@ static uint32_t store_order(struct ledger *ledger, struct order_slot *order)
         add_change_time(ledger, order, now_ms);
     }
     if (ledger->guard.is_active) {
-        check_size_of_lots(ledger, &order->record);
+        ledger_fit_order_lots(ledger, order);
     }
     struct buffer *value = ledger_encode_buffer(ledger);
     assert(order->record.lines == order->lines && order->record.state != ORDER_STATE_NONE);

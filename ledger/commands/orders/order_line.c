@@ -93,6 +93,17 @@ static void post_return(struct ledger *ledger, struct order_line *line,
                                                          posting->change.on_hand});
 }
 
+/* A release does not depend on the state of any lot, unless it is backdated. Like an expiry, it
+ * leaves outdated totals to the sweep, so that an order of any size can be released. */
+static struct stock_slot *load_level(struct ledger *ledger, struct stock_key level,
+                                     const struct line_change *change)
+{
+    bool skips_lots = change->op == HISTORY_RELEASE && ledger_has(ledger, FEATURE_BOUNDED_LOTS) &&
+                      !ledger_is_backdated(ledger, change->command);
+    return skips_lots ? ledger_load_stock_as_stored(ledger, level)
+                      : ledger_load_stock(ledger, level);
+}
+
 void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
                         struct order_line *line, const struct line_change *change)
 {
@@ -115,7 +126,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         level.warehouse = ledger_destination(change->command, level.warehouse);
     }
     struct posting posting = {
-        .stock = change->stock != NULL ? change->stock : ledger_load_stock(ledger, level),
+        .stock = change->stock != NULL ? change->stock : load_level(ledger, level, change),
         .op = change->op,
         .change = {.on_hand = change->returned - change->deducted,
                    .reserved = held_change,

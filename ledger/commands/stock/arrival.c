@@ -291,7 +291,8 @@ static struct units_away units_away_of(struct ledger *ledger, const struct arriv
     }
     struct units_away away = {.source = arrival->source,
                               .units = arrival->away,
-                              .since_ms = arrival->departure->first_ms};
+                              .since_ms = arrival->departure->first_ms,
+                              .has_unlisted_lots = arrival->departure->has_unlisted_lots != 0};
     if (!is_at_source(arrival)) {
         /* The departure may have left the source with a shortfall, or with marked or blocked units
          * that are no longer there. An arrival in another warehouse corrects none of this, so all

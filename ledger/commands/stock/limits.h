@@ -35,7 +35,8 @@ static inline bool ledger_limits_effects(const struct ledger *ledger)
            ledger_has(ledger, FEATURE_LIMITS_BY_EFFECT);
 }
 
-/* Returns whether the command's postings may exceed a limit. */
+/* Returns whether the command must be guarded because of the limits. While limits apply, that is
+ * the default, so a command that is missing here is only slower. */
 static inline bool ledger_may_exceed_limits(const struct ledger *ledger,
                                             const struct ledger_command *command)
 {
@@ -44,16 +45,18 @@ static inline bool ledger_may_exceed_limits(const struct ledger *ledger,
     case LEDGER_RETURN_ORDER:
         return is_limited ||
                (command->hold_again.len != 0 && ledger_has(ledger, FEATURE_SIGNED_STOCK));
-    case LEDGER_CANCEL:
-    case LEDGER_MARK_STOCK:
-    case LEDGER_TRANSFER:
-    case LEDGER_RECEIVE_TRANSFER:
-    case LEDGER_CANCEL_TRANSFER:
-        return is_limited;
-    case LEDGER_UNDO_IMPORT:
-        return is_limited && !command->dry_run;
-    default:
+    case LEDGER_RESERVE:
+    case LEDGER_CONFIRM:
+    case LEDGER_EXTEND:
+    case LEDGER_DEDUCT:
+    case LEDGER_DEDUCT_NOW:
+    case LEDGER_RELEASE:
         return is_limited && command->occurred_at_ms != 0;
+    case LEDGER_SET_STOCK: /* checks the limit before it writes */
+    case LEDGER_BATCH:     /* has its own savepoint, like a dry run */
+        return false;
+    default:
+        return is_limited && !command->dry_run;
     }
 }
 

@@ -54,6 +54,7 @@ static inline struct stock_slot *load_stock(struct ledger *ledger, struct stock_
         if (slot->record.has_lots != 0 && refreshes_lots && ledger->result != NULL) {
             ledger_begin_guard(ledger);
             ledger_refresh_lots(ledger, slot, NULL);
+            ledger_check_lot_budget(ledger);
         }
     }
     return slot;

@@ -411,6 +411,7 @@ void ledger_execute_undo_import(struct ledger *ledger, const struct ledger_comma
     struct undo undo = {.ledger = ledger, .command = command, .result = result};
     ledger_load_import(ledger, import_tag(command->import_id), &undo.import);
     const struct import_record *import = &undo.import.record;
+    ledger->guard.lots_left = INT64_MAX; /* the size of a page bounds an undo */
     result->verdict = can_be_undone(&undo) ? LEDGER_OK : LEDGER_IMPORT_NOT_FOUND;
     if (ledger_should_apply(ledger, result) && !import->undo.done) {
         if (command->dry_run) {

@@ -179,6 +179,8 @@ struct departure {
     int64_t owed_ms;   /* an observation before this time includes none of `owed` */
     int64_t owed_last; /* the part of `owed` that left at last_ms */
     int64_t marked;    /* unsellable units forced to leave as sellable; not in `unmatched` */
+    /* 1 if the order had no space for the lots of some units. Only the history has those. */
+    int64_t has_unlisted_lots;
 };
 
 /* The value of stock_observed.time_ms for a stock level that was created by a movement of units,

@@ -48,6 +48,11 @@
 #define LIMIT_LISTED_LOTS 256
 /* Maximum lots that one command names. */
 #define LIMIT_COMMAND_LOTS 1000
+/* Maximum lots that one command or Execute loads, in all its stock levels and count lines. This
+ * bounds its memory. Ending a hold is exempt, and loads only the lots of the lines that have pins,
+ * so an order has a limited number of those. */
+#define LIMIT_LOADED_LOTS  40000
+#define LIMIT_PINNED_LINES 1000
 /* Maximum encoded size of the lots in one order or transfer, and of the lots in a command's
  * result. */
 #define LIMIT_DOCUMENT_LOT_BYTES (320u << 10)
