@@ -104,6 +104,23 @@ enum ledger_feature {
     /* A command could load any number of lots. An order whose lots filled its record could not be
      * shipped. */
     FEATURE_BOUNDED_LOTS = 6,
+    /* A transfer's receipt could be dated before its shipment, and vanish in an observation. */
+    FEATURE_RECEIPT_FOLLOWS_SHIPMENT = 6,
+    /* Blocked units could become sellable without a decision:
+     * - A new lot could differ from another only in case, leading zeros or surrounding spaces.
+     * - A count could omit a blocked lot, and find its units under another name.
+     * - An arrival that named a blocked lot could be booked to another lot.
+     * - A write-off could name a lot that lacked the units.
+     * - Unblocking a lot needed no approval.
+     * - A receipt could not add the date to a lot that had none. */
+    FEATURE_SAFE_LOTS = 6,
+    /* Unassigned units left last, and an assumed lot was never revised. */
+    FEATURE_REVISED_GUESSES = 6,
+    /* An order lost the pins of the order that it replaced. */
+    FEATURE_INHERITED_PINS = 6,
+    /* The history rows of PutLot, BlockLot and UnblockLot did not name the lot, and were written
+       only if a total changed. */
+    FEATURE_TRACED_RECALLS = 6,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

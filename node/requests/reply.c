@@ -259,15 +259,18 @@ Holdfast__V1__TransferOnItsWay *reply_transfer(struct arena *arena, struct bytes
     return message;
 }
 
-/* Adds the lots in `list` that belong to `level` to the message of a pending adjustment. Lots of
+/* Adds the command's lots that belong to `level` to the message of a pending adjustment. Lots of
  * other stock levels are left out, because the client might lack permission to read them. */
 static void add_waiting_lots(struct arena *arena, Holdfast__V1__WaitingAdjustment *message,
-                             struct stock_key level, struct bytes list)
+                             struct stock_key level, const struct ledger_command *command)
 {
     enum { MAX_LOTS = 16 };
     struct buffer shown = {0};
-    struct reader in = reader_of(list);
+    struct reader in = reader_of(command->lots);
     struct lot_units named;
+    if (command->lot.len != 0) {
+        lot_units_write(&shown, &(struct lot_units){.lot = command->lot});
+    }
     for (int count = 0; count < MAX_LOTS && lot_units_next(&in, &named);) {
         if ((named.sku.len == 0 || bytes_equal(named.sku, level.sku)) &&
             (named.warehouse == 0 || named.warehouse == level.warehouse)) {
@@ -294,7 +297,7 @@ static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjust
             copy_text(arena, bytes_of_string(ledger_command_row(command.kind)->name));
         message->transfer_id = copy_text(arena, command.transfer_id);
         message->import_id = copy_text(arena, command.import_id);
-        add_waiting_lots(arena, message, STOCK_KEY_OF(adjustment), command.lots);
+        add_waiting_lots(arena, message, STOCK_KEY_OF(adjustment), &command);
     }
     ledger_command_lines_free(&lines);
 }

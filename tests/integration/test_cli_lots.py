@@ -95,7 +95,7 @@ class Lots(CommandCase):
     def test_a_trace_says_what_it_omits(self):
         self.assertNotIn("warning", self.do("lot trace A L1", "without a lot are not traced", "not listed here"))
         self.do("stock set X 0 --as-of 3h")
-        self.do("order sell o X=5 --force --occurred-at 1h")
+        self.do("order sell o X=5 --force --occurred-at 150m")
         self.do("stock adjust X +10 --lot A --reason X --occurred-at 2h")
         self.do("lot trace X A", "OCCURRED", "unassigned is -5 in warehouse 1")
 
@@ -178,7 +178,7 @@ class Lots(CommandCase):
     def test_likely_mistakes_get_a_warning(self):
         self.assertNotIn("warning", self.do("stock adjust A +1 --reason RECEIVE --lot L1"))
         self.assertNotIn("warning", self.do("stock set B 1 --lot UNDATED"))
-        self.do("stock adjust A +1 --reason RECEIVE --lot l1", "warning: lot l1 has no expiry date")
+        self.do("stock adjust A +1 --reason RECEIVE --lot LI", "warning: lot LI has no expiry date")
         self.do("stock set A 6 --lot L1", "warning: lots that you did not list")
 
     def test_no_warning_for_another_skus_lot_of_the_same_name(self):
@@ -258,7 +258,7 @@ class Lots(CommandCase):
         self.do("order sell o A=1")
         self.do("order return o --lot L2", "not to the named one")
         self.do("transfer ship t A=1 --to 2")
-        self.do("transfer receive t --lot L2", "count the source by lot")
+        self.do("transfer receive t --lot L9", "count the source by lot")
         self.do("order sell p A=5 --lot L1", "more units left a lot than it had")
         self.do("order return p --lot L2", "LOT_CONFLICT", "count by lot afterwards", status=REFUSED)
         self.do("stock adjust A +9 --reason RECEIVE --lot OLD --expires 2020-01-01", "cannot be sold")

@@ -32,7 +32,7 @@ class Reading(LotCase):
         self.assertEqual(self.agreed(MILK), {"created": 2})
         self.assertEqual(self.lots(), MILK_LOTS)
         self.assertFalse(self.level("MUG").get("has_lots"))
-        self.do("order sell o MILK=1")
+        self.do("order sell o MILK=1 --lot L1")
         shuffled = HEADER + "".join(sorted(MILK.splitlines(keepends=True)[1:]))
         self.assertIn("is read by lot", self.load(shuffled))
         self.assertEqual(self.lots(), MILK_LOTS | {"L1": 9})
@@ -130,7 +130,7 @@ class Updating(LotCase):
 
     def test_a_feed_keeps_later_sales_and_can_be_undone(self):
         moment = self.moment()
-        self.do("order sell o MILK=2")
+        self.do("order sell o MILK=2 --lot L1")
         import_id = self.summary(SWAPPED, "--as-of", moment)["import_id"]
         self.assertEqual(self.lots(), {"L1": 18, "L2": 10, "": 3})
         preview = self.holdfast("undo", import_id, "--dry-run").stderr
@@ -160,6 +160,7 @@ class Updating(LotCase):
         refusal = self.load(HEADER + "TEA,12,,5\n", "--overwrite", status=REFUSED)
         self.assertIn("has lot 0012, but the file has 12", refusal)
         self.assertEqual((self.lots(), self.lots(sku="TEA")), (MILK_LOTS, {"0012": 5}))
+        self.do("lot put TEA 12 --expires none")
         self.assertEqual(self.apply(HEADER + "TEA,12,,5\nTEA,0012,,0\n"), {"changed": 1})
 
     def test_an_undo_warns_of_the_lots_that_it_leaves(self):
@@ -285,7 +286,7 @@ class RoundTrip(LotCase):
     def test_a_lot_that_was_recalled_in_transit(self):
         self.load(MILK)
         self.do("stock mark MILK 3 --as damaged --lot L2", "transfer ship d MILK=2@1 --to 2 --from damaged")
-        self.do("transfer ship t MILK=10@1 --to 2 --expected 3d", "lot block MILK L1")
+        self.do("transfer ship t MILK=10@1 --lot L1 --to 2 --expected 3d", "lot block MILK L1")
         self.assertIn("without expected_at", self.move_to_new_cluster())
         self.assertEqual((self.lots(), self.lots("lot_marked")["L2"]), ({"L2": 18, "": 3}, 1))
         self.do("transfer receive t", "transfer receive d")

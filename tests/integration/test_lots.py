@@ -143,7 +143,7 @@ class Reads(LotCase):
         rows = [row for page in listed for row in page.rows]
         expected = [
             (1, Op.SET, 6),
-            (1, Op.DEDUCT, -2),
+            (1, Op.DEDUCT, -1),
             (1, Op.TRANSFER_OUT, -3),
             (2, Op.SET, 6),
             (2, Op.TRANSFER_IN, 3),
@@ -216,7 +216,7 @@ class Reads(LotCase):
                 self.assertEqual([totals.sellable, totals.stock_out_rate], expected, f"{by_occurred=}")
 
     def test_a_reorder_replaces_blocked_and_short_dated_units(self):
-        self.send("DeductNow", **self.order(1))
+        self.send("DeductNow", **self.order(1), lots=lots(soon=1))
         self.send("Reserve", **self.order(10))
         self.send("BlockLot", sku=self.sku, lot="late")
         self.send("SetPolicy", sku=self.sku, shipping_window={"seconds": 20 * DAY})

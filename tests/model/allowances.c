@@ -126,8 +126,9 @@ static void replace_result(struct model *model, const struct ledger_command *com
 void limits_judge(struct model *model, const struct ledger_command *command,
                   struct ledger_result *result)
 {
-    bool is_limited =
-        limits_need_approval(model) || command->lacks_stock_role || command->hold_again.len != 0;
+    bool is_limited = limits_need_approval(model) || command->lacks_stock_role ||
+                      command->hold_again.len != 0 || command->kind == LEDGER_RECEIVE_TRANSFER ||
+                      command->kind == LEDGER_APPROVE_ADJUSTMENT;
     model->uses_lots = model->uses_lots || lots_are_used(command);
     bool needs_savepoint = (is_limited || model->uses_lots || command->dry_run) && !model->in_batch;
     struct savepoint *savepoint = needs_savepoint ? savepoint_set(model) : NULL;

@@ -213,6 +213,11 @@ static void arrive_from_source(struct model *model, struct booking booking,
     int64_t moved_to_ms = is_too_early ? origin.departure->first_ms : 0;
     booking.by.occurred_ms = moved_to_ms;
     struct comparison comparison = compare(model, &booking, &origin);
+    if (model_version(model) >= 6 && command->kind == LEDGER_RECEIVE_TRANSFER &&
+        !booking.by.comes_back && comparison.outcome.effect.was_seen &&
+        command->occurred_at_ms != 0 && command->occurred_at_ms < origin.departure->first_ms) {
+        lots_refuse(model, (struct level){booking.sku, origin.warehouse}, LEDGER_TIME_OUT_OF_RANGE);
+    }
     int64_t excess = excess_of(model, &booking, &origin, &comparison);
     if (excess != 0) {
         struct bytes kept = booking.by.lots;

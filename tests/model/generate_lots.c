@@ -65,7 +65,9 @@ static struct lot_units current_lot(struct grocer *grocer)
     if (*expires_ms == 0) {
         *expires_ms = future_ms(grocer, 3);
     }
-    return (struct lot_units){.lot = generator_text(g, "L", number),
+    static const char *const mistyped[] = {"l", "0L", " L"};
+    const char *prefix = grocer->made % 19 == 0 ? mistyped[number % COUNT_OF(mistyped)] : "L";
+    return (struct lot_units){.lot = generator_text(g, prefix, number),
                               .expires = number % 5 != 0 ? date_of(*expires_ms) : 0,
                               .expires_ms = number % 5 > 1 ? *expires_ms : 0};
 }

@@ -87,8 +87,11 @@ void lots_settle(struct model *model, struct level level)
 static void write_lot_row(struct model *model, struct level level,
                           const struct ledger_command *command)
 {
-    state_write_row(model, level.sku, level.warehouse, HISTORY_LOT, (struct moved){0},
-                    (struct bytes){0}, command);
+    struct moved by = {0};
+    if (model_version(model) >= 6 && command != NULL && lots_have(command->kind)) {
+        lots_append(model, &by.lots, (struct lot_units){.lot = command->lot});
+    }
+    state_write_row(model, level.sku, level.warehouse, HISTORY_LOT, by, (struct bytes){0}, command);
 }
 
 void lots_refresh(struct model *model, struct level level, const struct ledger_command *command)
@@ -167,6 +170,41 @@ void lots_sweep(struct model *model)
 
 /* ---- commands ---- */
 
+/* Advances *level to the same SKU in the next warehouse that has it. */
+static bool next_warehouse(const struct model *model, struct level *level)
+{
+    uint32_t previous = level->warehouse;
+    for (uint32_t i = 0; i < model->stocks.count; i++) {
+        const struct stock *stock = &model->stocks.items[i];
+        if (bytes_equal(stock->sku, level->sku) && stock->warehouse > previous &&
+            (level->warehouse == previous || stock->warehouse < level->warehouse)) {
+            level->warehouse = stock->warehouse;
+        }
+    }
+    return level->warehouse != previous;
+}
+
+/* Counts the unblocked units, and writes a row unless there is one since first_row. */
+static void account_for_change(struct model *model, const struct ledger_command *command,
+                               struct lot_record before, uint32_t first_row)
+{
+    struct bytes named = NO_LOTS;
+    lots_append(model, &named, (struct lot_units){.lot = command->lot});
+    for (struct level level = {command->sku, 0}; next_warehouse(model, &level);) {
+        struct shelf shelf = lots_load(model, level, named);
+        const struct lot *lot = lots_on(&shelf, command->lot);
+        if (lots_is_blocked(&shelf, &(struct lot){.record = before}) &&
+            !lots_is_blocked(&shelf, lot)) {
+            limits_count_size(model, command, level.sku, level.warehouse,
+                              lot->balance.quantity + shelf.stock.incoming);
+        }
+        if (model->sub == first_row && shelf.stock.has_lots != 0) {
+            write_lot_row(model, level, command);
+        }
+        lots_free(&shelf);
+    }
+}
+
 void lots_judge(struct model *model, const struct ledger_command *command,
                 struct ledger_result *result)
 {
@@ -177,6 +215,19 @@ void lots_judge(struct model *model, const struct ledger_command *command,
         result->verdict = LEDGER_LOT_NOT_FOUND;
         return;
     }
+    const struct lot_record before =
+        lot != NULL ? lot->record : (struct lot_record){.is_provisional = 1};
+    bool confirms_name =
+        model_version(model) >= 6 && command->kind == LEDGER_PUT_LOT && before.is_provisional != 0;
+    if (confirms_name && !bytes_equal(bytes_trim(command->lot), command->lot)) {
+        result->verdict = LEDGER_LOT_CONFLICT;
+        return;
+    }
+    if (command->kind == LEDGER_UNBLOCK_LOT && command->approved_by.len != 0 &&
+        command->asked_ms < before.recalled_ms) {
+        result->verdict = LEDGER_COUNT_STALE;
+        return;
+    }
     result->verdict = LEDGER_OK;
     if (lot == NULL) {
         lot = array_add(&model->lots);
@@ -184,6 +235,7 @@ void lots_judge(struct model *model, const struct ledger_command *command,
         lot->id = state_text(model, command->lot);
     }
     struct lot_record *record = &lot->record;
+    record->is_provisional &= !confirms_name;
     bool is_recalled = record->recalled_ms != 0 && record->unblocked_ms == 0;
     if (command->kind == LEDGER_BLOCK_LOT && !is_recalled) {
         record->forgotten_until_ms = record->earlier_unblocked_ms;
@@ -200,7 +252,11 @@ void lots_judge(struct model *model, const struct ledger_command *command,
         record->is_provisional = 0;
     }
     if (result->existed) {
+        uint32_t first_row = model->sub;
         visit_range(model, (struct lot_task){REST_OF_SKU, command->sku, 1}, command, &work);
+        if (model_version(model) >= 6) {
+            account_for_change(model, command, before, first_row);
+        }
     }
 }
 
@@ -225,5 +281,9 @@ void lots_set_policies(struct model *model, const struct ledger_command *command
         now.has_lots = 1;
         state_note_quietly(model, state_stock(model, level.sku, level.warehouse), &now);
         write_lot_row(model, level, command);
+        int64_t freed = now.blocked - state_record(model, level.sku, level.warehouse).blocked;
+        if (model_version(model) >= 6 && freed > 0) {
+            limits_count_size(model, command, level.sku, level.warehouse, freed);
+        }
     }
 }

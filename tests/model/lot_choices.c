@@ -109,6 +109,8 @@ static void pick(struct picker *picker, enum step step)
 static void pick_unnamed(struct picker *picker, const struct moved *by)
 {
     const struct stock_record *now = &picker->shelf.stock;
+    bool takes_unassigned_first = model_version(picker->model) >= 6;
+    int64_t unassigned = greater(now->on_hand - now->in_lots, 0);
     if (by->damaged + by->inspection < 0) {
         pick(picker, MARKED_BLOCKED);
         pick(picker, MARKED);
@@ -116,10 +118,16 @@ static void pick_unnamed(struct picker *picker, const struct moved *by)
     if (by->on_hand < 0 && picker->missing > 0) {
         picker->model->considered_lots = picker->corrections;
         pick(picker, OWN_PINS);
+        if (takes_unassigned_first && picker->outcome.effect.was_seen) {
+            picker->outcome.reassignable =
+                lesser(picker->outcome.reassignable, now->in_lots - picker->outcome.shown.on_hand);
+        } else if (takes_unassigned_first) {
+            picker->missing -= unassigned;
+        }
         pick(picker, SELLABLE_THEN);
     }
     if (by->on_hand < 0 && !picker->outcome.effect.was_seen) {
-        picker->missing -= greater(now->on_hand - now->in_lots, 0);
+        picker->missing -= takes_unassigned_first ? 0 : unassigned;
         pick(picker, UNPINNED);
         pick(picker, PINNED);
         pick(picker, BLOCKED);
@@ -151,6 +159,25 @@ static void ship(struct picker *picker, const struct booking *booking, struct lo
     lot->balance.pinned += item.pinned;
     if (item.pinned != 0) {
         lots_store_balance(picker->model, LEVEL_OF(booking), lot);
+    }
+}
+
+static void require_written_off_units(const struct picker *picker)
+{
+    struct model *model = picker->model;
+    struct moved later = {0};
+    struct lot_units item;
+    if (picker->named.len != 0 && picker->outcome.time_ms < model->time_ms) {
+        lots_moved_since(model, picker->shelf.level, picker->outcome.time_ms,
+                         observations_here(model), &later);
+    }
+    FOR_EACH_LOT (item, picker->named) {
+        const struct lot *lot = lots_on(&picker->shelf, item.lot);
+        int64_t most = greater(lots_units_before(&lot->balance, later.lots), lot->balance.quantity);
+        if (lots_sight(&picker->shelf, lot, &picker->outcome) != SAW_LOT && most < item.quantity) {
+            lots_refuse_units(model, picker->shelf.level, item.quantity, most,
+                              LEDGER_INSUFFICIENT_STOCK);
+        }
     }
 }
 
@@ -203,6 +230,10 @@ struct bytes lots_choose_leaving(struct model *model, const struct booking *book
     struct bytes involved = picker.corrections;
     lots_add_all(model, &involved, picker.picked);
     picker.shelf = lots_load(model, level, involved);
+    if (model_version(model) >= 6 && !booking->command->force &&
+        (booking->op == HISTORY_ADJUST || booking->op == HISTORY_WRITE_OFF)) {
+        require_written_off_units(&picker);
+    }
     pick_unnamed(&picker, by);
     lots_limit_list(model, level, picker.picked);
     if (by->line_lots != NULL) {
@@ -315,11 +346,19 @@ static int64_t tick_off_named(struct model *model, const struct booking *booking
         maybe_guessed +=
             item.is_assumed + lots_item(*chosen, item.lot).quantity != 0 ? item.arrived : 0;
     }
+    struct shelf shelf = lots_load(model, LEVEL_OF(booking), *chosen);
+    struct bytes scanned = NO_LOTS;
     FOR_EACH_LOT (item, *chosen) {
         tick_off(model, line, item.lot, ALL_UNITS, &item.quantity);
-        lots_append(model, &strangers, item);
+        lots_append(model, &scanned, item);
+        if (model_version(model) >= 6 && lots_is_blocked(&shelf, lots_on(&shelf, item.lot))) {
+            maybe_guessed += item.quantity; /* a blocked name is always believed */
+        } else {
+            lots_append(model, &strangers, item);
+        }
         renamed += item.quantity;
     }
+    lots_free(&shelf);
     int64_t stated_ms = state_record(model, booking->sku, origin->warehouse).observed.lots_ms;
     bool keeps_all =
         booking->by.comes_back && (stated_ms == 0 || stated_ms < origin->departure->first_ms);
@@ -335,6 +374,12 @@ static int64_t tick_off_named(struct model *model, const struct booking *booking
     lots_add_all(model, &kept, tick_off_all(model, booking, false, ALL_UNITS, &renamed));
     lots_split(model, &strangers, lots_quantity(kept));
     lots_add_all(model, chosen, lots_negated(model, strangers));
+    lots_add_all(model, &scanned, lots_negated(model, strangers));
+    kept = lots_split(model, &kept, lots_quantity(kept) - lots_quantity(strangers));
+    if (!keeps_blocked) {
+        lots_add_all(model, &good, blocked);
+        lots_amend_shipment(model, booking, origin, good, scanned);
+    }
     FOR_EACH_LOT (item, kept) {
         item.is_assumed = 1;
         lots_add(model, chosen, item);

@@ -274,11 +274,9 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
         }
         lots_store_balance(model, shelf.level, lot);
         outcome->observed.lossy_lot_observations += lot->has_lost_deficit;
-        if (ignored != 0) {
-            lots_append(model, &corrections,
-                        (struct lot_units){.lot = lot->id, .quantity = -ignored});
-        }
+        lots_append(model, &corrections, (struct lot_units){.lot = lot->id, .quantity = -ignored});
     }
+    lots_serve_earlier_sales(model, booking, outcome, &shelf, &corrections);
     doubt_marks(model, booking, outcome->time_ms, &shelf);
     if (were_marks_seen(&shelf, booking, outcome)) {
         outcome->observed.lossy_lot_observations +=
@@ -286,7 +284,7 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
     }
     lots_report(model, shelf.level, booking->by.lots);
     lots_free(&shelf);
-    return corrections;
+    return lots_without_zeros(model, corrections);
 }
 
 static void write_blocked_sale(struct model *model, const struct booking *booking,

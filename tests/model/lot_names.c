@@ -1,6 +1,8 @@
 /*
  * lot_names.c - matches the lots that a command names with its lines, and collects its result.
  */
+#include <strings.h>
+
 #include "lots.h"
 
 /* ---- the result ---- */
@@ -102,6 +104,30 @@ static int64_t rest_of_line(const struct model *model, struct level line, int64_
     return takers > 1 || units < takers ? -1 : units;
 }
 
+static struct bytes stem_of(struct bytes name)
+{
+    while (name.len > 0 && (name.data[0] == ' ' || name.data[0] == '0')) {
+        name = bytes_of(name.data + 1, name.len - 1);
+    }
+    return bytes_trim(name);
+}
+
+static bool is_mistyped(const struct model *model, struct bytes sku, struct bytes name)
+{
+    const struct bytes stem = stem_of(name);
+    for (uint32_t i = 0; i < model->lots.count; i++) {
+        const struct known_lot *other = &model->lots.items[i];
+        if (bytes_equal(other->sku, sku) && !bytes_equal(other->id, name) &&
+            (other->record.is_provisional == 0 || lot_is_recalled(&other->record)) &&
+            stem_of(other->id).len == stem.len &&
+            strncasecmp((const char *)stem_of(other->id).data, (const char *)stem.data, stem.len) ==
+                0) {
+            return true;
+        }
+    }
+    return !bytes_equal(bytes_trim(name), name);
+}
+
 void lots_introduce(struct model *model, const struct ledger_command *command, struct shelf *shelf,
                     const struct lot_units *named)
 {
@@ -110,11 +136,19 @@ void lots_introduce(struct model *model, const struct ledger_command *command, s
                        command->kind == LEDGER_RECEIVE_TRANSFER ||
                        (command->kind == LEDGER_ADJUST_STOCK && command->quantity > 0);
     bool is_first_receipt = finds_units && lot->record.is_provisional != 0;
+    bool is_forced_return = command->kind == LEDGER_RETURN_ORDER && command->force;
+    bool may_get_date = lot->record.is_provisional != 0 ||
+                        (model_version(model) >= 6 && finds_units && lot->record.expires == 0);
+    if (model_version(model) >= 6 &&
+        (lot->exists ? is_first_receipt : finds_units || is_forced_return) &&
+        is_mistyped(model, shelf->level.sku, lot->id)) {
+        lots_refuse(model, shelf->level, LEDGER_LOT_CONFLICT);
+    }
     if (lot->exists && !is_first_receipt &&
         (named->expires == 0 || named->expires == lot->record.expires)) {
         return;
     }
-    if (lot->exists ? lot->record.is_provisional == 0 : !finds_units && !command->force) {
+    if (lot->exists ? !may_get_date : !finds_units && !command->force) {
         lots_refuse(model, shelf->level, lot->exists ? LEDGER_LOT_CONFLICT : LEDGER_LOT_NOT_FOUND);
         return;
     }

@@ -36,6 +36,45 @@ void lots_fit_pins(struct model *model, struct order_line *line)
     }
 }
 
+struct bytes lots_replaced_pins(struct model *model, const struct ledger_command *command)
+{
+    const struct order_record *cart = state_order_now(state_order(model, command->replaces));
+    struct bytes pins = NO_LOTS;
+    struct lot_units pin;
+    for (uint32_t i = 0; model_version(model) >= 6 && cart != NULL && i < cart->line_count; i++) {
+        FOR_EACH_LOT (pin, cart->lines[i].lots) {
+            pin.sku = cart->lines[i].sku;
+            pin.warehouse = cart->lines[i].warehouse;
+            lots_append(model, &pins, pin);
+        }
+    }
+    return pins;
+}
+
+void lots_inherit_pins(struct model *model, struct bytes pins, struct order_line *line,
+                       int64_t units)
+{
+    struct lot_units pin;
+    FOR_EACH_LOT (pin, line->lots.len == 0 ? pins : NO_LOTS) {
+        if (bytes_equal(pin.sku, line->sku) && pin.warehouse == line->warehouse) {
+            struct shelf shelf = lots_load(model, LEVEL_OF(line), pins);
+            change_pins(model, line, lots_on(&shelf, pin.lot), between(0, units, pin.pinned));
+            units -= pin.pinned;
+            lots_free(&shelf);
+        }
+    }
+}
+
+void lots_inherit_held_pins(struct model *model, const struct ledger_command *command,
+                            struct bytes pins)
+{
+    uint32_t line_count = state_order_now(state_order(model, command->order_id))->line_count;
+    struct order_line *lines = state_change_order(model, command->order_id, line_count)->lines;
+    for (uint32_t i = 0; i < line_count; i++) {
+        lots_inherit_pins(model, pins, &lines[i], waiting_part(&lines[i]).held);
+    }
+}
+
 struct pinner {
     struct shelf shelf;
     const struct order_line *line;

@@ -16,10 +16,16 @@ bool lots_moved_since(struct model *model, struct level level, int64_t time_ms,
     for (uint32_t i = first; i < stock->changes.count; i++) {
         const struct history_record *row = &stock->changes.items[i].row;
         if (!observations_corrects(row) && row->op != HISTORY_BLOCKED_SALE &&
-            (row->occurred_ms == 0 || row->occurred_ms > time_ms)) {
+            row->op != HISTORY_LOT && (row->occurred_ms == 0 || row->occurred_ms > time_ms)) {
             sum->damaged += observations_change(row).damaged;
             sum->inspection += observations_change(row).inspection;
-            lots_add_all(model, &sum->lots, row->lots);
+            sum->on_hand = within_limit(sum->on_hand + observations_change(row).on_hand -
+                                        lots_quantity(row->lots));
+            struct lot_units item;
+            FOR_EACH_LOT (item, row->lots) {
+                item.is_assumed &= item.quantity < 0;
+                lots_add(model, &sum->lots, item);
+            }
         }
     }
     if (lots_length(sum->lots) > LIMIT_LISTED_LOTS) {
@@ -56,7 +62,7 @@ static int64_t stated_quantity(const struct lot *lot, const struct sighting *sig
     FOR_EACH_LOT (stated, sighting->lots) {
         quantity += bytes_equal(stated.lot, lot->id) ? stated.quantity : 0;
     }
-    return within_limit(quantity);
+    return within_limit(quantity) + lots_item(sighting->revised_lots, lot->id).quantity;
 }
 
 int64_t lots_overlap(const struct shelf *shelf, int64_t time_ms, struct bytes later, int64_t marks)
@@ -147,6 +153,61 @@ static struct bytes lost_marks(struct model *model, const struct shelf *shelf,
     return lost;
 }
 
+/* `unassigned` is the later change of the units without a lot. */
+static void revise_guesses(struct model *model, const struct shelf *shelf,
+                           struct sighting *sighting, int64_t unassigned)
+{
+    int64_t found = sighting->found - lots_quantity(sighting->lots);
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        int64_t quantity = stated_quantity(lot, sighting) + lot->balance.deficit;
+        if (!is_stated(shelf, lot, sighting)) {
+            found -= lots_units_before(&lot->balance, sighting->later_lots);
+        } else if (quantity < 0 && lots_item(sighting->later_lots, lot->id).is_assumed != 0) {
+            lots_add(model, &sighting->revised_lots,
+                     (struct lot_units){.lot = lot->id, .quantity = -quantity});
+        }
+    }
+    unassigned += greater(found, 0);
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        const struct lot *lot = &shelf->lots.items[i];
+        int64_t units = lesser(lots_quantity(sighting->revised_lots) - unassigned,
+                               stated_quantity(lot, sighting) - lot->balance.marked -
+                                   greater(lots_item(sighting->later_lots, lot->id).quantity, 0));
+        if (units > 0 && is_stated(shelf, lot, sighting) && !lots_is_blocked(shelf, lot)) {
+            lots_add(model, &sighting->revised_lots,
+                     (struct lot_units){.lot = lot->id, .quantity = -units});
+        }
+    }
+}
+
+static void judge_relabelling(struct model *model, const struct shelf *shelf,
+                              struct sighting *sighting)
+{
+    int64_t after =
+        shelf->stock.on_hand + sighting->difference - lots_quantity(sighting->lot_changes);
+    for (uint32_t i = 0; i < shelf->lots.count; i++) {
+        after -= shelf->lots.items[i].balance.quantity;
+    }
+    int64_t gained = greater(after - greater(shelf->stock.on_hand - shelf->stock.in_lots, 0), 0);
+    int64_t lost = 0;
+    bool is_declared = true;
+    struct lot_units change;
+    FOR_EACH_LOT (change, sighting->lot_changes) {
+        bool is_blocked = lots_is_blocked(shelf, lots_on(shelf, change.lot));
+        gained += is_blocked ? 0 : greater(change.quantity, 0);
+        if (is_blocked && change.quantity < 0) {
+            lost -= change.quantity;
+            is_declared &= lots_item(sighting->lots, change.lot).lot.len != 0;
+        }
+    }
+    sighting->largest_lot_change =
+        farther_from_zero(sighting->largest_lot_change, lesser(lost, gained));
+    if (gained > 0 && !is_declared) {
+        lots_refuse(model, shelf->level, LEDGER_LOT_BLOCKED);
+    }
+}
+
 bool lots_measure(struct model *model, const struct ledger_command *command, struct level level,
                   struct sighting *sighting)
 {
@@ -166,10 +227,16 @@ bool lots_measure(struct model *model, const struct ledger_command *command, str
     sighting->found += left_out;
     sighting->difference += left_out;
     if (sighting->is_by_lot) {
-        list_changes(model, &shelf, sighting);
         sighting->lost_marks = command->has_damaged || command->has_inspection
                                    ? NO_LOTS
                                    : lost_marks(model, &shelf, sighting);
+        if (model_version(model) >= 6) {
+            revise_guesses(model, &shelf, sighting, later.on_hand);
+        }
+        list_changes(model, &shelf, sighting);
+        if (model_version(model) >= 6) {
+            judge_relabelling(model, &shelf, sighting);
+        }
     }
     lots_free(&shelf);
     return true;
@@ -231,7 +298,7 @@ void lots_submit(struct model *model, const struct ledger_command *command, cons
     if (lots_length(counted) > LIMIT_LEVEL_LOTS) {
         lots_refuse(model, level, LEDGER_LIMIT_EXCEEDED);
     }
-    line->lots = lots_without_zeros(model, counted);
+    line->lots = model_version(model) >= 6 ? counted : lots_without_zeros(model, counted);
     lots_settle(model, level);
 }
 

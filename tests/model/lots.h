@@ -177,17 +177,34 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
 void lots_check_departure(struct model *model, const struct booking *booking,
                           const struct stock_record *before);
 
+/* ---- lot_guesses.c ---- */
+
+/* Gives the units of a late receipt to the sales without a lot whose shortfall it repays. */
+void lots_serve_earlier_sales(struct model *model, const struct booking *booking,
+                              const struct outcome *outcome, const struct shelf *shelf,
+                              struct bytes *corrections);
+/* Exchanges lots at the source of a transfer. */
+void lots_amend_shipment(struct model *model, const struct booking *booking,
+                         const struct origin *origin, struct bytes assumed, struct bytes scanned);
+
 /* ---- lot_pins.c ---- */
 
 void lots_pin(struct model *model, const struct ledger_command *command,
               struct ledger_result *result);
+/* Returns the pins of the order that the command replaces, each with its stock level. */
+struct bytes lots_replaced_pins(struct model *model, const struct ledger_command *command);
+void lots_inherit_pins(struct model *model, struct bytes pins, struct order_line *line,
+                       int64_t units);
+/* Does so for all lines of the command's order. */
+void lots_inherit_held_pins(struct model *model, const struct ledger_command *command,
+                            struct bytes pins);
 /* Drops the pins beyond the line's held units. */
 void lots_fit_pins(struct model *model, struct order_line *line);
 
 /* ---- lot_sightings.c ---- */
 
-/* Sums on_hand and the lots of the later movements. If they are unknown, sets zeros and returns
- * false. */
+/* Sums the lots of the later movements, and in on_hand their units without a lot. If they are
+ * unknown, sets zeros and returns false. */
 bool lots_moved_since(struct model *model, struct level level, int64_t time_ms,
                       struct row_link from, struct moved *sum);
 /* Completes a measured observation. Returns false if the history no longer tells its lots. */

@@ -166,6 +166,7 @@ static void sell_now(struct model *model, const struct ledger_command *command)
     for (uint32_t i = 0; i < model->wants.count; i++) {
         confirmed[i] = confirm_sold_late(model, &model->wants.items[i]);
     }
+    const struct bytes pins = lots_replaced_pins(model, command);
     places_take(model, command, true);
     struct order_version *version =
         state_change_order(model, command->order_id, model->wants.count);
@@ -178,6 +179,7 @@ static void sell_now(struct model *model, const struct ledger_command *command)
                                                 .reserved = want->quantity,
                                                 .deducted = want->quantity};
         terms_count(model, order, &version->lines[i], want->quantity);
+        lots_inherit_pins(model, pins, &version->lines[i], want->quantity);
         struct moved by = {.on_hand = -want->quantity,
                            .confirmed = -confirmed[i],
                            .line_lots = &version->lines[i].lots};
@@ -188,6 +190,7 @@ static void sell_now(struct model *model, const struct ledger_command *command)
                         (struct booking){want->sku, want->warehouse, HISTORY_DEDUCT, by,
                                          command->order_id, command},
                         &version->lines[i].departure, 0, want->quantity);
+        lots_fit_pins(model, &version->lines[i]);
     }
     free(confirmed);
     order->state = ORDER_DEDUCTED;

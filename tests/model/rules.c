@@ -692,6 +692,7 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         rules_show_hold(model, command, result);
         return;
     }
+    const struct bytes pins = lots_replaced_pins(model, command);
     bool is_repeat = rules_repeats_partial(model, command);
     if (!is_repeat && !places_choose(model, command, result)) {
         /* the pool is refused */
@@ -706,6 +707,9 @@ void rules_reserve(struct model *model, const struct ledger_command *command,
         rules_hold(model, command, NULL);
         rules_note_first(model, command);
         result->verdict = LEDGER_OK;
+    }
+    if (pins.len != 0 && result->verdict == LEDGER_OK && !result->replayed) {
+        lots_inherit_held_pins(model, command, pins);
     }
     lots_pin(model, command, result);
     rules_show_hold(model, command, result); /* refused or not */

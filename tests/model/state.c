@@ -412,7 +412,8 @@ static void add_lots(struct model *model, struct stock *stock, struct moved by)
     row->lots = by.lots;
     change->after.has_lots |= by.lots.len != 0 || change->after.observed.lots_ms != 0;
     if (change->after.has_lots != 0 &&
-        (balance_has_units(by) || observations_corrects(row) || row->op == HISTORY_LOT)) {
+        (balance_has_units(by) || observations_corrects(row) || row->op == HISTORY_LOT ||
+         row->op == HISTORY_TRANSFER_OUT)) {
         lots_settle(model, LEVEL_OF(stock));
         lots_sum(model, LEVEL_OF(stock), model->time_ms, &change->after);
         row->blocked_after = change->after.blocked;

@@ -210,6 +210,7 @@ struct sighting {
     struct bytes lots;
     /* The results of lots_measure: */
     struct bytes later_lots;    /* the sums of the later movements */
+    struct bytes revised_lots;  /* the changes of the lots that were assumed for those */
     struct bytes involved_lots; /* stated, or moved later */
     struct bytes lot_changes;
     struct bytes lost_marks; /* as quantities: the marked units that each lot no longer had */

@@ -284,6 +284,13 @@ void report_movement(struct shop *shop, struct episode *episode, struct request 
     command->force = takes_force(command);
     scan_lots(shop, episode, &job.request);
     command->occurred_at_ms = stated_time(shop, episode);
+    /* Whether a receipt may precede its shipment depends on the order of the reports. */
+    if (command->kind == LEDGER_SHIP_TRANSFER) {
+        episode->noted_ms = command->occurred_at_ms;
+    } else if (command->kind == LEDGER_RECEIVE_TRANSFER && !episode->is_from_outside &&
+               shop_has_version(shop, 6)) {
+        command->occurred_at_ms = maximum(command->occurred_at_ms, episode->noted_ms);
+    }
     enqueue(episode, &job);
     /* A sender that is online reports at once, and omits the time. MarkStock needs the time, which
      * tells the ledger that the units have already been moved. */

@@ -14,7 +14,8 @@
 
 static const char USAGE[] =
     "usage: shelf-model PROPERTY [OPTION]...\n"
-    "properties: truth, order, undo, limits, scope, reports, allocation, blocks, window, lots\n"
+    "properties: truth, order, undo, limits, scope, reports, allocation, blocks, window, lots,\n"
+    "            picking, recount\n"
     "  --seed N             the first story (default: 1; 0: choose one at random)\n"
     "  --actions N          play stories until they have N actions (default: 100000)\n"
     "  --ledger-version N   use the rules of an earlier ledger version, from 3 on\n"
@@ -39,6 +40,8 @@ static const struct property {
     {"blocks", check_blocks},
     {"window", check_window},
     {"lots", check_lots},
+    {"picking", check_picking},
+    {"recount", check_recount},
 };
 
 struct options {

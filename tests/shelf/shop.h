@@ -83,8 +83,9 @@ enum trait {
     ALLOCATION = 32,    /* quotas, purchase limits, partial orders, pools and metadata */
     GREEDY_BUYERS = 64, /* orders that try to get around quotas and limits, and move no real unit */
     LOTS = 128,
-    TRUE_LOTS = 256,      /* every unit has a lot, and every movement names it */
-    CHANGING_DATES = 512, /* dates and policies of lots change, and recalls are repeated */
+    TRUE_LOTS = 256,         /* every unit has a lot, and every movement names it */
+    CHANGING_DATES = 512,    /* dates and policies of lots change, and recalls are repeated */
+    CARELESS_PICKERS = 1024, /* only in properties/picking.c: they take any unit */
 };
 
 /* The circumstances of a story. A property draws them with plan_draw, and then adapts them. */
@@ -117,6 +118,7 @@ struct listed_lots {
     const struct shelf *shelf;
     struct parcel parcel;
     bool is_listed[LOT_COUNT];
+    bool is_mistyped; /* the names are in lower case */
 };
 
 /* A command that owns its lists. */

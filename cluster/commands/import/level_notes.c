@@ -84,7 +84,8 @@ void check_omitted_lots(struct noted_level level, const struct lot_prediction *l
         stock_list_row(level.list, level.row)->has_misspelled_lot = true;
         NOTE(level,
              "has lot %s, but the file has %s instead; correct the name, which a spreadsheet may "
-             "have changed. If they are different lots, list both, even with 0 units",
+             "have changed. If they are different lots, create the new one with lot put, and list "
+             "both",
              lots->resembled, lots->misspelled);
     }
 }

@@ -277,6 +277,16 @@ static void post_line(struct count_command *post, const struct summed_line *line
                                     .op = HISTORY_COUNT,
                                     .document = post->command->count_id,
                                     .command = post->command});
+    bool lots_are_in_doubt = level->record.in_lots > level->record.on_hand ||
+                             (level->record.blocked != 0 && observation.change.on_hand != 0);
+    if (!observation.is_by_lot && lots_are_in_doubt && ledger_has(ledger, FEATURE_SAFE_LOTS) &&
+        post->result->message == NULL) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "a count without lots cannot tell which lots of %.*s have changed; count the "
+                 "stock level by lot",
+                 (int)line->sku.len, (const char *)line->sku.data);
+        post->result->message = ledger->message;
+    }
     posted.is_posted = true;
     if (post->count->record.observes) {
         /* Update the line, so that the correction just posted does not make it look stale. */

@@ -13,6 +13,8 @@
  */
 #include "commands/lots/level_lots.h"
 
+#include <assert.h>
+
 #include "base/planted.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_sweep.h"
@@ -257,6 +259,17 @@ void ledger_refuse_full_table(struct ledger *ledger, struct stock_key level)
                   STOCK_KEY_ARGUMENTS(level), LIMIT_LEVEL_LOTS);
 }
 
+/* The decoder checks the ranges of stored balances, so only a faulty rule can fail here. */
+static void assert_invariants(const struct level_lot *lot)
+{
+    const struct lot_balance *balance = &lot->balance;
+    assert(balance->quantity >= 0 && balance->quantity <= LIMIT_QUANTITY);
+    assert(balance->marked >= 0 && balance->marked <= balance->quantity);
+    assert(balance->deficit >= 0 && balance->deficit <= LIMIT_QUANTITY);
+    assert(lot->next == NULL || !expires_before(lot->next, lot));
+    (void)balance;
+}
+
 static void save_table(struct ledger *ledger, struct level_lots *lots)
 {
     struct ledger_key key;
@@ -264,6 +277,7 @@ static void save_table(struct ledger *ledger, struct level_lots *lots)
     uint32_t count = 0;
     lot_table_begin(value, lots->due_ms);
     for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        assert_invariants(lot);
         if (belongs_in_table(lot)) {
             write_balance(ledger, value, lot->balance);
             count++;

@@ -54,8 +54,7 @@ struct level_lots *ledger_load_lots(struct ledger *ledger, struct stock_slot *le
 /* Returns a lot of the stock level. An unknown lot is returned as empty. */
 struct level_lot *level_lots_get(struct ledger *ledger, struct level_lots *lots, struct bytes id);
 /* Sets the lot's expiry date to the one in `named`, and moves the lot to its new place in the list.
- * The lot must be new or provisional. A lot is provisional if a forced command created it before
- * its receipt was reported. */
+ * The lot must not have a date yet. */
 void level_lots_set_date(struct level_lots *lots, struct level_lot *lot,
                          const struct lot_units *named);
 /* Saves the changed balances and lot records. Refuses the command if there are too many lots. */

@@ -13,6 +13,7 @@
  * the lots that expire first, and unassigned units last.
  */
 #include "commands/guard.h"
+#include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/limits.h"
 #include "numbers.h"
@@ -21,9 +22,10 @@ struct receiving {
     struct ledger *ledger;
     struct level_lots *lots; /* of the destination */
     struct lot_list arriving;
-    struct lot_list line; /* the lots that the order or transfer line shipped */
-    struct lot_list kept; /* units that keep their recorded lot, although another was named */
-    bool is_ambiguous;    /* only some units arrive, and their lot is uncertain */
+    struct lot_list line;     /* the lots that the order or transfer line shipped */
+    struct lot_list kept;     /* units that keep their recorded lot, although another was named */
+    struct lot_list replaced; /* units that were assumed to leave, and arrive in a named lot */
+    bool is_ambiguous;        /* only some units arrive, and their lot is uncertain */
 };
 
 /* Records in the line that up to `units` shipped units of `lot` have arrived. Returns the number
@@ -83,7 +85,7 @@ static int64_t take_assumed(struct receiving *receiving, bool blocked, int64_t u
         if (taken != 0 && keeps_lot) {
             lot_list_item(&receiving->kept, shipped->lot)->quantity += taken;
         } else if (taken != 0) {
-            ledger_note_lots(receiving->ledger, LOT_NOTE_REPLACED);
+            lot_list_item(&receiving->replaced, shipped->lot)->quantity += taken;
         }
     }
     return total;
@@ -104,25 +106,40 @@ static int64_t possibly_misassigned_units(struct receiving *receiving)
     return units;
 }
 
-/* Adds the units in `kept` to `arriving`, and removes as many from the named lots. Named lot i
- * loses at most unmatched[i] units. That is the part of its quantity that matches no shipped units
- * of the same lot. */
-static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatched,
-                              uint32_t named_count)
+/* Units that are reported in a blocked lot always arrive in it, whichever lot has left. */
+static bool keeps_its_name(const struct receiving *receiving, struct bytes lot)
 {
-    int64_t units = 0;
+    struct ledger *ledger = receiving->ledger;
+    return ledger_has(ledger, FEATURE_SAFE_LOTS) &&
+           lot_is_blocked(ledger, receiving->lots, level_lots_get(ledger, receiving->lots, lot));
+}
+
+/* Moves units from the named lots to those in `kept`. `unmatched` has the part of each named lot
+ * that matches no shipped units of the same lot. The moved units are taken from it. */
+static void move_to_kept_lots(struct receiving *receiving, struct lot_list *unmatched)
+{
+    int64_t unmoved = 0;
+    for (uint32_t i = 0; i < receiving->kept.count; i++) {
+        unmoved += receiving->kept.items[i].quantity;
+    }
+    for (uint32_t i = 0; i < unmatched->count; i++) {
+        struct lot_units *item = &unmatched->items[i];
+        int64_t moved = keeps_its_name(receiving, item->lot) ? 0 : smaller(unmoved, item->quantity);
+        receiving->arriving.items[i].quantity -= moved;
+        item->quantity -= moved;
+        unmoved -= moved;
+    }
     for (uint32_t i = 0; i < receiving->kept.count; i++) {
         const struct lot_units *kept = &receiving->kept.items[i];
-        struct lot_units *item = lot_list_item(&receiving->arriving, kept->lot);
-        item->quantity += kept->quantity;
-        item->is_assumed = 1;
-        units += kept->quantity;
-        ledger_note_lots(receiving->ledger, LOT_NOTE_KEPT);
-    }
-    for (uint32_t i = 0; i < named_count; i++) {
-        int64_t moved = smaller(units, unmatched[i]);
-        receiving->arriving.items[i].quantity -= moved;
-        units -= moved;
+        int64_t units = kept->quantity - unmoved;
+        unmoved = larger(-units, 0);
+        if (units > 0) {
+            struct lot_units *item = lot_list_item(&receiving->arriving, kept->lot);
+            item->quantity += units;
+            item->is_assumed = 1;
+        }
+        ledger_note_lots(receiving->ledger,
+                         units == kept->quantity ? LOT_NOTE_KEPT : LOT_NOTE_REPLACED);
     }
 }
 
@@ -132,22 +149,24 @@ static void move_to_kept_lots(struct receiving *receiving, const int64_t *unmatc
  * - with the `unassigned` units, which were shipped without a lot
  * - with shipped units whose lot the ledger assumed
  *
- * A lot that the client named at shipping is never replaced. Returns the number of units that move
- * from a blocked lot to a named one. The caller counts them against a limit, because they become
- * sellable. */
+ * A lot that the client named at shipping is replaced only by a blocked one. Returns the number of
+ * units that move from a blocked lot to a named one. The caller counts them against a limit,
+ * because they become sellable. */
 static int64_t match_named(struct receiving *receiving, const struct posting *posting,
                            struct units_away away, int64_t unassigned)
 {
-    int64_t unmatched[LIMIT_LISTED_LOTS];
-    uint32_t named_count = receiving->arriving.count;
+    struct lot_list unmatched;
+    lot_list_clear(&unmatched);
     int64_t tolerated = possibly_misassigned_units(receiving);
     /* The named units that have no match yet. The first `unassigned` of them are matched with the
      * units that were shipped without a lot. */
     int64_t still_unmatched = -unassigned;
-    for (uint32_t i = 0; i < named_count; i++) {
+    for (uint32_t i = 0; i < receiving->arriving.count; i++) {
         const struct lot_units *item = &receiving->arriving.items[i];
-        unmatched[i] = item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
-        still_unmatched += unmatched[i];
+        int64_t units = item->quantity - count_as_arrived(receiving, item->lot, item->quantity);
+        lot_list_item(&unmatched, item->lot)->quantity = units;
+        still_unmatched += units;
+        tolerated += keeps_its_name(receiving, item->lot) ? units : 0;
     }
     /* If the ledger assumed the wrong lot at shipping, it reduced the wrong lot at the source.
      * Returning the units to that same lot cancels the error. This no longer holds if a count or a
@@ -168,7 +187,12 @@ static int64_t match_named(struct receiving *receiving, const struct posting *po
     }
     still_unmatched -= take_shipped(receiving, true, still_unmatched, &receiving->kept);
     (void)take_shipped(receiving, false, still_unmatched, &receiving->kept);
-    move_to_kept_lots(receiving, unmatched, named_count);
+    move_to_kept_lots(receiving, &unmatched);
+    if (receiving->replaced.count != 0 &&
+        !ledger_correct_shipped_lots(receiving->ledger, posting, away, &receiving->replaced,
+                                     &unmatched)) {
+        ledger_note_lots(receiving->ledger, LOT_NOTE_REPLACED);
+    }
     return keeps_blocked ? 0 : blocked;
 }
 
@@ -237,6 +261,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         receiving.lots = ledger_load_lots(ledger, posting->stock);
         lot_list_clear(&receiving.arriving);
         lot_list_clear(&receiving.kept);
+        lot_list_clear(&receiving.replaced);
         if (names_lots) {
             unassigned = ledger_take_named_lots(ledger, command, receiving.lots, source, unassigned,
                                                 &receiving.arriving);
@@ -259,6 +284,10 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
                       "the order had too many lots to store those of " STOCK_KEY_FORMAT
                       "; return the units with their lots, or for inspection",
                       STOCK_KEY_ARGUMENTS(source));
+    }
+    if (unassigned > 0 && posting->stock->record.blocked != 0 && !command->discard &&
+        ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        ledger_note_lots(ledger, LOT_NOTE_UNASSIGNED);
     }
     /* The two cancellations have no way to name lots. */
     bool is_cancellation =

@@ -21,6 +21,7 @@
 
 #include "base/planted.h"
 #include "commands/guard.h"
+#include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/lots/lot_past.h"
 #include "commands/stock/limits.h"
@@ -390,6 +391,7 @@ struct bytes ledger_book_lots(struct ledger *ledger, const struct posting *posti
         lot->balance = after;
         lot->is_balance_changed = true;
     }
+    ledger_assign_sales_to_receipt(ledger, posting, plan, &corrections);
     if (plan->lacks_history) {
         ledger_note_lots(ledger, LOT_NOTE_NO_HISTORY);
     }

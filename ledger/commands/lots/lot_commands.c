@@ -3,18 +3,89 @@
  * begins a recall of the lot, and UnblockLot ends the recall.
  */
 #include <assert.h>
+#include <stdio.h>
 
 #include "commands/command.h"
 #include "commands/lots/level_lots.h"
+#include "commands/lots/lot_spelling.h"
 #include "commands/lots/lot_sweep.h"
+#include "commands/stock/limits.h"
+#include "commands/stock/stock.h"
 #include "numbers.h"
+#include "records/store_access.h"
+
+/* Reads one quantity without loading the stock level's other lots. */
+static int64_t stored_quantity(struct ledger *ledger, struct stock_key level, struct bytes lot)
+{
+    struct ledger_key key;
+    struct bytes value;
+    struct lot_table table;
+    struct lot_balance balance;
+    if (ledger_get(ledger, ledger_key_lot_table(&key, level), &value) &&
+        lot_table_decode(value, &table, &ledger->error)) {
+        for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &balance);) {
+            if (bytes_equal(balance.lot, lot)) {
+                return balance.quantity;
+            }
+        }
+    }
+    return 0;
+}
+
+/* Counts the units that the new record unblocks in each stock level against largest_adjustment.
+ * Any incoming unit may be of the lot. If there are too many stock levels, assumes the worst. */
+static void count_unblocked_units(struct ledger *ledger, const struct ledger_command *command,
+                                  const struct lot_record *after)
+{
+    struct stock_key key = {command->sku, 0};
+    struct stock_slot level;
+    struct lot_record before;
+    int64_t now_ms = ledger_now_ms(ledger);
+    (void)ledger_read_lot(ledger, command->sku, command->lot, &before);
+    for (int i = 0; ledger_next_level_of_sku(ledger, &key); i++) {
+        if (i == LIMIT_PAGE_RECORDS) {
+            limits_count_adjustment(ledger, command, key, LIMIT_QUANTITY);
+            return;
+        }
+        ledger_read_stock(ledger, key, &level);
+        if (lot_state_at(&before, &level.record, now_ms) == LOT_BLOCKED &&
+            lot_state_at(after, &level.record, now_ms) != LOT_BLOCKED) {
+            limits_count_adjustment(ledger, command, key,
+                                    stored_quantity(ledger, key, command->lot) +
+                                        level.record.incoming);
+        }
+    }
+}
 
 /* Writes the lot, and starts to update the totals of its SKU's stock levels. */
 static void save(struct ledger *ledger, const struct ledger_command *command,
                  const struct lot_record *lot)
 {
+    if (!lot_is_recalled(lot) && ledger_limits_effects(ledger) &&
+        ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        count_unblocked_units(ledger, command, lot);
+    }
     ledger_write_lot(ledger, command->sku, command->lot, lot);
     ledger_refresh_sku(ledger, command);
+}
+
+/* PutLot is the way to create a lot that resembles another one, so it only warns of that. */
+static enum ledger_verdict check_new_name(struct ledger *ledger,
+                                          const struct ledger_command *command,
+                                          struct ledger_result *result)
+{
+    struct lot_name similar;
+    if (lot_name_is_padded(command->lot)) {
+        result->message = "the lot's name begins or ends with a space; remove it";
+        return LEDGER_LOT_CONFLICT;
+    }
+    if (ledger_find_similar_lot(ledger, command->sku, command->lot, &similar)) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "the new lot resembles lot \"%.*s\", but does not share its date or its recalls",
+                 (int)similar.len, similar.text);
+        result->message = ledger->message;
+    }
+    return LEDGER_OK;
 }
 
 void ledger_execute_put_lot(struct ledger *ledger, const struct ledger_command *command,
@@ -24,12 +95,19 @@ void ledger_execute_put_lot(struct ledger *ledger, const struct ledger_command *
     struct error why;
     result->verdict = LEDGER_OK;
     result->existed = ledger_read_lot(ledger, command->sku, command->lot, &lot);
+    if (ledger_has(ledger, FEATURE_SAFE_LOTS) && (!result->existed || lot.is_provisional != 0)) {
+        result->verdict = check_new_name(ledger, command, result);
+        lot.is_provisional = 0;
+    }
+    if (result->verdict != LEDGER_OK) {
+        return;
+    }
     if (command->has_expires) {
         bool is_valid = lot_date_parse("expires", command->expires, &lot.expires, &why);
         assert(is_valid);
         (void)is_valid;
         lot.expires_ms = lot_expiry_ms(lot.expires, command->expires_at_ms);
-        lot.is_provisional = 0; /* a later receipt may no longer set the date */
+        lot.is_provisional = 0;
     }
     if (result->existed) {
         save(ledger, command, &lot);
@@ -45,6 +123,11 @@ static void set_recalled(struct ledger *ledger, const struct ledger_command *com
     int64_t now_ms = larger(ledger_now_ms(ledger), 1); /* in the record, a time of 0 means unset */
     result->existed = ledger_read_lot(ledger, command->sku, command->lot, &lot);
     result->verdict = result->existed ? LEDGER_OK : LEDGER_LOT_NOT_FOUND;
+    if (command->asked_ms != 0 && lot.recalled_ms > command->asked_ms) {
+        result->verdict = LEDGER_COUNT_STALE;
+        result->message =
+            "the lot was blocked again after this adjustment was requested; reject it";
+    }
     if (!ledger_should_apply(ledger, result) || lot_is_recalled(&lot) == is_recalled) {
         return;
     }

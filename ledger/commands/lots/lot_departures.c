@@ -15,8 +15,10 @@
  * - A late movement is booked after an observation, but happened before it. The observation
  *   "includes" the movement if the reported quantity already reflects it.
  */
+#include "base/planted.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
+#include "commands/lots/lot_past.h"
 #include "commands/stock/past.h"
 #include "numbers.h"
 
@@ -28,8 +30,9 @@ enum lot_source {
     MARKED,
     /* The units that this order line has pinned. */
     OWN_PINS,
+    /* Unassigned units are taken at this point, because that guess leaves every recall intact. */
     SELLABLE_AT_DEPARTURE, /* unpinned lots that were present and not blocked when the units left */
-    /* Unassigned units are taken at this point. The sources below are a last resort. */
+    /* The sources below are a last resort. */
     UNPINNED,
     NOT_BLOCKED,
     ANY_LOT,
@@ -167,9 +170,16 @@ static void assume_departing(struct picking *picking)
         load_observed_differences(picking);
     }
     assume_from(picking, OWN_PINS);
+    int64_t unassigned = is_included ? 0 : stock->on_hand - stock->in_lots;
+    if (ledger_has(picking->ledger, FEATURE_REVISED_GUESSES) && !PLANTED(UNASSIGNED_LEAVES_LAST)) {
+        picking->left -= clamp(unassigned, 0, picking->left);
+        unassigned = 0;
+        picking->plan.reassignable =
+            clamp(stock->in_lots - picking->plan.after.on_hand, 0, picking->plan.reassignable);
+    }
     assume_from(picking, SELLABLE_AT_DEPARTURE);
     if (!is_included) {
-        picking->left -= clamp(stock->on_hand - stock->in_lots, 0, picking->left);
+        picking->left -= clamp(unassigned, 0, picking->left);
         assume_from(picking, UNPINNED);
         assume_from(picking, NOT_BLOCKED);
         assume_from(picking, ANY_LOT);
@@ -222,6 +232,36 @@ static void check_marks(struct picking *picking, const struct lot_units *item)
     }
 }
 
+/* Refuses to write off units that a named lot neither has nor had at occurred_at. The units of
+ * other lots would leave the books instead. Sales and transfers are not checked, because a picker
+ * has the units in hand. */
+static void check_write_off(struct picking *picking)
+{
+    const struct stock_key level = picking->lots->level->key;
+    struct later_movements later;
+    later_movements_clear(&later);
+    if (picking->plan.movement.is_late) { /* without the history, the current quantities decide */
+        (void)ledger_sum_later_movements(picking->ledger, picking->lots->level,
+                                         picking->plan.movement.time_ms, (struct row_link){0},
+                                         &later);
+    }
+    for (uint32_t i = 0; i < picking->picked.count; i++) {
+        const struct lot_units *item = &picking->picked.items[i];
+        const struct level_lot *lot = level_lots_get(picking->ledger, picking->lots, item->lot);
+        int64_t units = larger(lot->balance.quantity, lot_units_before(&later, &lot->balance));
+        if (item->quantity > units &&
+            lot_inclusion_of(picking->lots, lot, &picking->plan) != LOT_INCLUDED) {
+            ledger_refuse(picking->ledger,
+                          (struct ledger_failed_line){level.sku, level.warehouse, item->quantity,
+                                                      units, LEDGER_INSUFFICIENT_STOCK},
+                          LOT_FORMAT " has only %" PRId64 " units in warehouse %" PRIu32
+                                     "; check the lot and the warehouse, set occurred_at to a time "
+                                     "when the units were there, or set force",
+                          LOT_ARGUMENTS(level.sku, item->lot), units, level.warehouse);
+        }
+    }
+}
+
 /* Records the picked lots in the order or transfer line, and uses up the line's pins on them. */
 static void add_to_line(struct picking *picking)
 {
@@ -266,6 +306,10 @@ void ledger_choose_departing_lots(struct ledger *ledger, struct posting *posting
         leaves ? -posting->change.on_hand : posting->command->quantity, &picking.picked);
     if (picking.left > 0) {
         ledger_check_lots_optional(ledger, posting->command, level);
+    }
+    if (leaves && posting->line_lots == NULL && picking.picked.count != 0 &&
+        !posting->command->force && ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        check_write_off(&picking);
     }
     if (picking.takes_marked) {
         assume_from(&picking, MARKED_AND_BLOCKED);

@@ -14,9 +14,11 @@
 
 #include "base/planted.h"
 #include "commands/guard.h"
+#include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_past.h"
 #include "commands/lots/named_lots.h"
 #include "numbers.h"
+#include "records/store_access.h"
 
 /* The state for comparing an observation with the recorded lots. */
 struct measuring {
@@ -24,6 +26,7 @@ struct measuring {
     struct level_lots *lots;
     struct observation *observation;
     struct later_movements later;
+    int64_t unassigned; /* the units that the observation found in no lot */
 };
 
 /* Loads the movements that occurred after the observation. Returns NULL, or a message that explains
@@ -97,6 +100,7 @@ static int64_t plan_quantities(struct measuring *measuring, const struct ledger_
         observation->unnamed_units = unnamed;
         observation->omitted_units = smaller(omitted, LIMIT_QUANTITY);
     }
+    measuring->unassigned = larger(unnamed - omitted, 0);
     return larger(omitted - observation->unnamed_units, 0);
 }
 
@@ -120,13 +124,15 @@ static void plan_missing_marks(struct measuring *measuring, const struct ledger_
     measuring->observation->missing_lot_marks = total;
 }
 
-/* Derives the observation's lot_changes, largest_lot_change and blocked_change from the plan.
+/* Completes the plan, and derives lot_changes, largest_lot_change and blocked_change from it.
  * Returns false if the stock level would have too many lots. */
 static bool list_changes(struct measuring *measuring)
 {
     struct observation *observation = measuring->observation;
     struct lot_list changes;
     uint32_t table_size = 0;
+    ledger_revise_later_guesses(measuring->ledger, measuring->lots, &measuring->later,
+                                measuring->unassigned);
     lot_list_clear(&changes);
     for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
         int64_t change = larger(lot->planned, 0) - lot->balance.quantity;
@@ -142,6 +148,43 @@ static bool list_changes(struct measuring *measuring)
     }
     observation->lot_changes = lot_list_encode(measuring->ledger, &changes);
     return table_size <= LIMIT_LEVEL_LOTS;
+}
+
+/* Looks for units that are missing from blocked lots while other lots, or the unassigned units,
+ * grow. They may be the same goods under a wrong name. They count as one change for approvals, and
+ * the observation must list the lots that they leave. */
+static void check_relabelled_units(struct measuring *measuring)
+{
+    struct observation *observation = measuring->observation;
+    const struct stock_slot *level = measuring->lots->level;
+    const struct level_lot *omitted = NULL;
+    struct lot_list listed;
+    int64_t unassigned = level->record.on_hand + observation->difference;
+    int64_t missing = 0;
+    int64_t surplus = 0;
+    lot_list_decode(&listed, observation->lots);
+    for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
+        int64_t change = larger(lot->planned, 0) - lot->balance.quantity;
+        unassigned -= larger(lot->planned, 0);
+        if (!lot_is_blocked(measuring->ledger, measuring->lots, lot)) {
+            surplus += larger(change, 0);
+        } else if (change < 0) {
+            missing -= change;
+            omitted = lot_list_find(&listed, lot->balance.lot) == NULL ? lot : omitted;
+        }
+    }
+    surplus += larger(unassigned - larger(level->record.on_hand - level->record.in_lots, 0), 0);
+    observation->relabelled_units = smaller(missing, surplus);
+    observation->largest_lot_change =
+        larger_magnitude(observation->largest_lot_change, observation->relabelled_units);
+    if (observation->relabelled_units != 0 && omitted != NULL) {
+        ledger_refuse(
+            measuring->ledger, refusal_of(level->key, LEDGER_LOT_BLOCKED),
+            "the count omits the blocked " LOT_FORMAT " and finds more other units, so %" PRId64
+            " blocked units would go on sale; check the lot names, and submit the line again. If "
+            "that lot is really gone, list it with 0 units",
+            LOT_ARGUMENTS(level->key.sku, omitted->balance.lot), observation->relabelled_units);
+    }
 }
 
 const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
@@ -171,6 +214,9 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
     if (observation->is_by_lot && !list_changes(&measuring)) {
         ledger_refuse_full_table(ledger, level->key);
     }
+    if (observation->is_by_lot && ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        check_relabelled_units(&measuring);
+    }
     return NULL;
 }
 
@@ -178,10 +224,12 @@ bool ledger_preview_counted_lots(struct ledger *ledger, struct stock_slot *level
                                  const struct count_line *line, struct bytes *changes)
 {
     /* plan_quantities needs a command, and must not raise a refusal during a query. Pass a
-     * SubmitCount, because that command accepts any lot that is given without an expiry date. */
-    const struct ledger_command command = {.kind = LEDGER_SUBMIT_COUNT};
-    struct observation observation = {
-        .time_ms = line->counted_ms, .from = line->from, .lots = line->lots};
+     * forced PostCount, which accepts any lot that is given without an expiry date. */
+    const struct ledger_command command = {.kind = LEDGER_POST_COUNT, .force = true};
+    struct observation observation = {.time_ms = line->counted_ms,
+                                      .from = line->from,
+                                      .found = line->counted,
+                                      .lots = line->lots};
     struct measuring measuring = {
         .ledger = ledger, .lots = ledger_load_lots(ledger, level), .observation = &observation};
     if (load_later_movements(&measuring) != NULL) {
@@ -242,9 +290,22 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     if (observation->omitted_units != 0) {
         ledger_note_lots(ledger, LOT_NOTE_OMITTED);
     }
+    if (observation->relabelled_units != 0) {
+        ledger_note_lots(ledger, LOT_NOTE_RELABELLED);
+    }
     level->record.has_lots = 1;
     ledger_save_lots(ledger, lots);
     ledger_report_lots(ledger, level->key, observation->lot_changes);
+}
+
+/* Keeps the lots that were counted as 0, for check_relabelled_units. */
+static struct bytes encode_counted(struct ledger *ledger, const struct lot_list *counted)
+{
+    struct buffer *out = ledger_encode_buffer(ledger);
+    for (uint32_t i = 0; i < counted->count; i++) {
+        lot_units_write(out, &counted->items[i]);
+    }
+    return record_cache_copy(&ledger->cache, buffer_bytes(out));
 }
 
 void ledger_submit_lots(struct ledger *ledger, const struct ledger_command *command,
@@ -277,6 +338,7 @@ void ledger_submit_lots(struct ledger *ledger, const struct ledger_command *comm
     if (counted.count > LIMIT_LEVEL_LOTS) {
         ledger_refuse_full_table(ledger, level->key);
     }
-    line->lots = lot_list_encode(ledger, &counted);
+    line->lots = ledger_has(ledger, FEATURE_SAFE_LOTS) ? encode_counted(ledger, &counted)
+                                                       : lot_list_encode(ledger, &counted);
     ledger_save_lots(ledger, lots);
 }

@@ -19,6 +19,19 @@ struct summing {
     struct later_movements *later;
 };
 
+static void add_guesses(struct later_movements *later, const struct history_record *row)
+{
+    struct lot_units item;
+    int64_t unassigned = history_change(row).on_hand;
+    for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item);) {
+        unassigned -= item.quantity;
+        if (item.is_assumed != 0 && item.quantity < 0) {
+            lot_list_item(&later->lots, item.lot)->is_assumed = 1;
+        }
+    }
+    later->unassigned = clamp(later->unassigned + unassigned, -LIMIT_QUANTITY, LIMIT_QUANTITY);
+}
+
 /* Adds a history row to the sum if it is a movement that occurred after time_ms. Only rows that
  * were written after time_ms are visited, but a row with occurred_ms may describe an earlier
  * movement. Returns false if the sum becomes too large. */
@@ -31,25 +44,37 @@ static bool add_if_later(void *context, const struct history_record *row)
     }
     const struct stock_quantities change = history_change(row);
     summing->later->marked += STOCK_UNSELLABLE(&change);
-    return is_within_expected(summing->later->marked) &&
-           lot_list_add_row(summing->ledger, &summing->later->lots, row);
+    if (!is_within_expected(summing->later->marked) ||
+        !lot_list_add_row(summing->ledger, &summing->later->lots, row)) {
+        return false;
+    }
+    add_guesses(summing->later, row);
+    return true;
+}
+
+const char *ledger_sum_later_movements(struct ledger *ledger, const struct stock_slot *level,
+                                       int64_t time_ms, struct row_link from,
+                                       struct later_movements *later)
+{
+    struct summing summing = {ledger, time_ms, later};
+    struct booked_stock booked;
+    later_movements_clear(later);
+    const char *refusal = ledger_booked_at(ledger, level, time_ms, from, &booked);
+    if (refusal == NULL && booked.next_row.index != 0) {
+        refusal =
+            ledger_visit_rows(ledger, level, booked.next_row, INT64_MAX, add_if_later, &summing);
+    }
+    if (refusal != NULL) {
+        later_movements_clear(later);
+    }
+    return refusal;
 }
 
 const char *ledger_load_later_movements(struct ledger *ledger, struct level_lots *lots,
                                         int64_t time_ms, struct row_link from,
                                         struct later_movements *later)
 {
-    struct summing summing = {ledger, time_ms, later};
-    struct booked_stock booked;
-    later_movements_clear(later);
-    const char *refusal = ledger_booked_at(ledger, lots->level, time_ms, from, &booked);
-    if (refusal == NULL && booked.next_row.index != 0) {
-        refusal = ledger_visit_rows(ledger, lots->level, booked.next_row, INT64_MAX, add_if_later,
-                                    &summing);
-    }
-    if (refusal != NULL) {
-        later_movements_clear(later);
-    }
+    const char *refusal = ledger_sum_later_movements(ledger, lots->level, time_ms, from, later);
     /* Load every lot that has moved, including those that are empty now. */
     for (uint32_t i = 0; i < later->lots.count; i++) {
         (void)level_lots_get(ledger, lots, later->lots.items[i].lot);

@@ -20,13 +20,16 @@
 struct later_movements {
     /* The net change in the stock level's marked units. */
     int64_t marked;
-    /* The net change in each lot. */
+    /* The net change in the units without a lot. */
+    int64_t unassigned;
+    /* The net change in each lot. is_assumed is set if the lot was assumed for any departure. */
     struct lot_list lots;
 };
 
 static inline void later_movements_clear(struct later_movements *later)
 {
     later->marked = 0;
+    later->unassigned = 0;
     lot_list_clear(&later->lots);
 }
 
@@ -37,6 +40,10 @@ static inline void later_movements_clear(struct later_movements *later)
 const char *ledger_load_later_movements(struct ledger *ledger, struct level_lots *lots,
                                         int64_t time_ms, struct row_link from,
                                         struct later_movements *later);
+/* The same, but loads no lots. */
+const char *ledger_sum_later_movements(struct ledger *ledger, const struct stock_slot *level,
+                                       int64_t time_ms, struct row_link from,
+                                       struct later_movements *later);
 /* Returns the net change in one lot. The result is zeroed if the lot has not moved. */
 struct lot_units later_change_of(struct later_movements *later, struct bytes lot);
 

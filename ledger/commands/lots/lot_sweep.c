@@ -14,6 +14,19 @@
 #include "numbers.h"
 #include "records/store_access.h"
 
+/* The row of a command on a lot lists that lot without units, so that the lot's trace has it. */
+static void write_lot_row(struct ledger *ledger, struct stock_slot *level,
+                          const struct ledger_command *command)
+{
+    struct posting posting = {.stock = level, .op = HISTORY_LOT, .command = command};
+    if (command != NULL && command->lot.len != 0 && ledger_has(ledger, FEATURE_TRACED_RECALLS)) {
+        struct buffer *list = ledger_encode_buffer(ledger);
+        lot_units_write(list, &(struct lot_units){.lot = command->lot});
+        posting.lots = record_cache_copy(&ledger->cache, buffer_bytes(list));
+    }
+    ledger_apply_posting(ledger, &posting);
+}
+
 void ledger_refresh_lots(struct ledger *ledger, struct stock_slot *level,
                          const struct ledger_command *command)
 {
@@ -22,8 +35,7 @@ void ledger_refresh_lots(struct ledger *ledger, struct stock_slot *level,
     level_lots_set_totals(lots, ledger_now_ms(ledger), &current);
     if (current.blocked != level->record.blocked ||
         current.short_dated != level->record.short_dated) {
-        ledger_apply_posting(
-            ledger, &(struct posting){.stock = level, .op = HISTORY_LOT, .command = command});
+        write_lot_row(ledger, level, command);
     } else {
         ledger_save_lots(ledger, lots); /* the next refresh may be due at another time */
     }
@@ -110,7 +122,9 @@ static bool has_budget(const struct lot_sweep *sweep)
 static void refresh_level(const struct lot_sweep *sweep, struct stock_key key)
 {
     struct ledger *ledger = sweep->ledger;
-    record_cache_clear(&ledger->cache);
+    if (sweep->command == NULL) { /* an approved command lives in the cache */
+        record_cache_clear(&ledger->cache);
+    }
     ledger_touch(ledger, LEVEL_WORK);
     struct stock_slot *level = ledger_load_stock_as_stored(ledger, key);
     if (level->record.has_lots == 0) {
@@ -150,10 +164,51 @@ static void refresh_range(const struct lot_sweep *sweep, int64_t range, struct s
     }
 }
 
+bool ledger_next_level_of_sku(struct ledger *ledger, struct stock_key *level)
+{
+    struct ledger_key from;
+    struct ledger_key end;
+    struct ledger_key found;
+    struct stock_key next;
+    if (level->warehouse == UINT32_MAX) {
+        return false;
+    }
+    ledger_touch(ledger, 1);
+    ledger_key_stock(&from, (struct stock_key){level->sku, level->warehouse + 1});
+    ledger_key_sku_end(&end, LEDGER_KIND_STOCK, level->sku);
+    if (!ledger_find_first_key(ledger, &from, ledger_key_bytes(&end), &found)) {
+        return false;
+    }
+    if (!ledger_key_read_stock(ledger_key_bytes(&found), &next)) {
+        ledger_inconsistent(ledger, "invalid stock level key");
+        return false;
+    }
+    level->warehouse = next.warehouse;
+    return true;
+}
+
+/* Records a command that changed no total in the SKU's first stock level that has lots. */
+static void record_in_first_level(struct ledger *ledger, const struct ledger_command *command)
+{
+    struct stock_key key = {command->sku, 0};
+    struct stock_slot level;
+    for (int i = 0; i < LIMIT_PAGE_RECORDS && ledger_next_level_of_sku(ledger, &key); i++) {
+        ledger_read_stock(ledger, key, &level);
+        if (level.record.has_lots != 0) {
+            write_lot_row(ledger, ledger_load_stock_as_stored(ledger, key), command);
+            return;
+        }
+    }
+}
+
 void ledger_refresh_sku(struct ledger *ledger, const struct ledger_command *command)
 {
     const struct lot_sweep sweep = {ledger, command, ledger->touched};
+    uint32_t first_row = ledger->state.sub;
     refresh_range(&sweep, LOT_DUE_REST_OF_SKU, (struct stock_key){command->sku, 1});
+    if (ledger->state.sub == first_row && ledger_has(ledger, FEATURE_TRACED_RECALLS)) {
+        record_in_first_level(ledger, command);
+    }
 }
 
 void ledger_sweep_lots(struct ledger *ledger)

@@ -28,9 +28,12 @@ void ledger_refresh_lots(struct ledger *ledger, struct stock_slot *level,
                          const struct ledger_command *command);
 /*
  * Refreshes as many stock levels of the command's SKU as the work budget allows, and schedules the
- * rest for the sweep.
+ * rest for the sweep. If any of them has lots, at least one history row names the lot.
  */
 void ledger_refresh_sku(struct ledger *ledger, const struct ledger_command *command);
+/* Advances to the SKU's next stock level, and returns false if there is none. Start with the
+ * warehouse 0. */
+bool ledger_next_level_of_sku(struct ledger *ledger, struct stock_key *level);
 /* Schedules all stock levels of the SKU for the sweep. An empty SKU means the whole ledger. */
 void ledger_schedule_lot_refresh(struct ledger *ledger, struct bytes sku);
 /*

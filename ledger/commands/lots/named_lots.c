@@ -8,6 +8,7 @@
 #include "commands/lots/named_lots.h"
 
 #include "commands/guard.h"
+#include "commands/lots/lot_spelling.h"
 #include "numbers.h"
 
 struct named_lot {
@@ -99,12 +100,21 @@ struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_
     struct lot_record *record = &lot->record;
     char date[LOT_DATE_TEXT_BYTES];
     bool is_new = !lot->has_record && !lot->is_record_changed;
+    bool is_strict = ledger_has(ledger, FEATURE_SAFE_LOTS);
+    bool gets_first_date =
+        is_strict && introduces_lots(command) && record->expires == 0 && named->expires != 0;
+    /* A forced departure is recorded under any name, but such a name must not gain units. */
+    bool adds_units = introduces_lots(command) ||
+                      (command->kind == LEDGER_RETURN_ORDER && is_new && command->force);
+    if (is_strict && adds_units && (is_new || record->is_provisional != 0)) {
+        ledger_check_lot_spelling(ledger, level, named->lot);
+    }
     if (is_new && !introduces_lots(command) && !command->force) {
         ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_NOT_FOUND),
                       "there is no " LOT_FORMAT
                       "; check its name, or create it with: holdfast lot put",
                       LOT_ARGUMENTS(level.sku, named->lot));
-    } else if (is_new ||
+    } else if (is_new || gets_first_date ||
                (record->is_provisional != 0 && (named->expires != 0 || introduces_lots(command)))) {
         /* A lot is provisional if a forced command created it, without a date, before its receipt
          * was reported. A later command may still supply the date. */
@@ -241,6 +251,14 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
     static const char *const messages[] = {
         [LOT_NOTE_BLOCKED_RECEIPT] = "some units cannot be sold, because their lot is recalled, "
                                      "expired or past its minimum shelf life",
+        [LOT_NOTE_UNASSIGNED] =
+            "some units arrived without a lot, so no recall or date blocks them; if they may be of "
+            "a blocked lot, count the stock level by lot",
+        [LOT_NOTE_UNPINNED] = "the pins of the replaced order do not cover all units of this one; "
+                              "to pin the others, reserve it again with lots or expires_after",
+        [LOT_NOTE_RELABELLED] =
+            "units of a recalled or expired lot were found under another name, and are now "
+            "sellable; if that is a mistake, count the stock level by lot again",
         [LOT_NOTE_MARKS_REMAIN] =
             "units that were marked as damaged or in inspection left their lot, but the stock "
             "level still counts the marks; if those units are gone, mark as many as sellable",

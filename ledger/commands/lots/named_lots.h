@@ -34,7 +34,8 @@ int64_t ledger_take_named_lots(struct ledger *ledger, const struct ledger_comman
                                struct lot_list *named);
 /* Returns the lot that `named` refers to. An unknown lot is created if the command counts or
  * receives units, or has `force`. Otherwise the command is refused. It is also refused if the lot
- * exists with a different expiry date. A new lot is not stored until ledger_save_lots. */
+ * exists with a different expiry date, or if a new name looks mistyped (lot_spelling.h). A new lot
+ * is not stored until ledger_save_lots. */
 struct level_lot *ledger_resolve_lot(struct ledger *ledger, const struct ledger_command *command,
                                      struct level_lots *lots, const struct lot_units *named);
 /* Call this if some units have no named lot. Refuses the command if the stock level has the policy
@@ -60,6 +61,8 @@ void ledger_report_lots(struct ledger *ledger, struct stock_key level, struct by
 /* The messages of successful commands, from the least to the most important. */
 enum lot_note {
     LOT_NOTE_BLOCKED_RECEIPT, /* units were received into a blocked lot */
+    LOT_NOTE_UNASSIGNED,      /* units arrived without a lot while a lot is blocked */
+    LOT_NOTE_UNPINNED,        /* the pins of a replaced order do not cover its successor */
     LOT_NOTE_MARKS_REMAIN,    /* unsellable units left a lot, but the level still counts them */
     LOT_NOTE_DEFICIT,         /* more units left a lot than it had */
     LOT_NOTE_BLOCKED_SALE,    /* a forced sale took units from a blocked lot */
@@ -68,6 +71,7 @@ enum lot_note {
     LOT_NOTE_REPLACED,        /* a different lot was assumed when the units left their source */
     LOT_NOTE_OMITTED,         /* units without a lot were taken to include unlisted blocked lots */
     LOT_NOTE_NO_HISTORY,      /* on_hand may be inexact: the history is purged or too long */
+    LOT_NOTE_RELABELLED,      /* an observation moved units out of blocked lots into others */
 };
 /* Sets the result's message to the text of `note`. An existing message is replaced only if it is a
  * less important lot_note. */

@@ -44,6 +44,72 @@ void ledger_limit_pins(struct ledger *ledger, struct order_line *line, int64_t u
     }
 }
 
+struct order_slot *ledger_copy_replaced_pins(const struct order_context *context)
+{
+    struct ledger *ledger = context->ledger;
+    const struct order_slot *replaced = context->replaced;
+    if (!ledger->guard.is_active || !ledger_has(ledger, FEATURE_INHERITED_PINS)) {
+        return NULL; /* an order with pins would have activated the guard */
+    }
+    struct order_slot *copy = record_cache_allocate(&ledger->cache, sizeof *copy);
+    *copy =
+        (struct order_slot){.lines = record_cache_allocate(
+                                &ledger->cache, replaced->record.line_count * sizeof *copy->lines)};
+    for (uint32_t i = 0; i < replaced->record.line_count; i++) {
+        if (replaced->lines[i].lots.len != 0) { /* nothing was sold, so these are pins */
+            copy->lines[copy->record.line_count++] = replaced->lines[i];
+        }
+    }
+    return copy->record.line_count != 0 ? copy : NULL;
+}
+
+/* Returns the units that remain without a pin. */
+static int64_t inherit_line(struct ledger *ledger, struct bytes pins, struct order_line *line,
+                            int64_t units)
+{
+    struct level_lots *lots =
+        ledger_load_lots(ledger, ledger_load_stock(ledger, STOCK_KEY_OF(line)));
+    struct lot_list list;
+    struct lot_units pin;
+    lot_list_clear(&list);
+    for (struct reader in = reader_of(pins); units > 0 && lot_units_next(&in, &pin);) {
+        add_pins(level_lots_get(ledger, lots, pin.lot), &list, smaller(pin.pinned, units));
+        units -= pin.pinned;
+    }
+    ledger_save_lots(ledger, lots);
+    line->lots = lot_list_encode(ledger, &list);
+    return larger(units, 0);
+}
+
+/* Returns whether the order has the SKU in any warehouse. `at` is from ledger_order_line. */
+static bool has_sku_near(const struct order_slot *order, uint32_t at, struct bytes sku)
+{
+    return (at > 0 && bytes_equal(order->lines[at - 1].sku, sku)) ||
+           (at < order->record.line_count && bytes_equal(order->lines[at].sku, sku));
+}
+
+void ledger_inherit_pins(const struct order_context *context, struct order_slot *replaced)
+{
+    const struct ledger_command *command = context->command;
+    bool is_sale = command->kind == LEDGER_DEDUCT_NOW;
+    bool is_covered = true;
+    for (uint32_t i = 0, at = 0; i < context->order->record.line_count; i++) {
+        struct order_line *line = &context->order->lines[i];
+        const struct order_line *earlier = ledger_order_line(
+            replaced, &at, &(struct summed_line){.sku = line->sku, .warehouse = line->warehouse});
+        int64_t units = is_sale ? context->lines->items[i].quantity : order_line_held(line);
+        if (line->lots.len == 0) {
+            int64_t unpinned =
+                earlier != NULL ? inherit_line(context->ledger, earlier->lots, line, units) : units;
+            is_covered = is_covered && (unpinned == 0 || !has_sku_near(replaced, at, line->sku));
+        }
+    }
+    if (!is_covered && !is_sale && (command->lots.len | command->expires_after.len) == 0) {
+        ledger_note_lots(context->ledger, LOT_NOTE_UNPINNED);
+    }
+    ledger_check_pinned_lines(context->ledger, context->order);
+}
+
 struct pinning {
     struct ledger *ledger;
     struct level_lots *lots;

@@ -18,6 +18,7 @@
 #include "commands/command_lines.h"
 #include "commands/idempotency.h"
 #include "commands/lots/named_lots.h"
+#include "commands/lots/pins.h"
 #include "commands/orders/hold.h"
 #include "commands/orders/order.h"
 #include "commands/orders/terms.h"
@@ -149,9 +150,13 @@ static void apply(struct order_context *sale, struct order_request request)
         .actor = sale->command->actor,
         .reason = sale->command->reason,
     };
+    struct order_slot *pins = sale->replaced != NULL ? ledger_copy_replaced_pins(sale) : NULL;
     ledger_release_replaced(sale, true);
     ledger_merge_lines(sale);
     assert(order->record.line_count == sale->lines->count);
+    if (pins != NULL) {
+        ledger_inherit_pins(sale, pins);
+    }
     for (uint32_t i = 0; i < sale->lines->count; i++) {
         const struct summed_line *line = &sale->lines->items[i];
         const struct line_change change = {

@@ -149,7 +149,7 @@ void ledger_change_line(struct ledger *ledger, const struct order_slot *order,
         return;
     }
     ledger_post(ledger, &posting);
-    if (line->lots.len != 0 && held_change < 0) {
+    if (line->lots.len != 0 && (held_change < 0 || change->deducted != 0)) {
         ledger_limit_pins(ledger, line, order_line_held(line));
     }
     if (change->deducted != 0) {

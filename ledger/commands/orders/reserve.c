@@ -188,7 +188,13 @@ void ledger_execute_reserve(struct ledger *ledger, const struct ledger_command *
         bool existed = reserve.order->found;
         result->verdict = check(&reserve, request);
         if (ledger_should_apply(ledger, result)) {
+            struct order_slot *pins =
+                reserve.replaced != NULL ? ledger_copy_replaced_pins(&reserve) : NULL;
             apply(&reserve, request);
+            if (pins != NULL && reserve.order->record.state == ORDER_ACTIVE) {
+                ledger_inherit_pins(&reserve, pins);
+                ledger_save_order(ledger, reserve.order);
+            }
         }
         if ((command->lots.len | command->expires_after.len) != 0 && result->verdict == LEDGER_OK) {
             ledger_pin_lots(&reserve);

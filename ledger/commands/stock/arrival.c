@@ -29,6 +29,7 @@
 #include <assert.h>
 
 #include "commands/command_lines.h"
+#include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/departure.h"
 #include "commands/stock/limits.h"
@@ -256,10 +257,29 @@ static int64_t discard_excess(struct ledger *ledger, struct arrival *arrival,
     return excess;
 }
 
+/* Refuses a receipt that precedes both its shipment and an observation of its destination. One of
+ * the two times is wrong. If it is the receipt's, the units would vanish from both warehouses. */
+static void check_receipt_time(struct ledger *ledger, const struct arrival *arrival,
+                               const struct movement_plan *plan)
+{
+    const struct ledger_command *command = arrival->posting.command;
+    if (command->kind == LEDGER_RECEIVE_TRANSFER && command->occurred_at_ms != 0 &&
+        plan->effect.is_included && plan->movement.time_ms < arrival->departure->first_ms &&
+        ledger_has(ledger, FEATURE_RECEIPT_FOLLOWS_SHIPMENT)) {
+        ledger_refuse(ledger, refusal_of(arrival->source, LEDGER_TIME_OUT_OF_RANGE),
+                      "occurred_at is before the shipment, and " STOCK_KEY_FORMAT
+                      " has been set or counted since, so the units would vanish. If they arrived "
+                      "later, send that time or none. If the shipment's time is the wrong one, "
+                      "omit occurred_at, and then count the stock level",
+                      STOCK_KEY_ARGUMENTS(arrival->posting.stock->key));
+    }
+}
+
 static void post_from_source(struct ledger *ledger, struct arrival *arrival)
 {
     keep_after_departure(ledger, arrival);
     struct movement_plan plan = ledger_plan_movement(ledger, &arrival->posting);
+    check_receipt_time(ledger, arrival, &plan);
     struct match match = match_with_departure(ledger, arrival, &plan);
     if (arrival->posting.op == HISTORY_RETURN && discard_excess(ledger, arrival, &match) != 0) {
         if (arrival->posting.change.on_hand == 0) {

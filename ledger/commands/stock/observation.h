@@ -52,6 +52,7 @@ struct observation {
     int64_t largest_lot_change; /* with its sign */
     int64_t blocked_change;     /* the change of the unmarked units in blocked lots */
     int64_t missing_lot_marks;  /* marked units that were not found in their lots */
+    int64_t relabelled_units;   /* missing from blocked lots, and found outside them */
     /* The next three members are explained in struct stock_observed. */
     int64_t unnamed_units;
     int64_t omitted_units;

@@ -10,6 +10,7 @@
 
 #include "commands/command.h"
 #include "commands/stock/imports.h"
+#include "commands/stock/limits.h"
 
 static enum ledger_verdict check(struct ledger *ledger, const struct ledger_command *command,
                                  const struct stock_slot *slot, struct ledger_result *result)
@@ -76,6 +77,10 @@ static void apply_lot_policies(struct ledger *ledger, const struct ledger_comman
         stock->has_lots = 1;
         ledger_apply_posting(
             ledger, &(struct posting){.stock = slot, .op = HISTORY_LOT, .command = command});
+        if (ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+            limits_count_adjustment(ledger, command, slot->key,
+                                    larger(before.blocked - stock->blocked, 0));
+        }
     }
 }
 

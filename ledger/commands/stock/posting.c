@@ -215,7 +215,8 @@ static void update_lots(struct ledger *ledger, const struct posting *posting,
                         struct history_record *row)
 {
     struct stock_record *stock = &posting->stock->record;
-    if (posting_kind(posting) == POSTING_HOLD && posting->op != HISTORY_LOT) {
+    if (posting_kind(posting) == POSTING_HOLD && posting->op != HISTORY_LOT &&
+        posting->lots.len == 0) {
         return;
     }
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);

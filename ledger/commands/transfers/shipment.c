@@ -333,6 +333,9 @@ void ledger_execute_receive_transfer(struct ledger *ledger, const struct ledger_
                                      struct ledger_result *result)
 {
     struct shipment shipment = begin_shipment(ledger, command, result);
+    if (command->occurred_at_ms != 0 && ledger_has(ledger, FEATURE_RECEIPT_FOLLOWS_SHIPMENT)) {
+        ledger_begin_guard(ledger); /* see check_receipt_time in stock/arrival.c */
+    }
     result->verdict = check_receive(&shipment);
     if (ledger_should_apply(ledger, result)) {
         apply_receive(&shipment);

@@ -73,6 +73,20 @@ static struct request lot_request(const struct shop *shop, enum ledger_command_k
                             .site = shop->plan.works_by_prefix ? shelf : NULL};
 }
 
+/* The manager approves at once if the request unblocks many units. */
+static void send_with_approval(struct shop *shop, struct request request)
+{
+    const struct reply reply = shop_send(shop, &request);
+    if (reply.verdict == LEDGER_AWAITS_APPROVAL) {
+        shop->story->totals->approvals++;
+        send_or_fail(shop, approval_request(&request, reply.adjustment));
+    } else if (reply.verdict != LEDGER_OK) {
+        story_fail(shop->story, "%s was refused with %s",
+                   ledger_command_row(request.command.kind)->name,
+                   ledger_verdict_name(reply.verdict));
+    }
+}
+
 void announce_lot(struct shop *shop, const struct shelf *shelf, uint32_t lot)
 {
     const struct lot *label = lot_of(shop, shelf, lot);
@@ -80,7 +94,7 @@ void announce_lot(struct shop *shop, const struct shelf *shelf, uint32_t lot)
     request.command.has_expires = true;
     request.command.expires = bytes_of_string(label->printed);
     request.command.expires_at_ms = label->expires_ms;
-    send_or_fail(shop, request);
+    send_with_approval(shop, request);
 }
 
 void open_lots(struct shop *shop, const struct shelf *shelf, struct random *random)
@@ -103,7 +117,7 @@ void set_lot_policies(struct shop *shop, struct shelf *shelf, struct random *ran
     command->min_shelf_life_ms = shelf->min_shelf_life_ms;
     command->shipping_window_ms = shelf->shipping_window_ms;
     command->lots_required = shop_has_trait(shop, TRUE_LOTS) && random_percent(random, 25);
-    send_or_fail(shop, request);
+    send_with_approval(shop, request);
 }
 
 void change_dates(struct shop *shop, struct episode *episode)
@@ -150,7 +164,7 @@ void set_recalled(struct shop *shop, const struct shelf *shelf, uint32_t lot, bo
     }
     lot_of(shop, shelf, lot)->is_recalled = is_recalled;
     lot_of(shop, shelf, lot)->was_recalled = true;
-    send_or_fail(
+    send_with_approval(
         shop, lot_request(shop, is_recalled ? LEDGER_BLOCK_LOT : LEDGER_UNBLOCK_LOT, shelf, lot));
 }
 

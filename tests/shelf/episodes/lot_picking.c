@@ -121,7 +121,7 @@ void state_lots(struct request *request, const struct shelf *shelf, struct parce
     name_lots(request, shelf, found);
     request->command.by_lot = true;
     for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
-        request->lots.is_listed[lot] |= request->command.kind == LEDGER_SET_STOCK;
+        request->lots.is_listed[lot] = true;
     }
 }
 
@@ -135,6 +135,10 @@ void encode_lots(struct shop *shop, const struct request *request, struct buffer
             continue;
         }
         struct lot_units item = {.lot = lot_name(lot), .quantity = lots->parcel.units[lot]};
+        const uint8_t lower_case[] = {'l', item.lot.data[1]};
+        if (lots->is_mistyped) {
+            item.lot = bytes_of(lower_case, sizeof lower_case);
+        }
         if (request->command.line_count > 1) {
             item.sku = lots->shelf->sku;
         }

@@ -52,7 +52,7 @@ bool observes_lots(const struct shop *shop, struct episode *episode);
 /* Returns the shelf's lots, with units added or removed so that they make up `figure`. */
 struct parcel observed_lots(const struct shop *shop, struct episode *episode,
                             const struct shelf *shelf, int64_t figure);
-/* Makes the request an observation by lot. A SetStock also lists the lots that are empty. */
+/* Makes the request an observation by lot. It also lists the lots that are empty. */
 void state_lots(struct request *request, const struct shelf *shelf, struct parcel found);
 
 /* Appends the request's lots in the encoding of a command. */

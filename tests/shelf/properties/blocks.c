@@ -69,6 +69,11 @@ static void after_command(struct shop *shop, const struct request *request,
                    "%" PRId64 " blocked units were sold, but the events report %" PRId64,
                    inspector->sold, inspector->reported);
     }
+    enum ledger_command_kind kind = request->command.kind;
+    if (reply->verdict == LEDGER_AWAITS_APPROVAL &&
+        (kind == LEDGER_PUT_LOT || kind == LEDGER_UNBLOCK_LOT || kind == LEDGER_SET_POLICY)) {
+        return; /* the story already has the change, which the next command approves */
+    }
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         check_level(shop, shelf);
     }

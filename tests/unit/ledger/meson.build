@@ -31,7 +31,7 @@ foreach path : [
     'commands/items',
     'commands/lots/lot_counts', 'commands/lots/lot_expiry', 'commands/lots/lot_limits',
     'commands/lots/lot_movements', 'commands/lots/lot_orders', 'commands/lots/lot_sequences',
-    'commands/lots/lot_late_reports', 'commands/lots/lot_recalls', 'commands/lots/lot_budget',
+    'commands/lots/lot_late_reports', 'commands/lots/lot_recalls', 'commands/lots/lot_budget', 'commands/lots/lot_safety',
     'commands/requests',
     'commands/stock/adjustments', 'commands/stock/alarms', 'commands/stock/availability', 'commands/stock/condition',
     'commands/stock/complete_import', 'commands/stock/force', 'commands/stock/limits', 'commands/stock/net_figures',

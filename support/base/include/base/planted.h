@@ -266,6 +266,10 @@
       "by time of occurrence, a report places a late movement at the time of its booking")         \
     X(BLOCKED_LOT_SHIPS, "blocked-lot-ships", "blocks", "a sale may name a blocked lot")           \
     X(WINDOW_IGNORED, "window-ignored", "window", "short-dated units back new holds")              \
+    X(UNASSIGNED_LEAVES_LAST, "unassigned-leaves-last", "picking",                                 \
+      "a sale without a lot takes lots before unassigned units")                                   \
+    X(COUNT_KEEPS_GUESSES, "count-keeps-guesses", "recount",                                       \
+      "a count by lot does not revise the lots of later sales")                                    \
     X(LOT_COUNT_FORGETS_SALES, "lot-count-forgets-sales", "lots",                                  \
       "a late observation by lot ignores the later movements of its lots")
 

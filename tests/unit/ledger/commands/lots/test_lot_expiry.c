@@ -65,7 +65,9 @@ static const struct fixture_case cases[] = {
      "adjust A +1 lot=L:1:-1d => OK ...\n"
      "tick\n"
      "stock A@2 => 5/0 v1 blocked=5\n"},
-    {"only the first receipt dates a provisional lot, so one warehouse cannot block another's",
+    {"in version 5, only the first receipt dates a provisional lot",
+     "version 1\n"
+     "raise 5 => OK\n"
      "sell o A=2 lot=L force => OK ...\n"
      "adjust A +7 lot=L => OK ...\n"
      "set A@2 1 lot=L:1:-1d => LOT_CONFLICT ...\n"

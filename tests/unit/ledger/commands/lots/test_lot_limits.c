@@ -32,7 +32,7 @@ static const struct fixture_case cases[] = {
             "adjust A -4 lot=BAD occurred=-1h actor=tom => AWAITS_APPROVAL #1 200/0 ...\n"},
     {"a count that moves units between lots needs a second person",
      RECALL "open c => OK ...\n"
-            "submit c A=200 lot=GOOD:200 actor=tom => OK ...\n"
+            "submit c A=200 lot=BAD:0 lot=GOOD:200 actor=tom => OK ...\n"
             "post c actor=tom => NOT_APPROVED ...\n"
             "post c actor=mia => OK ...\n"
             "lots A => GOOD=200\n"},
@@ -48,7 +48,8 @@ static const struct fixture_case cases[] = {
             "adjust A -1 lot=BAD occurred=-1h actor=tom => AWAITS_APPROVAL ...\n"
             "lots A => BAD=95 GOOD=100 unassigned=5\n"},
     {"blocked units arrive under another name only within the allowance",
-     RECALL "unblock A BAD => OK ...\n"
+     RECALL "unblock A BAD actor=tom => AWAITS_APPROVAL #1\n"
+            "approve 1 actor=mia => OK ...\n"
             "ship t A=50 to=2 => OK {BAD=-50?}\n"
             "block A BAD => OK ...\n"
             "receive t A=5 lot=GOOD actor=tom => OK ...\n"
@@ -118,7 +119,7 @@ static const struct fixture_case cases[] = {
      "reserve o A=300 => OK ACTIVE\n"
      "deduct o lots=L:257 force => LIMIT_EXCEEDED ...\n"
      "deduct o A=256 lots=L:256 force => OK ACTIVE {256 lots}\n"
-     "deduct o lot=X force => LIMIT_EXCEEDED ...\n"
+     "deduct o A=1 lot=X force => OK ACTIVE {X=-1}\n"
      "deduct o lots=L:1000 force => LOT_CONFLICT ...\n"
      "deduct o lots=L:1001 force => MALFORMED_COMMAND\n"
      "set A 999 lots=L:257 => MALFORMED_COMMAND\n"},

@@ -21,14 +21,15 @@ static const struct fixture_case cases[] = {
     {"the history tells reported lots from assumed ones",
      TWO_LOTS "sell o A=3 lot=NEW:1 => OK DEDUCTED {NEW=-1 OLD=-2?}\n"
               "lot-history A => SET{OLD=5 NEW=5} DEDUCT{NEW=-1 OLD=-2?}\n"},
-    {"stock from before lots were enabled is unassigned, keeps its holds, and leaves last",
+    {"stock from before lots were enabled is unassigned, keeps its holds, and leaves first",
      "set A 10 as-of=0s import=i => OK ...\n"
      "reserve o A=8 => OK ACTIVE\n"
      "count o => 0\n"
      "adjust A +5 lot=UNDATED:2 lot=Z:3:10d => OK 15/8 ...\n"
      "lots A => UNDATED=2 Z=3 unassigned=10\n"
-     "deduct o => OK DEDUCTED {Z=-3? UNDATED=-2?}\n"
-     "lots A => unassigned=7\n"},
+     "deduct o => OK DEDUCTED\n"
+     "sell p A=6 => OK DEDUCTED {Z=-3? UNDATED=-1?}\n"
+     "lots A => UNDATED=1\n"},
     {"another lot covers a hold whose lot expires",
      TWO_LOTS "reserve o A=5 confirm => OK ACTIVE\n"
               "wait 10d\n"
@@ -45,7 +46,8 @@ static const struct fixture_case cases[] = {
      TWO_LOTS "adjust A +1 => OK ...\n"
               "block A OLD => OK existed\n"
               "sell o A=8 force => OK DEDUCTED {NEW=-5? OLD=-2?}\n"
-              "lot-history A => SET{OLD=5 NEW=5} DEDUCT{NEW=-5? OLD=-2?} BLOCKED_SALE{OLD=-2?}\n"},
+              "lot-history A => SET{OLD=5 NEW=5} LOT{OLD=0} DEDUCT{NEW=-5? OLD=-2?} "
+              "BLOCKED_SALE{OLD=-2?}\n"},
     {"a backdated sale assumes the lots of its time, but needs force if they are blocked now",
      TWO_LOTS "wait 11d\n"
               "sell o A=2 occurred=-2d => LOT_BLOCKED | A 2>0 LOT_BLOCKED\n"

@@ -56,11 +56,14 @@ static const struct fixture_case cases[] = {
                                                                 "wait 1m\n"
                                                                 "recall t occurred=-2h => OK\n"
                                                                 "stock A => 5/0 v3\n"},
-    {"an arrival at another stock level keeps its time", "set A 5 as-of=-3h => OK 5/0 v1\n"
-                                                         "set A@2 2 as-of=-1h => OK 2/0 v1\n"
-                                                         "ship t A=2 to=2 => OK\n"
-                                                         "receive t occurred=-2h => OK\n"
-                                                         "stock A@2 => 2/0 v3\n"},
+    {"in version 5, an arrival at another stock level keeps any time",
+     "version 1\n"
+     "raise 5 => OK\n"
+     "set A 5 as-of=-3h => OK 5/0 v1\n"
+     "set A@2 2 as-of=-1h => OK 2/0 v1\n"
+     "ship t A=2 to=2 => OK\n"
+     "receive t occurred=-2h => OK\n"
+     "stock A@2 => 2/0 v3\n"},
     {"a sale that an observation includes comes back with its return",
      "set A 0 as-of=-3h => OK 0/0 v1\n"
      "set A 45 as-of=-1h => OK 45/0 v2\n"

@@ -1,0 +1,106 @@
+/*
+ * lot_spelling.c - detects mistyped lot names. See lot_spelling.h.
+ *
+ * Lots are never purged, so a SKU may have too many to scan. The search builds the spellings of a
+ * name byte by byte, and follows only those with which a stored name begins.
+ */
+#include "commands/lots/lot_spelling.h"
+
+#include "commands/guard.h"
+#include "commands/lots/named_lots.h"
+#include "records/store_access.h"
+
+/* One stored spelling takes at most four seeks for each byte. More are needed only if PutLot has
+ * created many spellings on purpose. */
+enum { MAX_SEEKS = 8 * LIMIT_LOT_BYTES };
+
+struct spelling_search {
+    struct ledger *ledger;
+    struct bytes sku;
+    struct bytes lot;
+    struct bytes stem;     /* `lot` without its leading zeros and spaces */
+    struct lot_name *name; /* the spelling so far */
+    int seeks;
+};
+
+static bool begins_stored_name(struct spelling_search *search)
+{
+    struct ledger_key from;
+    struct ledger_key found;
+    ledger_key_lot(&from, search->sku, bytes_of(search->name->text, search->name->len));
+    struct ledger_key end = from;
+    end.data[end.len - 1]++; /* UTF-8 has no byte 0xff */
+    return search->seeks++ < MAX_SEEKS &&
+           ledger_find_first_key(search->ledger, &from, ledger_key_bytes(&end), &found);
+}
+
+static bool is_other_lot(const struct spelling_search *search)
+{
+    const struct bytes name = bytes_of(search->name->text, search->name->len);
+    struct lot_record record;
+    return name.len != 0 && !bytes_equal(name, search->lot) &&
+           ledger_read_lot(search->ledger, search->sku, name, &record) &&
+           (record.is_provisional == 0 || lot_is_recalled(&record));
+}
+
+static bool complete_name(struct spelling_search *search, size_t matched);
+
+static bool continue_with(struct spelling_search *search, int byte, size_t matched)
+{
+    struct lot_name *name = search->name;
+    if (name->len == sizeof name->text) {
+        return false;
+    }
+    name->text[name->len++] = (char)byte;
+    if (begins_stored_name(search) && complete_name(search, matched)) {
+        return true;
+    }
+    name->len--;
+    return false;
+}
+
+/* The name spells the first `matched` bytes of the stem. Extends it to another lot's name. */
+static bool complete_name(struct spelling_search *search, size_t matched)
+{
+    enum { CASE_BIT = 'a' - 'A' };
+    bool is_complete = matched == search->stem.len;
+    if ((is_complete && is_other_lot(search)) ||
+        (matched == 0 && continue_with(search, '0', matched)) ||
+        ((matched == 0 || is_complete) && continue_with(search, ' ', matched))) {
+        return true;
+    }
+    if (is_complete) {
+        return false;
+    }
+    int byte = search->stem.data[matched];
+    bool is_letter = (byte | CASE_BIT) >= 'a' && (byte | CASE_BIT) <= 'z';
+    return continue_with(search, byte, matched + 1) ||
+           (is_letter && continue_with(search, byte ^ CASE_BIT, matched + 1));
+}
+
+bool ledger_find_similar_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
+                             struct lot_name *similar)
+{
+    struct spelling_search search = {ledger, sku, lot, lot, similar, 0};
+    while (search.stem.len != 0 && (search.stem.data[0] == '0' || search.stem.data[0] == ' ')) {
+        search.stem = bytes_of(search.stem.data + 1, search.stem.len - 1);
+    }
+    similar->len = 0;
+    return complete_name(&search, 0);
+}
+
+void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level, struct bytes lot)
+{
+    struct lot_name similar;
+    if (lot_name_is_padded(lot)) {
+        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
+                      "the name of lot \"%.*s\" begins or ends with a space; remove it",
+                      (int)lot.len, (const char *)lot.data);
+    } else if (ledger_find_similar_lot(ledger, level.sku, lot, &similar)) {
+        ledger_refuse(ledger, refusal_of(level, LEDGER_LOT_CONFLICT),
+                      "the new " LOT_FORMAT
+                      " differs from lot \"%.*s\" only in case, leading zeros or spaces; use that "
+                      "name, or if it is another lot, create it with: holdfast lot put",
+                      LOT_ARGUMENTS(level.sku, lot), (int)similar.len, similar.text);
+    }
+}

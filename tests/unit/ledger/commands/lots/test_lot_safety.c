@@ -1,0 +1,222 @@
+/*
+ * test_lot_safety.c - ordinary mistakes and wrong guesses do not put blocked units on sale.
+ */
+#include "fixture.h"
+
+#include <string.h>
+
+#define ONE_LOT                                                                                    \
+    "set A 0 => OK ...\n"                                                                          \
+    "adjust A +10 lot=L1:10:10d => OK ...\n"
+#define TWO_LOTS                                                                                   \
+    ONE_LOT "adjust A +10 lot=L2:10:20d => OK ...\n"                                               \
+            "wait 1h\n"
+#define APPROVALS "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
+
+static const struct fixture_case cases[] = {
+    {"a receipt that precedes its shipment cannot vanish in an observation",
+     "set A 5 => OK ...\n"
+     "wait 2h\n"
+     "set A@2 0 => OK ...\n"
+     "wait 1h\n"
+     "ship t A=5 to=2 => OK\n"
+     "receive t occurred=-2h => TIME_OUT_OF_RANGE ...\n"
+     "stock A@2 => 0/0 v1 incoming=5\n"
+     "receive t occurred=-30m => OK\n"
+     "stock A@2 => 5/0 v2\n"},
+    {"a delivery from outside keeps its time", "set A 5 as-of=-1h => OK ...\n"
+                                               "ship t A=5 to=1 outside => OK\n"
+                                               "receive t occurred=-2h => OK\n"
+                                               "stock A => 5/0 ...\n"},
+    {"a new lot must not resemble another one, in any warehouse",
+     "set A 30 lot=Ab26:28 lot=0012:2 => OK ...\n"
+     "open c => OK ...\n"
+     "submit c A=28 lot=aB26:28 => LOT_CONFLICT ...\n"
+     "set A 30 lot=12:30 => LOT_CONFLICT ...\n"
+     "adjust A@2 +1 lot=00012 force => LOT_CONFLICT ...\n"
+     "ship t A=1 to=2 outside => OK\n"
+     "receive t lot=AB26 => LOT_CONFLICT ...\n"
+     "adjust A +3 lot=Ab2:1 lot=Ab260:1 lot=102:1 => OK ...\n"
+     "set B 1 lot=12:1 => OK ...\n"
+     "lot A 12 => OK\n"
+     "adjust A +1 lot=12 => OK ...\n"},
+    {"a forced sale does not establish a mistyped name",
+     ONE_LOT "sell o A=2 lot=l1:1 lot=l2:1 force => OK ...\n"
+             "adjust A +1 lot=l1 => LOT_CONFLICT ...\n"
+             "adjust A +1 lot=L2 => OK ...\n"},
+    {"a count must list a blocked lot whose units it finds elsewhere",
+     TWO_LOTS "block A L1 => OK ...\n"
+              "open c => OK ...\n"
+              "submit c A=20 lot=X1:10 lot=L2:10 => OK ...\n"
+              "post c => LOT_BLOCKED ...\n"
+              "submit c A=20 lot=L2:10 => OK ...\n"
+              "post c => LOT_BLOCKED ...\n"
+              "lots A => L1=10 L2=10\n"
+              "submit c A=20 lot=L1:0 lot=L2:20 => OK ...\n"
+              "post c => OK ...\n"
+              "lots A => L2=20\n"},
+    {"units that leave several blocked lots are approved together",
+     "set A 8 lot=K:4 lot=L:4 => OK ...\n"
+     "block A K => OK ...\n"
+     "block A L => OK ...\n" APPROVALS
+     "set A 8 lot=K:0 lot=L:0 lot=M:4 lot=N:4 actor=tom => AWAITS_APPROVAL ...\n"},
+    {"unassigned units leave first", "set A 10 => OK ...\n"
+                                     "adjust A +10 lot=L1 => OK ...\n"
+                                     "sell o A=10 => OK DEDUCTED\n"
+                                     "block A L1 => OK ...\n"
+                                     "stock A => 10/0 v3 blocked=10\n"},
+    {"unassigned units leave first in a late sale",
+     "set A 20 lot=L1:10 => OK ...\n"
+     "wait 2h\n"
+     "set A 8 => OK ...\n"
+     "wait 1m\n"
+     "sell o A=12 occurred=-1h => OK DEDUCTED {L1=-2?}\n"
+     "lots A => L1=8\n"},
+    {"a scan at arrival corrects the source, also for a count that is posted later",
+     TWO_LOTS "open c => OK ...\n"
+              "submit c A=20 lot=L1:10 lot=L2:10 => OK ...\n"
+              "wait 1m\n"
+              "ship t A=10 to=2 => OK {L1=-10?}\n"
+              "wait 1h\n"
+              "receive t lot=L2 => OK {L2=10}\n"
+              "lots A => L1=10\n"
+              "post c => OK ...\n"
+              "lots A => L1=10\n"
+              "wait 10d\n"
+              "sell o A=1 => INSUFFICIENT_STOCK ...\n"},
+    {"a scan at arrival neither frees blocked units nor overrules a count",
+     TWO_LOTS "ship t A=4 to=2 => OK ...\n"
+              "block A L2 => OK ...\n"
+              "receive t A=2 lot=L2 => OK ...\n"
+              "lots A => L1=6 L2=10\n"
+              "unblock A L2 => OK ...\n"
+              "wait 1m\n"
+              "set A 16 lot=L1:10 lot=L2:6 => OK ...\n"
+              "receive t lot=L2 => OK ...\n"
+              "lots A => L1=10 L2=6\n"},
+    {"a late receipt supplies the sales that followed it",
+     "set A 0 => OK ...\n"
+     "wait 2h\n"
+     "sell o A=2 force => OK ...\n"
+     "adjust A +10 lot=L1:10:10d occurred=-1h => OK ...\n"
+     "lots A => L1=8\n"
+     "sell p A=8 => OK ...\n"
+     "adjust A +10 lot=L2 => OK ...\n"
+     "wait 10d\n"
+     "sell q A=10 => OK DEDUCTED {L2=-10?}\n"},
+    {"a late receipt does not supply earlier sales", "set A 0 => OK ...\n"
+                                                     "wait 1m\n"
+                                                     "sell o A=2 force => OK ...\n"
+                                                     "wait 2h\n"
+                                                     "adjust A +10 lot=L1 occurred=-1h => OK ...\n"
+                                                     "lots A => L1=10 unassigned=-2\n"},
+    {"a count revises the lots of later sales",
+     TWO_LOTS "open c => OK ...\n"
+              "submit c A=12 lot=L1:2 lot=L2:10 => OK ...\n"
+              "sell o A=5 => OK ...\n"
+              "post c => OK ...\n"
+              "lots A => L2=7\n"
+              "sell p A=7 => OK ...\n"
+              "adjust A +10 lot=L3 => OK ...\n"
+              "wait 20d\n"
+              "sell q A=10 => OK DEDUCTED {L3=-10?}\n"},
+    {"a revised guess does not lower a blocked lot",
+     TWO_LOTS "open c => OK ...\n"
+              "submit c A=12 lot=L1:2 lot=L2:10 => OK ...\n"
+              "sell o A=5 => OK ...\n"
+              "block A L2 => OK ...\n"
+              "post c => OK ...\n"
+              "lots A => L2=10 unassigned=-3\n"},
+    {"an order and a sale inherit the pins of their cart",
+     TWO_LOTS "reserve cart A=4 after=2001-09-25 => OK ...\n"
+              "reserve o A=3 replaces=cart => OK ...\n"
+              "lots A => L1=10 L2=10^3\n"
+              "sell p A=3 replaces=o lot=L1:1 => OK DEDUCTED {L1=-1 L2=-2?}\n"
+              "lots A => L1=9 L2=8\n"},
+    {"a unit that is returned in a blocked lot stays in it",
+     "set A 10 lot=L71:10 => OK ...\n"
+     "sell o A=2 => OK ...\n"
+     "sell p A=2 lot=L71 => OK ...\n"
+     "lot A L17 => OK\n"
+     "block A L17 => OK ...\n"
+     "return o A=1 lot=L17 => OK DEDUCTED {L17=1}\n"
+     "return p A=1 lot=L17 => OK DEDUCTED {L17=1}\n"
+     "lots A => L17=2 L71=6\n"},
+    {"a write-off needs the units of its lot, a time when they were there, or force",
+     TWO_LOTS "transfer 2 A=10 lot=L1 => OK ...\n"
+              "wait 1h\n"
+              "adjust A -3 lot=L1 => INSUFFICIENT_STOCK ...\n"
+              "mark A 3 from=sellable discard lot=L1 => INSUFFICIENT_STOCK ...\n"
+              "adjust A -3 lot=L1 occurred=-30m => INSUFFICIENT_STOCK ...\n"
+              "adjust A -3 lot=L1 occurred=-90m => OK ...\n"
+              "adjust A -3 lot=L1 force => OK ...\n"},
+    {"unblocking many units needs a second person",
+     TWO_LOTS APPROVALS "block A L2 => OK ...\n"
+                        "wait 10d\n"
+                        "unblock A L2 actor=tom => AWAITS_APPROVAL #1\n"
+                        "lot A L1 expires= actor=tom => AWAITS_APPROVAL #2\n"
+                        "stock A => 20/0 v3 blocked=20\n"
+                        "approve 1 actor=tom => NOT_APPROVED\n"
+                        "approve 1 actor=mia => OK ...\n"
+                        "approve 2 actor=mia => OK ...\n"
+                        "stock A => 20/0 v3\n"
+                        "policy A shelf-life=15d => OK ...\n"
+                        "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #3\n"
+                        "approve 3 actor=mia => OK 20/0 v3\n"},
+    {"units in transit count for the approval, which does not end a later recall",
+     ONE_LOT APPROVALS "block A L1 => OK ...\n"
+                       "ship t A=10 to=2 lot=L1 => OK ...\n"
+                       "unblock A L1 actor=tom => AWAITS_APPROVAL #1\n"
+                       "receive t A=5 into=3 => OK ...\n"
+                       "unblock A L1 => OK ...\n"
+                       "wait 1m\n"
+                       "block A L1 => OK ...\n"
+                       "approve 1 actor=mia => COUNT_STALE ...\n"},
+    {"the first date completes a lot", "set A@2 1 lot=L9:1 => OK ...\n"
+                                       "set A 5 lot=L9:5:10d => OK ...\n"
+                                       "adjust A +1 lot=L9:1:20d => LOT_CONFLICT ...\n"
+                                       "wait 10d\n"
+                                       "tick\n"
+                                       "stock A@2 => 1/0 v1 blocked=1\n"},
+    {"a recall is in the history of its lot, even if that has no units",
+     ONE_LOT "block A L1 => OK ...\n"
+             "adjust A -10 lot=L1 => OK ...\n"
+             "unblock A L1 => OK ...\n"
+             "lot-history A => ADJUST{L1=10} LOT{L1=0} ADJUST{L1=-10} LOT{L1=0}\n"},
+    {"wrong feeds without lots do not erase a lot", ONE_LOT "set A 0 => OK ...\n"
+                                                            "set A 10 => OK ...\n"
+                                                            "block A L1 => OK ...\n"
+                                                            "stock A => 10/0 v4 blocked=10\n"},
+};
+
+static void expect_warning(struct fixture *fixture, const char *step, const char *text)
+{
+    struct ledger_result result;
+    fixture_take(fixture, step, &result);
+    assert_int_equal(result.verdict, LEDGER_OK);
+    assert_non_null(strstr(fixture->message, text));
+}
+
+static void doubtful_results_have_a_warning(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    fixture_open(&fixture);
+    fixture_run(&fixture, TWO_LOTS "wait 10d\n"
+                                   "open c => OK ...\n"
+                                   "submit c A=10 => OK ...\n");
+    expect_warning(&fixture, "post c", "count the stock level by lot");
+    expect_warning(&fixture, "adjust A +10", "arrived without a lot");
+    expect_warning(&fixture, "set A 20 lot=L1:0 lot=L2:20", "are now sellable");
+    expect_warning(&fixture, "lot A l2", "resembles lot \"L2\"");
+    fixture_run(&fixture, "reserve cart A=1 lot=L2 => OK ...\n");
+    expect_warning(&fixture, "reserve o A=2 replaces=cart", "do not cover all units");
+    fixture_close(&fixture);
+}
+
+int main(void)
+{
+    const struct CMUnitTest others[] = {cmocka_unit_test(doubtful_results_have_a_warning)};
+    return fixture_run_cases("ledger/lot_safety", cases, sizeof cases / sizeof *cases, others,
+                             sizeof others / sizeof *others);
+}
