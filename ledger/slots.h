@@ -35,9 +35,14 @@ struct stock_slot {
      * written. The `available` values in that row reflect both the row's own change and the
      * quota change. */
     int64_t quota_change;
-    /* An unusually large change of on_hand that has not been reported yet, or 0. The command's last
+    /* An unusually large change that has not been reported yet, or 0. The command's last
      * posting reports it in a HISTORY_UNUSUAL row. */
     int64_t unusual_change;
+    /* The sum of the rows that the current movement has written so far (unusual.c). */
+    struct unjudged_change {
+        int64_t sellable;
+        int64_t on_hand;
+    } unjudged;
     struct hash128 hash;
     struct stock_record record;
 };

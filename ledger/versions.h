@@ -121,6 +121,9 @@ enum ledger_feature {
     /* The history rows of PutLot, BlockLot and UnblockLot did not name the lot, and were written
        only if a total changed. */
     FEATURE_TRACED_RECALLS = 6,
+    /* UNUSUAL followed each large change of on_hand by a correction, adjustment or write-off,
+     * including a delivery (commands/stock/legacy_unusual.c). */
+    FEATURE_UNUSUAL_LOSSES = 6,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

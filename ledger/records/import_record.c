@@ -4,6 +4,7 @@
  *   import    flags u8 (1: undone, 2: the undo is done, 4: purging, 8: the undo is approved),
  *             purge i64, restored, skipped u64, next.
  *             If flag 8 is set, approved_undo_index u64 follows.
+ *             If flag 16 is set, the losses follow: units, on_hand i64, is_reported u8.
  *   format 2  format 1, then largest_change i64, largest_level
  *
  *   level     `numbers` as sparse numbers (sparse.h)
@@ -33,7 +34,8 @@ enum {
     IMPORT_DONE = 2,
     IMPORT_PURGING = 4,
     IMPORT_UNDO_APPROVED = 8,
-    IMPORT_FLAGS = 15
+    IMPORT_HAS_LOSSES = 16,
+    IMPORT_FLAGS = 31
 };
 
 #define EXTENDED_FORMAT 2
@@ -42,6 +44,7 @@ void import_record_encode(struct buffer *out, const struct import_record *import
 {
     write_u8(out, import->largest_change != 0 ? EXTENDED_FORMAT : RECORD_FORMAT);
     write_u8(out, (uint8_t)((import->approved_undo_index != 0 ? IMPORT_UNDO_APPROVED : 0) |
+                            (import->losses.units != 0 ? IMPORT_HAS_LOSSES : 0) |
                             (import->is_undone ? IMPORT_UNDONE : 0) |
                             (import->undo.done ? IMPORT_DONE : 0) |
                             (import->is_purging ? IMPORT_PURGING : 0)));
@@ -51,6 +54,11 @@ void import_record_encode(struct buffer *out, const struct import_record *import
     write_bytes16(out, import->next);
     if (import->approved_undo_index != 0) {
         write_u64(out, import->approved_undo_index);
+    }
+    if (import->losses.units != 0) {
+        write_i64(out, import->losses.units);
+        write_i64(out, import->losses.on_hand);
+        write_u8(out, import->losses.is_reported);
     }
     if (import->largest_change != 0) {
         write_i64(out, import->largest_change);
@@ -78,6 +86,14 @@ bool import_record_decode(struct bytes value, struct import_record *import, stru
     if ((flags & IMPORT_UNDO_APPROVED) != 0) {
         import->approved_undo_index = read_u64(&in);
         in.failed = in.failed || import->approved_undo_index == 0;
+    }
+    if ((flags & IMPORT_HAS_LOSSES) != 0) {
+        struct import_losses *losses = &import->losses;
+        losses->units = read_i64(&in);
+        losses->on_hand = read_i64(&in);
+        losses->is_reported = read_enum(&in, 0, 1) != 0;
+        in.failed = in.failed || losses->units <= 0 || losses->units > losses->on_hand ||
+                    losses->on_hand > LIMIT_QUANTITY;
     }
     if (format == EXTENDED_FORMAT) {
         struct stock_key level;

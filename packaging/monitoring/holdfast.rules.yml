@@ -247,7 +247,7 @@ groups:
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="UNUSUAL"}[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "a correction, adjustment or write-off was unusually large"
+          summary: "a loss or correction of stock was unusually large"
           description: >-
             It exceeded the settings unusual_units and unusual_percent, and was applied. Its history row is followed by
             an UNUSUAL row, which names the SKU and the actor.

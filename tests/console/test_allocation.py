@@ -167,7 +167,7 @@ class Desktop(ShopCase):
             user.select("activity", "Unusual changes", "main")
             user.sees("unusually large")
             self.assertEqual(self.activities(1), ["unusual"])
-        self.command("AdjustStock", sku="POT", warehouse=MUNICH, change=30, reason="FOUND")
+        self.command("SetStock", sku="POT", warehouse=MUNICH, onHand=90)
         self.assertEqual(self.activities(2), ["unusual", "unusual"])
         user.visit("#/settings", "unusual units")
         user.sees("unusual percent")

@@ -2,7 +2,7 @@
 model_sources = files('adjustments.c', 'allocation_form.c', 'compare_allocation.c', 'pools.c', 'quotas.c', 'terms.c', 'apply.c', 'batch.c', 'compare.c', 'compare_changes.c', 'compare_sums.c', 'compare_counts.c', 'counts.c', 'compare_history.c', 'due.c', 'form.c', 'invariants.c', 'items.c', 'old_changes.c', 'order_edits.c', 'places.c', 'refusals.c', 'requests.c',
   'allowances.c', 'arrivals.c', 'balance.c', 'conditions.c', 'confirm.c', 'cutoffs.c', 'imports.c', 'movements.c', 'net_figures.c',
   'compare_lots.c', 'lot_calendar.c', 'lot_choices.c', 'lot_form.c', 'lot_guesses.c', 'lot_lists.c', 'lot_movements.c', 'lot_names.c', 'lot_pins.c', 'lot_shelves.c', 'lot_sightings.c',
-  'observations.c', 'savepoint.c', 'sightings.c', 'undo.c',
+  'observations.c', 'savepoint.c', 'sightings.c', 'undo.c', 'unusual.c',
   'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'times.c', 'users.c', 'waiting.c')
 model_lib = static_library('model', model_sources,
   dependencies: [ledger_dep, math])

@@ -278,12 +278,18 @@ static void receive(struct model *model, const struct ledger_command *command,
 }
 
 static void lose(struct model *model, const struct ledger_command *command, uint32_t warehouse,
-                 const struct want *want)
+                 const struct want *want, bool was_sellable)
 {
     state_change_stock(model, want->sku, warehouse, HISTORY_LOST, 0, 0, command->transfer_id,
                        command);
     struct stock *stock = state_stock(model, want->sku, warehouse);
-    stock->changes.items[stock->changes.count - 1].row.requested = want->quantity;
+    struct change *change = &stock->changes.items[stock->changes.count - 1];
+    change->row.requested = want->quantity;
+    if (model_version(model) >= 6 && was_sellable &&
+        unusual_is_large(model, want->quantity, change->after.on_hand + want->quantity)) {
+        change->unusual = -want->quantity;
+        state_tell_alarm(model, stock, command->transfer_id, command);
+    }
 }
 
 static void cancel(struct model *model, const struct ledger_command *command,
@@ -304,7 +310,8 @@ static void cancel(struct model *model, const struct ledger_command *command,
     for (uint32_t i = 0; i < model->wants.count; i++) {
         const struct want *want = &model->wants.items[i];
         if (command->lost) {
-            lose(model, command, outside ? shipment->record.to_warehouse : want->warehouse, want);
+            lose(model, command, outside ? shipment->record.to_warehouse : want->warehouse, want,
+                 shipment->record.condition == 0);
             line_of(shipment, want)->lost = want->quantity;
         }
         if (!outside && command->lost) {

@@ -391,19 +391,6 @@ void state_move(struct model *model, struct bytes sku, uint32_t warehouse, enum 
     }
 }
 
-/* Returns true for a correction, adjustment or write-off that exceeds both settings. */
-static bool is_unusual(const struct model *model, const struct history_record *row,
-                       const struct ledger_command *command)
-{
-    const struct ledger_settings *settings = &model->settings;
-    int64_t units = llabs(row->on_hand_after - row->on_hand_before);
-    bool is_undo = row->op == HISTORY_CORRECTION && command->kind == LEDGER_UNDO_IMPORT;
-    bool is_adjustment = row->op == HISTORY_SET || row->op == HISTORY_COUNT ||
-                         row->op == HISTORY_ADJUST || row->op == HISTORY_WRITE_OFF || is_undo;
-    return is_adjustment && settings->unusual_units != 0 && units > settings->unusual_units &&
-           100 * units > settings->unusual_percent * row->on_hand_before;
-}
-
 /* Completes the stock's last change with its lots, whose balances are already stored. */
 static void add_lots(struct model *model, struct stock *stock, struct moved by)
 {
@@ -454,9 +441,6 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     change->row.confirmed_after += by.confirmed;
     change->row.damaged_after += by.damaged;
     change->row.inspection_after += by.inspection;
-    if (now.version != 0 && is_unusual(model, &change->row, command)) {
-        change->unusual = by.on_hand;
-    }
     quotas_summarize(model, stock, &now);
     if (by.on_hand != 0 || now.version == 0) {
         now.version++;
@@ -480,6 +464,7 @@ void state_write_row(struct model *model, struct bytes sku, uint32_t warehouse, 
     }
     bool more_follows =
         by.more_follows || (model->holds_wants_next && is_wanted(model, sku, warehouse));
+    unusual_judge_row(model, stock, command, more_follows);
     add_availability(model, stock, more_follows);
     if (!more_follows) {
         state_tell_alarm(model, stock, order_id, command);

@@ -64,6 +64,7 @@ struct change {
     bool told_low;
     bool told_missing;
     int64_t unusual;   /* a change that is still to be reported as UNUSUAL */
+    bool is_unjudged;  /* a row of a movement that has further rows */
     bool was_in_stock; /* when the last command ended, if the warehouse was enabled */
 };
 
@@ -231,6 +232,7 @@ struct import {
     uint64_t approved_undo_index; /* the log entry that requested an approved undo, or 0 */
     struct undo_totals undo;
     struct want largest; /* its largest correction */
+    struct import_losses losses;
 };
 
 struct complete_feed {
@@ -865,6 +867,13 @@ bool observations_omit_order(const struct model *model, const struct want *want,
 bool observations_move_late(struct model *model, struct bytes sku, uint32_t warehouse,
                             enum history_op op, struct moved by, struct bytes id,
                             const struct ledger_command *command);
+
+/* ---- unusual.c ---- */
+
+bool unusual_is_large(const struct model *model, int64_t units, int64_t on_hand);
+/* Sets `unusual` in the stock's last change if an alert is due. */
+void unusual_judge_row(struct model *model, struct stock *stock,
+                       const struct ledger_command *command, bool more_follows);
 
 /* ---- imports.c ---- */
 

@@ -841,7 +841,7 @@ const (
 	HistoryRow_WAREHOUSE_ENABLED  HistoryRow_Op = 34
 	HistoryRow_LOST               HistoryRow_Op = 35 // units in transit were written off; recorded at their source, or at an external delivery's destination
 	HistoryRow_QUOTA              HistoryRow_Op = 36 // a quota was put or removed, or it started or ended
-	// With the setting unusual_units: follows a correction, adjustment or write-off that is unusually large.
+	// With the setting unusual_units: follows a large loss of sellable units, or a large gain by a set or count.
 	HistoryRow_UNUSUAL      HistoryRow_Op = 37
 	HistoryRow_LOT          HistoryRow_Op = 38 // a date or a recall changed the blocked or short-dated units, or a policy for lots changed
 	HistoryRow_BLOCKED_SALE HistoryRow_Op = 39 // follows a forced sale of blocked lots, and repeats them in `lots`
@@ -6330,7 +6330,7 @@ type ChangeSettingsRequest struct {
 	//
 	//	*ChangeSettingsRequest_LargerDeliveriesWait
 	WhetherDeliveriesWait isChangeSettingsRequest_WhetherDeliveriesWait `protobuf_oneof:"whether_deliveries_wait"`
-	// Record UNUSUAL in the history after a correction, adjustment or write-off of more than unusual_units, if that is
+	// Record UNUSUAL in the history after a loss, or a gain by a set or count, of more than unusual_units, if that is
 	// also more than unusual_percent of the units on hand. 0 units: never. Both require ledger version 5.
 	//
 	// Types that are assignable to AnUnusualSize:

@@ -16,12 +16,12 @@
 
 #include <assert.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 #include "base/planted.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/stock/movement.h"
 #include "commands/stock/past.h"
+#include "commands/stock/unusual.h"
 #include "queries/changes.h"
 #include "records/store_access.h"
 
@@ -161,39 +161,6 @@ static inline void update_alerts(struct ledger *ledger, const struct posting *ca
     }
 }
 
-/* Returns whether the posting is an adjustment, which creates or destroys units instead of selling
- * or moving them. A CORRECTION is an adjustment only if it undoes an import. Other corrections
- * merely compensate for a movement, such as one that was booked late. */
-static bool is_adjustment(const struct posting *posting)
-{
-    switch (posting->op) {
-    case HISTORY_SET:
-    case HISTORY_COUNT:
-    case HISTORY_ADJUST:
-    case HISTORY_WRITE_OFF:
-        return true;
-    case HISTORY_CORRECTION:
-        return posting->command != NULL && posting->command->kind == LEDGER_UNDO_IMPORT;
-    default:
-        return false;
-    }
-}
-
-/* Schedules an UNUSUAL alert if the posting is an adjustment that exceeds two thresholds in the
- * settings: a number of units (unusual_units), and a percentage of on_hand (unusual_percent). Call
- * it before the posting is applied. Creating a stock level is never unusual. */
-static void note_if_unusual(const struct ledger *ledger, const struct posting *posting)
-{
-    const struct ledger_settings *settings = &ledger->state.settings;
-    struct stock_slot *slot = posting->stock;
-    int64_t units = llabs(posting->change.on_hand);
-    /* Neither product overflows: a quantity is below 2^53, and the percentage below 2^10. */
-    if (slot->found && is_adjustment(posting) && units > settings->unusual_units &&
-        units * 100 > slot->record.on_hand * settings->unusual_percent) {
-        slot->unusual_change = posting->change.on_hand;
-    }
-}
-
 /* ---- postings ---- */
 
 static void report_invalid_posting(struct ledger *ledger, const struct posting *posting)
@@ -238,10 +205,8 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
         report_invalid_posting(ledger, posting);
         return;
     }
-    if (ledger->state.settings.unusual_units != 0) {
-        note_if_unusual(ledger, posting);
-    }
-    if (!slot->found) {
+    bool is_new = !slot->found;
+    if (is_new) {
         stock->version = 1;
         stock->created_ms = ledger_now_ms(ledger);
         if (ledger_has(ledger, FEATURE_OBSERVATIONS) && posting->op != HISTORY_SET) {
@@ -262,6 +227,9 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
     }
     finish_row(&row, posting);
     save_with_row(ledger, slot, &row);
+    if (ledger->state.settings.unusual_units != 0) {
+        ledger_note_unusual(ledger, posting, &row, is_new);
+    }
     update_alerts(ledger, posting);
 }
 
@@ -361,7 +329,7 @@ void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
 }
 
 void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
-                        const struct ledger_command *command)
+                        bool were_sellable, const struct ledger_command *command)
 {
     const struct posting loss = {
         .stock = slot, .op = HISTORY_LOST, .document = command->transfer_id, .command = command};
@@ -370,6 +338,11 @@ void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t 
     begin_row(&row, ledger, &loss);
     row.requested = units;
     save_with_row(ledger, slot, &row);
+    if (were_sellable && ledger_has(ledger, FEATURE_UNUSUAL_LOSSES) &&
+        exceeds_unusual_thresholds(ledger, units, slot->record.on_hand + units)) {
+        slot->unusual_change = -units;
+        update_alerts(ledger, &loss);
+    }
 }
 
 void ledger_record_blocked_sale(struct ledger *ledger, const struct posting *sale,

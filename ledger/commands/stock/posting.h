@@ -94,7 +94,7 @@ void ledger_record_quota(struct ledger *ledger, struct stock_slot *slot,
 /* Records that units of the command's transfer were lost in transit. No quantity changes, because
  * the units were not on hand in any warehouse. */
 void ledger_record_lost(struct ledger *ledger, struct stock_slot *slot, int64_t units,
-                        const struct ledger_command *command);
+                        bool were_sellable, const struct ledger_command *command);
 /* Records that a forced sale took these blocked lots. */
 void ledger_record_blocked_sale(struct ledger *ledger, const struct posting *sale,
                                 struct bytes lots);

@@ -375,7 +375,7 @@ static void apply_cancel(struct shipment *shipment)
             const struct stock_key level = {
                 line->sku, transfer->from_outside ? transfer->to_warehouse : line->warehouse};
             ledger_record_lost(shipment->ledger, ledger_load_stock(shipment->ledger, level),
-                               line->quantity, shipment->command);
+                               line->quantity, transfer->condition == 0, shipment->command);
             if (!transfer->from_outside) {
                 ledger_count_destroyed(shipment->ledger, shipment->command, &shipped->departure,
                                        level, line->quantity);

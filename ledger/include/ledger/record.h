@@ -872,6 +872,12 @@ struct import_record {
     uint64_t approved_undo_index; /* the log entry that requested an approved undo, or 0 */
     int64_t largest_change;       /* the import's largest correction, with its sign */
     struct bytes largest_level;   /* the STOCK key of that correction */
+    /* From ledger version 6 on, while the setting unusual_units is set: */
+    struct import_losses {
+        int64_t units;    /* the sellable units that the import has removed */
+        int64_t on_hand;  /* the previous on_hand of the stock levels that lost them */
+        bool is_reported; /* the UNUSUAL row is written, and the sums are final */
+    } losses;
 };
 
 enum {

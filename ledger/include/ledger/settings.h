@@ -61,7 +61,7 @@ enum ledger_setting_kind { SETTING_NUMBER, SETTING_DURATION, SETTING_SWITCH };
     X(larger_deliveries_wait, SWITCH, 0, 1, 1, "no",                                               \
       "whether larger deliveries from outside wait for approval too")                              \
     X(unusual_units, NUMBER, 0, 1, LIMIT_QUANTITY, "none",                                         \
-      "units above which a correction, adjustment or write-off is recorded as UNUSUAL")            \
+      "units above which a loss, or a gain by a set or count, is recorded as UNUSUAL")             \
     X(unusual_percent, NUMBER, 0, 1, 1000, "any",                                                  \
       "percentage of the units on hand that an UNUSUAL change must also exceed")
 

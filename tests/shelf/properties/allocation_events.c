@@ -10,10 +10,10 @@
 struct reading {
     struct subscriber *subscriber;
     struct shop *shop;
-    const struct reply *reply;
     struct bytes metadata; /* the expected one */
     int64_t unusual_change[MAX_SHELVES];
-    int64_t large_write_off[MAX_SHELVES]; /* the change of the last one above both thresholds */
+    int64_t lost_in_transit[MAX_SHELVES];
+    bool has_lot_row[MAX_SHELVES];
 };
 
 static bool is_large(const struct plan *plan, int64_t change, int64_t on_hand)
@@ -46,9 +46,9 @@ static void read_shelf_row(struct reading *reading, const struct shelf *shelf,
                    "a history row of " SHELF_FORMAT " does not have its command's metadata",
                    SHELF_ARGUMENTS(shelf));
     }
-    int64_t change = row->on_hand_after - row->on_hand_before;
-    if (row->op == HISTORY_WRITE_OFF && is_large(&shop->plan, change, row->on_hand_before)) {
-        reading->large_write_off[at] = change;
+    reading->has_lot_row[at] |= row->op == HISTORY_LOT;
+    if (row->op == HISTORY_LOST) {
+        reading->lost_in_transit[at] = row->requested;
     }
     if (row->op == HISTORY_UNUSUAL) {
         reading->unusual_change[at] = row->requested;
@@ -72,35 +72,35 @@ static bool read_row(void *context, struct bytes sku, uint32_t warehouse,
     return true;
 }
 
-/* Orders and transfers are never unusual, unless they write off units: on request, or because a
- * return exceeds the allowance. An observation or adjustment is unusual if it changes on_hand by
- * enough. A late adjustment is not checked, because an observation may offset it. */
+/* An observation is unusual if it changes the sellable units by enough, and an adjustment or a mark
+ * if it lowers them by enough. Orders and transfers never are, except for units lost in transit.
+ * Imports, and lots that are blocked in the same log entry, are left to tests/model. */
 static void check_unusual(const struct reading *reading, const struct ledger_command *command,
                           const struct shelf *shelf, const struct stock_record *before,
                           const struct stock_record *after)
 {
     const struct plan *plan = &reading->shop->plan;
-    bool is_adjustment = command->kind == LEDGER_SET_STOCK ||
-                         (command->kind == LEDGER_ADJUST_STOCK && command->occurred_at_ms == 0);
-    bool is_document = (command->order_id.len | command->transfer_id.len) != 0;
-    int64_t change = after->on_hand - before->on_hand;
-    if (command->kind == LEDGER_ADJUST_STOCK) {
-        change = signed_quantity(after) -
-                 signed_quantity(before); /* it may cause or repay a shortfall */
-    }
-    bool is_unusual =
-        is_adjustment && before->version != 0 && is_large(plan, change, before->on_hand);
     size_t at = shelf_index(reading->shop, shelf);
+    bool is_observation = command->kind == LEDGER_SET_STOCK && command->import_id.len == 0;
+    bool is_movement = command->kind == LEDGER_ADJUST_STOCK || command->kind == LEDGER_MARK_STOCK;
+    bool is_receipt = command->kind == LEDGER_ADJUST_STOCK && command->quantity > 0;
+    bool is_document = (command->order_id.len | command->transfer_id.len) != 0;
+    int64_t change = stock_sellable(after) - stock_sellable(before);
+    bool is_unusual = (is_observation || (is_movement && !is_receipt && change < 0)) &&
+                      before->version != 0 && is_large(plan, change, before->on_hand);
     int64_t expected = is_unusual ? change : 0;
-    if (is_document && (command->discard || reading->reply->is_limited[at])) {
-        expected = reading->large_write_off[at];
-    }
     int64_t reported = reading->unusual_change[at];
-    if ((is_adjustment || is_document) && reported != expected) {
+    int64_t lost = reading->lost_in_transit[at];
+    if (reported != 0 && is_large(plan, lost, before->on_hand + lost)) {
+        expected = -lost; /* the row does not show whether the units were sellable */
+    }
+    if ((is_observation || is_movement || is_document) && !reading->has_lot_row[at] &&
+        reported != expected) {
         story_fail(reading->shop->story,
-                   SHELF_FORMAT " went from %" PRId64 " to %" PRId64
-                                " units, but the history reports an unusual change of %" PRId64,
-                   SHELF_ARGUMENTS(shelf), before->on_hand, after->on_hand, reported);
+                   SHELF_FORMAT
+                   " went from %" PRId64 " to %" PRId64
+                   " sellable units, but the history reports an unusual change of %" PRId64,
+                   SHELF_ARGUMENTS(shelf), stock_sellable(before), stock_sellable(after), reported);
     }
 }
 
@@ -110,7 +110,7 @@ void subscriber_follow(struct subscriber *subscriber, struct shop *shop,
 {
     const struct ledger_command *command = &request->command;
     struct reading reading = {
-        .subscriber = subscriber, .shop = shop, .reply = reply, .metadata = command->metadata};
+        .subscriber = subscriber, .shop = shop, .metadata = command->metadata};
     assert(reply->adjustment < MAX_ADJUSTMENTS && command->adjustment < MAX_ADJUSTMENTS);
     if (command->kind == LEDGER_APPROVE_ADJUSTMENT) {
         reading.metadata = subscriber->pending_metadata[command->adjustment];
@@ -128,6 +128,8 @@ void subscriber_follow(struct subscriber *subscriber, struct shop *shop,
                                     " available units, but its history ends with %" PRId64,
                        SHELF_ARGUMENTS(shelf), available, known);
         }
-        check_unusual(&reading, command, shelf, &before->levels[at], &after->levels[at]);
+        if (shop->story->ledger_version >= 6) {
+            check_unusual(&reading, command, shelf, &before->levels[at], &after->levels[at]);
+        }
     }
 }
