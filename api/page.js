@@ -78,8 +78,13 @@ const api = await fetch('/openapi.json')
     throw error;
   });
 
+// On a gateway's REST paths, GET and POST can be different methods. The page offers those that take POST.
+const posts = Object.entries(api.paths)
+  .filter(([, { post }]) => post)
+  .map(([path, { get, post }]) => ({ path, post, get: get?.summary === post.summary }));
+
 const methods = new Map(
-  Object.entries(api.paths).map(([path, { get, post }]) => [
+  posts.map(({ path, get, post }) => [
     post.operationId,
     {
       ...post,
@@ -392,7 +397,7 @@ function onKey(event) {
 
 $('version').textContent = api.info.version;
 $('about').append(prose(api.info.description), ...api.tags.map(({ name, description }) => folded(`More about ${name}`, prose(description))));
-$('first').append(...FIRST.map((name) => make('li', {}, linkTo(methods.get(name)))));
+$('first').append(...(api.info['x-first-steps'] ?? FIRST).map((name) => make('li', {}, linkTo(methods.get(name)))));
 for (const { name } of api.tags) {
   const links = [...methods.values()].filter(({ tags }) => tags.includes(name)).map(linkTo);
   $('methods').append(make('section', {}, make('h2', {}, name), ...links));

@@ -14,6 +14,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "api_pages.h"
 #include "authenticator.h"
 #include "base/bytes.h"
 #include "base/limits.h"
@@ -52,6 +53,7 @@ struct gateway {
     struct order_service *order_service;   /* NULL if holds are not checked */
     struct expiry_checker *expiry_checker; /* NULL without order_service, or once it has stopped */
     struct job_method *methods;
+    struct rpc_page pages[1 + API_PAGE_COUNT];
     struct call_times *call_times;
     struct tracer *tracer;
     /* Health probe */
@@ -387,14 +389,16 @@ static struct rpc_server *open_server(struct gateway *gateway,
     size_t route_count;
     struct rpc_method *methods = methods_make(on_call, &gateway->methods, &method_count);
     struct rpc_route *routes = methods_make_routes(&route_count);
+    gateway->pages[0] = metrics_page;
+    api_pages_fill(&gateway->pages[1]);
     const struct rpc_server_config config = {
         .address = options->address,
         .methods = methods,
         .method_count = method_count,
         .routes = routes,
         .route_count = route_count,
-        .pages = &metrics_page,
-        .page_count = 1,
+        .pages = gateway->pages,
+        .page_count = 1 + API_PAGE_COUNT,
         .needs = json_needs,
         .host_names = options->host_names,
         .host_names_option = "--host-names",
@@ -437,6 +441,9 @@ static bool open_order_service(const struct gateway_options *options,
 {
     if (options->expiry.url == NULL) {
         return true;
+    }
+    if (options->expiry.ca != NULL && !gateway_tls_check_ca(options->expiry.ca, error)) {
+        return error_wrap(error, "--expiry-check-ca");
     }
     *service = order_service_open(&options->expiry, error);
     return *service != NULL;
@@ -515,6 +522,7 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     gateway->tracer = tracer_open(loop, "holdfast-gateway", options->address);
     gateway_apply_options(gateway, options);
     jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = loop,
+                                                   .options = options->services,
                                                    .changed = finish_stop_if_idle,
                                                    .refused = on_refused,
                                                    .context = gateway});

@@ -28,6 +28,14 @@ bool gateway_tls_open(const struct gateway_options *options, struct tls_context 
     return true;
 }
 
+bool gateway_tls_check_ca(const char *path, struct error *error)
+{
+    struct tls_context *trial = tls_context_open(&(struct tls_config){.authorities = path}, error);
+    bool is_valid = trial != NULL;
+    tls_context_free(trial);
+    return is_valid;
+}
+
 void gateway_tls_write_metrics(const struct tls_context *tls, struct metrics_text *text)
 {
     const struct certificate_file files[] = {

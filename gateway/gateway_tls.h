@@ -14,4 +14,7 @@ bool gateway_tls_open(const struct gateway_options *options, struct tls_context 
 /* Writes metrics on the validity periods of the gateway's certificates. `tls` may be NULL. */
 void gateway_tls_write_metrics(const struct tls_context *tls, struct metrics_text *text);
 
+/* Checks that the file is readable and contains certificates. */
+bool gateway_tls_check_ca(const char *path, struct error *error);
+
 #endif

@@ -20,6 +20,7 @@
 #include "base/bytes.h"
 #include "rpc/server.h"
 #include "rpc/status.h"
+#include "service_options.h"
 
 struct job;
 
@@ -36,7 +37,8 @@ struct service {
     const ProtobufCServiceDescriptor *descriptor;
     const struct service_method *methods; /* one for each method of `descriptor` */
     size_t method_count;
-    const struct rpc_route *routes; /* additional HTTP paths for the methods, or NULL */
+    /* Additional HTTP paths, or NULL. Use plain literals: api/gateway_openapi.py reads them. */
+    const struct rpc_route *routes;
     size_t route_count;
     const char *advice; /* warning for the operator, logged at startup; may be NULL */
 };
@@ -44,6 +46,7 @@ struct service {
 /* ---- the request ---- */
 
 const void *job_input(const struct job *job);
+const struct service_options *job_service_options(const struct job *job);
 /* Returns the ledger request id for the call's Idempotency-Key header, or NULL if there is no such
  * header. The id includes the method name, because many callers use the order number as the key of
  * every call about that order. */
@@ -56,9 +59,15 @@ char *job_text(struct job *job, const char *format, ...) __attribute__((format(p
 
 /* ---- calling the ledger ---- */
 
-/* Sends the commands as one batch, in which each succeeds or fails independently. `answer` is
- * called once with all results. If the batch cannot be submitted, the job fails instead. */
-void job_send(struct job *job, const hf_request *requests, size_t count, job_answer answer);
+/* Sends the command, and calls `answer` with its one result. A repeated order command is first
+ * resolved (order_repeats.h). If the command cannot be submitted, the job fails instead. */
+void job_send(struct job *job, const hf_request *request, job_answer answer);
+/* For an `answer` callback that has to block. Calls `next` with the same results in the thread
+ * pool, as a blocking handler. The callback must not use the job afterwards. */
+void job_continue(struct job *job, job_answer next);
+/* Resolves a repeated order command, and logs a failure. For blocking handlers; job_send does this
+ * itself. The returned result may point into `result`. */
+hf_result job_resolve(struct job *job, const hf_command *command, const hf_result *result);
 
 /* job_read reads the current stock level for each key, and passes the list to `answer`. */
 typedef void (*job_stocks)(struct job *job, const hf_stock_list *stocks);

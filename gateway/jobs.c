@@ -21,7 +21,9 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 #include "event_time.h"
+#include "failure_log.h"
 #include "message_strings.h"
+#include "order_repeats.h"
 #include "traces.h"
 
 /* One allocation of job_alloc. All of them are freed with the job. */
@@ -43,6 +45,10 @@ struct job {
     uint64_t deadline_at_ms;                   /* deadline of the call, on uv_hrtime's clock */
     job_answer answer;                         /* the callback that was passed to job_send */
     job_stocks stocks;                         /* the callback that was passed to job_read */
+    hf_command command;                        /* the command of job_send, without its lines */
+    hf_results *results;                       /* its results */
+    job_answer next_step;                      /* the callback that was passed to job_continue */
+    bool is_blocking;                          /* the job runs in the thread pool */
     uv_work_t blocking;
     /* The outcome */
     bool is_answered;
@@ -57,6 +63,11 @@ struct job {
 const void *job_input(const struct job *job)
 {
     return job->input;
+}
+
+const struct service_options *job_service_options(const struct job *job)
+{
+    return &job->jobs->owner.options;
 }
 
 const char *job_key(struct job *job)
@@ -91,7 +102,7 @@ char *job_text(struct job *job, const char *format, ...)
 
 hf_client *job_client(struct job *job)
 {
-    assert(job->method->method->is_blocking);
+    assert(job->is_blocking);
     return job->client;
 }
 
@@ -168,6 +179,7 @@ static void deliver(struct job *job)
         rpc_call_fail(job->call, job->status, "%s", job->failure.text);
     }
     buffer_free(&job->reply);
+    hf_free(job->results);
     protobuf_c_message_free_unpacked(job->input, NULL);
     for (struct memory *memory = job->memory; memory != NULL;) {
         struct memory *next = memory->next;
@@ -179,6 +191,8 @@ static void deliver(struct job *job)
     jobs->owner.changed(jobs->owner.context);
 }
 
+static void begin_blocking(struct job *job);
+
 static void on_wake(uv_async_t *wake)
 {
     struct jobs *jobs = wake->data;
@@ -188,21 +202,18 @@ static void on_wake(uv_async_t *wake)
     uv_mutex_unlock(&jobs->lock);
     while (job != NULL) {
         struct job *next = job->next;
-        deliver(job);
+        if (job->is_answered) {
+            deliver(job);
+        } else {
+            begin_blocking(job);
+        }
         job = next;
     }
 }
 
-/* Marks the job as completed and queues it for the event loop. A blocking job is not queued,
- * because end_blocking delivers it once its handler has returned. */
-static void finish(struct job *job)
+static void queue_for_loop(struct job *job)
 {
     struct jobs *jobs = job->jobs;
-    assert(!job->is_answered);
-    job->is_answered = true;
-    if (job->method->method->is_blocking) {
-        return;
-    }
     uv_mutex_lock(&jobs->lock);
     bool is_first = jobs->first_answered == NULL;
     if (is_first) {
@@ -215,6 +226,25 @@ static void finish(struct job *job)
         uv_async_send(&jobs->wake);
     }
     uv_mutex_unlock(&jobs->lock);
+}
+
+/* Marks the job as completed and queues it for the event loop. A blocking job is not queued,
+ * because end_blocking delivers it once its handler has returned. */
+static void finish(struct job *job)
+{
+    assert(!job->is_answered);
+    job->is_answered = true;
+    if (!job->is_blocking) {
+        queue_for_loop(job);
+    }
+}
+
+/* LIMIT_GATEWAY_POOL_CALLS does not apply here, because the command was already executed. */
+void job_continue(struct job *job, job_answer next)
+{
+    assert(!job->is_blocking && job->results != NULL);
+    job->next_step = next;
+    queue_for_loop(job);
 }
 
 void job_reply(struct job *job, const void *message)
@@ -262,12 +292,31 @@ void job_log_warnings(const struct job *job, const hf_results *results)
     }
 }
 
+hf_result job_resolve(struct job *job, const hf_command *command, const hf_result *result)
+{
+    const hf_result resolved =
+        order_repeat_resolve(job_client(job), job_options(job), command, result);
+    failure_log(job->method->method->name, command, &resolved);
+    return resolved;
+}
+
+static void answer_repeat(struct job *job, const hf_results *results)
+{
+    const hf_result resolved = job_resolve(job, &job->command, &results->items[0]);
+    job->answer(job, &(hf_results){.verdict = resolved.verdict, .count = 1, .items = &resolved});
+}
+
 static void on_results(void *user, hf_results *results)
 {
     struct job *job = user;
+    job->results = results;
     job_log_warnings(job, results);
-    job->answer(job, results);
-    hf_free(results);
+    if (order_may_be_repeat(&job->command, &results->items[0])) {
+        job_continue(job, answer_repeat);
+    } else {
+        failure_log(job->method->method->name, &job->command, &results->items[0]);
+        job->answer(job, results);
+    }
 }
 
 /* Fails the job and returns true if `sku` is empty. The ledger would refuse it too, but its message
@@ -310,21 +359,24 @@ bool job_apply_occurred_at(struct job *job, hf_request *request)
     return false;
 }
 
-void job_send(struct job *job, const hf_request *requests, size_t count, job_answer answer)
+void job_send(struct job *job, const hf_request *request, job_answer answer)
 {
-    assert(!job->method->method->is_blocking);
-    hf_request *copies = job_alloc(job, count * sizeof *copies);
-    for (size_t i = 0; i < count; i++) {
-        copies[i] = requests[i];
-        if (job->trace_parent[0] != '\0') {
-            copies[i].command.trace_id = job->trace_parent;
-        }
-        if (refuse_empty_skus(job, &copies[i].command) || !job_apply_occurred_at(job, &copies[i])) {
-            return;
-        }
+    hf_request copy = *request;
+    const hf_command *command = &copy.command;
+    assert(!job->is_blocking && job->results == NULL);
+    /* Resolving these would need the lines, which do not outlive this call. */
+    assert(command->line_count == 0 || (command->kind != HF_DEDUCT && command->kind != HF_RELEASE));
+    if (job->trace_parent[0] != '\0') {
+        copy.command.trace_id = job->trace_parent;
+    }
+    if (refuse_empty_skus(job, command) || !job_apply_occurred_at(job, &copy)) {
+        return;
     }
     job->answer = answer;
-    int refusal = hf_submit_requests(job->client, copies, count, job_options(job), on_results, job);
+    job->command = *command;
+    job->command.lines = NULL;
+    job->command.line_count = 0;
+    int refusal = hf_submit_requests(job->client, &copy, 1, job_options(job), on_results, job);
     if (refusal != 0) {
         job_refuse(job, (hf_verdict)refusal, hf_last_error());
     }
@@ -369,7 +421,11 @@ static uint64_t deadline_of(const struct rpc_call *call)
 static void run_blocking(uv_work_t *work)
 {
     struct job *job = work->data;
-    job->method->method->handler(job, job->input);
+    if (job->next_step != NULL) {
+        job->next_step(job, job->results);
+    } else {
+        job->method->method->handler(job, job->input);
+    }
     assert(job->is_answered);
 }
 
@@ -385,6 +441,7 @@ static void begin_blocking(struct job *job)
 {
     struct jobs *jobs = job->jobs;
     jobs->blocking++;
+    job->is_blocking = true;
     job->blocking.data = job;
     int status = uv_queue_work(jobs->owner.loop, &job->blocking, run_blocking, end_blocking);
     assert(status == 0);

@@ -18,6 +18,7 @@
 
 struct jobs_owner {
     uv_loop_t *loop;
+    struct service_options options;
     void (*changed)(void *context); /* called after a job has ended */
     /* Called when the cluster has denied access to the caller, just before the call fails. */
     void (*refused)(void *context, const struct rpc_call *call, enum rpc_status status,

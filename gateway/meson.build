@@ -8,6 +8,7 @@ gateway_protos = [
   [files('proto/goods_service.proto'), 'proto'],
   [files('proto/stock_service.proto'), 'proto'],
 ]
+gateway_proto_files = []
 gateway_proto_sources = []
 gateway_proto_headers = []
 foreach file : gateway_protos
@@ -17,6 +18,7 @@ foreach file : gateway_protos
     output: [name + '.pb-c.c', name + '.pb-c.h'],
     command: [generate_proto, protoc, protoc_gen_c, '@CURRENT_SOURCE_DIR@', well_known, '@OUTDIR@', file[1], name])
   generated += target
+  gateway_proto_files += file[1] == 'proto' ? file[0] : []
   gateway_proto_sources += target[0]
   gateway_proto_headers += target[1]
 endforeach
@@ -27,7 +29,20 @@ gateway_proto_lib = static_library('gateway_proto', gateway_proto_sources, gatew
 gateway_proto_dep = declare_dependency(link_with: gateway_proto_lib, sources: gateway_proto_headers,
   include_directories: include_directories('.', is_system: true), dependencies: proto_dep)
 
+gateway_descriptors = custom_target('gateway-descriptors',
+  input: gateway_proto_files,
+  output: 'descriptors.binpb',
+  command: [protoc, '-I@CURRENT_SOURCE_DIR@', '-I' + well_known, '--include_imports', '--include_source_info', '--descriptor_set_out=@OUTPUT@', '@INPUT@'])
+gateway_openapi = custom_target('gateway-openapi',
+  input: [gateway_descriptors, 'services/inventory_service.c', 'services/product_service.c', 'services/shelf_service.c'],
+  output: 'openapi.json',
+  command: [find_program('/usr/bin/python3'), '-B', files('../api/gateway_openapi.py'), meson.project_version(), '@OUTPUT@', '@INPUT@'],
+  depend_files: files('../api/descriptors.py', '../api/schemas.py'))
+gateway_files = custom_target('gateway_files',
+  input: [gateway_openapi, '../api/page.html', '../api/page.css', '../api/page.js', '../console/icon.svg'], output: 'gateway_files.c', command: embed)
+
 gateway_lib = static_library('gateway',
+  gateway_files, 'api_pages.c', 'failure_log.c', 'order_repeats.c',
   'cluster_token.c', 'authenticator.c', 'event_time.c', 'gateway.c', 'jobs.c', 'json_needs.c', 'message_strings.c', 'methods.c', 'options.c', 'gateway_tls.c', 'refusals.c', 'reload.c', 'services.c',
   'shop_history.c', 'shop_lines.c', 'shop_orders.c', 'shop_stocks.c', 'shop_values.c', 'traces.c', 'caller_cache.c',
   'expiry/check.c', 'expiry/checker.c', 'expiry/messages.c', 'expiry/order_service.c', 'expiry/schedule.c',
@@ -39,6 +54,7 @@ gateway_lib = static_library('gateway',
   'services/shelf_lists.c', 'services/shelf_orders.c', 'services/shelf_service.c',
   'services/stock_rollback.c', 'services/stock_service.c',
   'queue/amqp.c', 'queue/amqp_address.c', 'queue/amqp_declare.c', 'queue/amqp_reply.c', 'queue/amqp_socket.c', 'queue/broker.c', 'queue/broker_url.c', 'queue/event_reader.c', 'queue/event_rows.c', 'queue/feed.c', 'queue/intake.c', 'queue/kafka.c', 'queue/kafka_address.c', 'queue/kafka_login.c', 'queue/kafka_topics.c', 'queue/outgoing.c', 'queue/queues.c',
+  'queue/delivery.c', 'queue/event_json.c', 'queue/executor.c', 'queue/kafka_losses.c', 'queue/waiting.c',
   'queue/rocketmq/rocketmq.c', 'queue/rocketmq/rocketmq_group.c', 'queue/rocketmq/rocketmq_link.c', 'queue/rocketmq/rocketmq_message.c', 'queue/rocketmq/rocketmq_publish.c', 'queue/rocketmq/rocketmq_route.c',
   'queue/rocketmq/rocketmq_topics.c',
   include_directories: '.',

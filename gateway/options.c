@@ -43,12 +43,15 @@ enum option_name {
     OPTION_TLS_KEY,
     OPTION_TOKEN_FILE,
     OPTION_HOST_NAMES,
+    OPTION_API_DEFAULTS,
+    OPTION_SELL_HOLDS,
     OPTION_BROKER_URL,
     OPTION_BROKER_CA,
     OPTION_BROKER_CERT,
     OPTION_BROKER_KEY,
     OPTION_EVENTS,
     OPTION_EVENTS_FROM,
+    OPTION_EVENTS_WAIT,
     OPTION_PUBLISH_TO,
     OPTION_PUBLISH_FORMAT,
     OPTION_EXPIRY_URL,
@@ -161,6 +164,17 @@ static const struct option_row rows[OPTION_COUNT] = {
          .default_text = "the host of --address",
          .help = "host names to accept in HTTP requests, in addition to localhost and IP addresses",
          .reloads = true},
+    [OPTION_API_DEFAULTS] = {.name = "api-defaults",
+                             .value = "MODE",
+                             .default_text = "gateway",
+                             .help = "gateway, or original for the defaults of the services that "
+                                     "it replaces: batch reads omit unknown products, new products "
+                                     "have a low-stock threshold of 10, and end_time is inclusive"},
+    [OPTION_SELL_HOLDS] = {.name = "sell-holds",
+                           .value = "off|on",
+                           .default_text = "off",
+                           .help = "make Inventory/Sell hold the goods until they are paid. "
+                                   "Requires --expiry-check-url, or a deduct or confirm event"},
     [OPTION_BROKER_URL] =
         {.name = "broker-url",
          .value = "URL",
@@ -193,6 +207,16 @@ static const struct option_row rows[OPTION_COUNT] = {
                             .value = "NAME",
                             .default_text = "amq.topic; on Kafka, one topic per event",
                             .help = "exchange or topic to which the shop publishes its events"},
+    [OPTION_EVENTS_WAIT] = {.name = "events-wait",
+                            .value = "TIME",
+                            .kind = OPTION_MS,
+                            .or_zero = true,
+                            .low = SECOND_MS,
+                            .high = 10 * MINUTE_MS,
+                            .initial = MINUTE_MS,
+                            .default_text = "1m",
+                            .help = "how long a payment, release or return waits for an order that "
+                                    "the ledger does not know yet"},
     [OPTION_PUBLISH_TO] = {.name = "publish-to",
                            .value = "NAME",
                            .default_text = DEFAULT_EXCHANGE,
@@ -470,6 +494,7 @@ static bool parse_queue_options(struct queue_options *queues, struct raw_options
            check_exchange(raw_options, OPTION_EVENTS_FROM, error) &&
            check_exchange(raw_options, OPTION_PUBLISH_TO, error) &&
            parse_publish_format(queues, raw_options, error) &&
+           parse_number(raw_options, OPTION_EVENTS_WAIT, &queues->wait_ms, error) &&
            event_rows_read(&queues->events, raw_options->value[OPTION_EVENTS], error);
 }
 
@@ -521,6 +546,35 @@ static bool parse_expiry_options(struct expiry_options *expiry, struct raw_optio
            check_extensions(expiry, error);
 }
 
+static bool learns_of_payments(const struct gateway_options *options)
+{
+    const struct queue_options *queues = &options->queues;
+    for (size_t i = 0; queues->broker != NULL && i < queues->events.count; i++) {
+        hf_command_kind kind = queues->events.items[i].action->kind;
+        if (kind == HF_DEDUCT || kind == HF_CONFIRM) {
+            return true;
+        }
+    }
+    return options->expiry.url != NULL;
+}
+
+static bool parse_service_options(struct gateway_options *options, struct raw_options *raw_options,
+                                  struct error *error)
+{
+    struct service_options *services = &options->services;
+    if (!parse_choice(raw_options, OPTION_API_DEFAULTS, "original", "gateway",
+                      &services->original_defaults, error) ||
+        !parse_choice(raw_options, OPTION_SELL_HOLDS, "on", "off", &services->sell_holds, error)) {
+        return false;
+    }
+    return !services->sell_holds || learns_of_payments(options) ||
+           error_set(error,
+                     "%s: the holds of paid orders would expire, because Inventory has no payment "
+                     "call. Set --expiry-check-url, or set --broker-url and map an event to deduct "
+                     "or confirm in --events",
+                     raw_options->where[OPTION_SELL_HOLDS]);
+}
+
 static bool parse_all(struct gateway_options *options, struct raw_options *raw_options,
                       struct error *error)
 {
@@ -540,7 +594,8 @@ static bool parse_all(struct gateway_options *options, struct raw_options *raw_o
                         error) &&
            parse_number(raw_options, OPTION_FAIL_FAST_AFTER, &options->fail_fast_after_ms, error) &&
            parse_expiry_options(&options->expiry, raw_options, error) &&
-           parse_queue_options(&options->queues, raw_options, error);
+           parse_queue_options(&options->queues, raw_options, error) &&
+           parse_service_options(options, raw_options, error);
 }
 
 enum options_outcome gateway_options_read(struct gateway_options *options, int argc, char **argv,

@@ -6,6 +6,7 @@
 #include "daemon/option_sources.h"
 #include "expiry/options.h"
 #include "queue/queues.h"
+#include "service_options.h"
 
 /* TLS mode for incoming connections. */
 enum gateway_tls {
@@ -36,6 +37,7 @@ struct gateway_options {
     char *log_file; /* NULL for stderr */
     char *trace_to; /* NULL if tracing is off */
     double trace_sample;
+    struct service_options services;
     struct queue_options queues;
     struct expiry_options expiry;
     struct option_warnings warnings;

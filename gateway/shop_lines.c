@@ -16,7 +16,7 @@ void shop_line_reserve(struct job *job, const struct shop_line *line, int64_t tt
     request.command.ttl_ms = ttl_ms;
     request.command.add_lines = true;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, answer);
+    job_send(job, &request, answer);
 }
 
 bool shop_line_is_reserved(struct job *job, const hf_result *result)
@@ -58,24 +58,21 @@ static bool is_replayed_refusal(const hf_result *result)
     return result->verdict > 0 && result->verdict != HF_OK && result->replayed;
 }
 
-/* Sends the command for the line. `refusals` is the number of replayed refusals so far; each value
- * gives a different request id. */
-static hf_verdict send_line(struct job *job, hf_request request, const struct shop_line *line,
-                            int refusals, hf_result **result)
+/* `refusals` is the number of replayed refusals so far; each value gives a different request id. */
+static hf_result *send_close(struct job *job, hf_request request, bool is_rest, int refusals)
 {
-    const hf_line ledger_line = {.sku = line->sku, .quantity = line->quantity};
     const char *operation = request.command.kind == HF_DEDUCT ? "deduct" : "release";
-    request.command.order_id = line->order_id;
-    /* An empty SKU means the whole order, so the command then has no lines. */
-    if (line->sku[0] != '\0') {
-        request.command.lines = &ledger_line;
-        request.command.line_count = 1;
-        job_set_request_id(job, &request.command,
-                           refusals == 0 ? operation : job_text(job, "%s-%d", operation, refusals));
-    } else {
-        job_set_request_id(job, &request.command, NULL);
+    if (is_rest) {
+        operation = job_text(job, "%s-rest", operation);
     }
-    return hf_call_request(job_client(job), &request, job_options(job), result);
+    if (refusals > 0) {
+        operation = job_text(job, "%s-%d", operation, refusals);
+    }
+    job_set_request_id(job, &request.command, request.command.line_count > 0 ? operation : NULL);
+    hf_result *result;
+    hf_verdict verdict = hf_call_request(job_client(job), &request, job_options(job), &result);
+    (void)verdict; /* it is also in the result */
+    return result;
 }
 
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line)
@@ -83,21 +80,28 @@ bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_li
     /* A retry needs a new request id. The gateway can choose one only if the call is for a single
      * line and the caller gave no idempotency key. */
     bool may_retry = line->sku[0] != '\0' && job_key(job) == NULL;
+    const hf_line ledger_line = {.sku = line->sku, .quantity = line->quantity};
     hf_request request = HF_REQUEST(kind);
-    hf_result *result;
+    request.command.order_id = line->order_id;
+    /* An empty SKU means the whole order, so the command then has no lines. */
+    if (line->sku[0] != '\0') {
+        request.command.lines = &ledger_line;
+        request.command.line_count = 1;
+    }
     if (!job_apply_occurred_at(job, &request)) {
         return false;
     }
-    hf_verdict verdict = send_line(job, request, line, 0, &result);
+    hf_result *result = send_close(job, request, line->is_rest, 0);
     for (int i = 1; may_retry && i < MAX_ATTEMPTS && is_replayed_refusal(result); i++) {
         hf_free(result);
-        verdict = send_line(job, request, line, i, &result);
+        result = send_close(job, request, line->is_rest, i);
     }
-    if (verdict != HF_OK) {
-        job_refuse_result(job, result);
+    const hf_result resolved = job_resolve(job, &request.command, result);
+    if (resolved.verdict != HF_OK) {
+        job_refuse_result(job, &resolved);
     }
     hf_free(result);
-    return verdict == HF_OK;
+    return resolved.verdict == HF_OK;
 }
 
 /* ---- finding the quantity ---- */
@@ -115,16 +119,17 @@ static const hf_order_line *find_line(const hf_order *order, const char *sku)
 }
 
 /* Returns true if the line was already deducted or released, so that the call is a retry. For a
- * deduction, none of the line's units may have expired. For a release, none may have been sold. */
+ * deduction, none of the line's units may have expired or been returned. For a release, none may
+ * have been sold. */
 static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
 {
     if (line->open != 0) {
         return false;
     }
     if (kind == HF_DEDUCT) {
-        return line->deducted > 0 && line->expired == 0;
+        return line->deducted > 0 && line->expired == 0 && line->returned == 0;
     }
-    return line->released > 0 && line->deducted == 0;
+    return line->deducted == 0;
 }
 
 /* Returns the quantity to deduct or release:
@@ -152,6 +157,8 @@ bool shop_line_find_quantity(struct job *job, hf_command_kind kind, struct shop_
                  line->sku);
     } else {
         line->quantity = quantity_to_close(kind, order_line);
+        int64_t closed = kind == HF_DEDUCT ? order_line->deducted : order_line->released;
+        line->is_rest = order_line->open > 0 && closed >= order_line->open;
     }
     bool found = order_line != NULL;
     hf_free(order);

@@ -14,6 +14,9 @@ struct shop_line {
     const char *order_id;
     const char *sku;
     int64_t quantity;
+    /* `quantity` is all that the order still holds, and an earlier call may have closed as many
+     * other units. The command then needs a request id of its own. */
+    bool is_rest;
 };
 
 /* Adds the line to the order's hold, which then lasts at least ttl_ms from now. */
@@ -28,7 +31,7 @@ bool shop_line_is_reserved(struct job *job, const hf_result *result);
 bool shop_line_check(struct job *job, const struct shop_line *line);
 
 /* Deducts (HF_DEDUCT) or releases (HF_RELEASE) the line, or the whole order if the SKU is empty.
- * After a success, an identical call within a day gets the same result. For blocking handlers only.
+ * An identical call within a day is a repeat (order_repeats.h). For blocking handlers only.
  * On error, fails the job and returns false. */
 bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_line *line);
 

@@ -9,13 +9,11 @@ void shop_sell(struct job *job, const char *order_id, const hf_line *lines, size
     request.command.lines = lines;
     request.command.line_count = count;
     job_set_request_id(job, &request.command, "sell");
-    job_send(job, &request, 1, answer);
+    job_send(job, &request, answer);
 }
 
-static void on_marked_paid(struct job *job, const hf_results *results)
+void shop_reply_held_or_sold(struct job *job, const hf_results *results)
 {
-    /* Accept an order that is already deducted, because a retry of MarkPaid may arrive after the
-     * order was shipped. */
     const hf_result *result = &results->items[0];
     hf_order_state wanted =
         result->order_state == HF_STATE_DEDUCTED ? HF_STATE_DEDUCTED : HF_STATE_ACTIVE;
@@ -27,7 +25,7 @@ void shop_mark_paid(struct job *job, const char *order_id)
     hf_request request = HF_REQUEST(HF_CONFIRM);
     request.command.order_id = order_id;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_marked_paid);
+    job_send(job, &request, shop_reply_held_or_sold);
 }
 
 hf_verdict shop_order_verdict(const hf_result *result, hf_order_state wanted)

@@ -20,5 +20,7 @@ hf_verdict shop_order_verdict(const hf_result *result, hf_order_state wanted);
 
 /* Replies with Empty if shop_order_verdict returns HF_OK, and fails the job otherwise. */
 void shop_reply_order(struct job *job, const hf_result *result, hf_order_state wanted);
+/* The same for a command that holds or confirms an order. Its retry may arrive after the sale. */
+void shop_reply_held_or_sold(struct job *job, const hf_results *results);
 
 #endif

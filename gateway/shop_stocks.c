@@ -28,7 +28,7 @@ void shop_set_stock(struct job *job, hf_stock_key key, int64_t on_hand, const ch
     request.command.quantity = on_hand;
     request.command.actor = shop_actor(operator_name);
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, answer);
+    job_send(job, &request, answer);
 }
 
 void shop_reply_done(struct job *job, const hf_results *results)

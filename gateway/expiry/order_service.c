@@ -2,9 +2,7 @@
 #include "expiry/order_service.h"
 
 #include <assert.h>
-#include <errno.h>
 #include <stdlib.h>
-#include <unistd.h>
 #include <uv.h>
 
 #include "base/limits.h"
@@ -47,6 +45,22 @@ bool order_service_url_has_tls(const char *url)
     return bytes_begin_with(bytes_of_string(url), BYTES_LITERAL("https://"));
 }
 
+/* `host` has `len` bytes, and may end with a port. An IPv6 address is in brackets. */
+static bool has_valid_port(const char *host, size_t len)
+{
+    const char *start = host[0] == '[' ? memchr(host, ']', len) : host;
+    if (start == NULL) {
+        return false;
+    }
+    const char *colon = memchr(start, ':', len - (size_t)(start - host));
+    if (colon == NULL || colon + 1 == host + len) {
+        return true;
+    }
+    unsigned long port = strtoul(colon + 1, NULL, 10);
+    return colon + 1 + strspn(colon + 1, "0123456789") == host + len && port >= 1 &&
+           port <= UINT16_MAX;
+}
+
 bool order_service_check_url(const char *url, struct error *error)
 {
     struct bytes text = bytes_of_string(url);
@@ -62,8 +76,12 @@ bool order_service_check_url(const char *url, struct error *error)
     if (host_len == 0 || host[0] == ':') {
         return error_set(error, "the URL has no host");
     }
-    return memchr(host, '@', host_len) == NULL ||
-           error_set(error, "the URL has a user name or password. Use --expiry-check-token-file");
+    if (memchr(host, '@', host_len) != NULL) {
+        return error_set(error,
+                         "the URL has a user name or password. Use --expiry-check-token-file");
+    }
+    return has_valid_port(host, host_len) ||
+           error_set(error, "the URL has an invalid port. Use a number from 1 to 65535");
 }
 
 /* ---- the token ---- */
@@ -112,11 +130,6 @@ void order_service_refresh_token(struct order_service *service, uint64_t now_ms)
 
 struct order_service *order_service_open(const struct expiry_options *options, struct error *error)
 {
-    if (options->ca != NULL && access(options->ca, R_OK) != 0) {
-        const char *reason = strerror(errno);
-        error_set(error, "--expiry-check-ca: %s: %s", shown_path(options->ca), reason);
-        return NULL;
-    }
     struct order_service *service = memory_zalloc(sizeof *service);
     service->options = options;
     service->token_file.path = options->token_file;

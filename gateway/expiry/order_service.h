@@ -23,7 +23,7 @@ struct order_service_connection;
 bool order_service_check_url(const char *url, struct error *error);
 bool order_service_url_has_tls(const char *url);
 
-/* Loads libcurl and the token, and checks that the CA file is readable. Does not connect. Returns
+/* Loads libcurl and the token. Does not connect. Returns
  * NULL and sets `error` on failure. `options` must outlive the service. */
 struct order_service *order_service_open(const struct expiry_options *options, struct error *error);
 /* Reloads the token if its file has changed. Call this periodically, from one thread. */

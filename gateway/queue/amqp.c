@@ -227,7 +227,9 @@ static enum broker_outcome handle_next_frame(struct amqp *broker, int timeout_ms
             handle_confirm(broker, method->decoded);
             break;
         case AMQP_BASIC_NACK_METHOD:
-            ok = error_set(error, "the broker could not store a message");
+            ok = error_set(error, "a queue rejected a message. Usually a subscriber's queue is "
+                                  "full and has x-overflow=reject-publish: drain, unbind or delete "
+                                  "it. Otherwise check the broker's log");
             break;
         case AMQP_BASIC_RETURN_METHOD:
             ok = fail_returned(method->decoded, error);
@@ -370,6 +372,13 @@ static bool acknowledge(struct broker *connection, uint64_t number, struct error
     struct amqp *broker = (struct amqp *)connection;
     int status = amqp_basic_ack(broker->connection, CHANNEL, number, true);
     return status == AMQP_STATUS_OK || amqp_fail(error, "cannot acknowledge messages", status);
+}
+
+static bool acknowledge_one(struct broker *connection, uint64_t number, struct error *error)
+{
+    struct amqp *broker = (struct amqp *)connection;
+    int status = amqp_basic_ack(broker->connection, CHANNEL, number, false);
+    return status == AMQP_STATUS_OK || amqp_fail(error, "cannot acknowledge a message", status);
 }
 
 static bool keep_alive(struct broker *connection, struct error *error)
@@ -528,5 +537,6 @@ const struct broker_protocol amqp_protocol = {
     .dead_letter = dead_letter,
     .confirm = confirm,
     .acknowledge = acknowledge,
+    .acknowledge_one = acknowledge_one,
     .keep_alive = keep_alive,
 };

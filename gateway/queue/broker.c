@@ -131,6 +131,16 @@ bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *er
     return broker->protocol->acknowledge(broker, number, error);
 }
 
+bool broker_acknowledges_singly(const struct broker *broker)
+{
+    return broker->protocol->acknowledge_one != NULL;
+}
+
+bool broker_acknowledge_one(struct broker *broker, uint64_t number, struct error *error)
+{
+    return broker->protocol->acknowledge_one(broker, number, error);
+}
+
 bool broker_keep_alive(struct broker *broker, struct error *error)
 {
     return broker->protocol->keep_alive(broker, error);

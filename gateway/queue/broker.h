@@ -73,6 +73,8 @@ struct broker_topology {
     /* Optional. Called, possibly repeatedly, for each of the shop's topics that the user may not
      * read. The other topics are still consumed. If all are denied, the connection fails. */
     void (*on_denied)(void *context, const char *topic);
+    /* Optional. Called if the broker has deleted messages of a topic before they were consumed. */
+    void (*on_deleted)(void *context, const char *topic, uint64_t count);
     void *context;
 };
 
@@ -107,9 +109,10 @@ struct broker_message {
     void (*free)(struct broker_message *message); /* private */
     uint64_t number; /* increasing sequence number, for broker_acknowledge */
     struct buffer body;
-    char *key;  /* routing key or topic */
-    char *type; /* message type set by the sender, or "" */
-    char *id;   /* message id set by the sender, or "" */
+    char *key;    /* routing key or topic */
+    char *type;   /* message type set by the sender, or "" */
+    char *id;     /* message id set by the sender, or "" */
+    char *sender; /* the CloudEvents source from a header; "" or NULL if there is none */
 };
 
 void broker_message_free(struct broker_message *message);
@@ -149,6 +152,11 @@ enum broker_outcome broker_confirm(struct broker *broker, int timeout_ms, struct
 
 /* Acknowledges the message with this number and all earlier ones. */
 bool broker_acknowledge(struct broker *broker, uint64_t number, struct error *error);
+
+/* Returns true if broker_acknowledge_one is available. Such a broker limits the number of
+ * unacknowledged messages, and refuses a number that was already acknowledged. */
+bool broker_acknowledges_singly(const struct broker *broker);
+bool broker_acknowledge_one(struct broker *broker, uint64_t number, struct error *error);
 
 /* Keeps the connection alive. Call this regularly whenever several seconds may pass without a call
  * to broker_receive or broker_confirm. */

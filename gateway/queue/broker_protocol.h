@@ -30,6 +30,8 @@ struct broker_protocol {
                         const char *queue, const char *why, struct error *error);
     enum broker_outcome (*confirm)(struct broker *broker, int timeout_ms, struct error *error);
     bool (*acknowledge)(struct broker *broker, uint64_t number, struct error *error);
+    /* NULL if acknowledgements are always cumulative. */
+    bool (*acknowledge_one)(struct broker *broker, uint64_t number, struct error *error);
     bool (*keep_alive)(struct broker *broker, struct error *error);
 };
 

@@ -19,6 +19,7 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
+#include "event_json.h"
 #include "event_time.h"
 
 #define MAX_NAMES 8
@@ -57,11 +58,25 @@ static json_t *find_member(const json_t *object, const char *const *names, size_
     return NULL;
 }
 
-static json_t *find_field(const struct event *event, const json_t *object, enum event_field which)
+static json_t *find_own_field(const struct event *event, const json_t *object,
+                              enum event_field which)
 {
     const char *configured = event->row->fields[which];
     return configured != NULL ? find_member(object, &configured, 1)
                               : find_member(object, default_names[which], MAX_NAMES);
+}
+
+/* Finds a field of a line or of the event. A field of the event may also be in its envelope, or in
+ * its lines (lift_from_lines). */
+static const json_t *find_field(const struct event *event, const json_t *object,
+                                enum event_field which)
+{
+    const json_t *value = find_own_field(event, object, which);
+    if (value != NULL || object != event->data) {
+        return value;
+    }
+    value = object != event->root ? find_own_field(event, event->root, which) : NULL;
+    return value != NULL ? value : event->lifted[which];
 }
 
 static const char *name_of(const struct event *event, enum event_field which)
@@ -74,8 +89,9 @@ static const char *name_of(const struct event *event, enum event_field which)
  * or has another type. */
 static const char *id_text(struct event *event, const json_t *value)
 {
-    if (json_is_integer(value)) {
-        json_t *digits = json_sprintf("%" JSON_INTEGER_FORMAT, json_integer_value(value));
+    int64_t number;
+    if (json_is_number(value) && event_json_integer(value, &number)) {
+        json_t *digits = json_sprintf("%" PRId64, number);
         json_array_append_new(event->owned_json, digits);
         return json_string_value(digits);
     }
@@ -91,9 +107,11 @@ static const char *embedded_name(const json_t *root)
 }
 
 static const struct event_row *find_row(const struct event_rows *rows,
-                                        const struct event_source *source, const json_t *root)
+                                        const struct event_source *source,
+                                        const struct event *event)
 {
-    const char *candidates[] = {embedded_name(root), source->type, source->key};
+    const char *candidates[] = {embedded_name(event->root), source->type, source->key,
+                                embedded_name(event->data)};
     const struct event_row *row = NULL;
     for (size_t i = 0; row == NULL && i < sizeof candidates / sizeof *candidates; i++) {
         row = *candidates[i] != '\0' ? event_rows_find(rows, candidates[i]) : NULL;
@@ -119,26 +137,54 @@ static const json_t *unwrap_envelope(const json_t *root)
 
 /* ---- lines ---- */
 
-/* Reads an integer. A decimal string is accepted too, because many programs write 64-bit numbers as
- * strings. */
-static bool parse_integer(const json_t *value, int64_t *number)
+/* Returns the event's value under the key at which the line has `value`, or NULL. */
+static const json_t *value_under_same_key(const struct event *event, json_t *line,
+                                          const json_t *value)
 {
-    const char *digits = json_string_value(value);
-    char *end = NULL;
-    if (json_is_integer(value)) {
-        *number = json_integer_value(value);
+    const char *key;
+    const json_t *member;
+    json_object_foreach(line, key, member)
+    {
+        if (member == value) {
+            const json_t *own = find_member(event->data, &key, 1);
+            return own != NULL ? own : find_member(event->root, &key, 1);
+        }
+    }
+    return NULL;
+}
+
+/* Reads a field that applies to the whole event from its lines, and refuses lines that disagree.
+ * Beside a value of the event, only the same default key can disagree: a line's order_id beside the
+ * event's order_sn, or a mapped key such as "id", means something else. */
+static bool lift_from_lines(struct event *event, enum event_field which, struct error *error)
+{
+    const json_t *list = find_field(event, event->data, EVENT_LINES);
+    bool is_on_event = find_field(event, event->data, which) != NULL;
+    if (event->row->fields[which] != NULL && (is_on_event || which == EVENT_ORDER)) {
         return true;
     }
-    if (digits != NULL && *digits != '\0') {
-        *number = strtoll(digits, &end, 10);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *line = json_array_get(list, i);
+        const json_t *value = find_own_field(event, line, which);
+        const char *text = id_text(event, value);
+        if (*text == '\0' || strcmp(text, "0") == 0) {
+            continue; /* many serializers write these for a field that is not set */
+        }
+        const json_t *other =
+            is_on_event ? value_under_same_key(event, line, value) : event->lifted[which];
+        if (other != NULL && strcmp(text, id_text(event, other)) != 0) {
+            return error_set(error, "the event has several values for %s. Send one event for each",
+                             name_of(event, which));
+        }
+        event->lifted[which] = value;
     }
-    return end != NULL && *end == '\0';
+    return true;
 }
 
 static bool parse_quantity(const struct event *event, const json_t *value, int64_t *quantity,
                            struct error *error)
 {
-    if (!parse_integer(value, quantity)) {
+    if (!event_json_integer(value, quantity)) {
         return error_set(error, "%s of a line is missing or not an integer",
                          name_of(event, EVENT_QUANTITY));
     }
@@ -154,7 +200,8 @@ static bool parse_warehouse(const struct event *event, enum event_field which, c
                             uint32_t *warehouse, struct error *error)
 {
     int64_t number = 0;
-    if (value != NULL && (!parse_integer(value, &number) || number < 0 || number > UINT32_MAX)) {
+    if (value != NULL &&
+        (!event_json_integer(value, &number) || number < 0 || number > UINT32_MAX)) {
         return error_set(error, "%s is not a valid warehouse number", name_of(event, which));
     }
     *warehouse = (uint32_t)number;
@@ -168,8 +215,13 @@ static bool parse_line(struct event *event, const json_t *object, hf_line *line,
     if (*line->sku == '\0') {
         return error_set(error, "a line has no %s", name_of(event, EVENT_SKU));
     }
-    return parse_warehouse(event, EVENT_WAREHOUSE, find_field(event, object, EVENT_WAREHOUSE),
-                           &line->warehouse, error) &&
+    if (!parse_warehouse(event, EVENT_WAREHOUSE, find_field(event, object, EVENT_WAREHOUSE),
+                         &line->warehouse, error)) {
+        return false;
+    }
+    return (line->warehouse != 0 ||
+            parse_warehouse(event, EVENT_WAREHOUSE, find_field(event, event->data, EVENT_WAREHOUSE),
+                            &line->warehouse, error)) &&
            parse_quantity(event, find_field(event, object, EVENT_QUANTITY), &line->quantity, error);
 }
 
@@ -253,9 +305,11 @@ static bool parse_lots(struct event *event, const json_t *data, struct error *er
     if (count > LIMIT_LINES) {
         return error_set(error, "the event has more than %d lines or lots", LIMIT_LINES);
     }
-    if ((is_set || json_is_array(list)) && find_field(event, data, EVENT_LOT) != NULL) {
+    enum event_field misplaced =
+        find_field(event, data, EVENT_LOT) != NULL ? EVENT_LOT : EVENT_EXPIRES;
+    if ((is_set || json_is_array(list)) && find_field(event, data, misplaced) != NULL) {
         return error_set(error, "%s must be set in the entries of %s, and not on the event",
-                         name_of(event, EVENT_LOT),
+                         name_of(event, misplaced),
                          name_of(event, is_set ? EVENT_LOTS : EVENT_LINES));
     }
     event->lots = memory_zalloc((count + 1) * sizeof *event->lots);
@@ -281,23 +335,17 @@ static bool parse_lots(struct event *event, const json_t *data, struct error *er
 
 /* ---- times and conditions ---- */
 
-/* Finds a field in the event, or else in its envelope. */
-static const json_t *find_in_message(const struct event *event, const json_t *root,
-                                     enum event_field which)
-{
-    const json_t *value = find_field(event, unwrap_envelope(root), which);
-    return value != NULL ? value : find_field(event, root, which);
-}
-
 /* Reads the time from the event, or else from its envelope, and applies it to the request. Sets
  * *time_ms to 0 if the event has no time or its action does not use one. */
-static bool parse_time(struct event *event, const json_t *root, int64_t *time_ms,
-                       struct error *error)
+static bool parse_time(struct event *event, int64_t *time_ms, struct error *error)
 {
     enum event_time time_rule =
         event->row->fields[EVENT_TIME] != NULL ? TIME_REQUIRED : event->row->action->time;
-    const json_t *value = find_in_message(event, root, EVENT_TIME);
     *time_ms = 0;
+    if (time_rule != TIME_IF_MAPPED && !lift_from_lines(event, EVENT_TIME, error)) {
+        return false;
+    }
+    const json_t *value = find_field(event, event->data, EVENT_TIME);
     /* If the event's row has a `time=` mapping, time_rule was set to TIME_REQUIRED above.
      * TIME_IF_MAPPED therefore means that there is no mapping, and the time is ignored. */
     if (time_rule == TIME_IF_MAPPED || value == NULL) {
@@ -334,6 +382,9 @@ static bool parse_condition(struct event *event, const json_t *data, struct erro
                              name_of(event, EVENT_CONDITION));
         }
     }
+    if (!lift_from_lines(event, EVENT_DESTINATION, error)) {
+        return false;
+    }
     value = find_field(event, data, EVENT_DESTINATION);
     request->has_destination = value != NULL;
     return parse_warehouse(event, EVENT_DESTINATION, value, &request->destination, error);
@@ -348,17 +399,18 @@ static bool parse_stated_mark(const struct event *event, const json_t *data, enu
                               bool *is_stated, int64_t *units, struct error *error)
 {
     *is_stated = event->row->fields[which] != NULL;
-    return !*is_stated || (parse_integer(find_field(event, data, which), units) && *units >= 0) ||
+    return !*is_stated ||
+           (event_json_integer(find_field(event, data, which), units) && *units >= 0) ||
            error_set(error, "%s is missing, negative or not an integer", name_of(event, which));
 }
 
-static bool parse_orders_until(struct event *event, const json_t *root, struct error *error)
+static bool parse_orders_until(struct event *event, struct error *error)
 {
     const char *key = event->row->fields[EVENT_ORDERS_UNTIL];
     if (key == NULL) {
         return true;
     }
-    const json_t *value = find_in_message(event, root, EVENT_ORDERS_UNTIL);
+    const json_t *value = find_field(event, event->data, EVENT_ORDERS_UNTIL);
     if (value == NULL) {
         return error_set(error, "the event has no %s", key);
     }
@@ -367,9 +419,9 @@ static bool parse_orders_until(struct event *event, const json_t *root, struct e
 
 /* Validates the quantity of a `set` event. Then fills in the parts of the request that depend on
  * the options net-of=, orders-until=, damaged= and inspection= of the --events file. */
-static bool parse_observation(struct event *event, const json_t *root, struct error *error)
+static bool parse_observation(struct event *event, struct error *error)
 {
-    const json_t *data = unwrap_envelope(root);
+    const json_t *data = event->data;
     hf_request *request = &event->request;
     assert(event->lines != NULL);
     /* A negative quantity is valid only with net-of=backordered. Reject any other negative quantity
@@ -383,7 +435,7 @@ static bool parse_observation(struct event *event, const json_t *root, struct er
     request->net_of_confirmed = event->row->net_of_confirmed;
     request->net_of_backordered = event->row->net_of_backordered;
     request->net_of_unsellable = event->row->net_of_unsellable;
-    return parse_orders_until(event, root, error) &&
+    return parse_orders_until(event, error) &&
            parse_stated_mark(event, data, EVENT_DAMAGED, &request->has_damaged, &request->damaged,
                              error) &&
            parse_stated_mark(event, data, EVENT_INSPECTION, &request->has_inspection,
@@ -479,13 +531,13 @@ static bool build_stock_command(struct event *event, const json_t *data, int64_t
 
 /* Builds a CompleteImport, which ends an import made of `set` events. row->feed is the name of
  * those events. The request id includes the import's time and the warehouse. */
-static bool build_completion(struct event *event, const json_t *root, struct error *error)
+static bool build_completion(struct event *event, struct error *error)
 {
     hf_request *request = &event->request;
-    const json_t *warehouse = find_field(event, unwrap_envelope(root), EVENT_WAREHOUSE);
+    const json_t *warehouse = find_field(event, event->data, EVENT_WAREHOUSE);
     int64_t time_ms;
     char number[16];
-    if (!parse_time(event, root, &time_ms, error) ||
+    if (!parse_time(event, &time_ms, error) ||
         !parse_warehouse(event, EVENT_WAREHOUSE, warehouse, &request->command.warehouse, error)) {
         return false;
     }
@@ -507,6 +559,9 @@ static bool parse_subject(struct event *event, const json_t *data, struct error 
         }
         event->subject = event->lines->sku;
         return true;
+    }
+    if (!lift_from_lines(event, EVENT_ORDER, error)) {
+        return false;
     }
     event->subject = id_text(event, find_field(event, data, EVENT_ORDER));
     event->request.command.order_id = event->subject;
@@ -531,11 +586,47 @@ static const char *find_event_id(struct event *event, const struct event_source 
     return *id != '\0' ? id : source->id;
 }
 
+/* Sets *id to what identifies the event, or to "". With source=, that includes the sender. */
+static bool parse_identity(struct event *event, const struct event_source *source, const char **id,
+                           struct error *error)
+{
+    *id = find_event_id(event, source, event->root, event->data);
+    if (**id == '\0' && event->row->action->may_repeat) {
+        if (!lift_from_lines(event, EVENT_ID, error)) {
+            return false;
+        }
+        *id = id_text(event, event->lifted[EVENT_ID]);
+    }
+    if (**id == '\0' || event->row->fields[EVENT_SOURCE] == NULL) {
+        return true;
+    }
+    /* The envelope and the header come first, because the data may use the key for something else.
+     */
+    const char *sender = event->root != event->data
+                             ? id_text(event, find_own_field(event, event->root, EVENT_SOURCE))
+                             : "";
+    sender = *sender != '\0' ? sender : source->sender;
+    if (sender == NULL || *sender == '\0') {
+        sender = id_text(event, find_own_field(event, event->data, EVENT_SOURCE));
+    }
+    if (*sender == '\0') {
+        return error_set(error, "the event has no %s", name_of(event, EVENT_SOURCE));
+    }
+    /* The length keeps the pairs ("a:b", "c") and ("a", "b:c") apart. */
+    json_t *pair = json_sprintf("%zu:%s:%s", strlen(sender), sender, *id);
+    if (pair == NULL) {
+        return error_set(error, "the event's source or id is not valid UTF-8");
+    }
+    json_array_append_new(event->owned_json, pair);
+    *id = json_string_value(pair);
+    return true;
+}
+
 static bool build_request(struct event *event, const struct event_source *source,
-                          const json_t *root, struct error *error)
+                          struct error *error)
 {
     const struct event_action *action = event->row->action;
-    const json_t *data = unwrap_envelope(root);
+    const json_t *data = event->data;
     bool has_condition = action->kind == HF_RETURN_ORDER || action->kind == HF_MARK_STOCK;
     int64_t time_ms;
     event->request = (hf_request)HF_REQUEST(action->kind);
@@ -545,16 +636,20 @@ static bool build_request(struct event *event, const struct event_source *source
     event->request.command.actor = event->row->actor;
     event->request.confirm = action->confirms;
     event->request.force = event->row->force;
+    event->request.unless_confirmed = event->row->unless_paid;
     if (action->kind == HF_COMPLETE_IMPORT) {
-        return build_completion(event, root, error);
+        return build_completion(event, error);
     }
-    if (!parse_subject(event, data, error) || !parse_time(event, root, &time_ms, error) ||
+    if (!parse_subject(event, data, error) || !parse_time(event, &time_ms, error) ||
         (has_condition && !parse_condition(event, data, error)) ||
         (event->row->fields[EVENT_LOT] != NULL && !parse_lots(event, data, error)) ||
-        (action->kind == HF_SET_STOCK && !parse_observation(event, root, error))) {
+        (action->kind == HF_SET_STOCK && !parse_observation(event, error))) {
         return false;
     }
-    const char *id = find_event_id(event, source, root, data);
+    const char *id;
+    if (!parse_identity(event, source, &id, error)) {
+        return false;
+    }
     if (action->is_on_stock && *id == '\0' && time_ms == 0) {
         return error_set(
             error,
@@ -568,24 +663,28 @@ static bool build_request(struct event *event, const struct event_source *source
 bool event_read(struct event *event, const struct event_rows *rows,
                 const struct event_source *source, struct bytes body, struct error *error)
 {
-    json_error_t why;
     *event = (struct event){0};
-    json_t *root = json_loadb((const char *)body.data, body.len, 0, &why);
+    json_t *root = event_json_parse(body, error);
     if (root == NULL) {
-        return error_set(error, "the body is not a JSON object: %s", why.text);
-    }
-    if (!json_is_object(root)) {
-        json_decref(root);
-        return error_set(error, "the body is not a JSON object");
+        return false;
     }
     event->owned_json = json_array();
     json_array_append_new(event->owned_json, root);
-    event->row = find_row(rows, source, root);
+    event->root = root;
+    event->data = unwrap_envelope(root);
+    event->row = find_row(rows, source, event);
     bool ok = true;
     if (event->row == NULL) {
         ok = fail_unknown_event(source, root, error);
     } else if (event->row->action->kind != 0) { /* the action is not "ignore" */
-        ok = build_request(event, source, root, error);
+        ok = build_request(event, source, error);
+    }
+    if (!ok && json_is_string(json_object_get(root, "payload"))) {
+        const struct error cause = *error;
+        error_set(error,
+                  "%s. Its payload is a string, not an object; with Debezium, set "
+                  "table.expand.json.payload=true",
+                  cause.text);
     }
     if (!ok) {
         event_free(event);

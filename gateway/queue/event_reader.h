@@ -14,9 +14,10 @@
 
 /* The metadata of a message. */
 struct event_source {
-    const char *key;  /* routing key or topic */
-    const char *type; /* message type set by the sender, or "" */
-    const char *id;   /* message id set by the sender, or "" */
+    const char *key;    /* routing key or topic */
+    const char *type;   /* message type set by the sender, or "" */
+    const char *id;     /* message id set by the sender, or "" */
+    const char *sender; /* the CloudEvents source from a header; "" or NULL if there is none */
 };
 
 struct event {
@@ -24,6 +25,9 @@ struct event {
     hf_request request;          /* not set if the event's action is "ignore" */
     const char *subject;         /* the order id, the SKU of a stock event, or the import id */
     json_t *owned_json;          /* private: owns the strings that `request` points to */
+    const json_t *root;
+    const json_t *data;                 /* the event within its envelope, or `root` */
+    const json_t *lifted[EVENT_FIELDS]; /* fields of the event that were found in its lines */
     hf_line *lines;
     hf_named_lot *lots;
     char *request_id;

@@ -56,8 +56,9 @@ static const char defaults[][2][20] = {
 };
 
 static const char *const field_names[EVENT_FIELDS] = {
-    "order", "lines",       "sku", "quantity", "warehouse", "id",           "time",    "condition",
-    "from",  "destination", "lot", "expires",  "lots",      "orders-until", "damaged", "inspection",
+    "order",   "lines",     "sku",          "quantity",    "warehouse",  "id",
+    "time",    "condition", "from",         "destination", "source",     "lot",
+    "expires", "lots",      "orders-until", "damaged",     "inspection",
 };
 
 /* ---- names ---- */
@@ -164,10 +165,19 @@ static const struct event_action *find_action(const char *name)
     return NULL;
 }
 
+/* The default give-back events are timers, which also fire for orders that were paid meanwhile. */
+static void set_action(struct event_row *row, const char *action)
+{
+    row->action = find_action(action);
+    row->unless_paid =
+        row->action == find_action("give-back") && (event_names_equal(row->name, "order_timeout") ||
+                                                    event_names_equal(row->name, "order_reback"));
+}
+
 static void put_defaults(struct event_rows *rows)
 {
     for (size_t i = 0; i < sizeof defaults / sizeof *defaults; i++) {
-        put_row(rows, defaults[i][0])->action = find_action(defaults[i][1]);
+        set_action(put_row(rows, defaults[i][0]), defaults[i][1]);
     }
 }
 
@@ -216,6 +226,15 @@ static bool parse_force(struct event_row *row, const char *value, struct error *
     row->force = strcmp(value, "yes") == 0;
     return row->force || strcmp(value, "no") == 0 ||
            error_set(error, "invalid value '%s' for force. Use yes or no", value);
+}
+
+static bool parse_unless_paid(struct event_row *row, const char *value, struct error *error)
+{
+    row->unless_paid = strcmp(value, "yes") == 0;
+    return (row->action == find_action("give-back") &&
+            (row->unless_paid || strcmp(value, "no") == 0)) ||
+           error_set(error,
+                     "unless-paid applies only to the action give-back, and takes yes or no");
 }
 
 /* Checks the options for a stock feed, which is a series of `set` events that report quantities
@@ -295,6 +314,9 @@ static bool check_options(const struct event_row *row, struct error *error)
         unused = "from";
     } else if (row->fields[EVENT_DESTINATION] != NULL && !is_return) {
         unused = "destination";
+    } else if (row->fields[EVENT_SOURCE] != NULL &&
+               !(row->action->may_repeat && row->action->has_lines)) {
+        unused = "source";
     }
     if (unused != NULL) {
         return error_set(error, "the action %s does not take %s=", row->action->name, unused);
@@ -345,15 +367,19 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
         if (strcmp(word, "force") == 0) {
             return parse_force(row, value, error);
         }
+        if (strcmp(word, "unless-paid") == 0) {
+            return parse_unless_paid(row, value, error);
+        }
         option_slot = find_option_slot(row, word);
     }
     if (option_slot == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
         return error_set(
             error,
             "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, "
-            "force=, "
+            "force=, unless-paid=, "
             "actor=, feed=, sku-prefix=, or a field mapping: order=, lines=, sku=, quantity=, "
-            "warehouse=, id=, time=, condition=, from=, destination=, orders-until=, damaged=, "
+            "warehouse=, id=, source=, time=, condition=, from=, destination=, orders-until=, "
+            "damaged=, "
             "inspection=, lot=, expires=, lots=",
             word);
     }
@@ -381,7 +407,7 @@ static bool parse_row(struct event_rows *rows, const char *name, char *value, st
     }
     struct event_row *row = put_row(rows, name);
     row->is_configured = true;
-    row->action = find_action(action != NULL ? action : "");
+    set_action(row, action != NULL ? action : "");
     if (row->action == NULL) {
         return fail_unknown_action(action != NULL ? action : "", error);
     }

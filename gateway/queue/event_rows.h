@@ -42,6 +42,7 @@ enum event_field {
     EVENT_CONDITION,
     EVENT_FROM,
     EVENT_DESTINATION,
+    EVENT_SOURCE, /* has no default key; if it is mapped, an event with an id must contain it */
     /* These three have no default keys, and are optional in an event, because not every SKU has
      * lots. */
     EVENT_LOT,
@@ -68,6 +69,7 @@ struct event_row {
     char *feed;
     char *sku_prefix; /* action `complete`: prefix of the imported SKUs, or NULL */
     bool force;
+    bool unless_paid; /* action `give-back`: leave a confirmed order alone */
     /* Action `set`: the kinds of units that the event's quantity does not include */
     bool net_of_confirmed;
     bool net_of_backordered;

@@ -375,7 +375,7 @@ static bool store_position(struct feed *feed, struct error *error)
         !worker_confirm(feed->worker, feed->broker, NULL, error)) {
         return false;
     }
-    worker_count(feed->worker, feed->published, 0);
+    worker_count(feed->worker, (struct worker_counts){.done = feed->published});
     feed->published = 0;
     set_position(feed, pending_position);
     if (feed->awaited_position == NULL) {

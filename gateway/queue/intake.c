@@ -3,9 +3,10 @@
  *
  * Each batch goes through these steps:
  * 1. Receive the messages that are ready.
- * 2. Execute their commands with one call to hf_execute_requests.
+ * 2. Execute their commands (executor.h).
  * 3. Publish the result of each command, and wait for the broker's confirmation.
- * 4. Acknowledge the messages.
+ * 4. Acknowledge the messages, except those that wait for their order. On Kafka and RocketMQ, such
+ * a message also delays the acknowledgement, but not the execution, of all later ones.
  *
  * If the gateway crashes before the last step, the broker redelivers the messages to another
  * gateway. That gateway sends the same commands with the same request ids, so it gets and publishes
@@ -15,38 +16,27 @@
  * - A message that is unreadable or yields an invalid command goes to the dead-letter queue, with
  *   the reason.
  * - If the cluster is unreachable, the batch waits, and no further messages are consumed.
- * - If publishing fails, the batch is kept and retried here, because a broker may drop events that
- *   are redelivered too often.
+ * - If publishing fails, the results are kept and published again, because a broker may drop events
+ * that are redelivered too often.
  * - If the consuming connection is lost, the broker redelivers the whole batch.
  *
  * Consuming and publishing use separate connections, because a broker that is short of memory stops
  * reading from connections that publish.
  */
-#include <assert.h>
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "batch_failure.h"
 #include "daemon/log.h"
-#include "outgoing.h"
+#include "executor.h"
 #include "worker.h"
 
 struct intake {
     struct worker *worker;
     struct broker *source; /* the connection that consumes events */
-    struct broker *target; /* the connection that publishes results and dead letters */
-    /* The current batch: the received messages, and the events and requests parsed from them */
-    struct broker_message *messages[EVENT_BATCH];
-    size_t message_count;
-    size_t bytes;
-    struct event events[EVENT_BATCH];
-    hf_request requests[EVENT_BATCH];
-    const struct broker_message *event_messages[EVENT_BATCH]; /* the message of each event */
-    size_t event_count;
-    size_t dead_letter_count;        /* number of dead-lettered messages in the batch */
-    struct error dead_letter_reason; /* the reason for the first of them */
-    struct outgoing outgoing;
-    bool logged_waiting;
+    struct broker *target; /* the connection that publishes results and dead letters, or NULL */
+    struct error *error;   /* for keep_alive */
+    struct executor executor;
+    uint64_t received; /* the number of the newest message */
 };
 
 /* ---- connections ---- */
@@ -68,6 +58,14 @@ static void on_denied(void *context, const char *topic)
                                     "`ignore` in --events"));
 }
 
+static void on_deleted(void *context, const char *topic, uint64_t count)
+{
+    worker_count(context, (struct worker_counts){.deleted = count});
+    log_error("events were deleted", LOG_TEXT("topic", topic), LOG_NUMBER("count", count),
+              LOG_TEXT("message", "the broker deleted these events before a gateway acknowledged "
+                                  "them. Send them again, and raise the topic's retention"));
+}
+
 static bool open_source(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
@@ -76,8 +74,9 @@ static bool open_source(struct intake *intake, struct error *error)
     struct broker_topology topology = {.queue = options->events_queue,
                                        .bindings = bindings,
                                        .queues = queues,
-                                       .prefetch = 2 * EVENT_BATCH,
+                                       .prefetch = 2 * EVENT_BATCH + WAITING_MAX_EVENTS,
                                        .on_denied = on_denied,
+                                       .on_deleted = on_deleted,
                                        .context = intake->worker};
     for (size_t i = 0; i < options->events.count; i++) {
         const struct event_row *row = &options->events.items[i];
@@ -102,198 +101,75 @@ static bool open_target(struct intake *intake, struct error *error)
     return intake->target != NULL;
 }
 
-/* ---- receiving a batch ---- */
-
-static void clear_events(struct intake *intake)
+static void close_target(struct intake *intake)
 {
-    for (size_t i = 0; i < intake->event_count; i++) {
-        event_free(&intake->events[i]);
-    }
-    intake->event_count = 0;
-    intake->dead_letter_count = 0;
+    broker_close(intake->target);
+    intake->target = NULL;
 }
 
-static void clear_batch(struct intake *intake)
+/* Keeps both connections alive while events are executed. A lost publishing connection is reopened
+ * when it is needed. */
+static bool keep_alive(void *context)
 {
-    if (intake->dead_letter_count > 0) {
-        log_warning("events can't be read", LOG_NUMBER("count", intake->dead_letter_count),
-                    LOG_TEXT("queue", intake->worker->options->dead_letter_queue),
-                    LOG_TEXT("message", intake->dead_letter_reason.text));
+    struct intake *intake = context;
+    if (intake->target != NULL && !broker_keep_alive(intake->target, intake->error)) {
+        close_target(intake);
     }
-    clear_events(intake);
-    for (size_t i = 0; i < intake->message_count; i++) {
-        broker_message_free(intake->messages[i]);
-    }
-    intake->message_count = 0;
-    intake->bytes = 0;
+    return broker_keep_alive(intake->source, intake->error);
 }
+
+/* ---- the steps of a batch ---- */
 
 /* Waits briefly for a message, then adds those that have already arrived, up to the batch
  * limits. */
 static bool receive_batch(struct intake *intake, struct error *error)
 {
-    enum broker_outcome outcome = BROKER_DONE;
-    while (outcome == BROKER_DONE && intake->message_count < EVENT_BATCH &&
-           intake->bytes < EVENT_BATCH_BYTES) {
+    size_t bytes = 0;
+    for (size_t count = 0; count < EVENT_BATCH && bytes < EVENT_BATCH_BYTES; count++) {
         struct broker_message *message;
-        int wait_ms = intake->message_count == 0 ? BROKER_POLL_MS : 0;
-        outcome = broker_receive(intake->source, wait_ms, &message, error);
-        if (outcome == BROKER_DONE) {
-            intake->bytes += message->body.len;
-            intake->messages[intake->message_count++] = message;
+        enum broker_outcome outcome =
+            broker_receive(intake->source, count == 0 ? BROKER_POLL_MS : 0, &message, error);
+        if (outcome != BROKER_DONE) {
+            return outcome != BROKER_LOST;
         }
-    }
-    return outcome != BROKER_LOST;
-}
-
-static bool dead_letter(struct intake *intake, const struct broker_message *message,
-                        const char *why, struct error *error)
-{
-    if (intake->dead_letter_count++ == 0) {
-        error_set(&intake->dead_letter_reason, "%s: %s", message->key, why);
-    }
-    return broker_dead_letter(intake->target, message, intake->worker->options->dead_letter_queue,
-                              why, error);
-}
-
-static bool read_events(struct intake *intake, struct error *error)
-{
-    const struct event_rows *rows = &intake->worker->options->events;
-    for (size_t i = 0; i < intake->message_count; i++) {
-        const struct broker_message *message = intake->messages[i];
-        const struct event_source source = {message->key, message->type, message->id};
-        struct event *event = &intake->events[intake->event_count];
-        struct error why;
-        if (!event_read(event, rows, &source, buffer_bytes(&message->body), &why)) {
-            if (!dead_letter(intake, message, why.text, error)) {
-                return false;
-            }
-        } else if (event->row->action->kind == 0) { /* the action is "ignore" */
-            event_free(event);
-        } else {
-            intake->event_messages[intake->event_count] = message;
-            intake->requests[intake->event_count++] = event->request;
-        }
+        bytes += message->body.len;
+        intake->received = message->number;
+        deliveries_push(&intake->executor.received,
+                        delivery_new(message, &intake->worker->options->events));
     }
     return true;
 }
 
-/* ---- executing a batch ---- */
-
-/* Returns true if the ledger decided every command. A negative value in `verdict` is not a
- * decision but a client error, such as HF_UNREACHABLE. */
-static bool all_have_verdicts(const hf_results *results)
-{
-    for (size_t i = 0; i < results->count; i++) {
-        if (results->items[i].verdict < 0) {
-            return false;
-        }
-    }
-    return results->count > 0;
-}
-
-static bool publish_results(struct intake *intake, size_t first, const hf_results *results,
-                            struct error *error)
+static bool try_publishing(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
-    for (size_t i = 0; i < results->count; i++) {
-        if (outgoing_from_result(&intake->outgoing, &intake->events[first + i], results, i,
-                                 options->cloud_events)) {
-            const struct broker_outgoing_message post =
-                outgoing_post(&intake->outgoing, options->exchange);
-            if (!broker_publish(intake->target, &post, error)) {
-                return false;
-            }
-        }
-    }
-    return true;
-}
-
-/* Pauses before the batch is retried, because the cluster is unreachable or the outcome is unknown.
- * Keeps both broker connections alive meanwhile. */
-static bool wait_for_cluster(struct intake *intake, const hf_results *results, struct error *error)
-{
-    if (!intake->logged_waiting) {
-        log_warning("events wait for the cluster",
-                    LOG_TEXT("message", batch_failure_message(results)));
-    }
-    intake->logged_waiting = true;
-    worker_pause(intake->worker, BROKER_POLL_MS);
-    return broker_keep_alive(intake->source, error) && broker_keep_alive(intake->target, error);
-}
-
-static void log_cluster_recovered(struct intake *intake)
-{
-    if (intake->logged_waiting) {
-        log_info("the cluster takes events again", LOG_NUMBER("events", intake->event_count));
-    }
-    intake->logged_waiting = false;
-}
-
-static bool execute_range(struct intake *intake, size_t first, size_t count, struct error *error);
-
-/* Handles a range of requests that was rejected as invalid, because one request is malformed or the
- * range is too large. Executes each half separately, and dead-letters a single request that is
- * still invalid. */
-static bool execute_halves(struct intake *intake, size_t first, size_t count, const char *why,
-                           struct error *error)
-{
-    if (count == 1) {
-        return dead_letter(intake, intake->event_messages[first], why, error);
-    }
-    size_t half = count / 2;
-    return execute_range(intake, first, half, error) &&
-           execute_range(intake, first + half, count - half, error);
-}
-
-/* Executes `count` requests, starting at `first`, and publishes their results. Retries until the
- * cluster answers. Returns false if a broker connection is lost or the gateway is stopping. */
-static bool execute_range(struct intake *intake, size_t first, size_t count, struct error *error)
-{
-    const hf_call_options options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
-    bool is_done = count == 0;
     bool ok = true;
-    while (!is_done && ok) {
-        hf_results *results;
-        hf_verdict verdict = hf_execute_requests(intake->worker->client, &intake->requests[first],
-                                                 count, &options, &results);
-        if (verdict == HF_INVALID_ARGUMENT) {
-            ok = execute_halves(intake, first, count, batch_failure_message(results), error);
-            is_done = true;
-        } else if (all_have_verdicts(results)) {
-            log_cluster_recovered(intake);
-            ok = publish_results(intake, first, results, error);
-            is_done = true;
-        } else {
-            ok = wait_for_cluster(intake, results, error) && !worker_is_stopping(intake->worker);
+    for (const struct delivery *each = intake->executor.finished.first; ok && each != NULL;
+         each = each->next) {
+        if (each->dead_letter_reason != NULL) {
+            ok = broker_dead_letter(intake->target, each->message, options->dead_letter_queue,
+                                    each->dead_letter_reason, error);
+        } else if (each->result.type != NULL) {
+            const struct broker_outgoing_message post =
+                outgoing_post(&each->result, options->exchange);
+            ok = broker_publish(intake->target, &post, error);
         }
-        hf_free(results);
     }
-    return ok;
+    return ok && worker_confirm(intake->worker, intake->target, intake->source, error);
 }
 
-/* ---- main loop ---- */
-
-static bool try_batch(struct intake *intake, struct error *error)
-{
-    return read_events(intake, error) && execute_range(intake, 0, intake->event_count, error) &&
-           worker_confirm(intake->worker, intake->target, intake->source, error);
-}
-
-/* Executes the batch and publishes its results. After a failure, reopens the publishing connection
- * and retries, for as long as the broker accepts new connections. */
-static bool process_batch(struct intake *intake, struct error *error)
+/* After a failure, reopens the publishing connection and retries, for as long as the broker accepts
+ * new connections. */
+static bool publish_finished(struct intake *intake, struct error *error)
 {
     bool has_failed = false;
-    while (!try_batch(intake, error)) {
-        clear_events(intake);
+    while (!try_publishing(intake, error)) {
         if (worker_is_stopping(intake->worker)) {
             return false;
         }
         has_failed = true;
         worker_back_off(intake->worker, error);
-        broker_close(intake->target);
-        intake->target = NULL;
+        close_target(intake);
         if (worker_is_stopping(intake->worker) || !broker_keep_alive(intake->source, error) ||
             !open_target(intake, error)) {
             return false;
@@ -305,20 +181,63 @@ static bool process_batch(struct intake *intake, struct error *error)
     return true;
 }
 
+static bool acknowledge_finished(struct intake *intake, struct error *error)
+{
+    const struct waiting_order *oldest = intake->executor.waiting.oldest;
+    uint64_t before_waiting =
+        oldest != NULL ? oldest->deliveries.first->message->number - 1 : intake->received;
+    if (!broker_acknowledges_singly(intake->source)) {
+        return broker_acknowledge(intake->source, before_waiting, error);
+    }
+    uint64_t cumulative = 0;
+    for (const struct delivery *each = intake->executor.finished.first; each != NULL;
+         each = each->next) {
+        uint64_t number = each->message->number;
+        if (number <= before_waiting) {
+            cumulative = number > cumulative ? number : cumulative;
+        } else if (!broker_acknowledge_one(intake->source, number, error)) {
+            return false;
+        }
+    }
+    return cumulative == 0 || broker_acknowledge(intake->source, cumulative, error);
+}
+
+static void count_finished(struct intake *intake)
+{
+    struct worker_counts counts = {0};
+    struct error first_reason;
+    for (const struct delivery *each = intake->executor.finished.first; each != NULL;
+         each = each->next) {
+        counts.done++;
+        counts.ignored += each->is_silent_refusal;
+        if (each->dead_letter_reason != NULL && counts.unreadable++ == 0) {
+            error_set(&first_reason, "%s: %s", each->message->key, each->dead_letter_reason);
+        }
+    }
+    if (counts.unreadable > 0) {
+        log_warning("events can't be read", LOG_NUMBER("count", counts.unreadable),
+                    LOG_TEXT("queue", intake->worker->options->dead_letter_queue),
+                    LOG_TEXT("message", first_reason.text));
+    }
+    worker_count(intake->worker, counts);
+}
+
+/* ---- main loop ---- */
+
 static bool run_iteration(struct intake *intake, struct error *error)
 {
-    if (!receive_batch(intake, error)) {
+    if (!receive_batch(intake, error) || !executor_run(&intake->executor) ||
+        (intake->target == NULL && !open_target(intake, error))) {
         return false;
     }
-    if (intake->message_count == 0) {
+    if (intake->executor.finished.first == NULL) {
         return broker_keep_alive(intake->target, error);
     }
-    if (!process_batch(intake, error) ||
-        !broker_acknowledge(intake->source, intake->messages[intake->message_count - 1]->number,
-                            error)) {
+    if (!publish_finished(intake, error) || !acknowledge_finished(intake, error)) {
         return false;
     }
-    worker_count(intake->worker, intake->message_count, intake->dead_letter_count);
+    count_finished(intake);
+    deliveries_clear(&intake->executor.finished);
     return true;
 }
 
@@ -326,6 +245,10 @@ bool intake_serve(struct worker *worker, struct error *error)
 {
     struct intake *intake = memory_zalloc(sizeof *intake);
     intake->worker = worker;
+    intake->error = error;
+    intake->executor.worker = worker;
+    intake->executor.keep_alive = keep_alive;
+    intake->executor.context = intake;
     bool ok = open_target(intake, error) && open_source(intake, error);
     if (ok) {
         worker_connected(worker);
@@ -334,14 +257,13 @@ bool intake_serve(struct worker *worker, struct error *error)
     }
     while (ok && !worker_is_stopping(worker)) {
         ok = run_iteration(intake, error);
-        clear_batch(intake);
         if (ok) {
             worker_progress(worker);
         }
     }
+    executor_clear(&intake->executor);
     broker_close(intake->source);
     broker_close(intake->target);
-    outgoing_free(&intake->outgoing);
     free(intake);
     return ok || worker_is_stopping(worker);
 }

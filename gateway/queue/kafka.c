@@ -34,6 +34,7 @@
 #include "broker_protocol.h"
 #include "kafka_address.h"
 #include "kafka_login.h"
+#include "kafka_losses.h"
 #include "kafka_topics.h"
 
 /* Size limits for a dead-lettered message, chosen so that every broker accepts it. A longer body is
@@ -63,6 +64,7 @@ struct kafka {
     rd_kafka_t *consumer;                    /* NULL if the connection does not consume */
     rd_kafka_topic_partition_list_t *topics; /* the subscribed topics */
     struct buffer pending_offsets; /* array of struct pending_offset, in order of receipt */
+    rd_kafka_topic_partition_list_t *expected; /* for kafka_measure_gap; NULL until an assignment */
     uint64_t received_count;
     size_t unconfirmed;       /* published messages that have no delivery report yet */
     uint64_t wait_started_ms; /* start of the current wait for a delivery report, or 0 */
@@ -72,6 +74,7 @@ struct kafka {
     bool is_lost;
     bool is_login_refused;
     void (*on_denied)(void *context, const char *topic);
+    void (*on_deleted)(void *context, const char *topic, uint64_t count);
     void *context;
     struct error why;   /* the reason for is_lost, or the last connection error */
     struct buffer name; /* scratch space for a topic name */
@@ -165,6 +168,10 @@ static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
         is_assignment ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
     if (is_assignment) {
         seek_past_received(kafka, partitions);
+        if (kafka->expected != NULL) {
+            rd_kafka_topic_partition_list_destroy(kafka->expected);
+        }
+        kafka->expected = rd_kafka_topic_partition_list_copy(partitions);
     }
     rd_kafka_resp_err_t status = rd_kafka_assign(consumer, is_assignment ? partitions : NULL);
     if (status != 0) {
@@ -188,6 +195,7 @@ static void free_message(struct broker_message *message)
     free(message->key);
     free(message->type);
     free(message->id);
+    free(message->sender);
     if (kafka_message->headers != NULL) {
         rd_kafka_headers_destroy(kafka_message->headers);
     }
@@ -212,11 +220,25 @@ static char *header_text(const rd_kafka_headers_t *headers, const char *const *n
     return text;
 }
 
+/* The offset is committed when the newest received message is acknowledged. */
+static void add_pending_offset(struct kafka *kafka, const rd_kafka_message_t *message,
+                               int64_t offset)
+{
+    const char *topic = rd_kafka_topic_name(message->rkt);
+    struct pending_offset pending_offset = {kafka->received_count, offset, message->partition, 0};
+    while (strcmp(kafka->topics->elems[pending_offset.topic].topic, topic) != 0) {
+        pending_offset.topic++;
+        assert(pending_offset.topic < kafka->topics->cnt);
+    }
+    buffer_append(&kafka->pending_offsets, &pending_offset, sizeof pending_offset);
+}
+
 static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message_t *message)
 {
     /* The "ce_" headers come from the Kafka binding of CloudEvents. */
     static const char *const types[] = {"ce_type", "type", "event", NULL};
     static const char *const ids[] = {"ce_id", "id", "message_id", "event_id", NULL};
+    static const char *const senders[] = {"ce_source", NULL};
     struct kafka_message *kafka_message = memory_zalloc(sizeof *kafka_message);
     const char *topic = rd_kafka_topic_name(message->rkt);
     rd_kafka_message_detach_headers(message, &kafka_message->headers);
@@ -227,15 +249,10 @@ static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message
     kafka_message->message.key = memory_strdup(topic);
     kafka_message->message.type = header_text(kafka_message->headers, types);
     kafka_message->message.id = header_text(kafka_message->headers, ids);
+    kafka_message->message.sender = header_text(kafka_message->headers, senders);
     buffer_append(&kafka_message->message.body, message->payload, message->len);
 
-    struct pending_offset pending_offset = {kafka->received_count, message->offset,
-                                            message->partition, 0};
-    while (strcmp(kafka->topics->elems[pending_offset.topic].topic, topic) != 0) {
-        pending_offset.topic++;
-        assert(pending_offset.topic < kafka->topics->cnt);
-    }
-    buffer_append(&kafka->pending_offsets, &pending_offset, sizeof pending_offset);
+    add_pending_offset(kafka, message, message->offset);
     return &kafka_message->message;
 }
 
@@ -272,8 +289,51 @@ static bool is_harmless(rd_kafka_resp_err_t status)
 {
     return status == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART ||
            status == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
-           status == RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED ||
-           status == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+           status == RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED;
+}
+
+static bool acknowledge(struct broker *broker, uint64_t number, struct error *error);
+
+/* Reports the deleted messages before a message or the end of a partition. A gap at the end is
+ * committed, so that the next consumer does not report it. */
+static bool check_gap(struct kafka *kafka, const rd_kafka_message_t *message, struct error *error)
+{
+    struct kafka_gap gap;
+    if (kafka->on_deleted == NULL || kafka->expected == NULL) {
+        return true;
+    }
+    rd_kafka_resp_err_t status = kafka_measure_gap(kafka->consumer, kafka->expected, message, &gap);
+    if (status != 0) {
+        return error_set(error, "cannot fetch offsets from Kafka: %s", rd_kafka_err2str(status));
+    }
+    if (gap.deleted > 0) {
+        kafka->on_deleted(kafka->context, rd_kafka_topic_name(message->rkt), (uint64_t)gap.deleted);
+    }
+    if (gap.offsets == 0 || message->err == 0) {
+        return true;
+    }
+    bool has_unacknowledged = kafka->pending_offsets.len > 0;
+    add_pending_offset(kafka, message, message->offset - 1);
+    return has_unacknowledged || acknowledge(&kafka->broker, kafka->received_count, error);
+}
+
+/* Sets *out to the next message or consumer error, or to NULL. */
+static bool poll_consumer(struct kafka *kafka, int timeout_ms, rd_kafka_message_t **out,
+                          struct error *error)
+{
+    while ((*out = rd_kafka_consumer_poll(kafka->consumer, timeout_ms)) != NULL) {
+        bool is_end = (*out)->err == RD_KAFKA_RESP_ERR__PARTITION_EOF;
+        if ((is_end || (*out)->err == 0) && !check_gap(kafka, *out, error)) {
+            rd_kafka_message_destroy(*out);
+            return false;
+        }
+        if (!is_end) {
+            break;
+        }
+        rd_kafka_message_destroy(*out);
+        timeout_ms = 0;
+    }
+    return true;
 }
 
 static enum broker_outcome receive(struct broker *broker, int timeout_ms,
@@ -281,7 +341,10 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
 {
     struct kafka *kafka = (struct kafka *)broker;
     enum broker_outcome outcome = BROKER_TIMED_OUT;
-    rd_kafka_message_t *message = rd_kafka_consumer_poll(kafka->consumer, timeout_ms);
+    rd_kafka_message_t *message;
+    if (!poll_consumer(kafka, timeout_ms, &message, error)) {
+        return BROKER_LOST;
+    }
     if (kafka->producer != NULL) {
         rd_kafka_poll(kafka->producer, 0); /* also detect producer errors */
     }
@@ -486,6 +549,9 @@ static void *leave_group_and_free(void *context)
     if (kafka->topics != NULL) {
         rd_kafka_topic_partition_list_destroy(kafka->topics);
     }
+    if (kafka->expected != NULL) {
+        rd_kafka_topic_partition_list_destroy(kafka->expected);
+    }
     buffer_free(&kafka->pending_offsets);
     buffer_free(&kafka->name);
     free(kafka);
@@ -597,14 +663,16 @@ static bool open_consumer(struct kafka *kafka, const struct broker_address *addr
              now.tv_nsec / 1000000);
     kafka->is_exclusive = kafka_queue_is_topic(topology);
     /* A NULL name ends the list, so client.id is set only for an exclusive queue. */
-    const struct property properties[] = {{"group.id", topology->queue},
-                                          {"enable.auto.commit", "false"},
-                                          {"auto.offset.reset", "earliest"},
-                                          {"partition.assignment.strategy", "range"},
-                                          {"session.timeout.ms", "6000"},
-                                          {"topic.metadata.refresh.interval.ms", "10000"},
-                                          {kafka->is_exclusive ? "client.id" : NULL, name},
-                                          {NULL, NULL}};
+    const struct property properties[] = {
+        {"group.id", topology->queue},
+        {"enable.auto.commit", "false"},
+        {"auto.offset.reset", "earliest"},
+        {"enable.partition.eof", kafka->on_deleted != NULL ? "true" : "false"},
+        {"partition.assignment.strategy", "range"},
+        {"session.timeout.ms", "6000"},
+        {"topic.metadata.refresh.interval.ms", "10000"},
+        {kafka->is_exclusive ? "client.id" : NULL, name},
+        {NULL, NULL}};
     kafka->consumer = new_handle(kafka, address, RD_KAFKA_CONSUMER, properties, error);
     if (kafka->consumer == NULL) {
         return false;
@@ -655,6 +723,7 @@ static struct broker *open_kafka(const struct broker_address *address,
     struct kafka *kafka = memory_zalloc(sizeof *kafka);
     kafka->broker.protocol = &kafka_protocol;
     kafka->on_denied = topology->on_denied;
+    kafka->on_deleted = topology->on_deleted;
     kafka->context = topology->context;
     bool publishes = topology->exchange != NULL || topology->publish_queue != NULL;
     if ((!publishes || open_producer(kafka, address, topology, error)) &&

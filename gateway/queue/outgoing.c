@@ -129,10 +129,9 @@ static json_t *subject_fields(const struct event *event)
 }
 
 bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
-                          const hf_results *results, size_t at, bool cloud_events)
+                          const hf_result *result, const hf_v1_command_result *details,
+                          bool cloud_events)
 {
-    const hf_result *result = &results->items[at];
-    const hf_v1_command_result *details = hf_result_message_at(results, at);
     const struct event_action *action = event->row->action;
     const hf_command *command = &event->request.command;
     bool succeeded = result->verdict == HF_OK;

@@ -26,10 +26,11 @@ struct outgoing {
     const char *content_type;
 };
 
-/* Builds the message for an event's result, which is results->items[at]. Returns false if the
+/* Builds the message for an event's result. `details` may be NULL. Returns false if the
  * action configured for the event publishes nothing for this result. */
 bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
-                          const hf_results *results, size_t at, bool cloud_events);
+                          const hf_result *result, const hf_v1_command_result *details,
+                          bool cloud_events);
 /* Returns true if the watch event is a change to a stock level or a warehouse. Only such events may
  * be passed to outgoing_from_change. */
 bool outgoing_is_change(const hf_event *event);

@@ -91,14 +91,16 @@ void worker_connected(struct worker *worker)
     uv_mutex_unlock(&queues->lock);
 }
 
-void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable)
+void worker_count(struct worker *worker, struct worker_counts more)
 {
     uv_mutex_lock(&worker->queues->lock);
-    if (done > 0) {
+    if (more.done > 0) {
         worker->is_recovering = false;
     }
-    worker->counts.done += done;
-    worker->counts.unreadable += unreadable;
+    worker->counts.done += more.done;
+    worker->counts.unreadable += more.unreadable;
+    worker->counts.ignored += more.ignored;
+    worker->counts.deleted += more.deleted;
     uv_mutex_unlock(&worker->queues->lock);
 }
 
@@ -262,6 +264,16 @@ void queues_write_metrics(struct queues *queues, struct metrics_text *text)
                    "Number of invalid events moved to holdfast.unreadable. Included in "
                    "holdfast_gateway_events_total.",
                    events.unreadable);
+    metric_counter(
+        text, "holdfast_gateway_ignored_give_backs_total",
+        "Number of give-back events that released nothing, because the order was sold or paid.",
+        events.ignored);
+    metric_counter(text, "holdfast_gateway_deleted_events_total",
+                   "Number of events that the broker deleted before a gateway read them.",
+                   events.deleted);
+    metric_gauge(text, "holdfast_gateway_waiting_events",
+                 "Number of events that wait for an unknown order.",
+                 queues->workers[INTAKE].waiting_events);
     metric_counter(text, "holdfast_gateway_published_changes_total",
                    "Number of ledger changes published.", changes.done);
 }

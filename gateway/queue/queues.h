@@ -23,6 +23,7 @@ struct queue_options {
     char *position_queue;    /* stores how far the ledger's changes have been published */
     struct event_rows events;
     bool cloud_events;
+    uint64_t wait_ms; /* how long an event waits for an unknown order */
 };
 
 struct queues;

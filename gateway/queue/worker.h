@@ -13,11 +13,15 @@
 struct worker_counts {
     uint64_t done;       /* events acknowledged, or changes published and confirmed */
     uint64_t unreadable; /* events that were dead-lettered; included in `done` */
+    uint64_t ignored;    /* refused events that have no result to publish; included in `done` */
+    uint64_t deleted;    /* events that the broker deleted before they were consumed */
 };
 
 struct worker {
     const struct queue_options *options;
     hf_client *client;
+    _Atomic size_t waiting_events; /* for the metrics */
+
     /* Private to queues.c */
     struct queues *queues;
     /* Connects, and works until worker_is_stopping returns true. Returns false if a connection
@@ -51,7 +55,7 @@ void worker_gap(struct worker *worker);
  * BROKER_PAUSE_MAX_MS. */
 void worker_back_off(struct worker *worker, const struct error *error);
 /* Adds to the totals in worker->counts. */
-void worker_count(struct worker *worker, uint64_t done, uint64_t unreadable);
+void worker_count(struct worker *worker, struct worker_counts more);
 /* Returns the time on the monotonic clock, in milliseconds. */
 uint64_t worker_now_ms(void);
 bool worker_is_stopping(struct worker *worker);

@@ -1,6 +1,6 @@
 /*
- * goods_service.c - the Inventory service. Sell deducts an order's goods immediately, without a
- * hold. Reback cancels the order and puts its goods back in stock.
+ * goods_service.c - the Inventory service. Sell deducts an order's goods immediately, or holds
+ * them with --sell-holds. Reback cancels the order and puts its goods back in stock.
  */
 #include "proto/goods_service.pb-c.h"
 #include "services.h"
@@ -45,7 +45,16 @@ static void sell(struct job *job, const void *input)
         lines[i].sku = shop_sku(job, in->goodsinfo[i]->goodsid);
         lines[i].quantity = in->goodsinfo[i]->num;
     }
-    shop_sell(job, in->ordersn, lines, in->n_goodsinfo, on_sold);
+    if (!job_service_options(job)->sell_holds) {
+        shop_sell(job, in->ordersn, lines, in->n_goodsinfo, on_sold);
+        return;
+    }
+    hf_request request = HF_REQUEST(HF_RESERVE);
+    request.command.order_id = in->ordersn;
+    request.command.lines = lines;
+    request.command.line_count = in->n_goodsinfo;
+    job_set_request_id(job, &request.command, "hold");
+    job_send(job, &request, shop_reply_held_or_sold);
 }
 
 static void reback(struct job *job, const void *input)
@@ -54,7 +63,7 @@ static void reback(struct job *job, const void *input)
     hf_request request = HF_REQUEST(HF_CANCEL);
     request.command.order_id = in->ordersn;
     job_set_request_id(job, &request.command, "reback");
-    job_send(job, &request, 1, shop_reply_done);
+    job_send(job, &request, shop_reply_done);
 }
 
 static const struct service_method methods[] = {

@@ -7,6 +7,8 @@
 #include "shop_stocks.h"
 #include "shop_values.h"
 
+#define ORIGINAL_THRESHOLD 10
+
 /* ---- setting stock ---- */
 
 static void on_changed_reply_stock(struct job *job, const hf_results *results)
@@ -29,11 +31,59 @@ static void on_changed_reply_count(struct job *job, const hf_results *results)
     }
 }
 
+static void reply_set(struct job *job, const hf_results *results)
+{
+    const ProtobufCMessage *input = job_input(job);
+    if (input->descriptor == &inventory__set_inventory_request__descriptor) {
+        on_changed_reply_stock(job, results);
+    } else if (input->descriptor == &inventory__set_stock_request__descriptor) {
+        on_changed_reply_count(job, results);
+    } else {
+        shop_reply_done(job, results);
+    }
+}
+
+static void set_original_threshold(struct job *job, const hf_results *results)
+{
+    const hf_stock *stock = results->items[0].stock;
+    hf_request request = HF_REQUEST(HF_SET_POLICY);
+    request.command.sku = stock->sku;
+    request.command.warehouse = stock->warehouse;
+    request.command.actor = shop_actor(NULL);
+    /* A late retry of the call must not overwrite a threshold that was set since. */
+    request.command.request_id = job_text(job, "threshold-%s-%u", stock->sku, stock->warehouse);
+    request.command.requested_at_ms = HF_UNDATED;
+    request.has_low_stock_threshold = true;
+    request.low_stock_threshold = ORIGINAL_THRESHOLD;
+    hf_result *result;
+    if (hf_call_request(job_client(job), &request, job_options(job), &result) == HF_OK) {
+        reply_set(job, results);
+    } else {
+        job_fail(job, RPC_UNKNOWN,
+                 "the stock was set, but not its low-stock threshold: %s. Retry the call",
+                 result->message);
+    }
+    hf_free(result);
+}
+
+static void on_set(struct job *job, const hf_results *results)
+{
+    const hf_stock *stock = results->items[0].stock;
+    /* This also holds for the retry of a call that failed between its two commands. */
+    bool is_new = results->verdict == HF_OK && stock->version == 1 &&
+                  stock->updated_at_ms == stock->created_at_ms && stock->low_stock_threshold == 0;
+    if (is_new && job_service_options(job)->original_defaults) {
+        job_continue(job, set_original_threshold);
+    } else {
+        reply_set(job, results);
+    }
+}
+
 void inventory_set_inventory(struct job *job, const void *input)
 {
     const Inventory__SetInventoryRequest *in = input;
     const hf_stock_key key = {shop_sku(job, in->product_id), 0};
-    shop_set_stock(job, key, in->stock, in->operator_, on_changed_reply_stock);
+    shop_set_stock(job, key, in->stock, in->operator_, on_set);
 }
 
 void inventory_set_inv(struct job *job, const void *input)
@@ -41,7 +91,7 @@ void inventory_set_inv(struct job *job, const void *input)
     const Inventory__GoodsInvInfo *in = input;
     hf_stock_key key;
     if (inventory_make_stock_key(job, in->goodsid, in->warehouseid, &key)) {
-        shop_set_stock(job, key, in->num, NULL, shop_reply_done);
+        shop_set_stock(job, key, in->num, NULL, on_set);
     }
 }
 
@@ -49,7 +99,7 @@ void inventory_set_stock(struct job *job, const void *input)
 {
     const Inventory__SetStockRequest *in = input;
     const hf_stock_key key = {shop_sku(job, in->product_id), 0};
-    shop_set_stock(job, key, in->count, NULL, on_changed_reply_count);
+    shop_set_stock(job, key, in->count, NULL, on_set);
 }
 
 /* ---- adjusting stock ---- */
@@ -72,7 +122,7 @@ static void send_change(struct job *job, const struct change *change, job_answer
     request.command.actor = shop_actor(change->actor);
     request.command.remark = change->remark;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, answer);
+    job_send(job, &request, answer);
 }
 
 /* Fails the job and returns false unless `units` is positive. Methods such as AddStock need this

@@ -43,12 +43,14 @@ void inventory_get_inventory_history(struct job *job, const void *input)
 {
     const Inventory__GetInventoryHistoryRequest *in = input;
     struct shop_history history;
+    bool includes_end =
+        job_service_options(job)->original_defaults && shop_time_ms(in->end_time) > 0;
     const struct shop_history_query query = {
         .sku = shop_sku(job, in->product_id),
         .page = in->page,
         .page_size = in->page_size,
         .since_ms = shop_time_ms(in->start_time),
-        .until_ms = shop_time_ms(in->end_time),
+        .until_ms = shop_time_ms(in->end_time) + includes_end,
     };
     if (shop_history_read(job, &query, &history)) {
         reply_history(job, in->product_id, &history);

@@ -91,7 +91,7 @@ static void on_stock_locked(struct job *job, const hf_results *results)
 static void send_lock(struct job *job, hf_request *request, job_answer answer)
 {
     job_set_request_id(job, &request->command, NULL);
-    job_send(job, request, 1, answer);
+    job_send(job, request, answer);
 }
 
 void inventory_lock_inventory(struct job *job, const void *input)
@@ -142,6 +142,38 @@ void inventory_lock_stock(struct job *job, const void *input)
     send_lock(job, &request, on_stock_locked);
 }
 
+static void on_order_locked(struct job *job, const hf_results *results)
+{
+    const Inventory__LockOrderRequest *in = job_input(job);
+    const hf_result *result = &results->items[0];
+    Inventory__LockOrderResponse out = INVENTORY__LOCK_ORDER_RESPONSE__INIT;
+    hf_verdict verdict;
+    out.message = lock_message(job, result, &verdict);
+    if (out.message != NULL) {
+        out.success = verdict == HF_OK;
+        out.code = out.success ? 200 : 409;
+        out.order_sn = in->order_sn;
+        out.n_fail_items = result->failed_line_count;
+        out.fail_items = failed_items(job, result);
+        job_reply(job, &out);
+    }
+}
+
+void inventory_lock_order(struct job *job, const void *input)
+{
+    const Inventory__LockOrderRequest *in = input;
+    hf_request request = HF_REQUEST(HF_RESERVE);
+    hf_line *lines = job_alloc(job, in->n_items * sizeof *lines);
+    for (size_t i = 0; i < in->n_items; i++) {
+        const Inventory__LockOrderItem *item = in->items[i];
+        lines[i] = (hf_line){shop_sku(job, item->product_id), item->warehouse_id, item->quantity};
+    }
+    request.command.order_id = in->order_sn;
+    request.command.lines = lines;
+    request.command.line_count = in->n_items;
+    send_lock(job, &request, on_order_locked);
+}
+
 /* ---- sell ---- */
 
 static void on_sold(struct job *job, const hf_results *results)
@@ -154,7 +186,7 @@ static void sell(struct job *job, const char *order_id)
     hf_request request = HF_REQUEST(HF_DEDUCT);
     request.command.order_id = order_id;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_sold);
+    job_send(job, &request, on_sold);
 }
 
 void inventory_confirm_inventory_reduce(struct job *job, const void *input)
@@ -196,7 +228,7 @@ static void release_order(struct job *job, const char *order_id)
     hf_request request = HF_REQUEST(HF_RELEASE);
     request.command.order_id = order_id;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_released);
+    job_send(job, &request, on_released);
 }
 
 void inventory_unlock_inventory(struct job *job, const void *input)

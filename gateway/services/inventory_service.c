@@ -43,10 +43,17 @@ static const struct service_method methods[] = {
     {.name = "GetStock", .handler = inventory_get_stock, .reads = true},
     {.name = "DecrementStock", .handler = inventory_decrement_stock},
     {.name = "LockStock", .handler = inventory_lock_stock},
+    {.name = "LockOrder", .handler = inventory_lock_order},
+};
+
+static const struct rpc_route routes[] = {
+    {"POST", "/api/v1/inventory/lock", "/inventory.InventoryService/LockOrder"},
 };
 
 const struct service inventory_service = {
     .descriptor = &inventory__inventory_service__descriptor,
     .methods = methods,
     .method_count = sizeof methods / sizeof *methods,
+    .routes = routes,
+    .route_count = sizeof routes / sizeof *routes,
 };

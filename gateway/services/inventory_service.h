@@ -24,7 +24,7 @@ inventory_method inventory_set_stock, inventory_decrement_stock;
 inventory_method inventory_lock_inventory, inventory_unlock_inventory;
 inventory_method inventory_confirm_inventory_reduce, inventory_mark_paid;
 inventory_method inventory_lock, inventory_sell, inventory_reback;
-inventory_method inventory_lock_stock;
+inventory_method inventory_lock_stock, inventory_lock_order;
 inventory_method inventory_get_reservation_status;
 
 /* inventory_warehouses.c */

@@ -38,6 +38,22 @@ void inventory_reply_count(struct job *job, const hf_stock *stock)
     job_reply(job, &out);
 }
 
+/* ---- batches: the original service leaves out unknown products, and accepts an empty list ---- */
+
+static void read_batch(struct job *job, const hf_stock_key *keys, size_t count, job_stocks answer)
+{
+    if (count == 0 && job_service_options(job)->original_defaults) {
+        job_reply_empty(job);
+    } else {
+        job_read(job, keys, count, answer);
+    }
+}
+
+static bool check_batch(struct job *job, const hf_stock_list *stocks)
+{
+    return job_service_options(job)->original_defaults || shop_check_stocks(job, stocks);
+}
+
 /* ---- methods that take a product id ---- */
 
 static void on_inventory(struct job *job, const hf_stock_list *stocks)
@@ -56,7 +72,7 @@ void inventory_get_inventory(struct job *job, const void *input)
 
 static void on_inventories(struct job *job, const hf_stock_list *stocks)
 {
-    if (!shop_check_stocks(job, stocks)) {
+    if (!check_batch(job, stocks)) {
         return;
     }
     Inventory__BatchInventoryResponse out = INVENTORY__BATCH_INVENTORY_RESPONSE__INIT;
@@ -64,11 +80,12 @@ static void on_inventories(struct job *job, const hf_stock_list *stocks)
         Inventory__InventoryResponse stock;
         Google__Protobuf__Timestamp updated_at;
     } *items = job_alloc(job, stocks->count * sizeof *items);
-    out.n_inventories = stocks->count;
     out.inventories = job_alloc(job, stocks->count * sizeof(Inventory__InventoryResponse *));
     for (size_t i = 0; i < stocks->count; i++) {
-        fill_stock(&stocks->items[i].stock, &items[i].stock, &items[i].updated_at);
-        out.inventories[i] = &items[i].stock;
+        if (stocks->items[i].verdict == HF_OK) {
+            fill_stock(&stocks->items[i].stock, &items[i].stock, &items[i].updated_at);
+            out.inventories[out.n_inventories++] = &items[i].stock;
+        }
     }
     job_reply(job, &out);
 }
@@ -80,7 +97,7 @@ void inventory_batch_get_inventory(struct job *job, const void *input)
     for (size_t i = 0; i < in->n_product_ids; i++) {
         keys[i].sku = shop_sku(job, in->product_ids[i]);
     }
-    job_read(job, keys, in->n_product_ids, on_inventories);
+    read_batch(job, keys, in->n_product_ids, on_inventories);
 }
 
 static void on_get_stock(struct job *job, const hf_stock_list *stocks)
@@ -140,16 +157,17 @@ void inventory_inv_detail(struct job *job, const void *input)
 
 static void on_details(struct job *job, const hf_stock_list *stocks)
 {
-    if (!shop_check_stocks(job, stocks)) {
+    if (!check_batch(job, stocks)) {
         return;
     }
     Inventory__BatchGoodsInvInfo out = INVENTORY__BATCH_GOODS_INV_INFO__INIT;
     Inventory__GoodsInvInfo *items = job_alloc(job, stocks->count * sizeof *items);
-    out.n_goodsinfo = stocks->count;
     out.goodsinfo = job_alloc(job, stocks->count * sizeof(Inventory__GoodsInvInfo *));
     for (size_t i = 0; i < stocks->count; i++) {
-        fill_goods(&stocks->items[i].stock, &items[i]);
-        out.goodsinfo[i] = &items[i];
+        if (stocks->items[i].verdict == HF_OK) {
+            fill_goods(&stocks->items[i].stock, &items[i]);
+            out.goodsinfo[out.n_goodsinfo++] = &items[i];
+        }
     }
     job_reply(job, &out);
 }
@@ -164,5 +182,5 @@ void inventory_batch_inv_detail(struct job *job, const void *input)
             return;
         }
     }
-    job_read(job, keys, in->n_goodsinfo, on_details);
+    read_batch(job, keys, in->n_goodsinfo, on_details);
 }

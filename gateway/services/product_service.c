@@ -129,7 +129,7 @@ static void update_inventory(struct job *job, const void *input)
     }
     request.command.actor = shop_actor(NULL);
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_updated);
+    job_send(job, &request, on_updated);
 }
 
 /* ---- orders ---- */
@@ -150,7 +150,8 @@ static void on_reserved(struct job *job, const hf_results *results)
 static void reserve_inventory(struct job *job, const void *input)
 {
     const ReserveInventoryRequest *in = input;
-    const struct shop_line line = {in->order_id, in->product_id, in->quantity};
+    const struct shop_line line = {
+        .order_id = in->order_id, .sku = in->product_id, .quantity = in->quantity};
     int64_t seconds =
         in->reservation_timeout != 0 ? in->reservation_timeout : DEFAULT_TIMEOUT_SECONDS;
     shop_line_reserve(job, &line, seconds * 1000, on_reserved);
@@ -160,7 +161,8 @@ static void reserve_inventory(struct job *job, const void *input)
 static void release_inventory(struct job *job, const void *input)
 {
     const ReleaseInventoryRequest *in = input;
-    const struct shop_line line = {in->order_id, in->product_id, in->quantity};
+    const struct shop_line line = {
+        .order_id = in->order_id, .sku = in->product_id, .quantity = in->quantity};
     ReleaseInventoryResponse out = RELEASE_INVENTORY_RESPONSE__INIT;
     if (in->product_id[0] == '\0') {
         job_fail(job, RPC_INVALID_ARGUMENT, "product_id is missing");
@@ -174,7 +176,8 @@ static void release_inventory(struct job *job, const void *input)
 static void confirm_inventory(struct job *job, const void *input)
 {
     const ConfirmInventoryRequest *in = input;
-    const struct shop_line line = {in->order_id, in->product_id, in->quantity};
+    const struct shop_line line = {
+        .order_id = in->order_id, .sku = in->product_id, .quantity = in->quantity};
     ConfirmInventoryResponse out = CONFIRM_INVENTORY_RESPONSE__INIT;
     if (shop_line_check(job, &line) && shop_line_close(job, HF_DEDUCT, &line)) {
         out.success = true;
@@ -248,16 +251,14 @@ static const struct service_method methods[] = {
     {.name = "MarkPaid", .handler = mark_paid},
 };
 
-#define PATH "/api/v1/inventory/"
-
 static const struct rpc_route routes[] = {
-    {"GET", PATH "{product_id}", "/InventoryService/GetInventory"},
-    {"PUT", PATH "{product_id}", "/InventoryService/UpdateInventory"},
-    {"GET", PATH "{product_id}/history", "/InventoryService/GetInventoryHistory"},
-    {"POST", PATH "reserve", "/InventoryService/ReserveInventory"},
-    {"POST", PATH "release", "/InventoryService/ReleaseInventory"},
-    {"POST", PATH "confirm", "/InventoryService/ConfirmInventory"},
-    {"POST", PATH "paid", "/InventoryService/MarkPaid"},
+    {"GET", "/api/v1/inventory/{product_id}", "/InventoryService/GetInventory"},
+    {"PUT", "/api/v1/inventory/{product_id}", "/InventoryService/UpdateInventory"},
+    {"GET", "/api/v1/inventory/{product_id}/history", "/InventoryService/GetInventoryHistory"},
+    {"POST", "/api/v1/inventory/reserve", "/InventoryService/ReserveInventory"},
+    {"POST", "/api/v1/inventory/release", "/InventoryService/ReleaseInventory"},
+    {"POST", "/api/v1/inventory/confirm", "/InventoryService/ConfirmInventory"},
+    {"POST", "/api/v1/inventory/paid", "/InventoryService/MarkPaid"},
 };
 
 const struct service product_service = {
@@ -267,5 +268,5 @@ const struct service product_service = {
     .routes = routes,
     .route_count = sizeof routes / sizeof *routes,
     .advice = "an unconfirmed reservation expires, and its units go back on sale. Confirm paid "
-              "orders with POST " PATH "confirm or with an event",
+              "orders with POST /api/v1/inventory/confirm or with an event",
 };

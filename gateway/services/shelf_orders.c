@@ -30,7 +30,8 @@ static void on_reserved(struct job *job, const hf_results *results)
 void shelf_reserve(struct job *job, const void *input)
 {
     const Shelf__ReserveRequest *in = input;
-    const struct shop_line line = {in->order_id, in->product_id, in->quantity};
+    const struct shop_line line = {
+        .order_id = in->order_id, .sku = in->product_id, .quantity = in->quantity};
     int64_t seconds = in->timeout_seconds != 0 ? in->timeout_seconds : DEFAULT_TIMEOUT_SECONDS;
     shop_line_reserve(job, &line, shop_ms(seconds), on_reserved);
 }
@@ -50,7 +51,8 @@ static void reply_closed(struct job *job)
 static void close_line(struct job *job, hf_command_kind kind)
 {
     const Shelf__CloseRequest *in = job_input(job);
-    struct shop_line line = {in->order_id, in->product_id, in->quantity};
+    struct shop_line line = {
+        .order_id = in->order_id, .sku = in->product_id, .quantity = in->quantity};
     /* If the request names a product but no quantity, it applies to all units of that product that
      * the order still holds. */
     bool is_whole_line = in->product_id[0] != '\0' && in->quantity == 0;

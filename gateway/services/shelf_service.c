@@ -234,7 +234,7 @@ static void restock(struct job *job, const void *input)
     request.command.remark = in->reason;
     request.command.actor = shop_actor(in->operator_);
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_changed);
+    job_send(job, &request, on_changed);
 }
 
 static void adjust(struct job *job, const void *input)
@@ -254,7 +254,7 @@ static void adjust(struct job *job, const void *input)
     request.command.remark = in->reason;
     request.command.actor = shop_actor(in->operator_);
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_changed);
+    job_send(job, &request, on_changed);
 }
 
 static void set_threshold(struct job *job, const void *input)
@@ -271,7 +271,7 @@ static void set_threshold(struct job *job, const void *input)
      * same storage, so in->threshold reads whichever one was set. */
     request.low_stock_threshold = in->threshold;
     job_set_request_id(job, &request.command, NULL);
-    job_send(job, &request, 1, on_changed);
+    job_send(job, &request, on_changed);
 }
 
 static const struct service_method methods[] = {
@@ -295,24 +295,22 @@ static const struct service_method methods[] = {
      .reads = true},
 };
 
-#define METHOD(name) "/shelf.Inventory/" name
-
 static const struct rpc_route routes[] = {
-    {"GET", "/inventory/check/{product_id}", METHOD("Check")},
-    {"POST", "/inventory/check/batch", METHOD("CheckBatch")},
-    {"POST", "/inventory", METHOD("Create")},
-    {"GET", "/inventory", METHOD("List")},
-    {"GET", "/inventory/product/{product_id}", METHOD("Get")},
-    {"GET", "/inventory/low-stock", METHOD("ListLow")},
-    {"POST", "/inventory/restock", METHOD("Restock")},
-    {"POST", "/inventory/adjust", METHOD("Adjust")},
-    {"PUT", "/inventory/{product_id}/threshold", METHOD("SetThreshold")},
-    {"GET", "/inventory/logs/{product_id}", METHOD("ListLogs")},
-    {"POST", "/inventory/reserve", METHOD("Reserve")},
-    {"POST", "/inventory/release", METHOD("Release")},
-    {"POST", "/inventory/deduct", METHOD("Deduct")},
-    {"POST", "/inventory/paid", METHOD("MarkPaid")},
-    {"POST", "/inventory/cleanup-expired", METHOD("CleanupExpired")},
+    {"GET", "/inventory/check/{product_id}", "/shelf.Inventory/Check"},
+    {"POST", "/inventory/check/batch", "/shelf.Inventory/CheckBatch"},
+    {"POST", "/inventory", "/shelf.Inventory/Create"},
+    {"GET", "/inventory", "/shelf.Inventory/List"},
+    {"GET", "/inventory/product/{product_id}", "/shelf.Inventory/Get"},
+    {"GET", "/inventory/low-stock", "/shelf.Inventory/ListLow"},
+    {"POST", "/inventory/restock", "/shelf.Inventory/Restock"},
+    {"POST", "/inventory/adjust", "/shelf.Inventory/Adjust"},
+    {"PUT", "/inventory/{product_id}/threshold", "/shelf.Inventory/SetThreshold"},
+    {"GET", "/inventory/logs/{product_id}", "/shelf.Inventory/ListLogs"},
+    {"POST", "/inventory/reserve", "/shelf.Inventory/Reserve"},
+    {"POST", "/inventory/release", "/shelf.Inventory/Release"},
+    {"POST", "/inventory/deduct", "/shelf.Inventory/Deduct"},
+    {"POST", "/inventory/paid", "/shelf.Inventory/MarkPaid"},
+    {"POST", "/inventory/cleanup-expired", "/shelf.Inventory/CleanupExpired"},
 };
 
 const struct service shelf_service = {

@@ -77,6 +77,7 @@ tests:
       - {series: 'holdfast_gateway_publishing{job="holdfast-gateway", instance="g"}', values: "1x360"}
       - {series: 'holdfast_gateway_publishing{job="holdfast-gateway", instance="standby"}', values: "0x360"}
       - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="g"}', values: "60x360"}
+      - {series: 'holdfast_gateway_deleted_events_total{job="holdfast-gateway", instance="g"}', values: "30x360"}
       - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="standby"}', values: "0x360"}
       - {series: 'holdfast_gateway_unreadable_events_total{job="holdfast-gateway", instance="g"}', values: "3x360"}
     promql_expr_test:
@@ -210,6 +211,9 @@ tests:
       - {series: 'holdfast_gateway_consuming{job="holdfast-gateway", instance="g"}', values: "0x120"}
       - {series: 'holdfast_gateway_publishing{job="holdfast-gateway", instance="g"}', values: "0x120"}
       - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="g"}', values: "0x100 6000x20"}
+      - {series: 'holdfast_gateway_deleted_events_total{job="holdfast-gateway", instance="g"}', values: "0x100 30x20"}
+      - {series: 'holdfast_gateway_deleted_events_total{job="holdfast-gateway", instance="new"}', values: "_x100 30x20"}
+      - {series: 'process_start_time_seconds{job="holdfast-gateway", instance="new"}', values: "_x100 6000x20"}
       - {series: 'holdfast_gateway_unreadable_events_total{job="holdfast-gateway", instance="g"}', values: "0+1x120"}
     promql_expr_test:
       - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
@@ -244,4 +248,6 @@ tests:
           - {labels: '{alertname="HoldfastGatewayNotConsuming", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastChangesNotPublished"}', value: 1}
           - {labels: '{alertname="HoldfastChangeFeedGap", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastEventsDeleted", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastEventsDeleted", instance="new"}', value: 1}
           - {labels: '{alertname="HoldfastUnreadableEvents"}', value: 1}

@@ -402,6 +402,16 @@ groups:
           summary: "gateway {{ $labels.instance }} found a gap in the change feed"
           description: "It continued with the oldest change that the ledger keeps. Consumers should reload their stock levels."
 
+      # A gateway usually finds the loss before its first scrape, where increase() cannot see it.
+      - alert: HoldfastEventsDeleted
+        expr: >-
+          increase(holdfast_gateway_deleted_events_total[1h]) > 0
+          or (holdfast_gateway_deleted_events_total > 0 and time() - process_start_time_seconds < 3600)
+        labels: {severity: critical}
+        annotations:
+          summary: "the broker deleted events before gateway {{ $labels.instance }} read them"
+          description: "Their orders are missing from the ledger. The gateway's log has the topic and the number."
+
       - alert: HoldfastUnreadableEvents
         expr: sum by (job) (increase(holdfast_gateway_unreadable_events_total[1h])) > 0
         labels: {severity: warning}

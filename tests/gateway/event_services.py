@@ -34,7 +34,8 @@ class Answers:
         with self._news:
             self.repeated += event["id"] in self.told
             first = self.told.setdefault(event["id"], event["event"])
-            assert first == event["event"], f"{event} came after {first}"
+            was_cancelled_since = (event["data"]["cause"], event["data"].get("reason")) == ("OrderCreated", "ORDER_RETURNED")
+            assert first == event["event"] or was_cancelled_since, f"{event} came after {first}"
             self._news.notify_all()
 
     def wait(self, event_id, timeout):

@@ -1,4 +1,4 @@
-"""Two admin requests of Kafka's protocol that Debian's confluent-kafka is too old for."""
+"""Admin requests of Kafka's protocol that Debian's confluent-kafka is too old for."""
 
 import hashlib
 import os
@@ -10,7 +10,7 @@ import gateways  # noqa: F401 - first: it finds the integration tests' modules
 # isort: split
 from harness import seconds
 
-CREATE_ACLS, ALTER_SCRAM_CREDENTIALS = 30, 51
+DELETE_RECORDS, CREATE_ACLS, ALTER_SCRAM_CREDENTIALS = 21, 30, 51
 TOPIC, GROUP = 2, 3
 READ, WRITE, CREATE, DESCRIBE = 3, 4, 5, 8
 LITERAL, PREFIXED = 3, 4
@@ -44,6 +44,14 @@ def allow(address, user, kind, name, *operations):
         acl = resource + _string(f"User:{user}") + _string("*") + bytes([operation, ALLOW])
         reply = _ask(address, CREATE_ACLS, 1, struct.pack(">i", 1) + acl)
         assert struct.unpack_from(">4xih", reply) == (1, 0), reply
+
+
+def delete_records(address, topic, partitions):
+    """Moves the start of each partition's log to its end, as retention does."""
+    for partition in range(partitions):
+        body = struct.pack(">i", 1) + _string(topic) + struct.pack(">iiqi", 1, partition, -1, 20_000)
+        reply = _ask(address, DELETE_RECORDS, 1, body)
+        assert reply.endswith(b"\0\0"), reply
 
 
 def add_scram_user(address, user, password, digest):

@@ -20,7 +20,7 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
-  'warehouse_events']
+  'interleavings', 'order_events', 'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -31,6 +31,7 @@ foreach each : [
     ['fail_fast', 180],
     ['go_client', 120],
     ['goods_service', 30],
+    ['interleavings', 900],
     ['inventory_service', 30],
     ['json_calls', 30],
     ['queues', 240],
@@ -39,6 +40,7 @@ foreach each : [
     ['leader_hints', 60],
     ['moving_in', 60],
     ['no_cluster', 60],
+    ['order_events', 240],
     ['product_service', 30],
     ['rabbitmq4', 300],
     ['rocketmq', 300],

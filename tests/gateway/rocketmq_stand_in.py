@@ -14,7 +14,7 @@ import cluster
 
 PULL, GET_OFFSET, SET_OFFSET, MAKE_TOPIC, GET_END, GET_BEGIN, HEARTBEAT, GET_MEMBERS = 11, 14, 15, 17, 30, 31, 34, 38
 GET_ROUTE, GET_CLUSTER, SEND_BATCH = 105, 106, 320
-NO_PERMISSION, NO_TOPIC, NO_OFFSET = 16, 17, 22
+NO_PERMISSION, NO_TOPIC, OFFSET_MOVED, NO_OFFSET = 16, 17, 21, 22
 AT_ONCE = 32  # messages in the answer to a pull
 
 Message = collections.namedtuple("Message", "body properties flags", defaults=(b"", 0))
@@ -102,6 +102,9 @@ class Broker(Server):
     def _answer_pulls(self):
         waiting, self.pulls = self.pulls, []
         for connection, request, queue, first in waiting:
+            if first < self.begins[queue]:
+                answer(connection, request, OFFSET_MOVED, nextBeginOffset=self.begins[queue])
+                continue
             messages = self.queues[queue][first : min(first + AT_ONCE, len(self.queues[queue]) - self.withheld[queue])]
             if not messages:
                 self.pulls.append((connection, request, queue, first))

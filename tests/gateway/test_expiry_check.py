@@ -232,6 +232,11 @@ class ExpiryCheck(Checks, harness.TestCase):
             (2, (*http, "--expiry-check-ahead", "3m"), "at least twice"),
             (2, (*http, "--expiry-check-extend-by", "41m"), "more than 2 hours"),
             (2, (*http, "--expiry-check-concurrency", "0"), "out of range"),
+            (2, ("--expiry-check-url", f"http://{cluster.HOST}:99999/"), "invalid port"),
+            (2, ("--sell-holds", "on"), "no payment call"),
+            (0, ("--sell-holds", "on", *http), ""),
+            (1, (*https, "--expiry-check-ca", token), "--expiry-check-ca"),
+            (1, (*https, "--expiry-check-ca", token.parent), "--expiry-check-ca"),
             (1, (*http, "--expiry-check-token-file", token), "one word"),
             (1, (*https, "--expiry-check-ca", token.with_name("none")), "No such file"),
         ):

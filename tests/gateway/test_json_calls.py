@@ -1,9 +1,13 @@
 #!/usr/bin/python3
 """The methods of all services as JSON, by their own names: what HTTP adds to what gRPC says."""
 
+import json
+import subprocess
+
 import paths  # first: it finds grpcio and the stubs, as gateways.py does
 
 import harness
+from test_access import ask_http
 
 
 class JsonCalls(paths.TestCase):
@@ -23,6 +27,21 @@ class JsonCalls(paths.TestCase):
         self.assertDone(self.post("InventoryService/LockInventory", lock_key=self.order, items=items), 200, success=True)
         items = [{"sku_id": product, "quantity": 1}]
         self.assertDone(self.post("StockService/DeductStock", order_id=self.order + "-2", items=items), 409, success=False)
+
+    def test_a_refusal_without_a_success_field_has_status_400(self):
+        order = {"orderSn": self.order, "goodsInfo": [{"goodsId": self.new_stock(2), "num": 3}]}
+        self.assertFailed(self.call("POST", "/Inventory/Sell", order), 400, "failed_precondition")
+
+    def test_the_api_page_has_every_method_and_path(self):
+        calls = map(json.loads, subprocess.check_output([harness.BUILD / "tests/gateway/list-calls"]).splitlines())
+        document = self.call("GET", "/openapi.json")[1]
+        described = {(verb.upper(), path) for path, item in document["paths"].items() for verb in item}
+        self.assertEqual(described, {(each.get("verb", "POST"), each.get("path", each["method"])) for each in calls})
+        for name in document["info"]["x-first-steps"]:
+            path = "/" + "/".join(name.rsplit(".", 1))
+            self.assertDone(self.call("POST", path, document["paths"][path]["post"]["requestBody"]["content"]["application/json"]["example"]))
+        for path in ("/api", "/swagger/index.html", "/api/page.js"):
+            self.assertIn("/openapi.json", ask_http(self.gateway.address, path, None)[2])
 
     def test_a_stock_is_not_emptied_by_a_misspelt_key(self):
         product = self.new_stock(2)

@@ -5,6 +5,7 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 import harness
 import kafka
 import kafka_admin
+import overtaking_cases
 import queue_cases
 from harness import wait_until
 from kafka_admin import CREATE, DESCRIBE, GROUP, READ, TOPIC, WRITE
@@ -47,6 +48,25 @@ class Faults(queue_cases.Faults):
         self.open_shop().send("OrderCreated", {"order_id": "late", "items": [{"sku_id": product, "quantity": 2}]})
         self.wait_for_stock(product, 8, 0)
         self.assertEqual(len(gateway.log_events("ready for events")), 1)
+
+
+class Overtaking(overtaking_cases.Overtaking):
+    def send_receipt(self, shop, source, data):
+        shop.send("GoodsReceived", data, headers={"ce_id": "1", "ce_source": source})
+
+    def test_deleted_events_are_reported_once(self):
+        shop = self.start()
+        self.gateway.stop()
+        shop.send_all("OrderClosed", [{"order_id": f"deleted-{number}"} for number in range(30)])
+        kafka_admin.delete_records(self.broker.admin_address, self.place.events, partitions=3)
+        shop.send("OrderClosed", {"order_id": "kept"})  # the other two partitions stay empty
+        gateway = self.start_gateway()
+        self.wait_for_metrics(gateway, deleted_events_total=30, events_total=1)
+        self.assertEqual(sum(line["count"] for line in gateway.log_events("events were deleted")), 30)
+        gateway.stop()
+        gateway = self.start_gateway()
+        shop.send_all("OrderClosed", [{"order_id": f"later-{number}"} for number in range(30)])
+        self.wait_for_metrics(gateway, deleted_events_total=0, events_total=30)
 
 
 class Changes(queue_cases.Changes):

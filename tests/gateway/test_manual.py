@@ -38,6 +38,12 @@ class Manual(unittest.TestCase):
             self.assertIn(service, manual)
             self.assertEqual(sorted(manual[service]), sorted(methods), service)
 
+    def test_the_guides_name_the_settings_that_shops_need(self):
+        guides = SOURCES / "docs" / "guides"
+        self.assertIn("fail-fast-after", (guides / "gateway.md").read_text())
+        for setting in ("reject-publish", "table.expand.json.payload", "source=source"):
+            self.assertIn(setting, (guides / "brokers.md").read_text())
+
 
 if __name__ == "__main__":
     sys.exit(not unittest.main(exit=False).result.wasSuccessful())

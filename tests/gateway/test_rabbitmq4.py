@@ -8,6 +8,7 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
+import overtaking_cases
 import queue_cases
 import rabbitmq
 from harness import wait_until
@@ -21,6 +22,10 @@ OWN_QUEUES = {"holdfast.events": SINGLE, "holdfast.position": SINGLE, "holdfast.
 
 def setUpModule():
     queue_cases.start_broker(lambda: rabbitmq.Broker(version=4))
+
+
+class Overtaking(overtaking_cases.Overtaking):
+    """Unchanged."""
 
 
 class Changes(queue_cases.Changes):
@@ -97,7 +102,7 @@ class Queues(queue_cases.QueueCase):
         shop.channel.queue_declare("full", durable=True, arguments=full)
         shop.channel.queue_bind("full", "holdfast", "#")
         self.order_one(shop, product, "first")
-        self.wait_for_failure(gateway)
+        self.assertRegex(self.wait_for_failure(gateway), "subscriber's queue is full.*reject-publish")
         self.order_one(shop, product, "second")
         attempts = {"StockDeducted": 0, f"change.DEDUCT.{product}": 0}
         while min(attempts.values()) <= rabbitmq.IMPATIENT_DELIVERY_LIMIT + 1:

@@ -3,6 +3,7 @@
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 import harness
+import overtaking_cases
 import queue_cases
 import rocketmq
 from harness import wait_until
@@ -28,6 +29,18 @@ class Events(queue_cases.Events):
 
 class Faults(queue_cases.Faults):
     told_losses = (1, 2)
+
+
+class Overtaking(overtaking_cases.Overtaking):
+    def test_a_producer_that_rotates_over_the_queues(self):
+        shop = self.start()
+        self.gateway.kill()
+        for order in self.orders:
+            for name in ("inventory_lock", "OrderPaid"):
+                shop.send_all(name, [order])
+            shop.send_all("OrderClosed", [{"order_id": "another"}])  # so that holds and payments reach every queue
+        self.gateway.start()
+        self.check_all_sold(shop)
 
 
 class Changes(queue_cases.Changes):

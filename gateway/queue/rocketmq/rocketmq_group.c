@@ -85,6 +85,24 @@ static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_
     mq->last = message;
 }
 
+/* Reports that the messages from `expected` up to source->next were deleted unread. Commits the new
+ * offset, so that the next consumer does not report them again. */
+static bool report_deleted(struct rocketmq *mq, const struct source *source, int64_t expected,
+                           struct error *error)
+{
+    if (mq->on_deleted == NULL || source->topic == mq->group_topic || expected < 0 ||
+        expected >= source->next) {
+        return true;
+    }
+    mq->on_deleted(mq->context, mq->topics[source->topic].name,
+                   (uint64_t)(source->next - expected));
+    /* Acknowledging an earlier message of this queue must not move the offset back. */
+    const struct pending_offset skipped = {mq->pulled_count, (size_t)(source - mq->sources),
+                                           source->next};
+    buffer_append(&mq->pending_offsets, &skipped, sizeof skipped);
+    return rocketmq_set_offset(mq, source, source->next, error);
+}
+
 bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
                                    const struct rocketmq_frame *frame, struct error *error)
 {
@@ -109,12 +127,13 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
         }
         enqueue_message(mq, source, &stored);
     }
+    const int64_t expected = from->next;
     if (next >= 0) {
         from->next = next;
     }
     from->has_backlog =
         frame->code == ROCKETMQ_DONE && from->next < rocketmq_frame_int_field(frame, "maxOffset");
-    return true;
+    return frame->code != ROCKETMQ_OFFSET_MOVED || report_deleted(mq, from, expected, error);
 }
 
 /* ---- the consumer group ---- */
@@ -199,7 +218,7 @@ static bool init_source_offset(struct rocketmq *mq, struct source *source, struc
         return false;
     }
     source->next = committed > begin ? committed : begin;
-    return true;
+    return report_deleted(mq, source, committed, error);
 }
 
 /* Starts consuming the position queue. Once it has been written to, that queue should always hold

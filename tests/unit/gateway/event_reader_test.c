@@ -8,7 +8,7 @@
 
 /* ---- messages ---- */
 
-static const struct event_source nameless = {"", "", ""};
+static const struct event_source nameless = {"", "", "", ""};
 
 /* The only line of an order with this member in it. */
 static hf_line read_line(const char *member)
@@ -288,6 +288,88 @@ static void an_unclear_lot_is_unreadable(void **state)
     }
 }
 
+/* ---- where a key stands ---- */
+
+/* Checks the event's request id and lines, or its error. The body has ' for ". */
+static void assert_reads(const char *action, const char *body, const char *expected)
+{
+    struct event_rows rows;
+    struct event event;
+    struct error error;
+    char text[400];
+    snprintf(text, sizeof text, "E = %s\n", action);
+    assert_true(read_file(&rows, text, &error));
+    snprintf(text, sizeof text, "%s", body);
+    for (char *quote; (quote = strchr(text, '\'')) != NULL;) {
+        *quote = '"';
+    }
+    if (event_read(&event, &rows, &(struct event_source){"E", "", "", ""}, bytes_of_string(text),
+                   &error)) {
+        error_set(&error, "%s to=%u at=%lld", event.request_id, event.request.destination,
+                  (long long)event.request.occurred_at_ms);
+        for (size_t i = 0; i < event.request.command.line_count; i++) {
+            const struct error start = error;
+            error_set(&error, "%s %s@%u=%lld", start.text, event.lines[i].sku,
+                      event.lines[i].warehouse, (long long)event.lines[i].quantity);
+        }
+        event_free(&event);
+    }
+    event_rows_free(&rows);
+    if (strstr(error.text, expected) == NULL) {
+        fail_msg("%s: \"%s\" is not in \"%s\"", body, expected, error.text);
+    }
+}
+
+static void keys_are_read_wherever_they_stand(void **state)
+{
+    (void)state;
+    assert_reads("sell",
+                 "{'order_id':1,'warehouse_id':2,'items':[{'sku':'A','num':1},{'sku':'B','num':1,'"
+                 "warehouse':3},{'sku':'C','num':1,'warehouse':0}]}",
+                 "A@2=1 B@3=1 C@2=1");
+    assert_reads("sell", "{'order_id':1,'warehouse':2,'data':{'items':[{'sku':'A','num':1}]}}",
+                 "E:1 to=0 at=0 A@2=1");
+    assert_reads("return",
+                 "{'items':[{'order_id':1,'event_id':'e','sku':'A','num':1,'destination':4,'"
+                 "occurred_at':1795169100}]}",
+                 "E:1:e to=4 at=1795169100000");
+    assert_reads("return", "{'condition':'x','data':{'order_id':1,'sku':'A','num':1}}",
+                 "unknown condition");
+    assert_reads("cancel", "{'order_id':1,'items':[{'order_id':2}]}",
+                 "several values for order_id");
+    assert_reads("cancel", "{'items':[{'order_id':1},{'order_id':2}]}", "several values");
+    assert_reads("cancel", "{'order_sn':'SN','items':[{'order_id':2}]}", "E:SN ");
+    assert_reads("cancel order=id", "{'id':1,'items':[{'id':2}]}", "E:1 ");
+    assert_reads("set lot=lot lots=all expires=until",
+                 "{'sku':'A','num':1,'as_of':1795169100,'until':'2099-01-31','all':[]}",
+                 "until must be set in the entries");
+}
+
+static void the_source_identifies_an_event_only_on_request(void **state)
+{
+    (void)state;
+    const char *body = "{'id':'1','source':'/a','data':{'sku':'A','num':1,'source':'truck'}}";
+    assert_reads("adjust", body, "E:A:1 ");
+    assert_reads("adjust source=source", body, "E:A:2:/a:1 ");
+    assert_reads("adjust source=sender", body, "has no sender");
+    assert_file_refused("E = sell source=source\n", "does not take source=");
+    assert_file_refused("E = cancel unless-paid=yes\n", "only to the action give-back");
+}
+
+static void json_of_other_serializers_is_accepted(void **state)
+{
+    (void)state;
+    assert_reads("sell", "\xef\xbb\xbf{'order_id':1,'sku':7.0,'quantity':2.0}", "7@0=2");
+    assert_reads("sell",
+                 "{'note':'\\'18446744073709551615','trace':18446744073709551615,'order_id':"
+                 "9223372036854775808,'sku':'A','num':2}",
+                 "E:9223372036854775808 to=0 at=0 A@0=2");
+    assert_reads("sell", "{'order_id':1,'sku':7,'num':2.5}", "not an integer");
+    assert_reads("sell", "{'order_id':1,'sku':7,'num':1e30}", "not an integer");
+    assert_reads("sell", "{'order_id':1,'sku':7,'num':18446744073709551615}", "not an integer");
+    assert_reads("sell", "{'payload':'{}'}", "table.expand.json.payload");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -307,6 +389,9 @@ int main(void)
         cmocka_unit_test(options_for_lots_are_checked),
         cmocka_unit_test(lots_are_read_only_on_request),
         cmocka_unit_test(an_unclear_lot_is_unreadable),
+        cmocka_unit_test(keys_are_read_wherever_they_stand),
+        cmocka_unit_test(the_source_identifies_an_event_only_on_request),
+        cmocka_unit_test(json_of_other_serializers_is_accepted),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,13 @@
+/* service_options.h - the options that change how the services answer. */
+#ifndef GATEWAY_SERVICE_OPTIONS_H
+#define GATEWAY_SERVICE_OPTIONS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct service_options {
+    bool original_defaults; /* --api-defaults original */
+    bool sell_holds;
+};
+
+#endif

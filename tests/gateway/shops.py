@@ -1,0 +1,132 @@
+"""A shop around a gateway: its callers, its broker (a stand-in) and its order service. Import it after gateways.py."""
+
+import collections
+import http.client
+import itertools
+import json
+
+import expiry_checks
+import gateways
+import harness
+import rocketmq_stand_in
+from archive_faults import Clock
+from harness import wait_until
+from holdfast.v1 import ledger_pb2
+from queue_cases import read_metrics
+
+import cluster
+
+TOPIC = "shop"
+EVENTS = "OrderPaid = deduct\nOrderConfirmed = confirm\n"
+CHECKED = "checked-"  # the expiry check asks about these orders, whose holds must last TTL_S
+TTL_S = expiry_checks.TTL_S
+numbers = itertools.count(1000)
+
+
+def new_order(prefix="order-"):
+    return f"{prefix}{next(numbers)}"
+
+
+class Shop:
+    def __init__(self, case, *options, events=EVENTS):
+        self.cluster = case.cluster
+        self.ledger = self.cluster.leader().stubs.ledger
+        self.ledger.ChangeSettings(
+            ledger_pb2.ChangeSettingsRequest(default_ttl={"seconds": TTL_S}, request_id=new_order())
+        )
+        names = rocketmq_stand_in.Names(1)
+        case.addCleanup(names.stop)
+        self.broker = names.brokers[0]
+        self.broker.make(TOPIC)
+        self._results = collections.defaultdict(list)
+        self._read = collections.Counter()
+        self._answers = {}
+        service = expiry_checks.OrderService(
+            lambda request: request.act(self._answers.get(request.question["order_id"], "expire"))
+        )
+        case.addCleanup(service.stop)
+        path = harness.WORK.new("events") / "events.conf"
+        path.write_text(events)
+        options += ("--events", path, "--events-from", TOPIC, *expiry_checks.TIMES)
+        options += ("--expiry-check-url", service.url, "--expiry-check-prefix", CHECKED, "--expiry-check-timeout", "1m")
+        self.gateway = gateways.listening(self.cluster.endpoints, f"rocketmq://{names.address}", *options)
+        clock = Clock()
+        clock.set(expiry_checks.DUE_S)
+        self.gateway.command[1:1] = [f"{name}={value}" for name, value in clock.env.items()]
+        case.addCleanup(self.gateway.stop)
+        self.gateway.start()
+        self.logged("ready for events")
+        self.gateway.wait_ready()
+
+    def logged(self, event, **fields):
+        def lines():
+            return [line for line in self.gateway.log_events(event) if fields.items() <= line.items()]
+
+        return wait_until(lines, f"no {event} with {fields} in {self.gateway.log_path}", 60)
+
+    def metric(self, name):
+        return read_metrics(self.gateway)[f"holdfast_gateway_{name}"]
+
+    def wait_for_metric(self, name, value):
+        wait_until(lambda: self.metric(name) == value, lambda: f"{name} is {self.metric(name)}, not {value}", 60)
+
+    def new_product(self, on_hand):
+        product = next(numbers)
+        self.ledger.SetStock(cluster.set_stock(str(product), on_hand))
+        return product
+
+    def stock(self, product, warehouse=1):
+        stock = self.ledger.GetStock(cluster.get_stock(str(product), warehouse)).stock
+        return stock.on_hand, stock.reserved
+
+    def http(self, verb, path, body=None, headers=()):
+        """Returns the status and the JSON body."""
+        connection = http.client.HTTPConnection(self.gateway.address, timeout=harness.seconds(30))
+        try:
+            text = None if body is None else json.dumps(body)
+            connection.request(verb, path, text, {"Content-Type": "application/json", **dict(headers)})
+            answer = connection.getresponse()
+            return answer.status, json.loads(answer.read())
+        finally:
+            connection.close()
+
+    def post(self, path, **body):
+        return self.http("POST", path, body)[0]
+
+    def publish(self, name, **fields):
+        self.broker.put(TOPIC, {"event": name, **fields})
+
+    def results(self, order, count=0):
+        """Waits for `count` results about the order, and returns them all. A failure is given as its reason."""
+
+        def has_arrived():
+            with self.broker.lock:
+                for queue, messages in self.broker.queues.items():
+                    if queue[0] == "holdfast-answers":
+                        for result in (json.loads(each.body) for each in messages[self._read[queue] :]):
+                            data = result["data"]
+                            self._results[data.get("order_id")].append(data.get("reason", result["event"]))
+                        self._read[queue] = len(messages)
+                return len(self._results[order]) >= count
+
+        wait_until(has_arrived, lambda: f"{order} has only {self._results[order]}; see {self.gateway.log_path}", 60)
+        return list(self._results[order])
+
+    def drain(self):
+        """Waits until the gateway has executed every event so far that does not wait for its order."""
+        marker = new_order("marker-")
+        self.publish("OrderClosed", order_id=marker)
+        self.results(marker, 1)
+
+    def check(self, order, action):
+        """Makes the expiry check ask about the order if it is held and unpaid, and waits for the answer's effect."""
+
+        def is_settled():
+            found = self.ledger.GetOrder(cluster.get_order(order)).order
+            return found.state != ledger_pb2.Order.ACTIVE or found.HasField("confirmed_at")
+
+        if not is_settled():
+            self._answers[order] = action
+            # The gateway asks again about a hold whose expiry has moved.
+            self.ledger.Extend(ledger_pb2.ExtendRequest(order_id=order, ttl={"seconds": TTL_S + 1}, request_id=order))
+            wait_until(is_settled, f"{order} was not checked; see {self.gateway.log_path}", 60, pause=0.1)

@@ -1,0 +1,207 @@
+#!/usr/bin/python3
+"""In any order of its calls, messages and expiry checks, an order is sold once or returned once, and each reply says which.
+
+Each API plays every pair of steps, random longer sequences, and steps that race. Every order has its own product.
+"""
+
+import collections
+import itertools
+import random
+from concurrent.futures import ThreadPoolExecutor
+
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
+
+# isort: split
+import harness
+import test_mode
+from shops import CHECKED, TTL_S, Shop, new_order
+
+ON_HAND, UNITS = 10, 2
+STOCK = {"held": (ON_HAND, UNITS), "paid": (ON_HAND, UNITS), "sold": (ON_HAND - UNITS, 0)}  # otherwise untouched
+
+# What a step means: the states in which it succeeds, and the state afterwards. In all others it fails.
+RELEASE = {"held": "released", "paid": "released", "released": "released"}
+CLOSE = {"new": "closed", "closed": "closed"}
+MEANINGS = {
+    "hold": {"new": "held", "held": "held", "paid": "paid"},
+    "hold until sold": {"new": "held", "held": "held", "paid": "paid", "sold": "sold"},
+    "sell": {"new": "sold", "sold": "sold"},
+    "confirm": {"held": "paid", "paid": "paid", "sold": "sold"},
+    "deduct": {"held": "sold", "paid": "sold", "sold": "sold"},
+    "release line": RELEASE,
+    "release": RELEASE | CLOSE,
+    "time out": CLOSE | {"held": "released", "released": "released"},
+    "cancel": RELEASE | CLOSE | {"sold": "returned", "returned": "returned"},
+}
+NEED_THE_ORDER = ("confirm", "deduct", "release line")
+
+# `way` is a path, the name of an event, or "check". `form` names the body.
+Step = collections.namedtuple("Step", "meaning way form", defaults=("order",))
+ENDINGS = [Step("time out", "order_timeout"), Step("cancel", "OrderCanceled")]
+FOR_HOLDS = [
+    *ENDINGS,
+    Step("deduct", "OrderPaid"),
+    Step("confirm", "OrderConfirmed"),
+    Step("release line", "inventory_release", "line"),
+    *(Step(action, "check") for action in ("deduct", "confirm", "release")),
+]
+
+
+class Order:
+    def __init__(self, shop):
+        self.shop = shop
+        self.id = new_order(CHECKED)
+        self.product = shop.new_product(ON_HAND)
+        self.state = "new"
+        self.waiting = []
+        self.expected = []  # whether each result of an event is a success
+
+    def send(self, step):
+        """Returns whether a call succeeded, and None for the other steps."""
+        product = {"order_id": self.id, "product_id": str(self.product)}
+        line = product | {"quantity": UNITS, "timeout_seconds": TTL_S, "reservation_timeout": TTL_S}
+        body = {
+            "order": {"order_id": self.id},
+            "product": product,
+            "line": line,
+            "keyed": line,
+            "goods": {"orderSn": self.id, "goodsInfo": [{"goodsId": self.product, "num": UNITS}]},
+            "items": {"order_id": self.id, "items": [{"sku_id": self.product, "quantity": UNITS}]},
+        }[step.form]
+        if step.way == "check":
+            self.shop.check(self.id, step.meaning)
+        elif not step.way.startswith("/"):
+            self.shop.publish(step.way, **body)
+            self.shop.drain()
+        else:
+            headers = {"Idempotency-Key": new_order()} if step.form == "keyed" else {}
+            status, reply = self.shop.http("POST", step.way, body, headers)
+            assert status in (200, 409) or reply["code"] in ("not_found", "failed_precondition"), reply
+            return status == 200
+        return None
+
+    def apply(self, step):
+        succeeds = self.state in MEANINGS[step.meaning]
+        self.state = MEANINGS[step.meaning].get(self.state, self.state)
+        return succeeds
+
+    def play(self, step):
+        reply = self.send(step)
+        if reply is not None:
+            succeeds = self.apply(step)
+            never_locked = self.state == "closed" and step.way == "/inventory.InventoryService/Reback"
+            assert reply == (succeeds and not never_locked), f"{step} returned {reply} for a {self.state} order"
+        elif step.way != "check":
+            self.waiting.append(step)
+        elif self.state == "held":
+            self.apply(step)
+        while self.waiting and not (self.state == "new" and self.waiting[0].meaning in NEED_THE_ORDER):
+            event = self.waiting.pop(0)
+            succeeds = self.apply(event)
+            if succeeds or event.meaning != "time out":
+                self.expected.append(succeeds)
+        results = self.shop.results(self.id, len(self.expected))
+        assert [each.startswith("Stock") for each in results] == self.expected, f"{results} after {step}"
+        assert self.shop.stock(self.product) == STOCK.get(self.state, (ON_HAND, 0)), f"not {self.state} after {step}"
+
+
+def play(shop, steps):
+    order = Order(shop)
+    try:
+        for step in steps:
+            order.play(step)
+        if order.state in ("held", "paid"):
+            order.play(Step("deduct", "OrderPaid") if order.state == "paid" else ENDINGS[0])
+    except AssertionError as error:
+        raise AssertionError(f"{error}, in {steps}") from error
+    return order.state
+
+
+def race(shop, place, steps):
+    """Whichever step wins, all replies agree with it."""
+    order = Order(shop)
+    order.play(place)
+    with ThreadPoolExecutor(len(steps)) as pool:
+        replies = list(pool.map(order.send, steps))
+    stock = shop.stock(order.product)
+    assert stock in (STOCK["sold"], (ON_HAND, 0)), (stock, steps)
+    is_sold = stock == STOCK["sold"]
+    for step, reply in zip(steps, replies, strict=True):
+        assert reply in (None, (step.meaning == "deduct") == is_sold), (stock, steps, replies)
+    allowed = {"StockDeducted", "ORDER_DEDUCTED"} if is_sold else {"StockReleased", "ORDER_RELEASED"}
+    assert set(shop.results(order.id)) <= allowed, (stock, steps, shop.results(order.id))
+
+
+class Interleavings(harness.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.open_class_cluster(1)
+
+    def check(self, place, *others, options=()):
+        shop = Shop(self, "--events-wait", "10m", *options)
+        chance = random.Random(test_mode.seed(1))
+        count = 300 if test_mode.FULL else 30
+        steps = [place, *others]
+        sequences = [[place, first, second, first] for first, second in itertools.product(steps, repeat=2)]
+        for _ in range(count):
+            sequences.append(chance.choices(steps, k=6))
+            sequences[-1].insert(chance.randrange(4), place)
+        rivals = [step for step in others if step.meaning not in ("confirm", "cancel", "sell")]
+        races = [chance.choices(rivals, k=4) for _ in range(count)]
+        with ThreadPoolExecutor(32) as pool:
+            ends = set(pool.map(lambda sequence: play(shop, sequence), sequences))
+            list(pool.map(lambda racing: race(shop, place, racing), races))
+        self.assertLessEqual({"sold", "returned"}, ends)
+        self.assertLessEqual(ends, {"sold", "returned", "released", "closed"})
+
+    def test_product_service(self):
+        base = "/api/v1/inventory"
+        self.check(
+            Step("hold", f"{base}/reserve", "line"),
+            Step("confirm", f"{base}/paid"),
+            *(Step("deduct", f"{base}/confirm", form) for form in ("order", "line", "keyed")),
+            Step("release line", f"{base}/release", "line"),
+            *FOR_HOLDS,
+        )
+
+    def test_shelf_service(self):
+        self.check(
+            Step("hold", "/inventory/reserve", "line"),
+            *(Step("deduct", "/inventory/deduct", form) for form in ("order", "product", "line")),
+            *(Step("release line", "/inventory/release", form) for form in ("product", "keyed")),
+            Step("release", "/inventory/release"),
+            *FOR_HOLDS,
+        )
+
+    def test_inventory_service(self):
+        base = "/inventory.InventoryService"
+        self.check(
+            Step("hold", f"{base}/Lock", "goods"),
+            Step("confirm", f"{base}/MarkPaid"),
+            Step("deduct", f"{base}/Sell", "goods"),
+            Step("release", f"{base}/Reback", "goods"),
+            *FOR_HOLDS,
+        )
+
+    def test_goods_service(self):
+        self.check(Step("sell", "/Inventory/Sell", "goods"), Step("cancel", "/Inventory/Reback", "goods"), *ENDINGS)
+
+    def test_goods_service_with_holds(self):
+        self.check(
+            Step("hold until sold", "/Inventory/Sell", "goods"),
+            Step("cancel", "/Inventory/Reback", "goods"),
+            *FOR_HOLDS,
+            options=("--sell-holds", "on"),
+        )
+
+    def test_stock_service(self):
+        self.check(
+            Step("sell", "/inventory.StockService/DeductStock", "items"),
+            Step("sell", "OrderCreated", "items"),
+            Step("cancel", "/inventory.StockService/RollbackStock", "items"),
+            *ENDINGS,
+        )
+
+
+if __name__ == "__main__":
+    harness.main()

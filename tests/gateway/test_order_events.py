@@ -1,0 +1,124 @@
+#!/usr/bin/python3
+"""Order events that come too early, too late or not at all. The broker is a stand-in."""
+
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
+
+# isort: split
+import harness
+from holdfast.v1 import ledger_pb2
+from rocketmq_stand_in import Message
+from shops import TOPIC, Shop, new_order
+
+
+class OrderEvents(harness.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.cluster = cls.open_class_cluster(1)
+
+    def open(self, *options):
+        self.shop = Shop(self, *options)
+        self.product, self.order = self.shop.new_product(50), new_order()
+        return self.shop
+
+    def tell(self, *names, quantity=3):
+        for name in names:
+            self.shop.publish(name, order_id=self.order, sku=self.product, quantity=quantity)
+
+    def test_a_waiting_payment_survives_a_crash_and_keeps_its_timeout_behind_it(self):
+        shop = self.open("--events-wait", "10m")
+        self.tell("OrderPaid", "order_timeout")
+        shop.drain()
+        self.assertEqual((shop.metric("waiting_events"), shop.results(self.order)), (2, []))
+        shop.gateway.kill()
+        self.tell("inventory_lock")
+        shop.gateway.start()
+        self.assertEqual(shop.results(self.order, 2), ["StockReserved", "StockDeducted"])
+        self.assertEqual(shop.stock(self.product), (47, 0))
+        shop.wait_for_metric("events_total", 4)
+        self.assertEqual(shop.broker.offsets["holdfast-events", (TOPIC, 0)], 4)
+
+    def test_a_payment_can_be_sent_again_after_its_wait(self):
+        shop = self.open("--events-wait", "1s")
+        self.tell("OrderPaid")
+        shop.results(self.order, 1)
+        self.tell("inventory_lock", "OrderPaid")
+        self.assertEqual(shop.results(self.order, 3), ["ORDER_NOT_FOUND", "StockReserved", "StockDeducted"])
+
+    def test_an_early_partial_release_takes_effect_once(self):
+        shop = self.open()
+        self.tell("inventory_release", "inventory_release", quantity=1)
+        self.tell("inventory_lock")
+        shop.results(self.order, 3)
+        self.tell("inventory_release", quantity=1)
+        self.assertEqual(shop.results(self.order, 4), ["StockReserved"] + ["StockReleased"] * 3)
+        self.assertEqual(shop.stock(self.product), (50, 2))
+
+    def test_the_oldest_payment_stops_waiting_at_the_limits(self):
+        shop = self.open("--events-wait", "10m")
+        for number in range(17):
+            shop.publish("OrderPaid", order_id=f"large-{number}", note="x" * 1_000_000)
+            shop.drain()
+        self.assertEqual((shop.results("large-0", 1), shop.metric("waiting_events")), (["ORDER_NOT_FOUND"], 16))
+        for number in range(10_001 - 16):
+            shop.publish("OrderPaid", order_id=f"s{number}")
+        self.assertEqual(shop.results("large-1", 1), ["ORDER_NOT_FOUND"])
+        shop.wait_for_metric("waiting_events", 10_000)
+
+    def test_a_timeout_for_a_sold_order_is_logged_and_counted(self):
+        shop = self.open()
+        self.assertEqual(
+            shop.post("/Inventory/Sell", orderSn=self.order, goodsInfo=[{"goodsId": self.product, "num": 3}]), 200
+        )
+        self.tell("order_reback", "order_timeout")
+        shop.wait_for_metric("ignored_give_backs_total", 2)
+        shop.logged("command failed", cause="order_reback", order=self.order, reason="ORDER_DEDUCTED")
+        self.assertEqual((shop.results(self.order), shop.stock(self.product)), ([], (47, 0)))
+
+    def test_a_timeout_spares_a_paid_order_after_the_ledger_was_read_only(self):
+        shop = self.open()
+        self.tell("inventory_lock", "OrderConfirmed")
+        shop.drain()
+        shop.ledger.ChangeSettings(ledger_pb2.ChangeSettingsRequest(read_only=True, request_id="on"))
+        self.tell("order_timeout")
+        shop.logged("events wait for the cluster")
+        shop.ledger.ChangeSettings(ledger_pb2.ChangeSettingsRequest(read_only=False, request_id="off"))
+        shop.drain()
+        self.assertEqual(shop.stock(self.product), (50, 3))
+
+    def test_failures_are_logged_at_a_limited_rate(self):
+        shop = self.open()
+        for _ in range(300):
+            self.tell("OrderCreated", quantity=51)
+        shop.results(self.order, 300)
+        self.assertLess(len(shop.logged("command failed")), 300)
+
+        def reports_the_rest():
+            self.tell("OrderCreated", quantity=51)
+            return any(line["suppressed"] for line in shop.gateway.log_events("command failed"))
+
+        harness.wait_until(reports_the_rest, "no line counts the suppressed ones", 30)
+
+    def test_deleted_events_are_reported_once(self):
+        shop = self.open()
+        shop.gateway.kill()
+        with shop.broker.lock:
+            shop.broker.queues[TOPIC, 0] += [Message(b"{}")] * 30
+            shop.broker.begins[TOPIC, 0] = 30
+        shop.gateway.start()
+        shop.drain()
+        shop.wait_for_metric("events_total", 1)
+        self.assertEqual(shop.metric("deleted_events_total"), 30)
+        shop.gateway.kill()
+        shop.gateway.start()
+        shop.drain()
+        with shop.broker.lock:  # and while the gateway is connected
+            shop.broker.queues[TOPIC, 0] += [Message(b"{}")] * 5
+            shop.broker.begins[TOPIC, 0] = 37
+        shop.drain()
+        self.assertEqual(
+            [(line["topic"], line["count"]) for line in shop.logged("events were deleted")], [(TOPIC, 30), (TOPIC, 5)]
+        )
+
+
+if __name__ == "__main__":
+    harness.main()
