@@ -38,6 +38,9 @@
 /* Maximum total size of the request messages that are waiting for an identity lookup. */
 #define MAX_WAITING_BYTES (16u << 20)
 
+/* The role `availability` is meant for the public, so it does not open /metrics or the API page. */
+#define PAGE_DENIED "this page requires the role read"
+
 struct authenticator {
     struct authenticator_config config;
     struct audit_log audit;
@@ -140,6 +143,7 @@ static void store_result(struct authenticator *authenticator, struct cached_call
     cached_caller->status = is_authenticated ? RPC_OK : rejection_status(identity->verdict);
     error_set(&cached_caller->why, "%s", identity->message);
     if (is_authenticated) {
+        cached_caller->only_availability = hf_identity_has_only_availability(identity);
         snprintf(cached_caller->name, sizeof cached_caller->name, "%s", identity->user);
         cached_caller->expires_ms = now_ms + ACCEPTED_TTL_MS;
     } else if (identity->verdict == HF_OK) {
@@ -183,8 +187,14 @@ static void finish_lookup(struct authenticator *authenticator, struct cached_cal
         struct waiting_call *next = waiting->next;
         struct bytes message = buffer_bytes(&waiting->message);
         authenticator->waiting_bytes -= message.len;
-        resume_call(authenticator, cached_caller, waiting->call, waiting->what,
-                    waiting->has_message ? &message : NULL);
+        if (waiting->is_page && cached_caller->only_availability) {
+            audit_denial(authenticator, waiting->call, waiting->what, RPC_PERMISSION_DENIED,
+                         PAGE_DENIED);
+            rpc_call_fail(waiting->call, RPC_PERMISSION_DENIED, PAGE_DENIED);
+        } else {
+            resume_call(authenticator, cached_caller, waiting->call, waiting->what,
+                        waiting->has_message ? &message : NULL);
+        }
         buffer_free(&waiting->message);
         free(waiting);
         waiting = next;
@@ -271,7 +281,8 @@ static bool set_denial(struct rpc_denial *denial, enum rpc_status status, const 
 static bool was_recently_accepted(const struct cached_caller *cached_caller, uint64_t now_ms)
 {
     return cached_caller != NULL && cached_caller->status == RPC_OK &&
-           cached_caller->expires_ms != 0 && now_ms < cached_caller->expires_ms + OUTAGE_GRACE_MS;
+           !cached_caller->only_availability && cached_caller->expires_ms != 0 &&
+           now_ms < cached_caller->expires_ms + OUTAGE_GRACE_MS;
 }
 
 /* Adds the caller to the cache and starts an identity lookup. Returns NULL and fills in `denial` if
@@ -357,14 +368,17 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
         }
         /* Any other request waits here. Returning false with RPC_OK defers the decision to
          * resume_call. */
-        (void)suspend_call(cached_caller, call, requested_path(call, target));
+        suspend_call(cached_caller, call, requested_path(call, target))->is_page =
+            target->page != NULL;
         denial->status = RPC_OK;
         return false;
     }
     if (cached_caller != NULL && cached_caller->status == RPC_OK) {
-        return true;
-    }
-    if (cached_caller != NULL) {
+        if (target->page == NULL || !cached_caller->only_availability) {
+            return true;
+        }
+        set_denial(denial, RPC_PERMISSION_DENIED, PAGE_DENIED);
+    } else if (cached_caller != NULL) {
         denial->status = cached_caller->status;
         denial->why = cached_caller->why;
     }

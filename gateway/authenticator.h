@@ -8,7 +8,7 @@
  *   if necessary, and then invokes the `on_authenticated` callback with a client that acts as the
  *   caller.
  *
- * This module does not check roles. The node that executes a command authorizes it with the
+ * This module checks roles only for pages. The node that executes a command authorizes it with the
  * caller's credentials, and records the caller in the history. The gateway only ensures that
  * unauthenticated clients learn nothing.
  *

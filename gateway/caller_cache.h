@@ -50,6 +50,7 @@ struct waiting_call {
     struct waiting_call *next;
     struct rpc_call *call;
     const char *what; /* the requested path, for the audit log */
+    bool is_page;
     bool has_message; /* false if the call was suspended in authenticator_admit */
     struct buffer message;
 };
@@ -65,6 +66,7 @@ struct cached_caller {
     enum rpc_status status; /* RPC_OK if the caller is accepted */
     struct error why;
     char name[LIMIT_ID_BYTES + 1]; /* user or certificate name; "" if unknown */
+    bool only_availability;        /* see hf_identity_has_only_availability */
     uint64_t expires_ms;
     bool was_accepted; /* the caller was recently accepted, before this lookup */
     struct waiting_call *waiting;

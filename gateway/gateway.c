@@ -29,6 +29,7 @@
 #include "expiry/checker.h"
 #include "gateway_tls.h"
 #include "health/circuit_breaker.h"
+#include "health/read_probe.h"
 #include "jobs.h"
 #include "json_needs.h"
 #include "methods.h"
@@ -65,6 +66,7 @@ struct gateway {
     struct error probe_error;        /* why the probe failed; set before `probed` is signaled */
     enum cluster_state logged_state; /* the state that was last logged */
     struct circuit_breaker breaker;
+    struct read_probe read_probe;
     /* Shutdown */
     enum gateway_state state;
     bool server_closed;
@@ -86,7 +88,10 @@ static void on_authenticated(void *context, struct rpc_call *call, hf_client *cl
 static void on_call(void *context, struct rpc_call *call, struct bytes message)
 {
     struct gateway *gateway = context;
-    if (!circuit_breaker_admit(&gateway->breaker, call)) {
+    bool needs_no_quorum =
+        gateway->read_probe.has_succeeded &&
+        jobs_use_max_age(&gateway->jobs, &gateway->methods[rpc_call_method(call)]);
+    if (!needs_no_quorum && !circuit_breaker_admit(&gateway->breaker, call)) {
         return;
     }
     if (gateway->authenticator != NULL) {
@@ -157,7 +162,7 @@ static void on_probed(uv_async_t *probed)
     struct gateway *gateway = probed->data;
     gateway->is_probing = false;
     if (gateway->state == GATEWAY_RUNNING) {
-        set_serving(gateway, gateway->is_reachable);
+        set_serving(gateway, gateway->is_reachable || gateway->read_probe.has_succeeded);
         log_cluster_state(gateway);
         circuit_breaker_update(&gateway->breaker, gateway->probe_verdict, uv_now(gateway->loop));
     }
@@ -177,6 +182,8 @@ static void on_tick(uv_timer_t *timer)
     if (gateway->authenticator != NULL) {
         authenticator_tick(gateway->authenticator);
     }
+    read_probe_start(&gateway->read_probe, gateway->client,
+                     gateway->jobs.owner.options.read_max_age_ms);
     if (!gateway->is_probing) {
         gateway->is_probing =
             hf_submit_get_stocks(gateway->client, &key, 1, &options, on_probe_result, gateway) == 0;

@@ -29,8 +29,12 @@ typedef void (*job_answer)(struct job *job, const hf_results *results);
 struct service_method {
     const char *name; /* as in the .proto file */
     void (*handler)(struct job *job, const void *input);
-    bool is_blocking; /* the handler makes blocking calls, so it runs in the thread pool */
-    bool reads;       /* the method is read-only */
+    bool is_blocking;  /* the handler makes blocking calls, so it runs in the thread pool */
+    bool reads;        /* the method is read-only */
+    bool may_be_stale; /* it reads only stock levels, so --read-max-age applies */
+    /* It uses shop_read_available. For a caller with only the role `availability`, it is then a
+     * blocking handler. */
+    bool checks_availability;
 };
 
 struct service {
@@ -47,6 +51,8 @@ struct service {
 
 const void *job_input(const struct job *job);
 const struct service_options *job_service_options(const struct job *job);
+/* Returns true if the caller has only the role `availability`. */
+bool job_has_only_availability(const struct job *job);
 /* Returns the ledger request id for the call's Idempotency-Key header, or NULL if there is no such
  * header. The id includes the method name, because many callers use the order number as the key of
  * every call about that order. */

@@ -19,6 +19,7 @@
 #include "base/error.h"
 #include "base/hash.h"
 #include "base/limits.h"
+#include "caller_cache.h"
 #include "daemon/log.h"
 #include "event_time.h"
 #include "failure_log.h"
@@ -68,6 +69,17 @@ const void *job_input(const struct job *job)
 const struct service_options *job_service_options(const struct job *job)
 {
     return &job->jobs->owner.options;
+}
+
+static bool has_only_availability(const struct rpc_call *call)
+{
+    const struct cached_caller *caller = rpc_call_caller(call);
+    return caller != NULL && caller->only_availability;
+}
+
+bool job_has_only_availability(const struct job *job)
+{
+    return has_only_availability(job->call);
 }
 
 const char *job_key(struct job *job)
@@ -395,7 +407,7 @@ static void on_stocks(void *user, hf_stock_list *list)
 
 void job_read(struct job *job, const hf_stock_key *keys, size_t count, job_stocks answer)
 {
-    assert(!job->method->method->is_blocking);
+    assert(!job->is_blocking);
     for (size_t i = 0; i < count; i++) {
         if (refuse_empty_sku(job, keys[i].sku)) {
             return;
@@ -448,10 +460,17 @@ static void begin_blocking(struct job *job)
     (void)status;
 }
 
+bool jobs_use_max_age(const struct jobs *jobs, const struct job_method *method)
+{
+    return method->method->may_be_stale && jobs->owner.options.read_max_age_ms != 0;
+}
+
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,
                 hf_client *client, struct bytes message)
 {
-    if (method->method->is_blocking && jobs->blocking >= LIMIT_GATEWAY_POOL_CALLS) {
+    bool is_blocking = method->method->is_blocking ||
+                       (method->method->checks_availability && has_only_availability(call));
+    if (is_blocking && jobs->blocking >= LIMIT_GATEWAY_POOL_CALLS) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
                       "too many queries in progress (limit: %d). Try again later",
                       LIMIT_GATEWAY_POOL_CALLS);
@@ -478,8 +497,11 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
     job->method = method;
     job->input = input;
     job->deadline_at_ms = deadline_of(call);
+    if (jobs_use_max_age(jobs, method)) {
+        job->options.consistency = hf_max_age((int64_t)jobs->owner.options.read_max_age_ms);
+    }
     jobs->count++;
-    if (method->method->is_blocking) {
+    if (is_blocking) {
         begin_blocking(job);
     } else {
         method->method->handler(job, input);

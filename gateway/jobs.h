@@ -45,6 +45,8 @@ struct job_method {
 };
 
 void jobs_open(struct jobs *jobs, const struct jobs_owner *owner);
+/* Returns true if any node may answer the method, even without a quorum. */
+bool jobs_use_max_age(const struct jobs *jobs, const struct job_method *method);
 /* Starts a job for the call. The job reaches the cluster through `client`, which must stay valid
  * until the call is answered. */
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,

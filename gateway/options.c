@@ -38,6 +38,7 @@ enum option_name {
     OPTION_ENDPOINTS,
     OPTION_LEADER_HINTS,
     OPTION_FAIL_FAST_AFTER,
+    OPTION_READ_MAX_AGE,
     OPTION_TLS_CA,
     OPTION_TLS_CERT,
     OPTION_TLS_KEY,
@@ -139,6 +140,16 @@ static const struct option_row rows[OPTION_COUNT] = {
          .default_text = "15s",
          .help = "refuse calls immediately once the cluster has been unreachable for this long. "
                  "Keep it above five election timeouts. With 0, calls always wait"},
+    [OPTION_READ_MAX_AGE] =
+        {.name = "read-max-age",
+         .value = "TIME",
+         .kind = OPTION_MS,
+         .or_zero = true,
+         .low = 1,
+         .high = MINUTE_MS * 60 * 24,
+         .default_text = "0",
+         .help = "let any node answer stock reads and checks from a state that is at most this "
+                 "old, even without a quorum. With 0, they are linearizable"},
     [OPTION_TLS_CA] = {.name = "tls-ca",
                        .value = "FILE",
                        .kind = OPTION_PATH,
@@ -562,7 +573,8 @@ static bool parse_service_options(struct gateway_options *options, struct raw_op
                                   struct error *error)
 {
     struct service_options *services = &options->services;
-    if (!parse_choice(raw_options, OPTION_API_DEFAULTS, "original", "gateway",
+    if (!parse_number(raw_options, OPTION_READ_MAX_AGE, &services->read_max_age_ms, error) ||
+        !parse_choice(raw_options, OPTION_API_DEFAULTS, "original", "gateway",
                       &services->original_defaults, error) ||
         !parse_choice(raw_options, OPTION_SELL_HOLDS, "on", "off", &services->sell_holds, error)) {
         return false;

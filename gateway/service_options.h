@@ -8,6 +8,7 @@
 struct service_options {
     bool original_defaults; /* --api-defaults original */
     bool sell_holds;
+    uint64_t read_max_age_ms; /* 0 if all reads are linearizable */
 };
 
 #endif

@@ -7,6 +7,11 @@
 /* Returns true if all the stock levels exist. Otherwise fails the job with NOT_FOUND. */
 bool shop_check_stocks(struct job *job, const hf_stock_list *stocks);
 
+/* Like job_read for keys in the default warehouse, but `answer` may use only each stock level's key
+ * and `available`. The role `availability` is then enough. */
+void shop_read_available(struct job *job, const hf_stock_key *keys, size_t count,
+                         job_stocks answer);
+
 /* Returns the actor to record for a stock change: `operator_name`, or "gateway" if that is NULL or
  * empty. The actor is never left empty, because a change that has to wait for approval must name
  * its requester. */

@@ -37,7 +37,7 @@ static void set_open(struct circuit_breaker *breaker, bool is_open)
 {
     if (is_open && !breaker->is_open) {
         log_warning("fail_fast",
-                    LOG_TEXT("message", "refusing all calls until the cluster responds again"),
+                    LOG_TEXT("message", "refusing calls until the cluster responds again"),
                     LOG_NUMBER("unreachable_ms", breaker->outage.duration_ms));
     } else if (!is_open && breaker->is_open) {
         log_info("fail_fast", LOG_TEXT("message", "accepting calls again"));
@@ -76,7 +76,7 @@ bool circuit_breaker_admit(struct circuit_breaker *breaker, struct rpc_call *cal
 void circuit_breaker_write_metrics(const struct circuit_breaker *breaker, struct metrics_text *text)
 {
     metric_gauge(text, "holdfast_gateway_failing_fast",
-                 "1 if this gateway refuses all calls because the cluster is unreachable.",
+                 "1 if this gateway refuses calls because the cluster is unreachable.",
                  breaker->is_open);
     metric_counter(text, "holdfast_gateway_failed_fast_total",
                    "Calls refused immediately because the cluster was unreachable.",

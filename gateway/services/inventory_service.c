@@ -6,8 +6,14 @@
 #include "services.h"
 
 static const struct service_method methods[] = {
-    {.name = "GetInventory", .handler = inventory_get_inventory, .reads = true},
-    {.name = "BatchGetInventory", .handler = inventory_batch_get_inventory, .reads = true},
+    {.name = "GetInventory",
+     .handler = inventory_get_inventory,
+     .reads = true,
+     .may_be_stale = true},
+    {.name = "BatchGetInventory",
+     .handler = inventory_batch_get_inventory,
+     .reads = true,
+     .may_be_stale = true},
     {.name = "SetInventory", .handler = inventory_set_inventory},
     {.name = "AddInventory", .handler = inventory_add_inventory},
     {.name = "ReduceInventory", .handler = inventory_reduce_inventory},
@@ -21,8 +27,11 @@ static const struct service_method methods[] = {
      .reads = true},
 
     {.name = "SetInv", .handler = inventory_set_inv},
-    {.name = "InvDetail", .handler = inventory_inv_detail, .reads = true},
-    {.name = "BatchInvDetail", .handler = inventory_batch_inv_detail, .reads = true},
+    {.name = "InvDetail", .handler = inventory_inv_detail, .reads = true, .may_be_stale = true},
+    {.name = "BatchInvDetail",
+     .handler = inventory_batch_inv_detail,
+     .reads = true,
+     .may_be_stale = true},
     {.name = "AddStock", .handler = inventory_add_stock},
     {.name = "AdjustStock", .handler = inventory_adjust_stock},
     {.name = "Lock", .handler = inventory_lock},
@@ -40,7 +49,7 @@ static const struct service_method methods[] = {
      .reads = true},
 
     {.name = "SetStock", .handler = inventory_set_stock},
-    {.name = "GetStock", .handler = inventory_get_stock, .reads = true},
+    {.name = "GetStock", .handler = inventory_get_stock, .reads = true, .may_be_stale = true},
     {.name = "DecrementStock", .handler = inventory_decrement_stock},
     {.name = "LockStock", .handler = inventory_lock_stock},
     {.name = "LockOrder", .handler = inventory_lock_order},

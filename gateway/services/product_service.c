@@ -238,7 +238,7 @@ static void get_inventory_history(struct job *job, const void *input)
 }
 
 static const struct service_method methods[] = {
-    {.name = "CheckInventory", .handler = check_inventory, .reads = true},
+    {.name = "CheckInventory", .handler = check_inventory, .reads = true, .may_be_stale = true},
     {.name = "ReserveInventory", .handler = reserve_inventory},
     {.name = "ReleaseInventory", .handler = release_inventory, .is_blocking = true},
     {.name = "UpdateInventory", .handler = update_inventory},
@@ -246,7 +246,7 @@ static const struct service_method methods[] = {
      .handler = get_inventory_history,
      .is_blocking = true,
      .reads = true},
-    {.name = "GetInventory", .handler = get_inventory, .reads = true},
+    {.name = "GetInventory", .handler = get_inventory, .reads = true, .may_be_stale = true},
     {.name = "ConfirmInventory", .handler = confirm_inventory, .is_blocking = true},
     {.name = "MarkPaid", .handler = mark_paid},
 };

@@ -75,7 +75,7 @@ static void check(struct job *job, const void *input)
 {
     const Shelf__CheckRequest *in = input;
     const hf_stock_key key = {in->product_id, 0};
-    job_read(job, &key, 1, on_checked);
+    shop_read_available(job, &key, 1, on_checked);
 }
 
 struct demand {
@@ -143,7 +143,7 @@ static void check_batch(struct job *job, const void *input)
     for (size_t i = 0; i < count; i++) {
         keys[i].sku = i < in->n_items ? in->items[i]->product_id : in->product_ids[i - in->n_items];
     }
-    job_read(job, keys, count, on_batch_checked);
+    shop_read_available(job, keys, count, on_batch_checked);
 }
 
 /* ---- changes ---- */
@@ -275,12 +275,28 @@ static void set_threshold(struct job *job, const void *input)
 }
 
 static const struct service_method methods[] = {
-    {.name = "Check", .handler = check, .reads = true},
-    {.name = "CheckBatch", .handler = check_batch, .reads = true},
+    {.name = "Check",
+     .handler = check,
+     .reads = true,
+     .may_be_stale = true,
+     .checks_availability = true},
+    {.name = "CheckBatch",
+     .handler = check_batch,
+     .reads = true,
+     .may_be_stale = true,
+     .checks_availability = true},
     {.name = "Create", .handler = create, .is_blocking = true},
-    {.name = "List", .handler = shelf_list, .is_blocking = true, .reads = true},
-    {.name = "Get", .handler = get, .reads = true},
-    {.name = "ListLow", .handler = shelf_list_low, .is_blocking = true, .reads = true},
+    {.name = "List",
+     .handler = shelf_list,
+     .is_blocking = true,
+     .reads = true,
+     .may_be_stale = true},
+    {.name = "Get", .handler = get, .reads = true, .may_be_stale = true},
+    {.name = "ListLow",
+     .handler = shelf_list_low,
+     .is_blocking = true,
+     .reads = true,
+     .may_be_stale = true},
     {.name = "Restock", .handler = restock},
     {.name = "Adjust", .handler = adjust},
     {.name = "SetThreshold", .handler = set_threshold},

@@ -127,9 +127,13 @@ static void deduct_stock(struct job *job, const void *input)
 }
 
 static const struct service_method methods[] = {
-    {.name = "GetStock", .handler = get_stock, .reads = true},
-    {.name = "BatchGetStock", .handler = batch_get_stock, .reads = true},
-    {.name = "CheckStock", .handler = check_stock, .is_blocking = true, .reads = true},
+    {.name = "GetStock", .handler = get_stock, .reads = true, .may_be_stale = true},
+    {.name = "BatchGetStock", .handler = batch_get_stock, .reads = true, .may_be_stale = true},
+    {.name = "CheckStock",
+     .handler = check_stock,
+     .is_blocking = true,
+     .reads = true,
+     .may_be_stale = true},
     {.name = "DeductStock", .handler = deduct_stock},
     {.name = "RollbackStock", .handler = stock_rollback, .is_blocking = true},
 };

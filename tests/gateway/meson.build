@@ -20,7 +20,7 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
-  'interleavings', 'order_events', 'warehouse_events']
+  'interleavings', 'order_events', 'reads', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -40,14 +40,18 @@ foreach each : [
     ['leader_hints', 60],
     ['moving_in', 60],
     ['no_cluster', 60],
+    ['older_cluster', 1200],
     ['order_events', 240],
+    ['page', 120],
     ['product_service', 30],
     ['rabbitmq4', 300],
+    ['reads', 240],
     ['rocketmq', 300],
     ['rocketmq_brokers', 240],
     ['shelf_service', 30],
     ['shop_traces', 30],
     ['stock_service', 30],
+    ['stories', 900],
     ['tls', 60],
     ['warehouse_events', 60],
   ]

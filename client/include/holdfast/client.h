@@ -167,13 +167,17 @@ typedef struct hf_guest {
 HF_API HF_MUST_CHECK hf_client *hf_client_for(hf_client *client, const hf_guest *guest);
 
 typedef struct hf_identity {
-    /* HF_OK if the caller has at least read access, HF_DENIED if it is authenticated but has no
-     * access, or HF_UNAUTHENTICATED if authentication failed. */
+    /* HF_OK if the caller may at least read availability, HF_DENIED if it is authenticated but has
+     * no access, or HF_UNAUTHENTICATED if authentication failed. */
     hf_verdict verdict;
     const char *message;
     uint32_t attempts;
     const char *user; /* the user name; "" if access control is off or access was refused */
 } hf_identity;
+
+/* Returns true if the caller has the role `availability`, and none that includes `read`. The
+ * identity must come from hf_submit_identify. */
+HF_API bool hf_identity_has_only_availability(const hf_identity *identity);
 
 typedef void (*hf_identity_callback)(void *user, hf_identity *identity);
 

@@ -211,6 +211,31 @@ bool decode_event(hf_event *event, struct bytes message, struct error *error)
 
 /* ---- the caller's identity ---- */
 
+struct identity_reply {
+    hf_identity identity;
+    bool only_availability;
+};
+
+bool hf_identity_has_only_availability(const hf_identity *identity)
+{
+    return identity->verdict == HF_OK &&
+           ((const struct identity_reply *)identity)->only_availability;
+}
+
+static bool has_only_availability(const Holdfast__V1__IdentifyResponse *message)
+{
+    bool has_availability = false;
+    for (size_t i = 0; i < message->n_grants; i++) {
+        Holdfast__V1__Grant__Role role = message->grants[i]->role;
+        if (role == HOLDFAST__V1__GRANT__ROLE__AVAILABILITY) {
+            has_availability = true;
+        } else if (role != HOLDFAST__V1__GRANT__ROLE__BACKUP) {
+            return false;
+        }
+    }
+    return has_availability;
+}
+
 static hf_verdict decode_identity(void *object, struct bytes reply, uint32_t attempts,
                                   struct error *error)
 {
@@ -222,6 +247,8 @@ static hf_verdict decode_identity(void *object, struct bytes reply, uint32_t att
     identity->user = message != NULL ? decode_text(object_arena(object), message->user) : "";
     identity->message = hf_verdict_text(identity->verdict);
     identity->attempts = attempts;
+    ((struct identity_reply *)object)->only_availability =
+        message != NULL && has_only_availability(message);
     arena_free(&scratch.arena);
     return identity->verdict;
 }
@@ -235,7 +262,7 @@ static void fail_identity(void *object, const struct reply_failure *failure)
     identity->user = "";
 }
 
-const struct reply_shape REPLY_IDENTITY = {.size = sizeof(hf_identity),
+const struct reply_shape REPLY_IDENTITY = {.size = sizeof(struct identity_reply),
                                            .is_read = true,
                                            .decode = decode_identity,
                                            .set_failure = fail_identity,

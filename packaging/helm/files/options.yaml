@@ -74,17 +74,21 @@ holdfast-gateway:
   - endpoints
   - leader-hints
   - fail-fast-after
+  - read-max-age
   - tls-ca
   - tls-cert
   - tls-key
   - token-file
   - host-names
+  - api-defaults
+  - sell-holds
   - broker-url
   - broker-ca
   - broker-cert
   - broker-key
   - events
   - events-from
+  - events-wait
   - publish-to
   - publish-format
   - expiry-check-url

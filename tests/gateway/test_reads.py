@@ -1,0 +1,86 @@
+#!/usr/bin/python3
+"""Public stock checks, and the limits of reads without a quorum."""
+
+import json
+import re
+
+import gateways  # first: it finds grpcio and the stubs
+
+# isort: split
+import harness
+from harness import wait_until
+from holdfast.v1.ledger_pb2 import Grant
+from test_access import AccessCase, ask_http
+
+from cluster import set_stock
+
+CHECK = "/inventory/check/P"
+
+
+class Reads(AccessCase):
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        cls.set_user("anonymous", Grant(role=Grant.AVAILABILITY))
+        cls.cluster.leader().stubs.ledger.SetStock(set_stock("P", 7))
+        for node in cls.cluster.followers():
+            cls.cluster.wait_caught_up(node)
+
+    def start(self, *options):
+        token = harness.WORK.new("token") / "token"
+        token.write_text(self.admin)
+        gateway = gateways.Gateway(self.cluster.endpoints, "--access", "on", "--token-file", token, *options)
+        self.addCleanup(gateway.stop)
+        gateway.start()
+        gateway.wait_ready()
+        return gateway
+
+    def test_the_role_availability_opens_only_the_checks(self):
+        address = self.start().address
+        # The first request waits for its authentication, and the second finds it in the cache.
+        for path in ("/metrics", "/metrics", "/api"):
+            self.assertEqual(ask_http(address, path, None)[0], 403, path)
+        for path in ("/inventory", "/inventory/logs/P", "/inventory/product/P"):
+            self.assertEqual(ask_http(address, path, None)[0], 401, path)
+        batch = json.dumps({"items": [{"product_id": "P", "quantity": 4}] * 2, "product_ids": ["none", "P"]}).encode()
+        for path, body, status in (
+            (CHECK, None, 200),
+            ("/inventory/check/none", None, 404),
+            ("/inventory/check/batch", batch, 200),
+        ):
+            public, private = (ask_http(address, path, token, body) for token in (None, self.admin))
+            self.assertEqual((public[0], public[2]), (status, private[2]))
+
+    def test_reads_are_spread_over_the_nodes(self):
+        def counts():
+            pages = (ask_http(node.client_address, "/metrics", self.admin)[2] for node in self.cluster.nodes)
+            return [
+                re.findall(r'seconds_count\{method="[\w./]*GetAvailability",status="OK"\} (\d+)', page)
+                for page in pages
+            ]
+
+        def all_have_answered():
+            self.assertEqual(ask_http(gateway.address, CHECK, None)[0], 200)
+            return all(now != earlier for now, earlier in zip(counts(), before, strict=True))
+
+        gateway, before = self.start("--read-max-age", "10m"), counts()
+        wait_until(all_have_answered, counts, 30)
+
+    def test_without_a_quorum_reads_work_up_to_their_age(self):
+        patient, *others = (self.start("--read-max-age", age, "--fail-fast-after", "2s") for age in ("10m", "1s", "0"))
+        self.addCleanup(self.cluster.wait_ready, 60)
+        for node in self.cluster.followers():
+            node.kill()
+            self.addCleanup(node.start)
+        for gateway in (patient, *others):
+            wait_until(lambda gateway=gateway: gateway.log_events("fail_fast"), "the gateway does not fail fast", 60)
+        for gateway in others:
+            wait_until(lambda gateway=gateway: ask_http(gateway.address, "/health", None)[0] == 503, "it is ready", 60)
+            self.assertIn("Nothing was sent", ask_http(gateway.address, CHECK, None)[2])
+        self.assertEqual(ask_http(patient.address, "/health", None)[0], 200)
+        self.assertEqual(json.loads(ask_http(patient.address, CHECK, None)[2])["available_stock"], 7)
+        self.assertEqual(ask_http(patient.address, "/inventory/logs/P", self.admin)[0], 503)
+
+
+if __name__ == "__main__":
+    harness.main()
