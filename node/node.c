@@ -485,6 +485,7 @@ static void on_upkeep(uv_timer_t *timer)
     peers_sync_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);
     peers_sync_members(&node->peers);
+    peers_compare_logs(&node->peers);
     snapshot_service_log(&node->reported.snapshots, &node->core);
     scrubber_upkeep(&node->scrubber, node->options->scrub_interval_ms,
                     node->options->scrub_rate_bytes);

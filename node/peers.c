@@ -140,6 +140,12 @@ static void on_reminded(void *context, uint64_t peer_id, const struct peer_mark 
     }
 }
 
+static void on_log_reported(void *context, uint64_t peer_id, const struct log_report *report)
+{
+    struct peers *peers = context;
+    log_comparison_receive(&peers->logs, peers->core, peer_id, report);
+}
+
 /* Describes a contact with a node of a related cluster: a successor of this cluster, or a
  * predecessor (recovery/fence.h). */
 static struct fence_sighting sighting_of(const struct peers *peers,
@@ -242,6 +248,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         .mark_announced = on_mark_announced,
         .recall_mark = on_recall_mark,
         .reminded = on_reminded,
+        .log_reported = on_log_reported,
         .is_ancestor = on_is_ancestor,
         .met_predecessor = on_met_predecessor,
         .met_successor = on_met_successor,
@@ -295,6 +302,32 @@ void peers_log_leader_change(struct peers *peers)
                             last_leader->lost_ms != 0 ? now_ms - last_leader->lost_ms : 0));
     }
     *last_leader = (struct last_leader){.leader_id = core->leader_id, .term = core->term};
+}
+
+void peers_compare_logs(struct peers *peers)
+{
+    struct core *core = peers->core;
+    const struct damage *loss = damage_find(core, DAMAGE_LOG_TAIL);
+    bool is_accepted = log_tail_is_loss_accepted(core);
+    struct recovery_advice advice;
+    log_comparison_upkeep(&peers->logs, core, peers->transport);
+    recovery_advise(&peers->logs, loss != NULL ? loss->number : 0, is_accepted, &advice);
+    if (!is_accepted || advice.successor == NULL) {
+        replica_vote_only_for(core->replica, 0, 0);
+    } else if (peers->logs.own.report.is_complete) {
+        log_tail_apply_override(core);
+        advice.text[0] = '\0';
+    } else {
+        const struct log_report *log = &advice.successor->report;
+        replica_vote_only_for(core->replica, log->last_index, log->last_term);
+    }
+    /* Without a majority, the node may only be cut off from a working cluster. `cluster status` can
+     * tell, so the advice is left to it. */
+    if (advice.has_majority && advice.text[0] != '\0' &&
+        strcmp(advice.text, peers->advice.text) != 0) {
+        log_warning("recovery", LOG_TEXT("message", advice.text));
+    }
+    peers->advice = advice;
 }
 
 /* ---- membership ---- */

@@ -13,6 +13,7 @@
 #include "raft/transport.h"
 #include "recovery/fence.h"
 #include "recovery/peer_marks.h"
+#include "recovery/recovery_advice.h"
 #include "refusals.h"
 #include "requests/forwarder.h"
 
@@ -23,10 +24,12 @@ struct peers {
     struct transport *transport;
     struct forwarder *forwarder;
     struct fence fence;
+    struct recovery_advice advice;
 
     /* The remaining members are private. */
     struct refusals refusals;
     struct peer_marks marks;
+    struct log_comparison logs;
     struct synced_membership { /* the membership that was last passed to the transport */
         uint64_t version;
         uint64_t committed_index;
@@ -50,6 +53,9 @@ struct peers {
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error);
 /* Connects the transport to the current members. Call it after each core_upkeep. */
 void peers_sync_members(struct peers *peers);
+/* Compares the members' logs while there is no leader, updates `advice`, and applies
+ * --accept-log-loss if that discards nothing. Call it after each core_upkeep. */
+void peers_compare_logs(struct peers *peers);
 /* Points the forwarder at the current leader. Call it repeatedly, because the leader's client
  * address may become known only after the election. */
 void peers_sync_leader(struct peers *peers);

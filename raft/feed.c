@@ -361,6 +361,16 @@ static bool process_update(struct replica *replica, const struct raft_update *up
     return true;
 }
 
+static bool fail_conflict(const struct replica *replica, uint64_t leader_id, struct error *error)
+{
+    return error_set(error,
+                     "the log of node %" PRIu64 " conflicts with entries that this node has "
+                     "committed (up to %" PRIu64 "); the other nodes may run on older copies. Keep "
+                     "this data directory, which may have the only copy of acknowledged writes. To "
+                     "read them or recover from them, use holdfastd --force-new-cluster",
+                     leader_id, replica->commit_index);
+}
+
 bool replica_feed(struct replica *replica, struct raft_event *event, struct entry *const *source,
                   size_t source_count, struct error *error)
 {
@@ -377,6 +387,9 @@ bool replica_feed(struct replica *replica, struct raft_event *event, struct entr
     if (rv != 0) {
         if (event->type == RAFT_SUBMIT) {
             raft_free(event->submit.entries[0].batch);
+        }
+        if (rv == RAFT_SHUTDOWN && event->type == RAFT_RECEIVE) {
+            return fail_conflict(replica, event->receive.message->server_id, error);
         }
         const char *detail = raft_errmsg(&replica->raft);
         return error_set(error, "libraft failed after %s: %s%s%s", event_name(event->type),

@@ -39,6 +39,28 @@ bool replica_has_lost_entries(const struct replica *replica)
     return replica->lost_term != 0 && !PLANTED(LOST_TAIL_VOTES);
 }
 
+void replica_accept_loss(struct replica *replica)
+{
+    replica->lost_term = 0;
+    /* The entries that follow prove nothing about another loss (see replica_note_reverted). */
+    replica->has_voted = true;
+    replica->term_before_vote = 0;
+}
+
+void replica_vote_only_for(struct replica *replica, uint64_t last_index, uint64_t last_term)
+{
+    replica->electable_index = last_index;
+    replica->electable_term = last_term;
+}
+
+bool replica_withholds_vote(const struct replica *replica, const struct peer_message *request)
+{
+    bool is_electable = replica->electable_index != 0 &&
+                        request->request_vote.last_log_index == replica->electable_index &&
+                        request->request_vote.last_log_term == replica->electable_term;
+    return replica_has_lost_entries(replica) && !is_electable;
+}
+
 /* Returns the term of the last durable entry. */
 static uint64_t durable_term(const struct replica *replica)
 {

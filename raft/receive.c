@@ -297,7 +297,7 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
         return receive_append_entries(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE:
         /* A replica that may not vote ignores the request. */
-        return replica->abstains || replica_has_lost_entries(replica) ||
+        return replica->abstains || replica_withholds_vote(replica, message) ||
                receive_request_vote(replica, peer_id, message, error);
     case PEER_REQUEST_VOTE_RESULT:
     case PEER_APPEND_ENTRIES_RESULT:

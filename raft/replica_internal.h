@@ -218,6 +218,8 @@ struct replica {
     /* State of lost_log.c. lost_term is set when entries are lost. It returns to 0 once the log has
      * a durable entry of a later term. */
     uint64_t lost_term;
+    uint64_t electable_index; /* set by replica_vote_only_for */
+    uint64_t electable_term;
     /* has_voted is true if the replica has voted or campaigned since it started. The flag is
      * cleared when the log catches up after a loss. term_before_vote is the term of the last entry
      * that was durable when the flag was set. */
@@ -370,6 +372,8 @@ void replica_note_round_trip(struct replica *replica);
 void replica_check_caught_up(struct replica *replica);
 /* Returns true if the replica must not vote or campaign because it has lost entries. */
 bool replica_has_lost_entries(const struct replica *replica);
+/* Returns true if the replica must ignore this vote request because it has lost entries. */
+bool replica_withholds_vote(const struct replica *replica, const struct peer_message *request);
 
 /* transfer.c */
 /* Advances a leadership transfer: starts it in libraft once the target is ready, and clears it when

@@ -146,16 +146,19 @@ static void describe(const struct recovery *recovery)
            recovery->last_term, core_applied_index(old), old->address);
     describe_contact(recovery);
     survivor_check_print(&recovery->check, old);
-    printf("\n"
-           "If you FORCE A NEW CLUSTER from this node:\n"
-           "  - writes that other nodes acknowledged after that entry ARE LOST, and cannot be "
-           "identified\n"
-           "  - entries in this log that were never acknowledged ARE COMMITTED\n"
-           "  - the other nodes cannot rejoin: each needs a new id and an empty directory\n"
-           "Compare the last entries of all surviving data directories. Use the one with the "
-           "highest term,\n"
-           "then the highest index. Make sure that no other node is running or restarts with its "
-           "old data.\n\n");
+    printf(
+        "\n"
+        "If you FORCE A NEW CLUSTER from this node:\n"
+        "  - writes that other nodes acknowledged after that entry ARE LOST, and cannot be "
+        "identified\n"
+        "  - entries in this log that were never acknowledged ARE COMMITTED\n"
+        "  - the other nodes cannot rejoin: each needs a new id and an empty directory\n"
+        "To choose a directory, start all surviving nodes and run holdfast cluster status, which\n"
+        "compares their logs. If they cannot connect and none is an older copy, use the last "
+        "entry\n"
+        "with the highest term, then the highest index.\n"
+        "Before you confirm, make sure that no other node is running or restarts with its "
+        "old data.\n\n");
     fflush(stdout); /* keep this report ahead of any error on stderr */
 }
 

@@ -130,6 +130,11 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     response.read_only = read_only.text;
     struct damage_description damage;
     describe_damage(peers->core, &damage, &response);
+    /* The progress of another repair takes precedence, unless lost entries block it. */
+    if (peers->advice.text[0] != '\0' &&
+        (response.n_damage == 0 || damage_find(peers->core, DAMAGE_LOG_TAIL) != NULL)) {
+        response.repair = (char *)(uintptr_t)peers->advice.text;
+    }
     Holdfast__V1__VerifyProgress progress;
     response.verifying = verify_service_progress(service->verify, &progress) ? &progress : NULL;
 

@@ -83,6 +83,13 @@ static bool established_on_frame(struct connection *connection, struct frame_con
         marks_learn(peer, &content->mark);
         return true;
     }
+    if (content->kind == FRAME_LOG_REPORT) {
+        const struct transport_events *events = &peer->transport->events;
+        if (events->log_reported != NULL) {
+            events->log_reported(events->context, peer->id, &content->log_report);
+        }
+        return true;
+    }
     if (content->kind != FRAME_MESSAGE) {
         return error_set(error, "node %" PRIu64 " sent a second handshake", peer->id);
     }

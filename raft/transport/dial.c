@@ -288,6 +288,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     peer->checks_hosts = content->hello.checks_hosts;
     node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
     peer->keeps_marks = content->hello.keeps_marks;
+    peer->compares_logs = content->hello.compares_logs;
     marks_announce(peer);
     transport_store_hello(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,

@@ -30,6 +30,7 @@
 #include "base/error.h"
 #include "base/limits.h"
 #include "hello.h"
+#include "raft/log_report.h"
 #include "raft/message.h"
 
 #define FRAME_PREFIX_BYTES 16
@@ -62,6 +63,7 @@ struct frame *frame_of_member_hosts(const struct member_hosts *members);
 /* Builds a frame that announces how far the sender's data directory has advanced
  * (raft/peer_mark.h). */
 struct frame *frame_of_mark(const struct peer_mark *mark);
+struct frame *frame_of_log_report(const struct log_report *report);
 void frame_free(struct frame *frame);
 
 /* A frame is written as a sequence of parts: the head, and then the data of each entry, which may
@@ -89,7 +91,8 @@ enum frame_kind {
     FRAME_ANSWER = 2,
     FRAME_MESSAGE = 3,
     FRAME_MEMBER_HOSTS = 4,
-    FRAME_MARK = 5
+    FRAME_MARK = 5,
+    FRAME_LOG_REPORT = 6
 };
 
 struct frame_content {
@@ -101,9 +104,10 @@ struct frame_content {
             uint64_t removed_index;                    /* ANSWER; see frame_of_removal */
             bool is_temporary;                         /* ANSWER */
         };
-        struct peer_message message; /* MESSAGE */
-        struct member_hosts members; /* MEMBER_HOSTS */
-        struct peer_mark mark;       /* MARK */
+        struct peer_message message;  /* MESSAGE */
+        struct member_hosts members;  /* MEMBER_HOSTS */
+        struct peer_mark mark;        /* MARK */
+        struct log_report log_report; /* LOG_REPORT */
     };
 };
 

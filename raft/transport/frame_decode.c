@@ -107,6 +107,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
          * successor. */
         .succeeds_caller = proto->succeeds_caller,
         .keeps_marks = proto->keeps_marks,
+        .compares_logs = proto->compares_logs,
         .seen_mark = decode_mark(proto->seen_mark),
     };
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
@@ -130,6 +131,22 @@ static bool decode_answer(const Answer *proto, struct frame_content *content, st
 static bool has_only_known_fields(const ProtobufCMessage *message)
 {
     return message->n_unknown_fields == 0;
+}
+
+static struct log_report decode_log_report(const Holdfast__Peer__V1__LogReport *proto)
+{
+    return (struct log_report){
+        .first_index = proto->first_index,
+        .last_index = proto->last_index,
+        .last_term = proto->last_term,
+        .is_leaderless = proto->is_leaderless,
+        .has_loss = proto->has_loss,
+        .is_compared = proto->is_compared,
+        .is_complete = proto->is_complete,
+        .wanted_index = proto->wanted_index,
+        .sample_index = proto->sample_index,
+        .fingerprint = proto->fingerprint,
+    };
 }
 
 static bool decode_clock(const Clock *proto, struct peer_clock *clock, struct error *error)
@@ -487,6 +504,10 @@ static bool decode_header(const Header *header, struct bytes body, struct frame_
     case HOLDFAST__PEER__V1__HEADER__BODY_MEMBER_HOSTS:
         content->kind = FRAME_MEMBER_HOSTS;
         return decode_member_hosts(header->member_hosts, &content->members, error);
+    case HOLDFAST__PEER__V1__HEADER__BODY_LOG_REPORT:
+        content->kind = FRAME_LOG_REPORT;
+        content->log_report = decode_log_report(header->log_report);
+        return true;
     case HOLDFAST__PEER__V1__HEADER__BODY_MARK:
         content->kind = FRAME_MARK;
         content->mark = decode_mark(header->mark);

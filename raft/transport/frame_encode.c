@@ -86,6 +86,7 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.is_fenced = hello->is_fenced;
     proto.succeeds_caller = hello->succeeds_caller;
     proto.keeps_marks = hello->keeps_marks;
+    proto.compares_logs = hello->compares_logs;
     *seen_mark = mark_to_proto(&hello->seen_mark);
     proto.seen_mark = seen_mark->sequence != 0 ? seen_mark : NULL;
     return proto;
@@ -152,6 +153,25 @@ struct frame *frame_of_mark(const struct peer_mark *mark)
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_MARK;
     header.mark = &proto;
+    return build(&header, NULL, 0);
+}
+
+struct frame *frame_of_log_report(const struct log_report *report)
+{
+    Holdfast__Peer__V1__LogReport proto = HOLDFAST__PEER__V1__LOG_REPORT__INIT;
+    proto.first_index = report->first_index;
+    proto.last_index = report->last_index;
+    proto.last_term = report->last_term;
+    proto.is_leaderless = report->is_leaderless;
+    proto.has_loss = report->has_loss;
+    proto.is_compared = report->is_compared;
+    proto.is_complete = report->is_complete;
+    proto.wanted_index = report->wanted_index;
+    proto.sample_index = report->sample_index;
+    proto.fingerprint = report->fingerprint;
+    Header header = HOLDFAST__PEER__V1__HEADER__INIT;
+    header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_LOG_REPORT;
+    header.log_report = &proto;
     return build(&header, NULL, 0);
 }
 

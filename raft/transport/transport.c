@@ -158,6 +158,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         /* These two flags announce protocol features that this node supports (struct hello). */
         .checks_hosts = true,
         .keeps_marks = true,
+        .compares_logs = true,
     };
     struct address address;
     if (config->client_address[0] != '\0' &&
@@ -254,6 +255,16 @@ void transport_send_bulk(struct transport *transport, uint64_t peer_id,
     bool is_queued = message->type == PEER_CHECKPOINT_ASK ? bulk_send_request(peer, frame)
                                                           : bulk_send_part(peer, frame);
     if (!is_queued) {
+        transport->statistics.frames_dropped++;
+    }
+}
+
+void transport_send_log_report(struct transport *transport, uint64_t peer_id,
+                               const struct log_report *report)
+{
+    const struct peer *peer = transport_find_peer(transport, peer_id);
+    if (transport_is_connected(transport, peer_id) && peer->compares_logs &&
+        !connection_send(peer->outgoing, frame_of_log_report(report))) {
         transport->statistics.frames_dropped++;
     }
 }

@@ -97,6 +97,7 @@ struct peer {
     bool checks_hosts;
     /* The peer understands announced marks. */
     bool keeps_marks;
+    bool compares_logs;
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
     /* The incoming connection (accept.c). The three numbers are copies of hello.session,

@@ -44,6 +44,7 @@ static struct buffer encode(const struct frame_content *content)
         content->kind == FRAME_MESSAGE        ? frame_of_message(&content->message)
         : content->kind == FRAME_MEMBER_HOSTS ? frame_of_member_hosts(&content->members)
         : content->kind == FRAME_MARK         ? frame_of_mark(&content->mark)
+        : content->kind == FRAME_LOG_REPORT   ? frame_of_log_report(&content->log_report)
         : content->kind == FRAME_HELLO        ? frame_of_hello(&content->hello)
         : content->is_temporary
             ? frame_of_temporary_refusal(&content->hello, content->refusal)

@@ -40,6 +40,11 @@ def status_of(node):
     return wait_until(node.status, f"node {node.id} does not answer", 60)
 
 
+def advised_option(node):
+    """The node first compares its log with those of the others."""
+    return wait_until(lambda: re.search(r"(--accept-log-loss) (\d+)", status_of(node).repair), "no advice", 30).groups()
+
+
 class LogLossCase(harness.TestCase):
     def sell(self, cluster, prefix, count=60):
         client = Client([node.client_address for node in cluster.nodes], attempt_timeout=10)
@@ -117,6 +122,7 @@ class LogLoss(LogLossCase):
             "the third node does not campaign",
             60,
         )
+        advised_option(victim)
         shown = harness.holdfast("cluster", "status", endpoints=cluster.endpoints).stderr
         self.assertRegex(shown, f"DAMAGE: node {victim.id}: .* has lost entries")
         self.assertRegex(shown, rf"repair: node {victim.id}: .*--accept-log-loss \d+")
@@ -133,7 +139,7 @@ class LogLoss(LogLossCase):
 
     def test_the_override_that_status_names(self):
         cluster, _, victim, _, orders = self.lose_the_second_copy(at_batch_boundary=True)
-        option = re.search(r"(--accept-log-loss) (\d+)", status_of(victim).repair).groups()
+        option = advised_option(victim)
         self.assertEqual(victim.terminate(), 0)
         victim.told += option
         victim.start()

@@ -124,12 +124,17 @@ class PowerCut(harness.TestCase):
         for node, disk in zip(cluster.nodes, disks, strict=True):
             disk.mend()
             node.start()
-        for node in cluster.nodes:  # A node whose log mark shows the loss abstains until it is accepted.
-            status = wait_until(node.status, f"node {node.id} does not answer", 60)
-            if override := re.search(r"(--accept-log-loss) (\d+)", status.repair):
-                self.assertEqual(node.terminate(), 0)
-                node.told += override.groups()
-                node.start()
+
+        def accept_losses():  # A node whose log mark shows the loss abstains until it is accepted.
+            for node in cluster.nodes:
+                status = wait_until(node.status, f"node {node.id} does not answer", 60)
+                if override := re.search(r"(--accept-log-loss) (\d+)", status.repair):
+                    self.assertEqual(node.terminate(), 0)
+                    node.told += override.groups()
+                    node.start()
+            return all(node.serving() for node in cluster.nodes)
+
+        wait_until(accept_losses, cluster.describe, 30)
         cluster.wait_ready()
         # An order, or what was deducted of one.
         with self.assertRaisesRegex(AssertionError, "was acknowledged and is gone|Lists differ"):

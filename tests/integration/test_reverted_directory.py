@@ -87,7 +87,7 @@ class Reverted(LogLossCase):
         victim.told += option.groups()
         victim.start()
         self.sell(cluster, "cocoa", 1)
-        self.assertEqual(damage_of(victim), [])
+        wait_until(lambda: damage_of(victim) == [], "the loss stays on record")
 
     def test_a_lone_voter_steps_down_when_its_standby_knows_better(self):
         cluster = self.open_cluster(1)

@@ -136,13 +136,30 @@ static void report_read_only(const struct nodes *nodes)
     buffer_free(&line);
 }
 
-static void warn_of_damage(const struct node_answer *answer)
+/* Returns true if a majority of the voters answers without damage, or if one of them leads. */
+static bool has_quorum(const struct nodes *nodes)
+{
+    const hf_status *most_current = nodes_most_current(nodes);
+    size_t voters = 0;
+    size_t sound = 0;
+    for (size_t i = 0; i < most_current->member_count; i++) {
+        if (most_current->members[i].role == HF_ROLE_VOTER) {
+            const hf_status *status = nodes_status_of(nodes, most_current->members[i].node_id);
+            voters++;
+            sound += status != NULL && status->damage_count == 0;
+        }
+    }
+    return nodes_leader(nodes) != NULL || sound * 2 > voters;
+}
+
+static void warn_of_damage(const struct nodes *nodes, const struct node_answer *answer)
 {
     const hf_status *status = answer->status;
     for (size_t i = 0; i < status->damage_count; i++) {
         warn(answer, "DAMAGE: ", "", status->damage[i].message);
     }
-    if (status->damage_count > 0) {
+    /* A node without a leader advises on a recovery. That is wrong if it is only cut off. */
+    if (status->damage_count > 0 || !has_quorum(nodes)) {
         warn(answer, "repair: ", "", status->repair);
     }
 }
@@ -157,7 +174,7 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
             warn(answer, "ALARM: ", "", answer->status->digest_alarm);
             warn(answer, "ALARM: ", "", answer->status->disk_stall);
             warn(answer, "ALARM: ", " reports", answer->status->duplicate_node);
-            warn_of_damage(answer);
+            warn_of_damage(nodes, answer);
             if (answer->status->history_waits && answer->status->state == HF_SERVER_LEADER) {
                 warn(answer, "warning: ", "",
                      "history past its retention period is kept until it is exported; run: "

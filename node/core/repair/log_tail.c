@@ -25,7 +25,7 @@ static bool report_loss(struct core *core, uint64_t term, const struct error *fi
     return core_checked(core, true, error);
 }
 
-static void describe_repair(struct core *core, const struct damage *damage)
+static void describe_repair(struct core *core)
 {
     if (core_has_leader_contact(core)) {
         error_set(&core->log_tail.status,
@@ -34,11 +34,10 @@ static void describe_repair(struct core *core, const struct damage *damage)
                   core->leader_id);
         return;
     }
-    error_set(&core->log_tail.status,
-              "this node does not vote or campaign until a leader has sent the lost entries. Start "
-              "the other voters. If they cannot form a majority, restart this node with "
-              "--accept-log-loss %" PRIu64 "; writes that no running voter has are then lost",
-              damage->number);
+    error_set(
+        &core->log_tail.status,
+        "this node does not vote or campaign until a leader has sent the lost entries. Start "
+        "the other voters. If no leader is elected, holdfast cluster status shows what to do");
 }
 
 bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error)
@@ -117,13 +116,17 @@ bool log_tail_inspect(const struct core *core, struct error *finding, struct err
     return true;
 }
 
-/* Applies --accept-log-loss. The option names a term, so it cannot hide a later loss if the
- * operator leaves the option set. */
-static void apply_override(struct core *core)
+bool log_tail_is_loss_accepted(const struct core *core)
 {
     const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
-    if (damage != NULL && damage->number == core->config.accepted_loss_term) {
+    return damage != NULL && damage->number == core->config.accepted_loss_term;
+}
+
+void log_tail_apply_override(struct core *core)
+{
+    if (log_tail_is_loss_accepted(core)) {
         damage_clear(core, DAMAGE_LOG_TAIL);
+        replica_accept_loss(core->replica);
         core->env.warn(core->env.context, "repair",
                        "--accept-log-loss: this node votes again without its lost entries");
     }
@@ -174,11 +177,10 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     }
     watch->ok = true;
     watch->stored_sequence = log_mark_sequence(watch->mark);
-    apply_override(core);
     const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
     *lost_term = damage != NULL ? damage->number : 0;
     if (damage != NULL) {
-        describe_repair(core, damage);
+        describe_repair(core);
         core->env.warn(core->env.context, "repair", watch->status.text);
     }
     return core_checked(core, true, error);
@@ -239,7 +241,7 @@ void log_tail_upkeep(struct core *core)
     }
     replica_status_get(core->replica, &status);
     if (status.lost_term != 0) {
-        describe_repair(core, damage);
+        describe_repair(core);
         return;
     }
     damage_clear(core, DAMAGE_LOG_TAIL);

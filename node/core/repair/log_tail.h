@@ -55,6 +55,12 @@ bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct er
  * false on a fatal error. */
 bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
                               struct error *error);
+/* Returns true if --accept-log-loss names the term of this node's loss. An option that the operator
+ * leaves set therefore cannot hide a later loss. */
+bool log_tail_is_loss_accepted(const struct core *core);
+/* Lets the node vote and campaign again, if its loss is accepted. The owner calls this once it
+ * knows that no reachable member has an entry that this node lacks. */
+void log_tail_apply_override(struct core *core);
 /* Updates the mark, and clears the damage when the replica has caught up. */
 void log_tail_upkeep(struct core *core);
 /* Stores the final mark. No entries may be appended afterwards. */

@@ -331,6 +331,12 @@ bool replica_snapshot_installed(struct replica *replica, uint64_t now_ms, struct
 bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t term,
                            uint64_t now_ms, struct error *error);
 
+/* The operator's overrides of rule 16. Both give up the lost entries that no reachable node has.
+ * After replica_accept_loss, the replica votes and campaigns again. After replica_vote_only_for, it
+ * still abstains, except toward candidates whose log ends at this entry; index 0 withdraws that. */
+void replica_accept_loss(struct replica *replica);
+void replica_vote_only_for(struct replica *replica, uint64_t last_index, uint64_t last_term);
+
 /* ---- damaged state (halt.c) ---- */
 
 /* A halted replica campaigns only after this many election timeouts without a leader. */

@@ -45,6 +45,7 @@
 #include <uv.h>
 
 #include "base/error.h"
+#include "raft/log_report.h"
 #include "raft/message.h"
 #include "raft/peer_mark.h"
 #include "raft/replica.h"
@@ -143,6 +144,8 @@ struct transport_events {
     /* Called when a peer's handshake contains a mark that this node announced in an earlier run.
      * The call precedes all messages from that peer. */
     void (*reminded)(void *context, uint64_t peer_id, const struct peer_mark *mark);
+    /* Delivers a report from transport_send_log_report. May be NULL. */
+    void (*log_reported)(void *context, uint64_t peer_id, const struct log_report *report);
     /* Returns true if this cluster descends from the given one, through any number of recoveries.
      * May be NULL if only the predecessor is known. */
     bool (*is_ancestor)(void *context, uint64_t cluster_id);
@@ -192,6 +195,9 @@ void transport_send(struct transport *transport, uint64_t peer_id,
  */
 void transport_send_bulk(struct transport *transport, uint64_t peer_id,
                          const struct peer_message *message);
+/* Like transport_send. The report is also dropped if the peer's release does not understand it. */
+void transport_send_log_report(struct transport *transport, uint64_t peer_id,
+                               const struct log_report *report);
 /* Writes the queued frames now instead of at the end of the event-loop iteration. This may invoke
  * callbacks, so do not call it from a callback of the transport or of a replica. */
 void transport_flush(struct transport *transport);

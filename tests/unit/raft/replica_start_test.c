@@ -272,6 +272,22 @@ static void a_failed_read_is_final(void **state)
     fixture_free(fixture);
 }
 
+static void an_accepted_loss_allows_votes_only_for_the_named_log(void **state)
+{
+    (void)state;
+    struct fixture *fixture = fixture_new();
+    fixture_start_follower(fixture, 3, 3);
+    fixture->replica->lost_term = 2;
+    replica_vote_only_for(fixture->replica, 20, 2);
+    assert_true(fixture_receive(fixture, 2, fixture_vote(4, 2, 5, 2, false)));
+    assert_true(fixture_receive(fixture, 2, fixture_vote(4, 2, 20, 3, false)));
+    assert_true(fixture_tick(fixture));
+    assert_int_equal(fixture->sent_count, 0);
+    assert_true(fixture_receive(fixture, 3, fixture_vote(4, 3, 20, 2, false)));
+    assert_int_equal(fixture->vote, 3);
+    fixture_free(fixture);
+}
+
 /* Committed entries contradicted: somebody's log is wrong, perhaps ours. */
 static void contradicted_commits_are_final(void **state)
 {
@@ -284,7 +300,7 @@ static void contradicted_commits_are_final(void **state)
     append = fixture_append(2, 1, 1, 2);
     fixture_append_entry(&append, 2, ENTRY_COMMAND, BYTES_LITERAL("y"));
     assert_false(fixture_receive(fixture, 3, append));
-    every_call_fails_with(fixture, "libraft failed");
+    every_call_fails_with(fixture, "the log of node 3 conflicts");
     fixture_free(fixture);
 }
 
@@ -366,6 +382,7 @@ int main(void)
         cmocka_unit_test(a_failed_hard_state_is_final),
         cmocka_unit_test(a_failed_apply_is_final),
         cmocka_unit_test(a_failed_read_is_final),
+        cmocka_unit_test(an_accepted_loss_allows_votes_only_for_the_named_log),
         cmocka_unit_test(contradicted_commits_are_final),
         cmocka_unit_test(writes_nobody_asked_for_are_final),
         cmocka_unit_test(a_lone_voter_begins_a_new_term),

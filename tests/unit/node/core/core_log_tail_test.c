@@ -177,32 +177,32 @@ static void a_snapshot_also_ends_the_abstention(void **state)
     world_free(world);
 }
 
-static void a_lone_voter_needs_the_override_that_status_names(void **state)
+static void a_lone_voter_needs_the_override_for_its_loss(void **state)
 {
     (void)state;
     struct world *world = world_started(1);
     struct world_node *node = &world->nodes[1];
-    struct error option;
     crash_and_zero(world, 1, write_tail(world, 1));
     assert_true(world_start(world, 1));
     uint64_t term = loss_of(world, 1)->number;
     assert_no_leader(world);
-    error_set(&option, "--accept-log-loss %d;", (int)term);
-    assert_non_null(strstr(damage_repair_status(&node->core), option.text));
 
     world_stop(world, 1);
     node->accepted_loss_term = term + 1;
     assert_true(world_start(world, 1));
+    log_tail_apply_override(&node->core);
     assert_no_leader(world);
     world_stop(world, 1);
     node->accepted_loss_term = term;
     assert_true(world_start(world, 1));
+    log_tail_apply_override(&node->core);
     assert_null(loss_of(world, 1));
     world_write(world, 1);
 
     /* The option is still set, but does not cover the next loss. */
     crash_and_zero(world, 1, write_tail(world, 1));
     assert_true(world_start(world, 1));
+    log_tail_apply_override(&node->core);
     assert_no_leader(world);
     world_free(world);
 }
@@ -456,7 +456,7 @@ int main(void)
         cmocka_unit_test(a_restart_does_not_end_the_abstention),
         cmocka_unit_test(a_running_leader_sends_the_entries_again),
         cmocka_unit_test(a_snapshot_also_ends_the_abstention),
-        cmocka_unit_test(a_lone_voter_needs_the_override_that_status_names),
+        cmocka_unit_test(a_lone_voter_needs_the_override_for_its_loss),
         cmocka_unit_test(an_older_copy_of_the_directory_is_found_out),
         cmocka_unit_test(a_lone_voters_own_terms_do_not_hide_an_older_copy),
         cmocka_unit_test(only_a_leader_elected_without_the_node_makes_up_for_an_older_copy),

@@ -1,0 +1,135 @@
+/* recovery_advice.c - see recovery_advice.h. */
+#include "recovery_advice.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+struct survey {
+    const struct compared_log *longest;
+    uint64_t silent_id; /* a reachable member that sends no reports, or 0 */
+    bool is_finished;
+    bool has_majority;
+    bool has_loss;
+};
+
+/* A total order, so that all nodes name the same log. */
+static bool is_better(const struct compared_log *a, const struct compared_log *b)
+{
+    if (a->report.last_index != b->report.last_index) {
+        return a->report.last_index > b->report.last_index;
+    }
+    if (a->is_voter != b->is_voter) {
+        return a->is_voter;
+    }
+    return a->report.has_loss != b->report.has_loss ? b->report.has_loss : a->id < b->id;
+}
+
+static struct survey survey_of(const struct log_comparison *comparison)
+{
+    const struct compared_log *own = &comparison->own;
+    struct survey survey = {
+        .longest = own, .is_finished = own->report.is_compared, .has_loss = own->report.has_loss};
+    size_t voters = own->is_voter;
+    size_t reachable = voters;
+    for (size_t i = 0; i < comparison->other_count; i++) {
+        const struct compared_log *other = &comparison->others[i];
+        voters += other->is_voter;
+        if (!other->is_reachable) {
+            continue;
+        }
+        reachable += other->is_voter;
+        /* A standby does not notice that its leader has stepped down, so it may never compare. */
+        survey.is_finished &= other->report.is_compared || !other->is_voter;
+        survey.has_loss |= other->report.has_loss;
+        if (other->reported_ms == 0) {
+            survey.silent_id = other->id;
+        } else if (is_better(other, survey.longest)) {
+            survey.longest = other;
+        }
+    }
+    survey.has_majority = reachable * 2 > voters;
+    return survey;
+}
+
+static void describe_surplus(struct buffer *text, const struct compared_log *log,
+                             const struct compared_log *other, uint64_t common_index)
+{
+    if (log->report.last_index > common_index) {
+        buffer_printf(text,
+                      "Node %" PRIu64 " has entries %" PRIu64 " to %" PRIu64 ", which node %" PRIu64
+                      " %s. ",
+                      log->id, common_index + 1, log->report.last_index, other->id,
+                      common_index != 0 ? "lacks" : "may lack");
+    }
+}
+
+static void describe_members(struct buffer *text, const struct log_comparison *comparison)
+{
+    for (size_t i = 0; i < comparison->other_count; i++) {
+        const struct compared_log *other = &comparison->others[i];
+        if (other->is_reachable) {
+            describe_surplus(text, other, &comparison->own, other->common_index);
+            describe_surplus(text, &comparison->own, other, other->common_index);
+        } else {
+            buffer_printf(text,
+                          "Node %" PRIu64 " is unreachable and may have later writes: bring it "
+                          "back first, unless its data is lost. ",
+                          other->id);
+        }
+    }
+}
+
+static void advise_election(struct buffer *text, const struct compared_log *successor,
+                            uint64_t lost_term, bool is_accepted)
+{
+    buffer_printf(text, "Node %" PRIu64 " has all entries of the reachable nodes. ", successor->id);
+    if (is_accepted) {
+        buffer_printf(text, "This node votes only for a node with that log");
+    } else {
+        buffer_printf(text,
+                      "To continue with them, restart this node with --accept-log-loss %" PRIu64
+                      "; writes that no reachable node has are then lost",
+                      lost_term);
+    }
+}
+
+static void advise_new_cluster(struct buffer *text, const struct compared_log *longest,
+                               bool is_accepted)
+{
+    buffer_printf(text,
+                  "%sTo recover with the longest reachable log, stop all nodes, keep their "
+                  "directories, and run holdfastd --force-new-cluster NEWDIR%s on node %" PRIu64
+                  "; writes that it lacks are then lost",
+                  is_accepted ? "--accept-log-loss is refused. " : "",
+                  longest->report.has_loss ? " --accept-damage on" : "", longest->id);
+}
+
+void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term, bool is_accepted,
+                     struct recovery_advice *advice)
+{
+    const struct survey survey = survey_of(comparison);
+    const struct compared_log *longest = survey.longest;
+    struct buffer text = {0};
+    advice->successor = NULL;
+    advice->has_majority = survey.is_finished && survey.has_majority;
+    if (!survey.is_finished) {
+        if (comparison->own.report.is_leaderless && lost_term != 0 && survey.silent_id != 0) {
+            buffer_printf(&text,
+                          "waiting to compare logs with node %" PRIu64
+                          ". If it hangs or runs an earlier release, restart it with this release",
+                          survey.silent_id);
+        }
+    } else if (survey.has_majority && longest->is_voter && longest->report.is_complete) {
+        advice->successor = longest;
+        if (lost_term != 0) {
+            describe_members(&text, comparison);
+            advise_election(&text, longest, lost_term, is_accepted);
+        }
+    } else if (!survey.has_majority || survey.has_loss) {
+        describe_members(&text, comparison);
+        advise_new_cluster(&text, longest, is_accepted);
+    }
+    snprintf(advice->text, sizeof advice->text, "%.*s", (int)text.len,
+             text.len > 0 ? (const char *)text.data : "");
+    buffer_free(&text);
+}

@@ -1,0 +1,26 @@
+/*
+ * log_report.h - the frame with which nodes that have no leader compare their logs
+ * (node/recovery/log_comparison.h). Raft itself does not use it.
+ */
+#ifndef RAFT_LOG_REPORT_H
+#define RAFT_LOG_REPORT_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct log_report {
+    uint64_t first_index;
+    uint64_t last_index;
+    uint64_t last_term;
+    bool is_leaderless;    /* the sender has had no leader for seconds, and asks for reports */
+    bool has_loss;         /* it has lost acknowledged entries */
+    bool is_compared;      /* it has compared its log with those of all members that it reaches */
+    bool is_complete;      /* and none of them has an entry that it lacks */
+    uint64_t wanted_index; /* asks for the fingerprint of this entry; 0 for none */
+    /* The answer to the receiver's wanted_index. The fingerprint is 0 if the entry is unreadable.
+     */
+    uint64_t sample_index;
+    uint64_t fingerprint;
+};
+
+#endif
