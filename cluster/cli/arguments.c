@@ -362,6 +362,11 @@ static bool check_operand_count(const struct command_syntax *syntax, int count, 
     return true;
 }
 
+bool argument_is_option(const char *word)
+{
+    return word[0] == '-' && word[1] != '\0' && !is_digit(word[1]);
+}
+
 bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
                      struct arguments *out, struct error *error)
 {
@@ -377,9 +382,7 @@ bool arguments_parse(const struct command_syntax *syntax, int argc, char **argv,
     bool options_ended = false;
     for (int i = 0; i < argc; i++) {
         const char *word = argv[i];
-        /* A lone "-" and a negative number such as "-5" are operands. */
-        bool is_option = word[0] == '-' && word[1] != '\0' && !is_digit(word[1]);
-        if (options_ended || !is_option) {
+        if (options_ended || !argument_is_option(word)) {
             argv[out->operand_count++] = argv[i];
         } else if (strcmp(word, "--") == 0) {
             options_ended = true;

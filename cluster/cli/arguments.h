@@ -174,4 +174,7 @@ struct line_argument {
 };
 bool parse_line(char *text, struct line_argument *out, struct error *error);
 
+/* A lone "-" and a negative number such as "-5" are operands, not options. */
+bool argument_is_option(const char *word);
+
 #endif

@@ -15,6 +15,7 @@
 #include "commands/counts/count_missing.h"
 #include "commands/lots/lot_warnings.h"
 #include "commands/stock/warehouse.h"
+#include "hint.h"
 #include "output/partial_order.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -593,9 +594,9 @@ void change_append_outcome(struct buffer *line, const hf_request *request, const
                       command->kind == HF_RETURN_ORDER ? "its units are held again" : "held",
                       readable_time(result->expires_at_ms, time));
         if (message->backordered_lines_count > 0 && command->ttl_ms == 0) {
-            buffer_printf(line, "; if the backorder may arrive later, run: holdfast order extend ");
-            append_name(line, bytes_of_string(command->order_id));
-            buffer_printf(line, " --ttl TIME");
+            buffer_printf(
+                line, "; if the backorder may arrive later, run: %s",
+                hint_command("order extend", HINT_OPERANDS(command->order_id), "--ttl TIME"));
         }
     }
 }

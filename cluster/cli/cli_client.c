@@ -19,6 +19,7 @@
 
 #include "base/amount.h"
 #include "base/limits.h"
+#include "base/shell.h"
 #include "cli.h"
 #include "cli_token.h"
 #include "commands/admin/every_node.h"
@@ -467,7 +468,7 @@ void cli_fail_call(struct cli *cli, hf_verdict verdict, const char *message,
                  "%s; to get the result, run the same command again within 24 hours with "
                  "--request-id %s",
                  verdict == HF_CLOSED ? "interrupted; the change may have been applied" : message,
-                 result->request_id);
+                 shell_word(result->request_id).text);
     } else {
         struct error message_buffer;
         cli_fail(cli, code, "%s", explain(cli, verdict, message, &message_buffer));

@@ -9,7 +9,9 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/shell.h"
 #include "commands/lots/lot_warnings.h"
+#include "hint.h"
 #include "output/readable.h"
 #include "output/table.h"
 
@@ -160,13 +162,15 @@ static void warn_about_other_warehouse(struct cli *cli, const char *order_id,
     const hf_order_line *held = verdict == HF_OK ? find_hold_elsewhere(order, line) : NULL;
     if (held != NULL) {
         bool holds_more = order->line_count > 1 || held->open > line->requested;
+        char moved[LIMIT_ID_BYTES + 2 * READABLE_BYTES];
+        snprintf(moved, sizeof moved, "%s=%" PRId64 "@%" PRIu32, line->sku, line->requested,
+                 line->warehouse);
         cli_note(cli,
                  "warning: if the units left warehouse %" PRIu32 ", do not deduct them from "
-                 "warehouse %" PRIu32 ". Move the hold, and then deduct again: holdfast order "
-                 "reserve %s %s=%" PRId64 "@%" PRIu32 " --set-lines%s",
-                 line->warehouse, held->warehouse, name_of(order_id).text, name_of(line->sku).text,
-                 line->requested, line->warehouse,
-                 holds_more ? " (also list all other units that the order should keep)" : "");
+                 "warehouse %" PRIu32 ". Move the hold%s, and then deduct again: %s",
+                 line->warehouse, held->warehouse,
+                 holds_more ? " (also list all other units that the order should keep)" : "",
+                 hint_command("order reserve", HINT_OPERANDS(order_id, moved), "--set-lines"));
     }
     hf_free(order);
 }
@@ -182,12 +186,14 @@ static void warn_about_damage(struct cli *cli, const hf_command *command, const 
         return;
     }
     int64_t units = -command->quantity < stock->damaged ? -command->quantity : stock->damaged;
+    char quantity[READABLE_BYTES];
+    snprintf(quantity, sizeof quantity, "%" PRId64, units);
     cli_note(cli,
              "warning: stock adjust removes sellable units, not the %" PRId64 " that are marked as "
-             "damaged. To write those off instead, %srun: holdfast stock mark %s %" PRId64
-             " --warehouse %" PRIu32 " --from damaged --discard",
+             "damaged. To write those off instead, %srun: %s",
              stock->damaged, result->verdict == HF_OK ? "add the removed units back, and " : "",
-             name_of(stock->sku).text, units, stock->warehouse);
+             hint_command("stock mark", HINT_OPERANDS(stock->sku, quantity),
+                          "--warehouse %" PRIu32 " --from damaged --discard", stock->warehouse));
 }
 
 static void warn_about_backorders(struct cli *cli, const hf_v1_stock *stock)
@@ -197,9 +203,10 @@ static void warn_about_backorders(struct cli *cli, const hf_v1_stock *stock)
     if (stock->on_hand == 0 && backorderable > 0) {
         cli_note(cli,
                  "warning: the stock level is empty, but still accepts backorders (limit: %" PRId64
-                 "). To stop selling it, run: holdfast stock policy %s --warehouse %" PRIu32
-                 " --backorder-limit 0",
-                 stock->backorder_limit, name_of(stock->sku).text, stock->warehouse);
+                 "). To stop selling it, run: %s",
+                 stock->backorder_limit,
+                 hint_command("stock policy", HINT_OPERANDS(stock->sku),
+                              "--warehouse %" PRIu32 " --backorder-limit 0", stock->warehouse));
     }
 }
 
@@ -251,7 +258,7 @@ static bool warn_if_short(struct cli *cli, const hf_v1_stock *stock, const void 
                  "warning: %s in warehouse %" PRIu32 " is overcommitted by %" PRId64
                  ". To find the affected orders, run: holdfast order list --sku %s",
                  name_of(stock->sku).text, stock->warehouse, stock->overcommitted,
-                 name_of(stock->sku).text);
+                 shell_word(stock->sku).text);
     }
     return stock->shortfall > 0 || stock->overcommitted > 0;
 }

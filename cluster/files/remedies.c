@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+#define SHOWN_ITEM_BYTES 80
+
 static void add(struct remedies *remedies, const char *option, const char *value,
                 enum remedy_blank blank)
 {
@@ -43,6 +45,24 @@ void remedies_add_blank(struct remedies *remedies, const char *option, struct by
     buffer_free(&value);
 }
 
+static void append_item(struct buffer *out, struct bytes item)
+{
+    for (size_t i = 0; i < item.len; i++) {
+        if (item.data[i] != ',') {
+            buffer_append(out, &item.data[i], 1);
+        }
+    }
+}
+
+struct shell_word remedy_word(struct bytes item)
+{
+    struct buffer value = {0};
+    append_item(&value, bytes_of(item.data, (size_t)bytes_shown_len(item, SHOWN_ITEM_BYTES)));
+    struct shell_word word = shell_quote(buffer_bytes(&value));
+    buffer_free(&value);
+    return word;
+}
+
 void remedies_add_item(struct remedies *remedies, const char *option, const char *key,
                        struct bytes item)
 {
@@ -50,11 +70,7 @@ void remedies_add_item(struct remedies *remedies, const char *option, const char
     if (key != NULL) {
         buffer_printf(&value, "%s=", key);
     }
-    for (size_t i = 0; i < item.len; i++) {
-        if (item.data[i] != ',') {
-            buffer_append(&value, &item.data[i], 1);
-        }
-    }
+    append_item(&value, item);
     buffer_append(&value, "", 1);
     add(remedies, option, (const char *)value.data, REMEDY_COMPLETE);
     buffer_free(&value);

@@ -9,6 +9,7 @@
 #define CLUSTER_REMEDIES_H
 
 #include "base/bytes.h"
+#include "base/shell.h"
 
 /* A blank is the part of a remedy's value that the user must supply, such as the column name
  * after "warehouse=". REMEDY_COMPLETE means that the value has no blank. */
@@ -39,6 +40,10 @@ void remedies_add_blank(struct remedies *remedies, const char *option, struct by
  * if `key` is NULL. Commas in `item` are left out. */
 void remedies_add_item(struct remedies *remedies, const char *option, const char *key,
                        struct bytes item);
+
+/* Returns `item` as a message suggests it for such an option: without commas, and quoted for the
+ * shell. */
+struct shell_word remedy_word(struct bytes item);
 
 void remedies_free(struct remedies *remedies); /* accepts NULL; leaves an empty list */
 

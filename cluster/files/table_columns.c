@@ -432,9 +432,10 @@ bool layout_match_check(const struct layout_match *match, struct column_names na
     const char *b_text = (const char *)b.data;
     if (has_rival) {
         return error_set(error,
-                         "the header is ambiguous; to read the file as %s, use --ignore \"%.*s\", "
-                         "and to read it as %s, use --ignore \"%.*s\"",
-                         match->layout->name, b_len, b_text, match->rival->name, a_len, a_text);
+                         "the header is ambiguous; to read the file as %s, use --ignore %s, "
+                         "and to read it as %s, use --ignore %s",
+                         match->layout->name, remedy_word(b).text, match->rival->name,
+                         remedy_word(a).text);
     }
     if (match->layout->name == NULL || names_match(a, b)) {
         return error_set(
@@ -444,10 +445,9 @@ bool layout_match_check(const struct layout_match *match, struct column_names na
             duplicate_column, a_len, a_text, b_len, b_text);
     }
     return error_set(error,
-                     "the header has two columns %s; choose one with --map %s=\"%.*s\" or --map "
-                     "%s=\"%.*s\"",
-                     duplicate_column, duplicate_column, a_len, a_text, duplicate_column, b_len,
-                     b_text);
+                     "the header has two columns %s; choose one with --map %s=%s or --map %s=%s",
+                     duplicate_column, duplicate_column, remedy_word(a).text, duplicate_column,
+                     remedy_word(b).text);
 }
 
 void layout_match_offer(const struct layout_match *match, struct column_names names,

@@ -15,6 +15,7 @@
 #include <unistd.h>
 
 #include "base/machine_memory.h"
+#include "base/shell.h"
 #include "cli/subcommand.h"
 #include "output/readable.h"
 #include "playground_access.h"
@@ -240,19 +241,6 @@ static bool start_gateway(struct playground *playground, const char *program)
 
 /* ---- running ---- */
 
-/* Appends an option with a path, which is quoted only if a shell needs that. */
-static void append_path_option(struct buffer *out, const char *name, const char *path)
-{
-    static const char plain[] =
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._/";
-    buffer_printf(out, " --%s ", name);
-    if (path[strspn(path, plain)] == '\0') {
-        buffer_printf(out, "%s", path);
-    } else {
-        shell_append_quoted(out, path);
-    }
-}
-
 static void suggest_commands(const struct playground *playground)
 {
     static const char *const commands[] = {"stock set apple 10", "order reserve order-1 apple=3",
@@ -260,10 +248,10 @@ static void suggest_commands(const struct playground *playground)
     struct buffer options = {0};
     buffer_printf(&options, "--endpoints %s", (const char *)playground->endpoints.data);
     if (playground->has_tls) {
-        append_path_option(&options, "tls-ca", playground->ca_certificate_path);
+        buffer_printf(&options, " --tls-ca %s", shell_word(playground->ca_certificate_path).text);
     }
     if (playground->has_access) {
-        append_path_option(&options, "token-file", playground->admin.token_file);
+        buffer_printf(&options, " --token-file %s", shell_word(playground->admin.token_file).text);
     }
     for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
         fprintf(stderr, "  holdfast %s %.*s\n", commands[i], (int)options.len,
@@ -304,7 +292,7 @@ static void run_until_stopped(struct playground *playground)
         for (struct playground_process *dead;
              (dead = playground_reap(&playground->processes, &text)) != NULL;) {
             fprintf(stderr, "%.*s; restart it with: sh %s\n", (int)text.len,
-                    (const char *)text.data, dead->command);
+                    (const char *)text.data, shell_word(dead->command).text);
             buffer_clear(&text);
         }
         buffer_free(&text);

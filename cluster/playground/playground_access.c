@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/shell.h"
 #include "files/output_file.h"
 #include "playground_process.h"
 #include "tls/token.h"

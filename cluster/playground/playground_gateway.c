@@ -9,6 +9,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/shell.h"
+
 void playground_gateway_init(struct playground_gateway *gateway, const char *directory, int port)
 {
     playground_process_init(&gateway->process, "the gateway", directory, "gateway",

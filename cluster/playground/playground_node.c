@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "base/shell.h"
+
 void playground_nodes_init(struct playground_node *nodes, int count, const char *directory,
                            int base_port)
 {

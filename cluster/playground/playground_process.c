@@ -16,6 +16,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/shell.h"
+
 #define LOG_TAIL_BYTES 4096
 #define LOG_TAIL_LINES 5
 
@@ -49,20 +51,6 @@ void playground_process_free(struct playground_process *process)
 }
 
 /* ---- the start script ---- */
-
-void shell_append_quoted(struct buffer *out, const char *word)
-{
-    buffer_append(out, "'", 1);
-    for (; *word != '\0'; word++) {
-        if (*word == '\'') {
-            /* Close the quotes, write an escaped quote, and reopen them. */
-            buffer_printf(out, "'\\''");
-        } else {
-            buffer_append(out, word, 1);
-        }
-    }
-    buffer_append(out, "'", 1);
-}
 
 static void append_script(struct buffer *out, const struct playground_process *process,
                           struct bytes command_line)

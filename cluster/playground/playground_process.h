@@ -33,9 +33,6 @@ void playground_process_init(struct playground_process *process, const char *tit
                              const char *directory, const char *name, char *identifying_arg);
 void playground_process_free(struct playground_process *process);
 
-/* Appends `word`, quoted so that a POSIX shell reads it as one literal word. */
-void shell_append_quoted(struct buffer *out, const char *word);
-
 /* Writes the start script. `command_line` is the program and its arguments, already quoted for the
  * shell. */
 bool playground_process_write_script(const struct playground_process *process,

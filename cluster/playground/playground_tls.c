@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/shell.h"
 #include "commands/admin/cert_files.h"
 #include "playground_process.h"
 

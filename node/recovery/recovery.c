@@ -27,6 +27,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/shell.h"
 #include "build.h"
 #include "core/core.h"
 #include "core/membership/startup_load.h"
@@ -346,7 +347,7 @@ static void print_result(const struct recovery *recovery)
         "start it:  holdfastd --data %s --client-address HOST:PORT\n"
         "Keep %s until you have verified the new cluster, but never start a node with it again.\n",
         recovery->timeline.id, recovery->options->id, recovery->last_index,
-        recovery->timeline.start_index, recovery->options->force_new_cluster,
+        recovery->timeline.start_index, shell_word(recovery->options->force_new_cluster).text,
         recovery->options->data);
 }
 

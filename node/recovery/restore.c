@@ -22,6 +22,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/shell.h"
 #include "build.h"
 #include "core/membership/upgrade.h"
 #include "fence.h"
@@ -324,7 +325,8 @@ static void print_result(const struct restore *restore, const struct backup_find
            "Holds keep the time that they had left then.\n\n"
            "start it:   holdfastd --data %s --client-address HOST:PORT\n"
            "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
-           options->id, restore->timeline.id, options->data, elapsed, point, options->data);
+           options->id, restore->timeline.id, options->data, elapsed, point,
+           shell_word(options->data).text);
 }
 
 /* ---- the main sequence ---- */

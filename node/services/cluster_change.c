@@ -19,6 +19,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/shell.h"
 #include "config/shared_options.h"
 #include "fatal.h"
 #include "member_view.h"
@@ -97,8 +98,11 @@ static void print_node_hosts(const struct peers *peers, struct buffer *out)
     const struct tls_context *own = peers->certificates->peers.accept;
     const char *allowed = peers->options->node_hosts;
     if (own != NULL && !tls_context_is_dedicated_node(own)) {
-        buffer_printf(out, " --node-hosts %s%s%s", transport_member_hosts(peers->transport),
-                      allowed != NULL ? "," : "", allowed != NULL ? allowed : "");
+        buffer_printf(out, " --node-hosts %s",
+                      shell_word(transport_member_hosts(peers->transport)).text);
+        if (allowed != NULL) {
+            buffer_printf(out, ",%s", shell_word(allowed).text);
+        }
     }
 }
 

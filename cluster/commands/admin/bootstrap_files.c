@@ -15,6 +15,7 @@
 #include <sys/stat.h>
 
 #include "base/bytes.h"
+#include "base/shell.h"
 #include "cert_files.h"
 #include "files/output_file.h"
 #include "playground/playground_process.h"

@@ -19,6 +19,7 @@
 #include <time.h>
 
 #include "base/limits.h"
+#include "base/shell.h"
 #include "cli/subcommand.h"
 #include "every_node.h"
 #include "output/readable.h"
@@ -120,7 +121,7 @@ static void print_added(const hf_membership *membership, uint64_t id, const char
            " --data DIR --cluster-id %s --peer-address %s --client-address HOST:PORT%s%s\n"
            "then promote it to a voter:\n"
            "  holdfast cluster promote %" PRIu64 "\n",
-           id, membership->cluster_id, peer_address,
+           id, membership->cluster_id, shell_word(peer_address).text,
            membership->shared_options[0] != '\0' ? " " : "", membership->shared_options, id);
 }
 

@@ -5,10 +5,10 @@
 #include <limits.h>
 #include <stdio.h>
 
+#include "base/shell.h"
 #include "bootstrap_files.h"
 #include "cli/subcommand.h"
 #include "output/json.h"
-#include "playground/playground_process.h"
 
 #define DEFAULT_DIRECTORY   "cluster"
 #define DEFAULT_CLIENT_PORT 7070
@@ -44,17 +44,6 @@ static bool take_hosts(struct cli *cli, const struct ports *ports,
     return true;
 }
 
-/* Appends the path, quoted for the shell only if it contains special characters. */
-static void append_path(struct buffer *out, const char *path)
-{
-    if (path[strspn(path, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._-")] ==
-        '\0') {
-        buffer_printf(out, "%s", path);
-    } else {
-        shell_append_quoted(out, path);
-    }
-}
-
 static void print_nodes(const struct bootstrap_files *bootstrap_files)
 {
     struct buffer line = {0};
@@ -81,8 +70,7 @@ static void print_commands(const struct bootstrap_files *bootstrap_files)
     for (size_t i = 0; i < bootstrap_files->count; i++) {
         const struct address *node = &bootstrap_files->clients[i];
         bool bracketed = node->kind == ADDRESS_IPV6;
-        buffer_printf(&text, "scp ");
-        append_path(&text, bootstrap_files->directory);
+        buffer_printf(&text, "scp %s", shell_word(bootstrap_files->directory).text);
         buffer_printf(&text,
                       "/node-%zu/* root@%s%s%s:" NODE_CONFIG_DIRECTORY
                       "/ && ssh root@%s systemctl enable --now holdfastd\n",
@@ -92,8 +80,8 @@ static void print_commands(const struct bootstrap_files *bootstrap_files)
     /* Make a relative path start with "./", because the shell's `.` command searches $PATH for a
      * bare name. */
     buffer_printf(&text, "%s", bootstrap_files->directory[0] == '/' ? "" : "./");
-    append_path(&text, bootstrap_files->directory);
-    buffer_printf(&text, "/env\nholdfast cluster init");
+    buffer_printf(&text, "%s/env\nholdfast cluster init",
+                  shell_word(bootstrap_files->directory).text);
     cli_print_line(&text);
     buffer_free(&text);
 }

@@ -18,6 +18,7 @@
 #include "archive/divergence.h"
 #include "archive/maintain.h"
 #include "archive/prune.h"
+#include "base/shell.h"
 #include "base_copy.h"
 #include "output/readable.h"
 
@@ -128,7 +129,7 @@ static void note_divergence(const struct bases *bases, const struct archive_time
             "a restore uses the %s timeline %016" PRIx64 " by default, not this cluster's. If "
             "this cluster is the one in service, run: holdfast archive abandon %s %016" PRIx64 "%s",
             is_current_later ? "later" : "earlier", current->id,
-            archive_store_name(archiver->base_store),
+            shell_word(archive_store_name(archiver->base_store)).text,
             timeline->is_abandoned ? timeline->id : current->id,
             timeline->is_abandoned ? " --undo" : "");
     }

@@ -13,6 +13,7 @@
 #include "count_file.h"
 #include "count_missing.h"
 
+#include "cli/hint.h"
 #include "counted_time.h"
 #include "output/table.h"
 
@@ -283,9 +284,10 @@ static bool check_uncounted(struct cli *cli, bool incomplete, struct missing_sku
     }
     return missing->count == 0 || incomplete ||
            cli_fail(cli, EXIT_CODE_REFUSED,
-                    "uncounted SKUs: %s; nothing was posted. To list them, run: holdfast count "
-                    "show %s --to-count; to close the count without them, use --incomplete",
-                    count_missing_text(missing, number), request.count_id);
+                    "uncounted SKUs: %s; nothing was posted. To close the count without them, "
+                    "use --incomplete. To list them, run: %s",
+                    count_missing_text(missing, number),
+                    hint_command("count show", HINT_OPERANDS(request.count_id), "--to-count"));
 }
 
 /* Posts the count. A large count takes several commands, each with its own request id. */

@@ -153,9 +153,9 @@ static bool refuse(const struct column_survey *survey, const struct surveyed *co
     remedies_add_item(remedies, "map", target, name);
     remedies_add_item(remedies, "ignore", NULL, name);
     return error_set(error,
-                     "the column \"%.*s\" is not read, but %s; read it with --map %s=\"%.*s\", or "
-                     "use --ignore \"%.*s\"",
-                     len, text, meaning, target, len, text, len, text);
+                     "the column \"%.*s\" is not read, but %s; read it with --map %s=%s, or "
+                     "use --ignore %s",
+                     len, text, meaning, target, remedy_word(name).text, remedy_word(name).text);
 }
 
 /* ---- rows ---- */
@@ -440,9 +440,9 @@ static bool refuse_unfilled(const struct column_survey *survey, const struct sur
     remedies_add_item(table_file_remedies(survey->file), "ignore", NULL, name);
     return error_set(error,
                      "the column \"%.*s\" is empty, so the quantity that is read may be the book "
-                     "quantity; fill in the column, or use --ignore \"%.*s\" if that quantity was "
+                     "quantity; fill in the column, or use --ignore %s if that quantity was "
                      "counted",
-                     len, text, len, text);
+                     len, text, remedy_word(name).text);
 }
 
 /* Returns true if the unread column may be the quantity that the user meant to import. */

@@ -284,9 +284,9 @@ static bool refuse_repeated_header(const struct reading_state *state, struct err
     struct bytes heading = table_file_text(state->file, state->sku_column);
     remedies_add_item(table_file_remedies(state->file), "skip-rows", NULL, heading);
     error_set(error,
-              "the row repeats the header; skip it with --skip-rows \"%.*s\", or split the file "
+              "the row repeats the header; skip it with --skip-rows %s, or split the file "
               "if the rows below are for another warehouse",
-              bytes_shown_len(heading, SHOWN_NAME_BYTES), (const char *)heading.data);
+              remedy_word(heading).text);
     return table_file_add_location(state->file, error);
 }
 

@@ -10,6 +10,7 @@
  */
 #include "lot_options.h"
 
+#include "base/shell.h"
 #include "cli/kept_text.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
@@ -173,14 +174,14 @@ static bool match_sku(struct cli *cli, struct lines lines, hf_named_lot *named)
                cli_fail(cli, EXIT_CODE_USAGE,
                         "lot %s is given for the SKU \"%s\", which is not in this command; check "
                         "the item, or write --lot %s:LOT",
-                        named->lot, named->sku, lines.items[0].sku);
+                        named->lot, named->sku, shell_word(lines.items[0].sku).text);
     }
     named->sku = lines.items[0].sku;
     for (size_t i = 1; i < lines.count; i++) {
         if (strcmp(lines.items[i].sku, named->sku) != 0) {
             return cli_fail(cli, EXIT_CODE_USAGE,
                             "lot %s could belong to several SKUs; name one, as in --lot %s:%s",
-                            named->lot, named->sku, named->lot);
+                            named->lot, shell_word(named->sku).text, shell_word(named->lot).text);
         }
     }
     return true;
@@ -259,7 +260,7 @@ static bool resolve_rest(struct cli *cli, struct lines lines, hf_named_lot *rest
         if (other->quantity == REST) {
             return cli_fail(cli, EXIT_CODE_USAGE,
                             "lots %s and %s both lack a quantity; write --lot %s=N", rest->lot,
-                            other->lot, rest->lot);
+                            other->lot, shell_word(rest->lot).text);
         }
         if (other->quantity > left) {
             return cli_fail(cli, EXIT_CODE_USAGE,

@@ -1,6 +1,7 @@
 /* lot_trace.c - `holdfast lot trace`: where the units of a lot came from, and where they went. */
 #include <inttypes.h>
 
+#include "cli/hint.h"
 #include "cli/subcommand.h"
 #include "lot_options.h"
 #include "output/readable.h"
@@ -63,9 +64,9 @@ static void print_row(struct table *table, const void *page, size_t at)
 
 static void report_not_found(struct cli *cli, hf_verdict verdict)
 {
-    cli_fail(cli, EXIT_CODE_REFUSED,
-             "%s: %s has no lot %s; to list its lots, run: holdfast lot list %s --all",
-             hf_verdict_name(verdict), trace.sku, trace.lot, trace.sku);
+    cli_fail(cli, EXIT_CODE_REFUSED, "%s: %s has no lot %s; to list its lots, run: %s",
+             hf_verdict_name(verdict), trace.sku, trace.lot,
+             hint_command("lot list", HINT_OPERANDS(trace.sku), "--all"));
 }
 
 static bool take_lot(struct cli *cli)
@@ -115,9 +116,8 @@ static void run_trace(struct cli *cli)
         cli_note(cli, "if an order named no lot, the ledger assumed one. Such an order may have "
                       "got this lot even if it is not listed here");
         cli_note(cli,
-                 "units that moved without a lot are not traced; to see all movements, run: "
-                 "holdfast stock history %s",
-                 trace.sku);
+                 "units that moved without a lot are not traced; to see all movements, run: %s",
+                 hint_command("stock history", HINT_OPERANDS(trace.sku), NULL));
         warn_about_untraced_units(cli);
     }
 }

@@ -2,6 +2,8 @@
  * omitted. */
 #include "lot_warnings.h"
 
+#include "cli/hint.h"
+
 /* The number of lots whose dates are looked up for one command. */
 #define LOTS_CHECKED 5
 
@@ -55,8 +57,9 @@ static void warn_if_undated(struct cli *cli, const hf_v1_lot_units *units)
     if (is_undated && has_dates) {
         cli_note(cli,
                  "warning: lot %s has no expiry date, unlike other lots of %s. Check its name, or "
-                 "run: holdfast lot put %s %s --expires DATE",
-                 units->lot, units->sku, units->sku, units->lot);
+                 "run: %s",
+                 units->lot, units->sku,
+                 hint_command("lot put", HINT_OPERANDS(units->sku, units->lot), "--expires DATE"));
     }
 }
 

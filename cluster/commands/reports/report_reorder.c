@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "cli/hint.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "commands/import/rules/import_policy.h"
@@ -180,7 +181,8 @@ static void apply_changes(struct cli *cli)
                  changes.levels.count - changes.refused, changes.levels.count);
     }
     if (can_undo) {
-        cli_note(cli, "to restore the previous policies, run: holdfast undo %s", id);
+        cli_note(cli, "to restore the previous policies, run: %s",
+                 hint_command("undo", HINT_OPERANDS(id), NULL));
     }
 }
 

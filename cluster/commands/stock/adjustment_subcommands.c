@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "cli/change.h"
+#include "cli/hint.h"
 #include "cli/subcommand.h"
 #include "output/render.h"
 #include "output/tabulate.h"
@@ -117,12 +118,10 @@ static void run_approve(struct cli *cli)
         return;
     }
     /* The undo was not finished here, because its import id is unknown or a command failed. */
-    struct buffer id = {0};
-    append_name(&id, bytes_of_string(import_id[0] != '\0' ? import_id : "IMPORT_ID"));
+    const char *id = import_id[0] != '\0' ? import_id : "IMPORT_ID";
     stdout_flush();
-    cli_note(cli, "the undo is approved; to make sure that it is complete, run: holdfast undo %.*s",
-             (int)id.len, (const char *)id.data);
-    buffer_free(&id);
+    cli_note(cli, "the undo is approved; to make sure that it is complete, run: %s",
+             hint_command("undo", HINT_OPERANDS(id), NULL));
 }
 
 const struct subcommand stock_approve_subcommand = {

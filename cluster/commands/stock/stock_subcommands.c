@@ -10,6 +10,7 @@
 #include "base/limits.h"
 #include "cli/change.h"
 #include "cli/command_time.h"
+#include "cli/hint.h"
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
@@ -36,9 +37,9 @@ static bool parse_absolute_quantity(struct cli *cli, const char *sku, int64_t *q
     }
     if ((*word == '+' || *word == '-') && word[1] != '\0') {
         return cli_fail(cli, EXIT_CODE_USAGE,
-                        "%s is a relative change, but stock set takes the total on hand; use: "
-                        "holdfast stock adjust %s %s --reason REASON",
-                        word, sku, word);
+                        "%s is a relative change, but stock set takes the total on hand; use: %s",
+                        word,
+                        hint_command("stock adjust", HINT_OPERANDS(sku, word), "--reason REASON"));
     }
     return take_quantity(cli, 1, 0, quantity);
 }

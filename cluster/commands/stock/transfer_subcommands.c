@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "cli/change.h"
+#include "cli/hint.h"
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warnings.h"
@@ -44,10 +45,10 @@ static void print_outstanding_lines(struct cli *cli, const char *transfer_id)
             size_t more = transfer->lines_count - LINES_SHOWN;
             char number[READABLE_BYTES];
             struct buffer line = {0};
-            buffer_printf(&line, "and %s more %s; to see them, run: holdfast transfer list ",
+            buffer_printf(&line, "and %s more %s; to see them, run: %s",
                           readable_number((int64_t)more, number),
-                          readable_plural(more, "line", "lines"));
-            append_name(&line, bytes_of_string(transfer_id));
+                          readable_plural(more, "line", "lines"),
+                          hint_command("transfer list", HINT_OPERANDS(transfer_id), NULL));
             cli_print_line(&line);
             buffer_free(&line);
         }

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "base/shell.h"
 #include "cli/warehouse_names.h"
 #include "files/encoding_hint.h"
 
@@ -267,9 +268,7 @@ static void report_unknown(const struct locations *locations, struct remedies *r
 {
     uint32_t count = locations->unknown.count;
     uint32_t listed = 0;
-    buffer_printf(text, "cannot match %" PRIu32 " %s without --location \"", count,
-                  count == 1 ? "location to a warehouse" : "locations to warehouses");
-    size_t end = text->len + LISTED_NAMES_BYTES;
+    struct buffer list = {0};
     for (uint32_t i = 0; i < count; i++) {
         struct bytes name = bytes_of_string(id_table_text(&locations->unknown, i));
         if (bytes_is_utf8(name)) {
@@ -277,13 +276,17 @@ static void report_unknown(const struct locations *locations, struct remedies *r
         } else {
             encoding_advice(encoding_fits_gbk(name), remedies);
         }
-        if (text->len < end) {
-            buffer_printf(text, "%s%.*s=NUMBER", listed > 0 ? "," : "",
+        if (list.len < LISTED_NAMES_BYTES) {
+            buffer_printf(&list, "%s%.*s=NUMBER", listed > 0 ? "," : "",
                           bytes_shown_len(name, LIMIT_TEXT_BYTES), (const char *)name.data);
             listed++;
         }
     }
-    buffer_printf(text, "%s\": %s", listed < count ? ",..." : "", locations->why_unknown.text);
+    buffer_printf(&list, "%s", listed < count ? ",..." : "");
+    buffer_printf(text, "cannot match %" PRIu32 " %s without --location %s: %s", count,
+                  count == 1 ? "location to a warehouse" : "locations to warehouses",
+                  shell_quote(buffer_bytes(&list)).text, locations->why_unknown.text);
+    buffer_free(&list);
 }
 
 static void report_empty(const struct locations *locations, struct remedies *remedies,

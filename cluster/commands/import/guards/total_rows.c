@@ -240,9 +240,9 @@ static void refuse(const struct table_file *file, struct bytes sku, const char *
     remedies_add_item(table_file_remedies(file), "skip-rows", NULL, sku);
     remedies_add(table_file_remedies(file), "exact-ids", NULL);
     error_set(error,
-              "sku \"%.*s\" looks like a total row%s; skip it with --skip-rows \"%.*s\", or use "
+              "sku \"%.*s\" looks like a total row%s; skip it with --skip-rows %s, or use "
               "--exact-ids if it is a SKU",
-              len, (const char *)sku.data, reason, len, (const char *)sku.data);
+              len, (const char *)sku.data, reason, remedy_word(sku).text);
 }
 
 bool total_rows_check_label(struct total_rows *totals, const struct table_file *file,

@@ -262,14 +262,13 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     /* Suggest --map if the layout has the rule's column. Also suggest it for an order column in a
      * stock list: with that column mapped, the file is read as a file of holds. */
     if (suspect->column != TABLE_NO_CELL || (rule->column != NULL && rule->kinds == IN_STOCK)) {
-        buffer_printf(&text, "; read it with --map %s=\"%.*s\",", rule->column, len,
-                      (const char *)name.data);
+        buffer_printf(&text, "; read it with --map %s=%s,", rule->column, remedy_word(name).text);
         remedies_add_item(remedies, "map", rule->column, name);
     } else {
         buffer_printf(&text, "; remove such rows,");
     }
-    error_set(error, "%.*s or use --ignore \"%.*s\"", (int)text.len, (const char *)text.data, len,
-              (const char *)name.data);
+    error_set(error, "%.*s or use --ignore %s", (int)text.len, (const char *)text.data,
+              remedy_word(name).text);
     remedies_add_item(remedies, "ignore", NULL, name);
     buffer_free(&text);
     return table_file_add_location(file, error);
