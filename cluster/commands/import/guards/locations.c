@@ -23,11 +23,15 @@
 /* The maximum length of the list of unknown names in a message. */
 #define LISTED_NAMES_BYTES 1000
 
-/* Parses the next "NAME=N" in the list and advances *list. A name may contain commas. Returns false
- * at the end of the list, or if the entry is invalid. */
+/* Parses the next "NAME=N" in the list and advances *list. The entry ends at the first comma after
+ * an "=", and its last "=" ends the name. Returns false at the end of the list, or if the entry is
+ * invalid. */
 static bool next_mapping(const char **list, struct bytes *name, uint32_t *warehouse)
 {
     const char *equals = strchr(*list, '=');
+    if (equals != NULL) {
+        equals = memrchr(equals, '=', strcspn(equals, ","));
+    }
     if (equals == NULL || !isdigit((unsigned char)equals[1])) {
         return false;
     }
@@ -37,6 +41,22 @@ static bool next_mapping(const char **list, struct bytes *name, uint32_t *wareho
     *warehouse = (uint32_t)number;
     *list = *end == ',' ? end + 1 : end;
     return name->len > 0 && number >= 1 && number <= UINT32_MAX && (*end == ',' || *end == '\0');
+}
+
+/* Detects a list with the wrong separator, such as "North=1;South=2", which would otherwise map a
+ * location called "North=1;South". */
+static bool joins_mappings(struct bytes name)
+{
+    for (size_t i = 0; i < name.len; i++) {
+        size_t end = i + 1;
+        while (name.data[i] == '=' && end < name.len && isdigit(name.data[end])) {
+            end++;
+        }
+        if (end > i + 1 && end < name.len) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool takes_row_above(const struct locations *locations)
@@ -66,7 +86,7 @@ bool locations_check_options(const struct locations *locations, struct error *er
                          "--empty-warehouse: expected a warehouse number, or the word above");
     }
     while (given != NULL && *given != '\0') {
-        if (!next_mapping(&given, &name, &warehouse)) {
+        if (!next_mapping(&given, &name, &warehouse) || joins_mappings(name)) {
             return error_set(error, "--location: expected names and warehouse numbers, such as "
                                     "North=1,South=2");
         }
