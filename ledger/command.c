@@ -50,6 +50,18 @@ bool ledger_text_check(const char *field, struct bytes text, struct error *error
                      fault);
 }
 
+/* Lots and channels have a lower limit than other ids. Their commands enforce it. */
+static bool refuse_id(unsigned number, struct bytes id, struct error *error)
+{
+    _Static_assert(LIMIT_LOT_BYTES == LIMIT_CHANNEL_BYTES, "one message states both limits");
+    const char *name = ledger_fields[number].name;
+    if (number != LEDGER_FIELD_lot && number != LEDGER_FIELD_channel) {
+        return ledger_id_check(name, id, error);
+    }
+    return error_set(error, "%s %s: it must be 1 to %d bytes of UTF-8 without NUL", name,
+                     id.len == 0 ? "is empty" : "is invalid", LIMIT_LOT_BYTES);
+}
+
 static bool check_time(const char *field, int64_t time_ms, struct error *error)
 {
     return (time_ms >= 0 && time_ms <= LIMIT_TIME_MS) ||
@@ -112,9 +124,8 @@ static bool refuse_missing(unsigned number, struct error *error)
     case LEDGER_FIELD_lines:
         return error_set(error, "lines are missing: at least one is required");
     default:
-        return ledger_fields[number].type == FIELD_ID
-                   ? ledger_id_check(name, bytes_of(NULL, 0), error)
-                   : error_set(error, "%s is missing", name);
+        return ledger_fields[number].type == FIELD_ID ? refuse_id(number, bytes_of(NULL, 0), error)
+                                                      : error_set(error, "%s is missing", name);
     }
 }
 
@@ -214,7 +225,8 @@ static bool check_field(const struct ledger_command *command, unsigned number, s
     const void *value = (const char *)command + field->offset;
     switch (field->type) {
     case FIELD_ID:
-        return ledger_id_check(field->name, *(const struct bytes *)value, error);
+        return id_fault(*(const struct bytes *)value) == NULL ||
+               refuse_id(number, *(const struct bytes *)value, error);
     case FIELD_TEXT:
         return ledger_text_check(field->name, *(const struct bytes *)value, error);
     case FIELD_QUANTITY:
