@@ -97,6 +97,30 @@ export function remedyLabel({ option, value = "" }) {
   }
 }
 
+/** A cell or heading in double quotes, or a word that is quoted for the shell. */
+const QUOTED = /(?<=^|[\s=(])(?:".*?"|\$?'(?:[^']|'\\'')*')(?=$|[\s,;:.)])/g;
+
+/** Hides quoted text, so that it is not mistaken for advice. Positions stay the same. @param {string} text */
+const masked = (text) => text.replace(QUOTED, (quoted) => "_".repeat(quoted.length));
+
+/** @param {string} text */
+function withoutAdvice(text) {
+  const outline = masked(text);
+  if (outline.includes('"')) {
+    return text; // a cell has quotes of its own, so its end is unknown
+  }
+  const [problem, ...advice] = outline.split("; ");
+  const kept = [text.slice(0, problem.replace(/ without --[a-z].*/, "").length)];
+  let start = problem.length + 2;
+  for (const clause of advice) {
+    if (!/(^|\s)--[a-z]|: holdfast /.test(clause)) {
+      kept.push(text.slice(start, start + clause.length));
+    }
+    start += clause.length + 2;
+  }
+  return kept.join("; ");
+}
+
 /**
  * A message as a sentence, without the file's name. Its clauses are separated by semicolons. Those that advise an
  * option of the command line are left out, because the console offers that option as a control.
@@ -104,8 +128,6 @@ export function remedyLabel({ option, value = "" }) {
  */
 export function sentenceOf(message, fileName) {
   const text = message.startsWith(`${fileName}: `) ? message.slice(fileName.length + 2) : message;
-  const [problem, ...advice] = text.split("; ");
-  const forConsole = advice.filter((clause) => !/(^|\s)--[a-z]|: holdfast /.test(clause));
-  const kept = [problem.replace(/ without --[a-z].*/, ""), ...forConsole].join("; ");
+  const kept = withoutAdvice(text);
   return `${kept.startsWith(fileName) ? kept : capitalized(kept)}.`;
 }
