@@ -116,6 +116,17 @@ class AllWarehouses(Shop):
         self.assertEqual(found, [[["a", "b"]], [["d"]]])
 
 
+class SameAsReport(Shop):
+    def test_returns_retired_levels_ties_and_the_period(self):
+        here = self.open_shop(a=60, b=100, c=12, d=12, e=6, f=3, g=0)
+        self.holdfast("order", "return", f"{here[1]}-a", "a=55", *here)
+        self.holdfast("stock", "retire", "b", *here)
+        for period in ((), ("--until", "1d")):
+            report = self.classes("report", "abc", *here, *period)
+            due = self.classes("count", "due", "--every-c", "1d", *here, *period)
+            self.assertCountEqual(due, [row for row in report if row[0] != "b"])
+
+
 class Timer(Shop):
     def run_unit(self, **settings):
         """Runs the service's commands with the sample configuration. Returns their messages."""

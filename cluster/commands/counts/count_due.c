@@ -14,6 +14,7 @@
 #include "commands/reports/report_pages.h"
 #include "output/readable.h"
 #include "recent_counts.h"
+#include "warehouse_sales.h"
 
 #define DAY_MS             INT64_C(86400000)
 #define COUNT_RETENTION_MS (90 * DAY_MS)
@@ -48,6 +49,7 @@ struct plan {
     struct cli *cli;
     int64_t now_ms;
     struct recent_counts counts;
+    struct warehouse_sales sales;
     struct buffer levels; /* an array of struct level */
     /* An array of struct warehouse_plan. Each element covers only the levels to count. */
     struct buffer warehouses;
@@ -114,25 +116,22 @@ static int compare_by_urgency(const void *a, const void *b)
 /* ---- choosing what to count ---- */
 
 /* Sets the class of each stock level, from the sales of its warehouse. */
-static bool classify(struct cli *cli, struct warehouse_plan *warehouse)
+static bool classify(struct plan *plan, struct warehouse_plan *warehouse)
 {
-    struct abc_ranking ranking = {0};
-    hf_v1_get_report_request query = report_options.request;
-    query.warehouse = warehouse->levels[0].warehouse;
-    bool ok = abc_ranking_read(&ranking, cli, query, &costs);
+    struct abc_ranking *ranking = warehouse_sales_of(&plan->sales, warehouse->levels[0].warehouse);
+    bool ok = abc_ranking_classify(ranking, plan->cli, &costs);
     qsort(warehouse->levels, warehouse->count, sizeof(struct level), compare_by_sku);
     for (size_t i = 0; i < warehouse->count; i++) {
         warehouse->levels[i].abc_class = ABC_C;
     }
-    for (size_t i = 0; i < ranking.count; i++) {
-        const struct level key = {.sku = ranking.skus[i].sku};
+    for (size_t i = 0; i < ranking->count; i++) {
+        const struct level key = {.sku = ranking->skus[i].sku};
         struct level *level =
             bsearch(&key, warehouse->levels, warehouse->count, sizeof key, compare_by_sku);
         if (level != NULL) {
-            level->abc_class = ranking.skus[i].abc_class;
+            level->abc_class = ranking->skus[i].abc_class;
         }
     }
-    abc_ranking_free(&ranking);
     return ok;
 }
 
@@ -185,16 +184,21 @@ static bool plan_warehouses(struct plan *plan)
 {
     struct level *levels = (void *)plan->levels.data;
     size_t count = plan->levels.len / sizeof *levels;
-    if (count > 0) {
-        qsort(levels, count, sizeof *levels, compare_by_warehouse);
+    if (count == 0) {
+        return true;
     }
+    const hf_stock_key any_level = {.sku = levels[0].sku, .warehouse = levels[0].warehouse};
+    if (!warehouse_sales_read(&plan->sales, plan->cli, report_options.request, any_level)) {
+        return false;
+    }
+    qsort(levels, count, sizeof *levels, compare_by_warehouse);
     size_t end = 0;
     for (size_t first = 0; first < count; first = end) {
         while (end < count && levels[end].warehouse == levels[first].warehouse) {
             end++;
         }
         struct warehouse_plan warehouse = {.levels = &levels[first], .count = end - first};
-        if (!classify(plan->cli, &warehouse)) {
+        if (!classify(plan, &warehouse)) {
             return false;
         }
         select_due(plan, &warehouse);
@@ -220,6 +224,7 @@ static void plan_free(struct plan *plan)
     buffer_free(&plan->levels);
     buffer_free(&plan->warehouses);
     recent_counts_free(&plan->counts);
+    warehouse_sales_free(&plan->sales);
 }
 
 /* ---- listing and opening ---- */

@@ -61,18 +61,32 @@ static enum abc_class class_named(const char *name)
     return found;
 }
 
-static void add_row(struct abc_ranking *ranking, const hf_v1_report_row *row)
+void abc_ranking_add(struct abc_ranking *ranking, struct abc_sku sku)
 {
     if (ranking->count == ranking->capacity) {
-        ranking->capacity = ranking->capacity == 0 ? 1024 : ranking->capacity * 2;
+        ranking->capacity = ranking->capacity == 0 ? 16 : ranking->capacity * 2;
         ranking->skus = memory_realloc(ranking->skus, ranking->capacity * sizeof *ranking->skus);
     }
-    ranking->skus[ranking->count++] = (struct abc_sku){.sku = memory_strdup(row->sku),
-                                                       .name = memory_strdup(row->name),
-                                                       .abc_class = class_named(row->abc_class),
-                                                       .net_sold = row->net_sold,
-                                                       .on_hand = row->on_hand,
-                                                       .has_stock_level = row->stock_levels > 0};
+    ranking->skus[ranking->count++] = sku;
+}
+
+static void add_row(struct abc_ranking *ranking, const hf_v1_report_row *row)
+{
+    abc_ranking_add(ranking, (struct abc_sku){.sku = memory_strdup(row->sku),
+                                              .name = memory_strdup(row->name),
+                                              .abc_class = class_named(row->abc_class),
+                                              .net_sold = row->net_sold,
+                                              .on_hand = row->on_hand,
+                                              .has_stock_level = row->stock_levels > 0});
+}
+
+void abc_note_incomplete(struct cli *cli, int64_t until_ms)
+{
+    if (until_ms != 0) {
+        char time[READABLE_BYTES];
+        cli_note(cli, "history is retained only after %s, so earlier sales are left out",
+                 readable_time(until_ms, time));
+    }
 }
 
 static bool fetch_rows(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_report_request query)
@@ -97,11 +111,7 @@ static bool fetch_rows(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_r
         }
         incomplete_until_ms = page->incomplete_until_ms;
     }
-    if (incomplete_until_ms != 0) {
-        char time[READABLE_BYTES];
-        cli_note(cli, "history is retained only after %s, so earlier sales are left out",
-                 readable_time(incomplete_until_ms, time));
-    }
+    abc_note_incomplete(cli, incomplete_until_ms);
     return cli->exit_code == EXIT_CODE_DONE;
 }
 
@@ -110,8 +120,8 @@ static bool set_values(struct abc_ranking *ranking, struct cli *cli, const struc
     uint64_t without_cost = 0;
     for (size_t i = 0; i < ranking->count; i++) {
         struct abc_sku *sku = &ranking->skus[i];
-        money cost = 0;
-        sku->has_cost = unit_costs_find(&source->costs, sku->sku, &cost);
+        money cost = 1; /* without a file of costs, all units weigh the same */
+        sku->has_cost = source->path == NULL || unit_costs_find(&source->costs, sku->sku, &cost);
         if (sku->net_sold > 0 && !sku->has_cost) {
             without_cost++;
         } else if (sku->net_sold > 0) {
@@ -163,12 +173,13 @@ static void classify_by_value(struct abc_ranking *ranking)
 bool abc_ranking_read(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_report_request query,
                       const struct abc_costs *source)
 {
-    if (!fetch_rows(ranking, cli, query)) {
-        return false;
-    }
-    if (source->path == NULL) {
-        return true;
-    }
+    return fetch_rows(ranking, cli, query) &&
+           (source->path == NULL || abc_ranking_classify(ranking, cli, source));
+}
+
+bool abc_ranking_classify(struct abc_ranking *ranking, struct cli *cli,
+                          const struct abc_costs *source)
+{
     if (!set_values(ranking, cli, source)) {
         return false;
     }

@@ -53,6 +53,14 @@ struct abc_ranking {
  * after reporting an error. */
 bool abc_ranking_read(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_report_request query,
                       const struct abc_costs *source);
+/* The ranking takes ownership of the strings. */
+void abc_ranking_add(struct abc_ranking *ranking, struct abc_sku sku);
+/* Classifies the added SKUs, of which only `sku` and `net_sold` must be set. Reorders
+ * them. Returns false after reporting an error. */
+bool abc_ranking_classify(struct abc_ranking *ranking, struct cli *cli,
+                          const struct abc_costs *source);
+/* Prints a note if sales before this time were purged. 0 means that none were. */
+void abc_note_incomplete(struct cli *cli, int64_t until_ms);
 void abc_ranking_free(struct abc_ranking *ranking);
 
 #endif
