@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "cli/cli.h"
+#include "cli/help.h"
 #include "cli/subcommand_table.h"
 #include "cli/suggest.h"
 #include "output/table.h"
@@ -53,7 +54,8 @@ static void print_overview(FILE *out, const char *noun)
         }
     }
     fputs("\n"
-          "Run 'holdfast help COMMAND' for a command's options and examples.\n",
+          "Run 'holdfast help COMMAND' for a command's options and examples.\n"
+          "Run 'holdfast help options' for the options that all commands accept.\n",
           out);
 }
 
@@ -90,9 +92,21 @@ static int fail_unknown_subcommand(int argc, char **argv)
     return EXIT_CODE_USAGE;
 }
 
+static void print_global_options(void *out, const struct command_syntax *syntax)
+{
+    struct buffer text = {0};
+    help_global_options(syntax, &text);
+    fwrite(text.data, 1, text.len, out);
+    buffer_free(&text);
+}
+
 /* Runs `holdfast help [COMMAND]`. argv holds the arguments after "help". */
 static int help(int argc, char **argv)
 {
+    if (argc == 1 && strcmp(argv[0], "options") == 0) {
+        subcommand_describe(&(struct subcommand){.name = ""}, print_global_options, stdout);
+        return stdout_end("", EXIT_CODE_DONE);
+    }
     int words;
     const struct subcommand *entry = subcommand_find(argc, argv, &words);
     if (entry != NULL) {

@@ -203,19 +203,18 @@ def cli(build: pathlib.Path) -> str:
     if not commands:
         raise SourceError("found no commands in the output of 'holdfast help'")
     helps = {name: run(build / HOLDFAST, "help", *name.split()) for name in commands}
-    options = {name: parse_options(text) for name, text in helps.items()}
+    options = {name: parse_options(text) if "\nOptions:" in text else [] for name, text in helps.items()}
     uses = collections.Counter(option for found in options.values() for option in found)
-    everywhere = set.intersection(*({syntax for syntax, _ in found} for found in options.values()))
     # An option's description can differ between commands; the most common one counts.
     usual: dict[str, str] = {}
     for (syntax, text), _ in uses.most_common():
         usual.setdefault(syntax, text)
-    shared = [option for option in usual.items() if uses[option] >= SHARED_BY and option[0] not in everywhere]
-    parts = ["## Global options", option_list(sorted(option for option in usual.items() if option[0] in everywhere))]
+    shared = [option for option in usual.items() if uses[option] >= SHARED_BY]
+    parts = ["## Global options", option_list(sorted(parse_options(run(build / HOLDFAST, "help", "options"))))]
     parts += ["## Shared options", option_list(shared), "## Commands"]
     for name, summary in commands.items():
         usage = " ".join(helps[name].partition("\n\n")[0].split()[1:]).removesuffix(" [option]...")
-        own = [option for option in options[name] if option[0] not in everywhere and option not in shared]
+        own = [option for option in options[name] if option not in shared]
         named = [option[0].split()[0] for option in options[name] if option in shared]
         listed = [option_list(own), item("Shared", codes(named)) if named else ""]
         parts += [f"### {name}", f"`{usage}`", wrap(summary[0].upper() + summary[1:]), "\n".join(filter(None, listed))]

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/amount.h"
+#include "base/limits.h"
 #include "output/table.h"
 
 /* The width of the help text, and the column in which an option's description starts. */
@@ -130,7 +131,22 @@ void help_subcommand(const struct command_syntax *syntax, struct buffer *out)
         buffer_printf(out, "\nOptions:\n");
         append_options(out, syntax->options);
     }
-    buffer_printf(out, "\nGlobal options:\n");
+    buffer_printf(
+        out, "\nFor global options such as --endpoints and --output, run: holdfast help options\n");
+    for (const struct command_option *option = syntax->common; option->kind != OPTION_END;
+         option++) {
+        if (strcmp(option->name, "timeout") == 0 &&
+            *(int64_t *)option->target != DEFAULT_DEADLINE_MS) {
+            buffer_printf(out, "This command's default --timeout is ");
+            help_default(option, out);
+            buffer_printf(out, ".\n");
+        }
+    }
+}
+
+void help_global_options(const struct command_syntax *syntax, struct buffer *out)
+{
+    buffer_printf(out, "Global options, which follow the command:\n");
     append_options(out, syntax->common);
     append_options(out, builtin_options);
 }

@@ -9,6 +9,9 @@ void help_usage(const struct command_syntax *syntax, struct buffer *out);
 /* Appends the full help: usage, description, examples and options, wrapped at 80 columns. */
 void help_subcommand(const struct command_syntax *syntax, struct buffer *out);
 
+/* Appends the options that every subcommand accepts. */
+void help_global_options(const struct command_syntax *syntax, struct buffer *out);
+
 /*
  * Appends the option's default, such as "64" or "30m". The default is read from the variable that
  * the option sets. Appends nothing for a flag, or for the value 0, which means "not set".

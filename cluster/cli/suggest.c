@@ -158,6 +158,8 @@ int suggest(int argc, char **argv)
         offer_subcommands(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !is_help) {
             offer(argv[0], "help", "Show help for a command");
+        } else if (argc == 1) {
+            offer(argv[0], "options", "Show the global options");
         }
     }
     return stdout_end("", EXIT_CODE_DONE);

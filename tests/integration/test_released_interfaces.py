@@ -109,9 +109,10 @@ class Commands(harness.TestCase):
     def test_verbs_and_their_options(self):
         verbs = re.findall(r"^  ([a-z-]+(?: [a-z-]+){0,2})  ", self.help_of(self.release.holdfast), re.MULTILINE)
         self.assertGreater(len(verbs), 20)
+        common = subprocess.run([HOLDFAST, "help", "options"], capture_output=True, text=True, check=True).stdout
         for verb in verbs:
             with self.subTest(verb):
-                self.assertOptionsKept(self.help_of(self.release.holdfast, *verb.split()), self.help_of(HOLDFAST, *verb.split()))
+                self.assertOptionsKept(self.help_of(self.release.holdfast, *verb.split()), self.help_of(HOLDFAST, *verb.split()) + common)
 
     def test_answers(self):
         """The same commands, by that release's program and by today's, to its nodes and to today's."""

@@ -66,11 +66,15 @@ class Help(unittest.TestCase):
             result = holdfast(*verb.split(), "--help")
             self.assertEqual((result.returncode, result.stderr), (0, b""), verb)
             self.assertIn(f"usage: holdfast {verb}".encode(), result.stdout)
-            for option in (b"--endpoints", b"--timeout", b"--request-id", b"-o, --output table|json", b"--help", b"--version"):
-                self.assertIn(option, result.stdout)
+            self.assertIn(b"run: holdfast help options\n", result.stdout)
+            self.assertNotIn(b"--leader-hints", result.stdout)
             result = holdfast(*verb.split(), "--version")
             self.assertEqual(result.returncode, 0)
             self.assertRegex(result.stdout, rb"^holdfast \d+\.\d+\.\d+\n$")
+
+    def test_global_options(self):
+        for option in (b"--endpoints", b"--timeout", b"--request-id", b"-o, --output table|json", b"--help", b"--version"):
+            self.assertIn(option, holdfast("help", "options").stdout)
 
     def test_released_verbs_stay(self):
         self.assertEqual(set(RELEASED_VERBS) - set(VERBS), set())
@@ -106,7 +110,7 @@ class Help(unittest.TestCase):
             self.assertEqual(holdfast(*unknown.split()).stderr.decode(), words)
         # A default is what the verb begins with, and nobody writes it down besides.
         self.assertRegex(holdfast("help", "bench").stdout, rb"--clients C +Number of independent clients \(default: 64\)")
-        self.assertIn("10s, 2m (default: 3s)", " ".join(holdfast("help", "cluster", "status").stdout.decode().split()))
+        self.assertIn("default --timeout is 3s.", " ".join(holdfast("help", "cluster", "status").stdout.decode().split()))
 
     def test_overview_is_grouped_by_topic(self):
         groups = [group.splitlines() for group in holdfast("help").stdout.decode().split("\n\n")[1:-1]]
@@ -170,7 +174,7 @@ class Completion(unittest.TestCase):
     """What stands behind a tab: the verbs' own tables, through the scripts for bash and zsh."""
 
     CASES = (
-        (["sto"], ["stock"]), (["stock", "hi"], ["history"]), (["help", "stock", "hi"], ["history"]), (["stock", "get", "--st"], ["--stale"]),
+        (["sto"], ["stock"]), (["help", "op"], ["options"]), (["stock", "hi"], ["history"]), (["help", "stock", "hi"], ["history"]), (["stock", "get", "--st"], ["--stale"]),
         (["order", "release", "--un"], ["--unseen", "--unless-confirmed"]), (["bench", "--distribution", ""], ["uniform", "zipf", "hot"]),
         (["stock", "list", "-o", "j"], ["json"]), (["cluster", "verify", "--hel"], ["--help"]), (["stock", "get", ""], []), (["nonsense", ""], []),
         (["stock", "get", "--endpoints", ""], []), (["user", "t"], ["token"]), (["user", "token", ""], ["add", "remove"]),
@@ -181,7 +185,7 @@ class Completion(unittest.TestCase):
             *noun, name = verb.split()
             self.assertIn(f"{name}\t", holdfast("--complete", *noun, "").stdout.decode())
             offered = {line.split("\t")[0] for line in holdfast("--complete", *verb.split(), "--").stdout.decode().splitlines()}
-            shown = set(re.findall(r"^ +(?:-., )?(--[a-z-]+)", holdfast("help", *verb.split()).stdout.decode(), re.MULTILINE))
+            shown = set(re.findall(r"^ +(?:-., )?(--[a-z-]+)", (holdfast("help", *verb.split()).stdout + holdfast("help", "options").stdout).decode(), re.MULTILINE))
             self.assertEqual(offered, shown, verb)
         for words in (["replay", ""], ["import", ""], ["export", "stock", ""], ["playground", "--dir", "x"]):
             self.assertEqual(holdfast("--complete", *words).stdout, b":files\n")
