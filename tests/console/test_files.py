@@ -174,6 +174,24 @@ class NewNode(Uploading):
         self.cluster = self.open_cluster(1)
 
 
+class AwkwardCells(NewNode):
+    def test_a_location_with_an_equals_sign_is_mapped(self) -> None:
+        self.open_console()
+        self.upload(text("sku,warehouse,on_hand", "MUG,Hall=2,5", "MUG,$a; b,6"))
+        self.user.sees("cannot match 2 locations to warehouses.", ".file-form")
+        self.answer(["--location", "Hall=2=3,$a; b=4"])
+        self.preview()
+        self.apply()
+        self.assertEqual(self.levels(), {"MUG@3": 5, "MUG@4": 6})
+
+    def test_an_error_shows_the_whole_cell(self) -> None:
+        cells = ("5; see --note", "6 without --lid", '7"; see --note')
+        self.open_console()
+        self.upload(text("sku,on_hand", *(f"S{i},{cell}" for i, cell in enumerate(cells))))
+        for cell in cells:
+            self.user.sees(f'"{cell}"', ".file-form")
+
+
 class Files(NewNode):
     """Has a test for each case."""
 

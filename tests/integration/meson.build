@@ -49,7 +49,7 @@ gate_programs = [
   'max_age',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
-  'cli_count_due', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
+  'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation', 'lots', 'storefront',
 ]
 # Of these it runs some cases, as the test NAME_short.
@@ -158,6 +158,7 @@ foreach each : [
     ['cli_warehouses', 60, 1],
     ['cli_conditions', 60, 1],
     ['cli_count_due', 120, 1],
+    ['cli_hints', 180, 1],
     ['cli_items', 60, 1],
     ['cli_lots', 90, 1],
     ['cli_allocation', 60, 1],

@@ -27,6 +27,17 @@ class LotCase(FeedCase):
         return {each.get("lot", ""): each.get(field) for each in rows if each["sku"] == sku and each.get("on_hand")}
 
 
+class ManyLots(LotCase):
+    def test_a_dry_run_knows_the_lots_of_other_warehouses(self):
+        """With 60 rows, only the first page of lots is prefetched. With 200 rows, both are."""
+        header = "sku,warehouse,lot,expires,on_hand\n"
+        self.load(header + "".join(f"S{i:04},1,L,2099-01-20,1\n" for i in range(1010)))
+        for warehouse, rows in ((2, 60), (3, 200)):
+            dates = {i: "2099-01-21" if i in (990, 1005) else "2099-01-20" for i in range(1020 - rows, 1020)}
+            content = header + "".join(f"S{i:04},{warehouse},L,{date},1\n" for i, date in dates.items())
+            self.assertEqual(self.agreed(content, status=REFUSED), {"created": rows - 2, "refused": 2})
+
+
 class Reading(LotCase):
     def test_the_rows_of_a_stock_level_are_one_observation(self):
         self.assertEqual(self.agreed(MILK), {"created": 2})

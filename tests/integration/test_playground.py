@@ -116,6 +116,20 @@ class Playground(CommandCase):
             for node in (1, 2, 3):
                 self.assertEqual(harness.crash_lines(directory / f"node-{node}.log"), [])
 
+    def test_the_suggested_restart_in_a_directory_with_a_space(self):
+        directory = WORK.new("playground-data") / "my shop"
+        with self.free_base() as base:
+            process, log = self.start(base, "--dir", directory)
+            self.assertTrue(process.stdout.readline().startswith("ready: "), log.read_text())
+            os.kill(int((directory / "node-2.pid").read_text()), signal.SIGKILL)
+            wait_until(lambda: "node-2.command" in log.read_text(), log.read_text)
+            again = harness.spawn(["sh", "-c", "exec " + log.read_text().split("restart it with: ")[1].splitlines()[0]])
+            self.addCleanup(again.wait)
+            self.addCleanup(again.kill)
+            wait_until(lambda: harness.holdfast("cluster", "status", endpoints=f"127.0.0.1:{base + 1}").returncode == 0, "node 2 does not restart")
+            process.terminate()
+            self.assertEqual(process.wait(seconds(20)), 0, log.read_text())
+
     def test_one_node_and_a_directory_that_goes_away(self):
         with self.free_base() as base:
             process, log = self.start(base, "--nodes", "1")

@@ -127,6 +127,7 @@ class Help(unittest.TestCase):
             text = holdfast("help", *verb.split()).stdout.decode()
             examples = text.partition("\nExamples:\n")[2].partition("\n\n")[0].splitlines()
             self.assertTrue(examples, f"{verb} has no example")
+            text += holdfast("help", "options").stdout.decode()
             options = {name for pair in re.findall(r"^ {2,6}(?:(-.), )?(--[a-z-]+)", text, re.MULTILINE) for name in pair}
             for example in examples:
                 self.assertRegex(example, rf"^  holdfast {verb}( |$)")
