@@ -80,7 +80,8 @@ static bool sum_row(void *context, struct bytes key, struct bytes value)
     if (row.time_ms >= sums->filter->until_ms) {
         return false;
     }
-    if (!history_op_is_edit(row.op) && ledger_history_matches(sums->filter, &row)) {
+    if (row.time_ms >= sums->filter->since_ms && !history_op_is_edit(row.op) &&
+        ledger_history_matches(sums->filter, &row)) {
         assert(row.op < HISTORY_KINDS);
         add_row(&sums->kinds[row.op], &row);
         sums->has_rows = true;
@@ -105,7 +106,8 @@ static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
         (filter->warehouse == 0 || filter->warehouse == warehouse)) {
         memset(sums->kinds, 0, sizeof sums->kinds);
         sums->has_rows = false;
-        if (!ledger_narrow_by_stock(ledger, (struct stock_key){sku, warehouse}, &sums->bounds,
+        if (filter->sku.len != 0 &&
+            !ledger_narrow_by_stock(ledger, (struct stock_key){sku, warehouse}, &sums->bounds,
                                     sums->walk.error)) {
             sums->failed = true;
             return false;
@@ -150,7 +152,9 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
     effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;
     buffer_clear(next_cursor);
     if (filter->sku.len == 0) {
-        return ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor) && !sums.failed;
+        /* Find the start of the range once, instead of searching each level's history for it. */
+        return ledger_narrow_by_changes(ledger, &sums.bounds, error) &&
+               ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor) && !sums.failed;
     }
     effective.warehouse = ledger_warehouse(filter->warehouse);
     if (!ledger_get_stock(ledger, filter->sku, effective.warehouse, &stock, &found, error)) {
