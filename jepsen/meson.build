@@ -30,7 +30,7 @@ jepsen_run_lib = static_library('jepsen_run',
 jepsen_run_dep = declare_dependency(link_with: jepsen_run_lib, include_directories: jepsen_run_includes,
   dependencies: [jepsen_dep, client_dep, threads])
 
-# The workloads. They need a real cluster, and `against` runs them on an existing one.
+# The workloads. They need a real cluster, and `run-workload` runs them on an existing one.
 jepsen_load_lib = static_library('jepsen_load',
   files('workloads/recording_client.c', 'workloads/load.c', 'workloads/record_batches.c', 'workloads/record_commands.c', 'workloads/record_events.c', 'workloads/record_reads.c', 'workloads/shop.c', 'workloads/shop_commands.c',
     'workloads/trade.c', 'workloads/workloads.c',
@@ -40,7 +40,7 @@ jepsen_load_lib = static_library('jepsen_load',
 jepsen_load_dep = declare_dependency(link_with: jepsen_load_lib, include_directories: include_directories('workloads'),
   dependencies: [jepsen_dep, client_dep])
 
-against = executable('against', 'against.c', dependencies: jepsen_load_dep)
+run_workload = executable('run-workload', 'run_workload.c', dependencies: jepsen_load_dep)
 
 # The runner. Its options and its fault schedule are a separate library, so that they can be tested without a cluster.
 jepsen_plan_lib = static_library('jepsen_plan', files('runner/run_options.c', 'runner/schedule.c'),

@@ -18,20 +18,20 @@ import (
 	"holdfast/client/go/holdfastv1"
 )
 
-// The way of a call with one answer. The happy path: the preferred node answers the first attempt. What can fail, and what then, is said by
-// classify (retry.go): another node, the same one after a pause, or the end.
+// This file implements unary calls. The first attempt goes to the preferred node. If it fails, classify (retry.go)
+// decides whether to try another node, retry the same one after a pause, or return the error.
 
-// What nodes say beside their answers.
+// Metadata keys in the responses of nodes.
 const (
-	metadataNode   = "holdfast-node"          // the status is a node's own word
-	metadataLeader = "holdfast-leader"        // who leads
-	metadataPause  = "grpc-retry-pushback-ms" // when the next call may come
+	metadataNode   = "holdfast-node"          // the status comes from a node, not from a proxy
+	metadataLeader = "holdfast-leader"        // the leader's address
+	metadataPause  = "grpc-retry-pushback-ms" // the delay before a retry
 )
 
-// What a node takes as one request, but for the room that `resent` needs.
+// A node's maximum request size, minus the bytes that `resent` needs.
 const mostRequestBytes = 4<<20 - 3
 
-// connection is what the generated client calls: the whole cluster, seen as one.
+// connection presents the whole cluster to the generated client as one connection.
 type connection Client
 
 type call struct {

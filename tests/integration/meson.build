@@ -217,7 +217,7 @@ foreach each : [
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
       suite: suites,
       env: in_gate ? gate_environment : integration_environment,
-      depends: integration_programs + (in_gate ? [] : [against, recheck, order_example, order_example_static, spoil_state, watchers, crowd]),
+      depends: integration_programs + (in_gate ? [] : [run_workload, recheck, order_example, order_example_static, spoil_state, watchers, crowd]),
       timeout: each[1],
       is_parallel: each[2] > 0,
       priority: each[2] > 0 ? 0 : -1)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""jepsen/against on a real cluster: every workload, with the leader killed meanwhile, gives a history that all checkers call valid.
+"""jepsen/run-workload on a real cluster: every workload, with the leader killed meanwhile, gives a history that all checkers call valid.
 
 They mostly wait, so several go side by side, each with stocks and orders of its own. Those that change something for the whole cluster go alone, and
 last: one closes warehouses.
@@ -11,7 +11,7 @@ import harness  # first: it finds grpcio and the stubs
 
 from harness import WORK, holdfast, seconds, wait_until
 
-AGAINST = harness.BUILD / "jepsen" / "against"
+AGAINST = harness.BUILD / "jepsen" / "run-workload"
 RECHECK = harness.BUILD / "jepsen" / "recheck"
 TOGETHER = (
     ("orders", "torn", "idempotency", "events"), ("holds", "queries", "single", "membership"), ("expiry", "checkout", "transfers", "batches"),

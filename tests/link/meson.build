@@ -1,13 +1,8 @@
-# The directions of dependencies, proved twice. By the linker: every object of a folder goes into a program with an empty main and only the
-# libraries that the folder may use; a symbol of any other is undefined and fails the build. By the includes: check-includes reads the sources
-# and fails on a header that the folder may not know, which also catches what is never linked (macros, inline functions, types).
+# Enforces the dependencies between folders, which each folder's README states, in two ways:
 #
-# base knows nobody. daemon knows base, tls and libuv. tls knows base and OpenSSL. ledger knows base. storage knows base and the ledger's headers, for the store interface. raft knows
-# base and libraft; its transport adds tls, libuv and protobuf-c. rpc knows base, tls, libuv and nghttp2; rpc/json base and protobuf-c; rpc's server both of
-# them, llhttp, and the generated messages of the health service. client adds the public API and rpc's client half. cluster knows the public header of
-# the client library, and how certificates are made; gateway the same header, how secrets are compared, a server on daemon and rpc, whose queues know nothing of rpc; so does
-# jepsen, whose checkers know nothing of the ledger. trace knows base, daemon and rpc's client half. api, what a node tells of its own API, knows base, messages and the numbers of statuses. node/core, what a node does, knows ledger,
-# storage and raft, and no libuv. node wires them all and is known by nobody.
+# - All objects of a folder are linked with an empty main and only the permitted libraries. Any other symbol is
+#   undefined, and fails the build.
+# - check-includes rejects headers that the folder may not use. This also covers macros, inline functions and types.
 
 link_checks = []
 foreach each : [

@@ -1,7 +1,8 @@
 /*
- * against.c - runs a workload against an existing cluster and analyzes the history.
+ * run_workload.c - runs a workload against an existing cluster and analyzes the history.
  *
- *   against --endpoints HOST:PORT,... --workload NAME --store DIR [--time SECONDS] [--clients N]
+ *   run-workload --endpoints HOST:PORT,... --workload NAME --store DIR [--time SECONDS] [--clients
+ * N]
  *           [--rate OPERATIONS_A_SECOND] [--stocks N] [--timeout MS] [--seed N] [--resends]
  *
  * The program injects no faults. To test with faults, cause them by hand and repair them before the
@@ -42,7 +43,7 @@ struct arguments {
 
 static int usage(void)
 {
-    fprintf(stderr, "usage: against --endpoints HOST:PORT,... --workload NAME --store DIR\n"
+    fprintf(stderr, "usage: run-workload --endpoints HOST:PORT,... --workload NAME --store DIR\n"
                     "               [--time SECONDS] [--clients N] [--rate OPERATIONS_A_SECOND]\n"
                     "               [--stocks N] [--timeout MS] [--seed N] [--resends]\n"
                     "workloads:\n");
@@ -58,8 +59,8 @@ static bool read_number(const char *name, const char *text, uint64_t maximum, ui
     errno = 0;
     unsigned long long read = strtoull(text, &end, 10);
     if (errno != 0 || end == text || *end != '\0' || text[0] == '-' || read > maximum) {
-        fprintf(stderr, "against: --%s %s: expected a number from 0 to %" PRIu64 "\n", name, text,
-                maximum);
+        fprintf(stderr, "run-workload: --%s %s: expected a number from 0 to %" PRIu64 "\n", name,
+                text, maximum);
         return false;
     }
     *number = read;
@@ -273,7 +274,7 @@ int main(int argc, char **argv)
     struct arguments arguments = {.time_s = 10, .clients = 8, .timeout_ms = 5000};
     uint32_t seed;
     if (getrandom(&seed, sizeof seed, 0) != (ssize_t)sizeof seed) {
-        perror("against: getrandom");
+        perror("run-workload: getrandom");
         return REPORT_UNREADABLE;
     }
     arguments.seed = seed;
@@ -282,19 +283,19 @@ int main(int argc, char **argv)
     }
     const struct workload *workload = workload_find(arguments.workload);
     if (workload == NULL) {
-        fprintf(stderr, "against: unknown workload %s\n", arguments.workload);
+        fprintf(stderr, "run-workload: unknown workload %s\n", arguments.workload);
         return usage();
     }
     block_signals();
     struct error error;
     bool ok = run(&arguments, workload, &error);
     if (!ok) {
-        fprintf(stderr, "against: %s\n", error.text);
+        fprintf(stderr, "run-workload: %s\n", error.text);
         return REPORT_UNREADABLE;
     }
     enum report_status status = report_run(arguments.store, false, &error);
     if (status == REPORT_UNREADABLE) {
-        fprintf(stderr, "against: %s\n", error.text);
+        fprintf(stderr, "run-workload: %s\n", error.text);
     }
     return (int)status;
 }
