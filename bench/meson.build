@@ -1,6 +1,4 @@
 # Programs to compare with. The instructions of some are held against instructions.txt (tests/meson.build).
-executable('quorum_append', 'quorum_append.c')
-executable('rpc_echo', 'rpc_echo.c', dependencies: [rpc_server_dep, uv, threads])
 rpc_cost = executable('rpc_cost', 'rpc_cost.c', dependencies: [rpc_server_dep, tls_dep, tls_issue_dep, trace_dep, uv])
 order_path = executable('order_path', 'order_path.c', '../tests/lib/memory_store.c', include_directories: '../tests/lib', dependencies: node_dep)
 trace_cost = executable('trace_cost', 'trace_cost.c', dependencies: trace_dep)
