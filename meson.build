@@ -29,7 +29,7 @@ endif
 uv = dependency('libuv', version: '>=1.44')
 nghttp2 = dependency('libnghttp2', version: '>=1.52')
 protobuf_c = dependency('libprotobuf-c', version: '>=1.4')
-rocksdb = dependency('rocksdb', version: '>=7.8')
+rocksdb = dependency('rocksdb', version: ['>=7.8', '<11'])
 lz4 = dependency('liblz4')
 xxhash = dependency('libxxhash', version: '>=0.8')
 isal = dependency('libisal', required: false)

@@ -2,6 +2,7 @@
 """Writes the files of a release, and their checksums, from a finished build. Run it as ./dev release."""
 
 import argparse
+import functools
 import hashlib
 import json
 import platform
@@ -11,6 +12,7 @@ import sys
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
+from typing import Any
 
 import bundle
 import client_packages
@@ -33,8 +35,12 @@ class Build:
 
     def __init__(self, directory: Path) -> None:
         self.directory = directory.resolve()
+
+    @functools.cached_property
+    def options(self) -> dict[str, Any]:
+        """Read on first use, because the parts without programs need no build."""
         listed = json.loads((self.directory / "meson-info/intro-buildoptions.json").read_text())
-        self.options = {option["name"]: option["value"] for option in listed}
+        return {option["name"]: option["value"] for option in listed}
 
     def check_is_optimized(self) -> None:
         options = self.options
@@ -168,9 +174,10 @@ def main() -> None:
             if part not in PARTS:
                 raise ReleaseError(f"unknown part '{part}'. Choose from: {', '.join(PARTS)}.")
         build = Build(arguments.build)
-        if not arguments.unoptimized:
+        parts = list(dict.fromkeys(arguments.parts)) or PARTS
+        if not arguments.unoptimized and any(part in PROGRAM_PARTS for part in parts):
             build.check_is_optimized()
-        make(build, arguments.output, list(dict.fromkeys(arguments.parts)) or PARTS)
+        make(build, arguments.output, parts)
     except ReleaseError as error:
         sys.exit(f"release: {error}")
 

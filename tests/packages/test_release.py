@@ -177,6 +177,14 @@ class Release(harness.TestCase):
             self.assertEqual(sorted(arguments[0].iterdir()), before)
 
 
+class WithoutPrograms(harness.TestCase):
+    def test_the_go_client_needs_no_build(self):
+        build = WORK.new("build")
+        run(SOURCES / "dev", "release", "go", env=os.environ | {"HOLDFAST_BUILD": str(build)})
+        self.assertEqual([path.name for path in build.iterdir()], ["release"])
+        self.assertEqual(len(list(build.glob("release/holdfast-go-*.tar.gz"))), 1)
+
+
 if __name__ == "__main__":
     probe = ["unshare", "--net", "--mount", "--pid", "--fork", "true"]
     if os.geteuid() != 0 or subprocess.run(probe, capture_output=True, check=False).returncode != 0:
