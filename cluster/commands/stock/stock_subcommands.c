@@ -14,7 +14,7 @@
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
-#include "commands/orders/limit_options.h"
+#include "commands/allocation/limit_options.h"
 #include "net_figure.h"
 #include "output/render.h"
 #include "output/tabulate.h"
