@@ -265,9 +265,9 @@ static void put_version5_fields(json_t *data, const hf_v1_history_row *row)
     if (row->op == HF_OP_UNUSUAL) {
         put_number(data, "unusual_change", row->requested);
     } else if (row->op == HF_OP_QUOTA && *row->channel != '\0') {
-        put_text(data, "channel", row->channel);
         put_number(data, "quota", row->requested);
     }
+    put_text(data, "channel", row->channel);
     put_lots(data, row);
     put_text(data, "metadata", row->metadata);
 }

@@ -131,6 +131,11 @@ class WarehouseEvents(gateways.TestCase):
         quota, unusual = changes()["QUOTA"], changes()["UNUSUAL"]
         self.assertEqual((quota["channel"], quota["quota"], quota["available_after"]), ("app", 4, 16))
         self.assertEqual((unusual["unusual_change"], unusual["metadata"]), (-9, '{"till": 7}'))
+        self.assertNotIn("channel", unusual)
+        lines = [{"sku": self.sku, "quantity": 1}]
+        self.ledger.Reserve(ledger_pb2.ReserveRequest(order_id=self.order, lines=lines, channel="app"))
+        wait_until(lambda: "RESERVE" in changes(), changes)
+        self.assertEqual(changes()["RESERVE"]["channel"], "app")
 
     def lots(self) -> dict[str, int]:
         rows = self.ledger.ListLotStock(ledger_pb2.ListLotStockRequest(sku=self.sku)).rows
