@@ -9,6 +9,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "event_json.h"
 #include "event_reader.h"
 #include "memory_file.h"
 
@@ -36,8 +37,8 @@ static bool is_same(const char *a, const char *b)
 /* ---- the file ---- */
 
 static const char *const field_names[EVENT_FIELDS] = {
-    "order", "lines", "sku",       "quantity", "warehouse",
-    "id",    "time",  "condition", "from",     "destination",
+    "order", "lines",     "sku",  "quantity",    "warehouse", "id",
+    "time",  "condition", "from", "destination", "source",
 };
 
 static void write_word(struct buffer *out, const char *name, const char *value)
@@ -140,7 +141,8 @@ static void compare_commands(const hf_command *command, const hf_command *again)
 /* As another program would write the same JSON. */
 static char *write_again(struct bytes body)
 {
-    json_t *root = json_loadb((const char *)body.data, body.len, 0, NULL);
+    struct error error;
+    json_t *root = event_json_parse(body, &error);
     char *text = json_dumps(root, JSON_ENSURE_ASCII | JSON_INDENT(2));
     json_decref(root);
     return text;

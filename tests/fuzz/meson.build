@@ -69,7 +69,7 @@ if has_fuzzer and not sanitized
     },
     'event': {
       'sources': files('memory_file.c', '../../support/daemon/config_file.c', '../../support/daemon/option_value.c',
-        '../../gateway/event_time.c', '../../rpc/json/well_known.c', '../../gateway/queue/event_reader.c', '../../gateway/queue/event_rows.c') + base_parsers,
+        '../../gateway/event_time.c', '../../rpc/json/well_known.c', '../../gateway/queue/event_json.c', '../../gateway/queue/event_reader.c', '../../gateway/queue/event_rows.c') + base_parsers,
       'generated': [],
       'libraries': ['-ljansson', '-lisal', '-lm'],
       'seeds': base_dep,

@@ -312,6 +312,8 @@ static void damage_is_refused(void **state)
     check_every_damage(&value, 4, take_count_line);
     import_record_encode(&value, &(struct import_record){.is_undone = true, .next = TEXT("key")});
     check_every_damage(&value, 2, take_import);
+    import_record_encode(&value, &(struct import_record){.losses = {120, 500, true}});
+    check_every_damage(&value, 2, take_import);
     imported_level_encode(&value,
                           &(struct imported_level){.flags = IMPORTED_STOCK, .from = {7, 1}});
     check_every_damage(&value, 2, take_imported);
