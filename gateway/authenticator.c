@@ -187,7 +187,8 @@ static void finish_lookup(struct authenticator *authenticator, struct cached_cal
         struct waiting_call *next = waiting->next;
         struct bytes message = buffer_bytes(&waiting->message);
         authenticator->waiting_bytes -= message.len;
-        if (waiting->is_page && cached_caller->only_availability) {
+        if (waiting->is_page && cached_caller->status == RPC_OK &&
+            cached_caller->only_availability) {
             audit_denial(authenticator, waiting->call, waiting->what, RPC_PERMISSION_DENIED,
                          PAGE_DENIED);
             rpc_call_fail(waiting->call, RPC_PERMISSION_DENIED, PAGE_DENIED);
@@ -281,17 +282,21 @@ static bool set_denial(struct rpc_denial *denial, enum rpc_status status, const 
 static bool was_recently_accepted(const struct cached_caller *cached_caller, uint64_t now_ms)
 {
     return cached_caller != NULL && cached_caller->status == RPC_OK &&
-           !cached_caller->only_availability && cached_caller->expires_ms != 0 &&
-           now_ms < cached_caller->expires_ms + OUTAGE_GRACE_MS;
+           cached_caller->expires_ms != 0 && now_ms < cached_caller->expires_ms + OUTAGE_GRACE_MS;
 }
 
 /* Adds the caller to the cache and starts an identity lookup. Returns NULL and fills in `denial` if
- * the call is rejected without a lookup. */
+ * the call is rejected without a lookup. `accepted` is its expired entry if it was recently
+ * accepted, or NULL. */
 static struct cached_caller *add_caller(struct authenticator *authenticator, struct rpc_call *call,
-                                        const struct credentials *credentials, bool was_accepted,
+                                        const struct credentials *credentials,
+                                        const struct cached_caller *accepted,
                                         struct rpc_denial *denial)
 {
     struct buffer token = {0};
+    /* Adding the new entry may free the expired one. */
+    bool was_accepted = accepted != NULL;
+    bool only_availability = was_accepted && accepted->only_availability;
     if (credentials->kind == CREDENTIALS_MALFORMED) {
         set_denial(denial, RPC_UNAUTHENTICATED,
                    "invalid authorization header. Use `authorization: Bearer TOKEN`");
@@ -317,6 +322,7 @@ static struct cached_caller *add_caller(struct authenticator *authenticator, str
         denial->status = RPC_UNAUTHENTICATED;
     } else {
         cached_caller->was_accepted = was_accepted;
+        cached_caller->only_availability = only_availability;
         start_lookup(authenticator, cached_caller);
     }
     return cached_caller;
@@ -348,8 +354,9 @@ bool authenticator_admit(struct authenticator *authenticator, struct rpc_call *c
         caller_cache_find(&authenticator->caller_cache, &credentials);
     if (cached_caller == NULL ||
         (cached_caller->has_result && now_ms >= cached_caller->expires_ms)) {
-        cached_caller = add_caller(authenticator, call, &credentials,
-                                   was_recently_accepted(cached_caller, now_ms), denial);
+        cached_caller =
+            add_caller(authenticator, call, &credentials,
+                       was_recently_accepted(cached_caller, now_ms) ? cached_caller : NULL, denial);
     }
     if (cached_caller != NULL) {
         rpc_call_set_caller(call, cached_caller_retain(cached_caller));

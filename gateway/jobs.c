@@ -27,6 +27,9 @@
 #include "order_repeats.h"
 #include "traces.h"
 
+/* A node answers a read with max_age from its own state. After this long, try another node. */
+#define STALE_ATTEMPT_MS 1000
+
 /* One allocation of job_alloc. All of them are freed with the job. */
 struct memory {
     struct memory *next;
@@ -499,6 +502,7 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
     job->deadline_at_ms = deadline_of(call);
     if (jobs_use_max_age(jobs, method)) {
         job->options.consistency = hf_max_age((int64_t)jobs->owner.options.read_max_age_ms);
+        job->options.attempt_timeout_ms = STALE_ATTEMPT_MS;
     }
     jobs->count++;
     if (is_blocking) {

@@ -71,6 +71,7 @@ struct call {
      * release gets only the bytes before that field, which are a linearizable read. */
     bool is_bounded;
     size_t max_age_offset;
+    uint64_t tried_endpoints; /* for endpoints_choose_untried */
     /* If true, the call is not retried after an attempt that may have been executed. */
     bool at_most_once;
     enum gathered_as gathered_as;

@@ -282,6 +282,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     if (last.class == ATTEMPT_REFUSED && call->sent_max_age &&
         retry_is_older_node(outcome->status, outcome->message)) {
         endpoint->older_until_ms = uv_now(dispatch->loop) + ENDPOINT_OLDER_MS;
+        call->tried_endpoints = 0; /* the node can still take a linearizable read */
         last.class = ATTEMPT_NOT_EXECUTED;
         call->last_class = last.class;
     }
@@ -487,12 +488,13 @@ static bool is_batchable(const struct call *call)
             call->dispatch->gathers_reads);
 }
 
-static size_t choose_endpoint(const struct call *call, uint64_t now_ms)
+static size_t choose_endpoint(struct call *call, uint64_t now_ms)
 {
     struct dispatch *dispatch = call->dispatch;
     const struct endpoints *endpoints = &dispatch->connections.endpoints;
     if (call->is_bounded) {
-        return endpoints_choose_bounded(endpoints, random_next(&dispatch->random), now_ms);
+        size_t index = endpoints_choose_bounded(endpoints, random_next(&dispatch->random), now_ms);
+        return endpoints_choose_untried(endpoints, index, &call->tried_endpoints);
     }
     return call->uses_any_node
                ? endpoints_choose_any(endpoints, random_next(&dispatch->random), now_ms)

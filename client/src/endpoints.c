@@ -114,6 +114,20 @@ size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t rand
     return count > 0 ? candidates[random % count] : endpoints_choose_any(endpoints, random, now_ms);
 }
 
+size_t endpoints_choose_untried(const struct endpoints *endpoints, size_t index, uint64_t *tried)
+{
+    _Static_assert(LIMIT_CLIENT_ENDPOINTS <= 64, "each endpoint needs a bit");
+    for (size_t step = 0; step < endpoints->count; step++) {
+        size_t next = (index + step) % endpoints->count;
+        if (endpoint_is_usable(&endpoints->items[next]) && (*tried >> next & 1) == 0) {
+            *tried |= UINT64_C(1) << next;
+            return next;
+        }
+    }
+    *tried = UINT64_C(1) << index;
+    return index;
+}
+
 /* Returns the least recently used entry that may be evicted, or ENDPOINT_NONE. The preferred entry
  * is kept, because `preferred` refers to it by index. */
 static size_t find_evictable(const struct endpoints *endpoints)

@@ -83,6 +83,11 @@ size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, 
 size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t random,
                                 uint64_t now_ms);
 
+/* Returns `index`, or the next usable endpoint if the call has tried that one, and adds it to the
+ * bit set *tried. Starts again once all are tried. Without a quorum, the one node that can answer a
+ * read with max_age is suspect too, because it fails all other calls. */
+size_t endpoints_choose_untried(const struct endpoints *endpoints, size_t index, uint64_t *tried);
+
 /* A node that refused max_age gets it again after this time, because it may have been upgraded. */
 #define ENDPOINT_OLDER_MS 10000
 

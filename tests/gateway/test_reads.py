@@ -8,6 +8,7 @@ import gateways  # first: it finds grpcio and the stubs
 
 # isort: split
 import harness
+import test_mode
 from harness import wait_until
 from holdfast.v1.ledger_pb2 import Grant
 from test_access import AccessCase, ask_http
@@ -65,6 +66,20 @@ class Reads(AccessCase):
 
         gateway, before = self.start("--read-max-age", "10m"), counts()
         wait_until(all_have_answered, counts, 30)
+
+    @test_mode.timing
+    def test_two_frozen_nodes_fail_no_read(self):
+        def reads_until_commands_fail_fast():
+            self.assertEqual([ask_http(gateway.address, path, None)[0] for path in (CHECK, "/health")], [200, 200])
+            return gateway.log_events("fail_fast")
+
+        gateway = self.start("--read-max-age", "10m", "--fail-fast-after", "10s")
+        self.assertEqual(ask_http(gateway.address, CHECK, None)[0], 200)
+        self.addCleanup(self.cluster.wait_settled, 60)
+        for node in (self.cluster.leader(), self.cluster.followers()[0]):
+            node.pause()
+            self.addCleanup(node.resume)
+        wait_until(reads_until_commands_fail_fast, "the gateway does not fail fast", 60, pause=0.4)
 
     def test_without_a_quorum_reads_work_up_to_their_age(self):
         patient, *others = (self.start("--read-max-age", age, "--fail-fast-after", "2s") for age in ("10m", "1s", "0"))

@@ -252,9 +252,22 @@ static void an_address_that_is_too_long_has_no_entry(void **state)
                      ENDPOINT_NONE);
 }
 
+static void a_call_tries_each_endpoint_before_it_repeats_one(void **state)
+{
+    (void)state;
+    struct endpoints table;
+    struct error why;
+    uint64_t tried = 0;
+    assert_true(endpoints_init(&table, "a:1,b:1,c:1", 0, &why));
+    for (size_t attempt = 0; attempt < 7; attempt++) {
+        assert_int_equal(endpoints_choose_untried(&table, 1, &tried), (1 + attempt) % 3);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_call_tries_each_endpoint_before_it_repeats_one),
         cmocka_unit_test(a_list_is_taken_apart),
         cmocka_unit_test(a_malformed_list_is_refused),
         cmocka_unit_test(seventeen_endpoints_are_too_many),
