@@ -229,6 +229,20 @@ class WholeSale(harness.TestCase):
         obstacle.rmdir()
         self.recover("greedy", "refunded")
 
+    def change_paid_orders_in_the_console(self):
+        self.buy("withdrawn", LACES=1)
+        self.pay("withdrawn")
+        self.call("Cancel", pb.CancelRequest(order_id="withdrawn"))
+        self.try_to_ship("withdrawn")
+        self.assertEqual(self.shop.status("withdrawn"), "refunded")
+
+        self.buy("reduced", RUNNER=2)
+        self.pay("reduced")
+        self.call("ReturnOrder", pb.ReturnOrderRequest(order_id="reduced", lines=[line("RUNNER", 1)]))
+        self.try_to_ship("reduced")
+        self.assertEqual(self.shop.status("reduced"), "in review")
+        self.cancel("reduced", "refunded")
+
     def cancel_the_last_unit_during_a_crash(self):
         self.buy("first-buyer", LACES=1)
         self.crash("after", "Deduct", self.payment("first-buyer"))
@@ -320,6 +334,7 @@ class WholeSale(harness.TestCase):
         self.before_the_sale()
         self.open_the_sale()
         self.crash_between_all_steps()
+        self.change_paid_orders_in_the_console()
         self.cancel_the_last_unit_during_a_crash()
         self.let_holds_expire()
         self.sell_out()

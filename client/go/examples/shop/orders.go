@@ -89,13 +89,41 @@ func (s *shop) cancel(ctx context.Context, orderID string) error {
 
 // ship must succeed before the parcel leaves. From then on, the order cannot be cancelled.
 func (s *shop) ship(ctx context.Context, orderID string) error {
-	return s.update(ctx, orderID, func(o *order) error {
-		if o.Status != readyToShip && o.Status != shipped {
-			return fmt.Errorf("%w: the order is %s", errConflict, o.Status)
+	var outcome status
+	err := s.update(ctx, orderID, func(o *order) (err error) {
+		if o.Status == readyToShip {
+			o.Status, err = s.checkShipment(ctx, o)
 		}
-		o.Status = shipped
-		return nil
+		outcome = o.Status
+		return err
 	})
+	if err == nil && outcome != shipped {
+		return fmt.Errorf("%w: the order is %s", errConflict, outcome)
+	}
+	return err
+}
+
+// checkShipment returns shipped if all units are still sold to the order. After a cancellation or a return in the
+// console, they may belong to another customer. The read must be current, so it has no MaxAge.
+func (s *shop) checkShipment(ctx context.Context, o *order) (status, error) {
+	reply, err := s.ledger.GetOrder(ctx, &pb.GetOrderRequest{OrderId: o.ID})
+	if err != nil {
+		return "", err
+	}
+	if reply.GetOrder().GetState() == pb.Order_RETURNED {
+		return refunding, nil
+	}
+	sold := map[string]int64{}
+	for _, line := range reply.GetOrder().GetLines() { // one for each SKU and warehouse
+		sold[line.Sku] += line.Deducted - line.Returned
+	}
+	for _, line := range o.Lines {
+		if sold[line.Sku] != line.Quantity {
+			o.Problem = fmt.Sprintf("the ledger shows %d of %d %s as sold", sold[line.Sku], line.Quantity, line.Sku)
+			return inReview, nil
+		}
+	}
+	return shipped, nil
 }
 
 // update stores a change of an order, and then acts on it. It first completes any interrupted step. Otherwise a
