@@ -294,7 +294,7 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
     struct bytes moved = {0};
     int64_t sum = 0;
     if (!split_number(cell, &parts)) {
-        return error_set(error, "is not a whole number");
+        return error_set(error, "is not a whole number; write only digits, without a unit");
     }
     if (is_ambiguous(&parts) && mark == DECIMAL_UNKNOWN) {
         return refuse_ambiguous(&parts, error);
@@ -308,7 +308,8 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
         return false;
     }
     if (!all_zeros(parts.fraction)) {
-        return error_set(error, "is not a whole number");
+        return error_set(error,
+                         "is not a whole number; round it, or use a smaller unit, such as grams");
     }
     bool fits = accumulate_digits(parts.whole, &sum) && accumulate_digits(moved, &sum);
     if (parts.negative) {

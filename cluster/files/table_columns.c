@@ -277,6 +277,34 @@ static void find_by_name_or_alias(struct search *search, size_t index,
     }
 }
 
+/* Finds the cells of a SKU that is mapped as A+B+C. Returns the position of the first, or
+ * TABLE_NO_CELL unless each part matches exactly one heading. */
+static size_t find_sku_parts(struct search *search, struct bytes sum)
+{
+    struct column_places *places = &search->places;
+    size_t cells[1 + sizeof places->sku_parts / sizeof *places->sku_parts] = {0};
+    size_t count = 0;
+    for (size_t at = 0; at <= sum.len; count++) {
+        const uint8_t *plus = memchr(sum.data + at, '+', sum.len - at);
+        size_t end = plus != NULL ? (size_t)(plus - sum.data) : sum.len;
+        size_t matches = 0;
+        for (size_t cell = 0; cell < search->names.count && count < sizeof cells / sizeof *cells;
+             cell++) {
+            if (names_match(search->names.each[cell], bytes_of(sum.data + at, end - at))) {
+                cells[count] = cell;
+                matches++;
+            }
+        }
+        if (matches != 1) {
+            return TABLE_NO_CELL;
+        }
+        at = end + 1;
+    }
+    places->sku_part_count = count - 1;
+    memcpy(places->sku_parts, cells + 1, sizeof places->sku_parts);
+    return cells[0];
+}
+
 /* Looks for the heading that --map assigns to the column under `name`. Returns false if --map has
  * no such entry. */
 static bool find_by_mapping(struct search *search, size_t index, const struct table_column *column,
@@ -290,6 +318,9 @@ static bool find_by_mapping(struct search *search, size_t index, const struct ta
         if (names_match(search->names.each[cell], heading)) {
             record_position(&search->places, index, column, name, cell);
         }
+    }
+    if (search->places.at[index] == TABLE_NO_CELL && strcmp(column->name, "sku") == 0) {
+        record_position(&search->places, index, column, name, find_sku_parts(search, heading));
     }
     return true;
 }

@@ -74,6 +74,9 @@ struct column_names {
 /* Where a layout's columns are in the file. A "column" is a value that the caller reads, and a
  * "cell" is a position in the file's header. `at` and `name` are indexed by column. */
 struct column_places {
+    /* With --map sku=A+B+C: the positions of B and C. */
+    size_t sku_parts[4];
+    size_t sku_part_count;
     size_t at[TABLE_FILE_COLUMNS_MAX]; /* each column's position, or TABLE_NO_CELL */
     /* For each column, the name or alias that matched. For a column given in --map, this is
      * table_column.name. */

@@ -63,8 +63,7 @@ struct table_file {
     bool is_export;
     /* The decimal mark of each position, inferred from the values in the first block. */
     enum decimal_mark decimal_marks[CSV_FIELDS];
-    /* For a workbook only: one buffer per column, which holds the id as the cell's number format
-     * displays it (see apply_format). */
+    /* One buffer per column, for an id that differs from its cell (apply_format and join_sku). */
     struct buffer *shown_ids;
 
     struct input_file *input; /* NULL if the caller supplied the source */
@@ -401,8 +400,13 @@ static bool select_fitting_sheet(struct table_file *file, const struct table_lay
 static long read_source(void *user, void *into, size_t size, struct error *error)
 {
     struct table_file *file = user;
-    return file->unread_magic.len > 0 ? bytes_source(&file->unread_magic, into, size, error)
-                                      : file->source(file->user, into, size, error);
+    long replayed = bytes_source(&file->unread_magic, into, size, error);
+    if ((size_t)replayed == size) {
+        return replayed;
+    }
+    /* Fill the same block, so that it does not end inside the file's second character. */
+    long len = file->source(file->user, (uint8_t *)into + replayed, size - (size_t)replayed, error);
+    return len < 0 ? len : replayed + len;
 }
 
 static bool read_magic(struct table_file *file, struct error *error)
@@ -429,7 +433,6 @@ static bool detect_format_and_begin(struct table_file *file,
         if (file->workbook == NULL) {
             return false;
         }
-        file->shown_ids = memory_zalloc(TABLE_FILE_COLUMNS_MAX * sizeof *file->shown_ids);
         bool is_selected = file->form->sheet != NULL ? select_named_sheet(file, error)
                                                      : select_fitting_sheet(file, layouts, error);
         return is_selected && begin_csv(file, layouts, error);
@@ -462,6 +465,7 @@ static struct table_file *open_source(text_source source, void *user, const char
     file->source = source;
     file->user = user;
     file->head = memory_alloc(HEAD_BYTES);
+    file->shown_ids = memory_zalloc(TABLE_FILE_COLUMNS_MAX * sizeof *file->shown_ids);
     if (!column_choices_check(&form->choices, layouts, error)) {
         table_file_close(file);
         return NULL;
@@ -536,7 +540,7 @@ void table_file_close(struct table_file *file)
         text_reader_close(file->text);
         input_file_close(file->input);
         xlsx_close(file->workbook);
-        for (size_t i = 0; file->shown_ids != NULL && i < TABLE_FILE_COLUMNS_MAX; i++) {
+        for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
             buffer_free(&file->shown_ids[i]);
         }
         free(file->shown_ids);
@@ -614,6 +618,9 @@ void table_file_move(struct table_file *file, size_t column, size_t position)
 bool table_file_is_read(const struct table_file *file, size_t position)
 {
     bool is_read = file->is_move_target[position];
+    for (size_t i = 0; i < file->places.sku_part_count; i++) {
+        is_read = is_read || file->places.sku_parts[i] == position;
+    }
     for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
         is_read = is_read || table_file_position(file, i) == position;
     }
@@ -1001,6 +1008,24 @@ static bool check_inexact_id(const struct table_file *file, size_t column, struc
     return true;
 }
 
+/* Appends the further parts of a SKU, each after a hyphen. Empty ones are left out. */
+static void join_sku(const struct table_file *file, size_t column, struct bytes *id)
+{
+    struct buffer joined = {0};
+    assert(id->data != NULL);
+    buffer_append_bytes(&joined, *id);
+    for (size_t i = 0; i < file->places.sku_part_count; i++) {
+        struct bytes part = table_file_text_at(file, file->places.sku_parts[i]);
+        if (part.len != 0) {
+            buffer_append(&joined, "-", 1);
+            buffer_append_bytes(&joined, part);
+        }
+    }
+    buffer_free(&file->shown_ids[column]);
+    file->shown_ids[column] = joined;
+    *id = buffer_bytes(&joined);
+}
+
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error)
 {
@@ -1020,6 +1045,10 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
     }
     if (!exact && !check_inexact_id(file, column, id, error)) {
         return false;
+    }
+    if (file->places.sku_part_count != 0 && strcmp(file->columns[column].name, "sku") == 0 &&
+        cell_id(*id, exact, &why)) {
+        join_sku(file, column, id);
     }
     if (cell_id(*id, exact, &why)) {
         return true;
@@ -1070,6 +1099,11 @@ bool table_file_number(const struct table_file *file, size_t column, int64_t min
     return table_file_refuse(
         file, column, error,
         "%s; name the file's decimal mark with --decimal point or --decimal comma", why.text);
+}
+
+bool table_file_shows_month(const struct table_file *file, size_t column)
+{
+    return workbook_cell(file, column).hides_day;
 }
 
 bool table_file_is_repeated(const struct table_file *file, size_t column)

@@ -157,6 +157,8 @@ bool table_file_id(const struct table_file *file, size_t column, struct bytes *i
 /* Reads an integer (see cell_number). An empty cell is an error. */
 bool table_file_number(const struct table_file *file, size_t column, int64_t min, int64_t max,
                        int64_t *number, struct error *error);
+/* Returns true if the cell is a workbook's date whose format has no day, such as Dec-26. */
+bool table_file_shows_month(const struct table_file *file, size_t column);
 /* Returns true if the cell is a merged cell that begins in a row above. */
 bool table_file_is_repeated(const struct table_file *file, size_t column);
 /* Like table_file_number, but refuses a merged cell that begins in a row above, because its units

@@ -44,6 +44,7 @@ long xlsx_read(void *user, void *into, size_t size, struct error *error);
 struct xlsx_cell {
     enum { XLSX_TEXT, XLSX_NUMBER, XLSX_DATE } type;
     bool is_repeated;   /* true if the value comes from a merged cell that begins in a row above */
+    bool hides_day;     /* true for an XLSX_DATE that is shown as a month */
     double number;      /* the stored value of an XLSX_NUMBER */
     const char *format; /* the code of an XLSX_NUMBER's format, or NULL; see xlsx_format.h */
 };

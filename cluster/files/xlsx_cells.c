@@ -30,7 +30,7 @@
 /* A `style` value says how a number is printed. It is one of these constants, or a positive width
  * for zero padding: 5 for the format 00000. By contrast, cells->styles lists the workbook's own
  * cell styles, each as a struct number_format. */
-enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2 };
+enum { STYLE_GENERAL = 0, STYLE_DATE = -1, STYLE_DATE_TIME = -2, STYLE_MONTH = -3 };
 
 struct number_format {
     unsigned long id;
@@ -150,7 +150,8 @@ static bool find_string(const struct xlsx_cells *cells, const char *number, stru
 /* Returns the style of a format code, ignoring text in quotes or brackets:
  * - For 1 to 32 zeros, such as 00000: the number of zeros.
  * - For a code with hours or seconds: STYLE_DATE_TIME.
- * - For any other code with years, months or days, such as yyyy-mm-dd: STYLE_DATE. */
+ * - For any other code with days, such as yyyy-mm-dd: STYLE_DATE.
+ * - For a code with only years or months: STYLE_MONTH. */
 static int8_t style_of_code(const char *code)
 {
     size_t zeros = strspn(code, "0");
@@ -172,8 +173,10 @@ static int8_t style_of_code(const char *code)
             }
         } else if (strchr("hHsS", *code) != NULL) {
             return STYLE_DATE_TIME;
-        } else if (strchr("yYdDmM", *code) != NULL) {
+        } else if (strchr("dD", *code) != NULL) {
             style = STYLE_DATE;
+        } else if (strchr("yYmM", *code) != NULL && style != STYLE_DATE) {
+            style = STYLE_MONTH;
         }
     }
     return style;
@@ -186,7 +189,10 @@ static int8_t built_in_style(unsigned long id)
     if ((id >= 18 && id <= 22) || (id >= 45 && id <= 47)) {
         return STYLE_DATE_TIME;
     }
-    bool is_date = (id >= 14 && id <= 17) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58);
+    if (id == 17) { /* mmm-yy */
+        return STYLE_MONTH;
+    }
+    bool is_date = (id >= 14 && id <= 16) || (id >= 27 && id <= 36) || (id >= 50 && id <= 58);
     return is_date ? STYLE_DATE : STYLE_GENERAL;
 }
 
@@ -276,9 +282,10 @@ static void append_number(struct xlsx_cells *cells, const char *text, struct xls
     if (*rest != '\0' || !isfinite(value)) {
         append_quoted(&cells->csv, bytes_of_string(text));
     } else if (cells->style < 0 && value >= 0 && value < DAYS_MAX) {
-        /* The negative styles are STYLE_DATE and STYLE_DATE_TIME. */
+        /* The negative styles are those of dates. */
         append_date(cells, value);
         description->type = XLSX_DATE;
+        description->hides_day = cells->style == STYLE_MONTH;
     } else {
         /* A number with 16 or more digits is printed with an exponent. Only 15 digits are kept, so
          * the table reader rejects such a number as inexact. */

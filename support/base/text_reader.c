@@ -8,6 +8,7 @@
 #include <iconv.h>
 #include <inttypes.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/bytes.h"
 
@@ -21,6 +22,7 @@ struct text_reader {
     const char *encoding; /* the input encoding of `converter` */
     iconv_t converter;    /* NO_ICONV if bytes pass through unchanged */
     bool is_encoding_detected;
+    bool may_be_utf8;    /* another encoding was named, and the input has been ASCII so far */
     uint64_t raw_offset; /* offset of raw[0] in the source */
     /* Input from the source. The bytes from raw_at to raw_len have not been consumed yet. */
     char raw[BLOCK_BYTES];
@@ -45,13 +47,23 @@ static const struct {
     {"UTF-16BE", {(const uint8_t *)"\xfe\xff", 2}},
 };
 
+/* Strict Shift JIS turns the backslash and the tilde into a yen sign and an overline. Files that
+ * are called Shift JIS come from Windows, which keeps them. */
+static const char *iconv_name(const char *encoding)
+{
+    bool is_shift_jis = strcasecmp(encoding, "shift_jis") == 0 ||
+                        strcasecmp(encoding, "shift-jis") == 0 || strcasecmp(encoding, "sjis") == 0;
+    return is_shift_jis ? "CP932" : encoding;
+}
+
 static bool set_encoding(struct text_reader *reader, const char *encoding, struct error *error)
 {
     if (reader->converter != NO_ICONV) {
         iconv_close(reader->converter);
     }
     reader->encoding = encoding;
-    reader->converter = encoding != NULL ? iconv_open("UTF-8", encoding) : NO_ICONV;
+    reader->converter = encoding != NULL ? iconv_open("UTF-8", iconv_name(encoding)) : NO_ICONV;
+    reader->may_be_utf8 = encoding != NULL && strncasecmp(encoding, "utf", strlen("utf")) != 0;
     return encoding == NULL || reader->converter != NO_ICONV ||
            error_set(error,
                      "unknown encoding \"%.64s\"; run iconv -l to list the supported encodings",
@@ -128,12 +140,33 @@ static bool fail_invalid(const struct text_reader *reader, struct error *error)
         reader->encoding, reader->raw_offset + reader->raw_at + 1);
 }
 
+/* Refuses UTF-8 that would be garbled by the conversion. The first block that is not ASCII decides.
+ * It must have a character of three bytes or more, because shorter ones are often valid by chance.
+ */
+static bool check_not_utf8(struct text_reader *reader, struct error *error)
+{
+    struct bytes block = bytes_of(reader->raw, reader->raw_len);
+    uint8_t highest = 0;
+    if (block.len == BLOCK_BYTES) { /* its last character may be cut off */
+        block.len = (size_t)bytes_shown_len(block, BLOCK_BYTES - 1);
+    }
+    for (size_t i = 0; i < block.len; i++) {
+        highest = block.data[i] > highest ? block.data[i] : highest;
+    }
+    reader->may_be_utf8 = highest < 0x80;
+    return highest < 0xe0 || !bytes_is_utf8(block) ||
+           error_set(error, "the file is UTF-8, not %.64s; omit --encoding", reader->encoding);
+}
+
 /* Converts the next block into `text`, which stays empty at the end of the input. */
 static bool convert(struct text_reader *reader, struct error *error)
 {
     reader->text_at = 0;
     reader->text_len = 0;
     while (reader->text_len == 0) {
+        if (reader->may_be_utf8 && !check_not_utf8(reader, error)) {
+            return false;
+        }
         char *in = reader->raw + reader->raw_at;
         char *out = reader->text;
         size_t in_left = reader->raw_len - reader->raw_at;
@@ -157,7 +190,10 @@ static bool convert(struct text_reader *reader, struct error *error)
             return fail_invalid(reader, error); /* the input ends inside a character */
         }
         if (len == 0) {
-            return true;
+            /* Some converters hold a character back, in case an accent follows. */
+            rc = iconv(reader->converter, NULL, NULL, &out, &out_left);
+            reader->text_len = BLOCK_BYTES - out_left;
+            return rc != (size_t)-1 || fail_invalid(reader, error);
         }
     }
     return true;

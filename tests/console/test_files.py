@@ -376,10 +376,14 @@ class Lots(NewNode):
 
     def test_a_stock_list_with_the_same_total(self):
         self.upload(text("sku,batch,expiry,on_hand", "MILK,L2,20.02.2099,7", "MILK,,,3"))
-        self.answer(["--by-lot"])
         self.preview("Lot L2, expires 2099-02-20", "Lot L1")
         self.apply()
         self.assertEqual(self.lots(), {"L2": 7, "": 3})
+
+    def test_lots_without_dates_are_read_on_request(self):
+        self.upload(text("sku,batch,on_hand", "MILK,L2,7", "MILK,,3"))
+        self.answer(["--by-lot"])
+        self.preview("Lot L2", "Lot L1")
 
     def test_unread_lots_are_announced(self):
         self.upload(text("sku,batch,on_hand", "MILK,L2,12"))

@@ -198,7 +198,7 @@ class Stocks(FilesCase):
         rows = "".join(f"bad-{number},{number}\n" for number in range(50)) + "".join(f"bad-{number},six\n" for number in range(50, 80))
         run = self.holdfast("import", self.write("bad.csv", "sku,on_hand\n" + rows), status=USAGE)
         self.assertEqual(run.stdout, "")
-        self.assertIn('bad.csv: line 52: on_hand "six" is not a whole number\n', run.stderr)
+        self.assertIn('bad.csv: line 52: on_hand "six" is not a whole number; write only digits, without a unit\n', run.stderr)
         self.assertRegex(run.stderr, r"and 10 more lines\n.*30 invalid lines; nothing was changed\n$")
         self.assertEqual(run.stderr.count("\n"), 24)
         for text in ("sku,price\nbad-1,3\n", "sku,on_hand,safety_stock\nbad-1,3,-1\n", "", "[1,2]\n"):

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Stock lists, feeds, count sheets and exports by lot."""
 
+import pathlib
 import shlex
 
 import harness
@@ -52,7 +53,7 @@ class Reading(LotCase):
         for content, levels, *options in (
             (MILK, {"MILK": 33, "MUG": 7}, "--sum-duplicates"),
             ("sku,lot,on_hand\nA,L1,4\n", {"A": 4}),
-            ("sku,batch,expiry,on_hand\nB,L1,soon,4\n", {"B": 4}),
+            ("sku,batch,expiry,on_hand\nB,L1,soon,4\n", {"B": 4}, "--sum-duplicates"),
             ('{"sku":"D","on_hand":1}\n{"sku":"E","on_hand":2,"lot":"L1"}\n', {"D": 1, "E": 2}),
         ):
             self.assertIn("are not read; use --by-lot", self.assert_imports(content, levels, *options))
@@ -77,7 +78,7 @@ class Reading(LotCase):
 
     def test_options_request_lots(self):
         content = "sku,Batch No,Best before,qty\nMILK,L1,,4\nMILK,L1,2099-01-20,5\n"
-        self.assert_stops(content, "to keep the lots, use --by-lot")
+        self.assert_stops(content, "to keep the lots, use --by-lot", "--ignore", "Best before")
         self.load(content, "--by-lot", "--sum-duplicates")
         self.assertEqual((self.lots(), self.lots("expires")), ({"L1": 9}, {"L1": "2099-01-20"}))
         messages = self.load("sku,Charge,qty\nTEA,T1,4\nTEA,,4\n", "--map", "lot=Charge")
@@ -125,6 +126,87 @@ class Reading(LotCase):
         reading = read_table(self.cluster.nodes[0].client_address, MILK.encode())
         lots = {each["sku"]: [(lot["lot"], lot["quantity"]) for lot in each["lots"]] for each in reading["levels"]}
         self.assertEqual(lots, {"MILK": [("L1", 10), ("L2", 20)], "MUG": []})
+
+
+class OtherSystems(LotCase):
+    @staticmethod
+    def fixture(name):
+        return (pathlib.Path(__file__).resolve().parents[1] / "fixtures/lot_files" / name).read_bytes()
+
+    def test_known_headings_are_read_by_lot(self):
+        for name in ("lots-english", "lots-chinese", "lots-exp-date"):
+            self.load(self.fixture(f"{name}.csv").replace(b"OLD", name.encode()))
+            self.assertEqual(self.level(name)["blocked"], 5)
+
+    def test_an_unread_date_stops_only_a_file_by_lot(self):
+        for date in ("2026-01-31", "01/02/26", "20260131", "Jan 2026", "2026-01-31T00:00:00Z"):
+            content = f"sku,batch,MHD,price,qty\nA,L1,{date},12.50,5\n"
+            self.assert_stops(content, '--map expires="MHD"', "--by-lot")
+        self.load(content)
+        self.load(content, "--by-lot", "--ignore", "MHD", "--overwrite")
+        dated = HEADER + "A,L1,2026-01-31,5\n"
+        self.assertEqual(self.agreed(dated, "--overwrite"), {"changed": 1})
+        self.assertEqual(self.lots("expires", "A"), {"L1": "2026-01-31"})
+
+    def test_a_blocked_status_is_not_lost(self):
+        self.assert_stops(self.fixture("lots-exported.csv"), '--map recalled="status"')
+        self.load(self.fixture("lots-exported.csv"), "--map", "recalled=status")
+        self.assertEqual(self.level("MILK")["blocked"], 118)
+
+    def test_a_month_means_its_last_day(self):
+        self.load(self.fixture("month-dates.csv"))
+        self.assertEqual([lot["expires"] for lot in self.json_lines("lot", "list")], ["2027-03-31"] * 3)
+        self.assert_stops(HEADER + "E,L1,2027.1,5\n", "not a valid date")
+
+    def test_a_cell_that_shows_a_month_means_its_last_day(self):
+        self.load(self.fixture("month-cell.xlsx"))
+        self.assertIn("2026-12-31", [lot["expires"] for lot in self.json_lines("lot", "list")])
+
+    def test_several_columns_form_the_sku(self):
+        sizes = self.fixture("sizes.csv")
+        self.assert_stops(sizes, "--map sku=COLUMN+COLUMN", "--map", "sku=商品代码")
+        self.assert_stops(sizes, "sku", "--map", "sku=商品代码+size")
+        self.assert_imports(
+            sizes, {"SHIRT-蓝-M": 3, "SHIRT-蓝-L": 0, "SHIRT-红-M": 4}, "--map", "sku=商品代码+颜色+尺码"
+        )
+
+    def test_stores_become_warehouses(self):
+        self.do("stock set CUP 1 --warehouse 3")
+        stores, options = self.fixture("stores.csv"), ("--map", "warehouse=store", "--create-warehouses")
+        self.assertIn("use --create-warehouses", self.load(stores, *options[:2], status=USAGE))
+        self.load(stores + b"4,MUG,1\n", *options, status=USAGE)
+        self.load(stores, *options, "--dry-run")
+        self.assertNotIn("Harbour", self.holdfast("warehouse", "list").stdout)
+        self.load(stores, *options)
+        self.load(stores, *options)
+        names = {each["warehouse"]: each["name"] for each in self.json_lines("warehouse", "list") if each["name"]}
+        self.assertEqual(names, {4: "North Road", 5: "Harbour"})
+        self.assertEqual(
+            {each["warehouse"]: each["on_hand"] for each in self.json_lines("export", "stock")}, {3: 1, 4: 4, 5: 9}
+        )
+
+    def test_a_column_of_warehouse_numbers_is_offered(self):
+        self.assert_stops(self.fixture("warehouse-column.csv"), '--map warehouse="wh_no"')
+
+    def test_costs_with_thousands_separators(self):
+        self.do("stock set CUP 1")
+        folder = pathlib.Path(__file__).resolve().parents[1] / "fixtures/lot_files"
+        value = ("report", "value", "-o", "json", "--costs")
+        self.assertIn("1250.75", self.holdfast(*value, str(folder / "costs-grouped.csv")).stdout)
+        refusal = self.holdfast(*value, str(folder / "costs-ambiguous.csv"), status=USAGE).stderr
+        self.assertIn("line 3: the point in unit_cost may separate thousands", refusal)
+
+    def test_encodings_keep_every_character(self):
+        for content in ("sku,on_hand\n茶杯,1\n".encode(), self.fixture("lots-chinese.csv")):
+            self.assert_stops(content, "the file is UTF-8", "--encoding", "gbk")
+        self.assert_imports(self.fixture("vietnamese.csv"), {"AO-XL": 5}, "--encoding", "cp1258")
+        self.assert_imports(b"sku,on_hand\nA~B\\C,2\n", {"A~B\\C": 2}, "--encoding", "shift_jis")
+
+    def test_messages_say_how_to_continue(self):
+        self.assert_stops("sku,on_hand\nA,1.5\n", "use a smaller unit")
+        self.assertNotIn("pools", self.holdfast("export", "stock").stderr)
+        self.do("pool put all 1")
+        self.assertIn("quotas and pools are not exported", self.holdfast("export", "stock").stderr)
 
 
 class Updating(LotCase):

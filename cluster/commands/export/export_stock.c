@@ -218,6 +218,27 @@ static void write_all(struct export *export)
     }
 }
 
+/* The reads fail before ledger version 5, which has neither quotas nor pools. */
+static void warn_about_allocation(struct cli *cli)
+{
+    const hf_v1_list_quotas_request first_quota = {.size = sizeof first_quota, .page_size = 1};
+    const hf_v1_list_pools_request first_pool = {.size = sizeof first_pool, .page_size = 1};
+    hf_v1_list_quotas_response *quotas;
+    hf_v1_list_pools_response *pools;
+    bool has_quotas = CLI_CALL(cli, hf_v1_list_quotas(cli->client, &first_quota,
+                                                      &cli->reading.options, &quotas)) == HF_OK &&
+                      quotas->count != 0;
+    bool has_pools = CLI_CALL(cli, hf_v1_list_pools(cli->client, &first_pool, &cli->reading.options,
+                                                    &pools)) == HF_OK &&
+                     pools->count != 0;
+    if (has_quotas || has_pools) {
+        cli_note(cli, "warning: quotas and pools are not exported; to see them, run holdfast quota "
+                      "list and holdfast pool list");
+    }
+    hf_free(quotas);
+    hf_free(pools);
+}
+
 static bool by_lot;
 
 static void run_export(struct cli *cli)
@@ -225,6 +246,9 @@ static void run_export(struct cli *cli)
     struct stock_export run = {.is_by_lot = by_lot};
     if (by_lot || export_detect_lots(cli, &run.is_by_lot)) {
         export_run(cli, &run, run.is_by_lot ? lot_columns : plain_columns, write_all);
+    }
+    if (cli->exit_code == EXIT_CODE_DONE) {
+        warn_about_allocation(cli);
     }
     if (run.omits_policies) {
         cli_note(cli, "warning: the policies for lots are not exported, because the ledger has no "

@@ -59,6 +59,7 @@ static const char *stock_option(const struct import *import)
         {import->net.confirmed || import->net.unsellable, "--net-of"},
         {import->marks, "--marks"},
         {import->by_lot, "--by-lot"},
+        {import->locations->created.is_allowed, "--create-warehouses"},
     };
     for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
         if (options[i].is_given) {
@@ -98,6 +99,7 @@ static bool check_zeroing_options(struct cli *cli)
 static void run_import(struct cli *cli)
 {
     input.import.run_bytes = IMPORT_RUN_BYTES;
+    input.locations.created.is_offered = true;
     if (check_zeroing_options(cli) && table_input_begin(&input, cli, cli->arguments.operands[0])) {
         struct table_file *file = table_input_open_or_fail(&input, import_layouts());
         if (file != NULL) {
@@ -168,6 +170,9 @@ const struct subcommand import_subcommand = {
                     "Show what would be done without changing anything"),
         FLAG_OPTION("overwrite", &input.import.overwrite,
                     "Overwrite existing stock levels, warehouses or items"),
+        FLAG_OPTION("create-warehouses", &input.locations.created.is_allowed,
+                    "Create a warehouse for each unknown location of a stock list",
+                    .excludes = "location"),
         IMPORT_ROW_OPTIONS(input),
         FLAG_OPTION("complete", &input.import.complete,
                     "Set stock levels that are not in the feed to 0, in the feed's warehouses, and "

@@ -33,9 +33,10 @@ enum lot_column {
 #define LOT_COLUMN(...) {.optional = true, .is_auxiliary = true, .name = __VA_ARGS__}
 #define COUNT_LOT_COLUMNS                                                                          \
     LOT_COLUMN("lot", .ranked = COLUMN_NAMES("lot_no", "lot_number", "batch", "batch_no",          \
-                                             "batch_number", "批号", "批次号", "批次")),           \
+                                             "batch_number", "批号", "批次号", "批次", "生产批号")),           \
     LOT_COLUMN("expires", .ranked = COLUMN_NAMES("expiry", "expiry_date", "expiration_date",       \
-                                                 "use_by", "best_before", "有效期至", "到期日期"))
+                                                 "exp_date", "use_by", "best_before", "有效期至", \
+                                                 "到期日期", "失效日期"))
 #define STOCK_LOT_COLUMNS                                                                          \
     COUNT_LOT_COLUMNS, LOT_COLUMN("lot_expires_at"), LOT_COLUMN("recalled"),                       \
     LOT_COLUMN("lot_marked"), LOT_COLUMN("min_shelf_life"), LOT_COLUMN("shipping_window"),         \

@@ -68,6 +68,11 @@ void import_report_columns(const struct import *import, const struct table_file 
             continue;
         }
         struct bytes heading = table_file_names(file).each[table_file_position(file, i)];
+        struct bytes mapped;
+        if (column_is_mapped(&import->form->choices, layout->columns[i].name, &mapped) &&
+            memchr(mapped.data, '+', mapped.len) != NULL) {
+            heading = mapped;
+        }
         if (!column_is_named(heading, layout->columns[i].name)) {
             buffer_printf(&text, "%s", separator);
             append_heading(&text, heading);

@@ -39,7 +39,7 @@ struct table_input {
 /* The options of every subcommand that reads a table. */
 #define TABLE_INPUT_OPTIONS(input)                                                                 \
     TEXT_OPTION("map", &(input).form.choices.map, "COLUMN=NAME,...", 4096,                         \
-                "Names of columns in the file, such as sku=Article"),                              \
+                "Names of columns in the file, such as sku=Article or sku=Style+Size"),            \
         TEXT_OPTION("ignore", &(input).form.choices.ignore, "NAME,...", 4096,                      \
                     "Columns of the file that are not to be read"),                                \
         TEXT_OPTION("columns", &(input).form.columns, "NAME,...", 4096,                            \

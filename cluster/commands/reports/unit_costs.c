@@ -6,6 +6,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "commands/import/shop_columns.h"
 
@@ -31,6 +32,13 @@ static const struct table_layout shopify_layout = {.name = "the costs in a Shopi
                                                    .kind = FILE_COSTS,
                                                    .marks = COLUMN_NAMES("cost per item")};
 const struct table_layout *const cost_layouts[] = {&plain_layout, &shopify_layout, NULL};
+
+struct reader {
+    struct unit_costs *costs;
+    struct noted_rows without_sku;
+    bool has_decimal_comma;
+    uint64_t ambiguous_line; /* of a cost such as 1.250, which was read with a decimal point */
+};
 
 static size_t count_digits(struct bytes text, size_t from)
 {
@@ -82,12 +90,55 @@ static bool check_separator(const struct table_file *file, uint8_t separator, st
                              "comma, or write it without the comma");
 }
 
+/* Removes the thousands separators from a cost that has both marks, such as 1,250.75 or 1.250,75.
+ * Returns any other text unchanged. */
+static struct bytes without_groups(struct bytes text, char plain[MONEY_TEXT_BYTES])
+{
+    size_t at = count_digits(text, 0);
+    size_t len = at;
+    if (at == 0 || at > 3 || at == text.len || text.len >= MONEY_TEXT_BYTES) {
+        return text;
+    }
+    uint8_t separator = text.data[at] == ',' ? ',' : '.';
+    memcpy(plain, text.data, len);
+    for (; at < text.len && text.data[at] == separator && count_digits(text, at + 1) == 3;
+         at += 4, len += 3) {
+        memcpy(plain + len, text.data + at + 1, 3);
+    }
+    if (at == text.len || text.data[at] != (separator == ',' ? '.' : ',')) {
+        return text;
+    }
+    memcpy(plain + len, text.data + at, text.len - at);
+    return bytes_of(plain, len + text.len - at);
+}
+
+/* Refuses a file that has both a decimal comma and a cost such as 1.250, in either order. */
+static bool check_marks_agree(struct reader *reader, const struct table_file *file,
+                              uint8_t separator, bool is_ambiguous, struct error *error)
+{
+    reader->has_decimal_comma |= separator == ',';
+    if (is_ambiguous && table_file_decimal_mark(file, COLUMN_COST) == DECIMAL_UNKNOWN) {
+        reader->ambiguous_line = table_file_line(file);
+    }
+    uint64_t line = reader->ambiguous_line;
+    if (!reader->has_decimal_comma || line == 0) {
+        return true;
+    }
+    reader->ambiguous_line = 0;
+    error_set(error, "the point in unit_cost may separate thousands, because other costs have a "
+                     "decimal comma; write it like 1250 or 1,25");
+    return table_file_add_line(file, line, error);
+}
+
 /* Parses a cost such as "12", "12.5" or "12,5". Rounds it to DECIMALS places, because spreadsheets
  * may store more. */
-static bool read_cost(const struct table_file *file, uint64_t *cost, struct error *error)
+static bool read_cost(struct reader *reader, const struct table_file *file, uint64_t *cost,
+                      struct error *error)
 {
     char plain[MONEY_TEXT_BYTES];
     struct bytes text = without_exponent(table_file_text(file, COLUMN_COST), plain);
+    char ungrouped[MONEY_TEXT_BYTES];
+    text = without_groups(text, ungrouped);
     size_t whole = count_digits(text, 0);
     bool has_separator = whole < text.len && (text.data[whole] == '.' || text.data[whole] == ',');
     size_t decimals = has_separator ? count_digits(text, whole + 1) : 0;
@@ -100,8 +151,10 @@ static bool read_cost(const struct table_file *file, uint64_t *cost, struct erro
     /* The separator could mark thousands only if it has one to three digits before it, without a
      * leading zero, and exactly three after it. So "1,234" needs the check, but "0,234" and
      * "1234,567" do not. */
-    if (decimals == 3 && whole >= 1 && whole <= 3 && text.data[0] != '0' &&
-        !check_separator(file, text.data[whole], error)) {
+    bool is_ambiguous = decimals == 3 && whole >= 1 && whole <= 3 && text.data[0] != '0';
+    if ((is_ambiguous && !check_separator(file, text.data[whole], error)) ||
+        (has_separator &&
+         !check_marks_agree(reader, file, text.data[whole], is_ambiguous, error))) {
         return false;
     }
     *cost = 0;
@@ -122,11 +175,6 @@ static uint64_t cost_at(const struct unit_costs *costs, uint32_t number)
     return ((const uint64_t *)(const void *)costs->costs.data)[number];
 }
 
-struct reader {
-    struct unit_costs *costs;
-    struct noted_rows without_sku;
-};
-
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
@@ -141,7 +189,7 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
         noted_rows_add(&reader->without_sku, file);
         return true;
     }
-    if (!table_file_id(file, COLUMN_SKU, &sku, error) || !read_cost(file, &cost, error)) {
+    if (!table_file_id(file, COLUMN_SKU, &sku, error) || !read_cost(reader, file, &cost, error)) {
         return false;
     }
     if (id_table_find(&costs->skus, sku, &number)) {

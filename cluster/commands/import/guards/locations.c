@@ -15,6 +15,7 @@
 #include "base/shell.h"
 #include "cli/warehouse_names.h"
 #include "files/encoding_hint.h"
+#include "unread_columns.h"
 
 #define SHOWN_NAME_BYTES 60
 #define REPORTED_NAMES   20
@@ -179,6 +180,9 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
     if (is_registered || parse_warehouse_number(name, warehouse)) {
         return true;
     }
+    if (locations->created.is_allowed && !warehouse_name_matches_other(name, 0)) {
+        return new_warehouses_add(&locations->created, locations->cli, name, warehouse, why);
+    }
     *warehouse = 1;
     /* Assume warehouse 1 for the first location of a shop platform's export, if all of these hold:
      * - --location was not given.
@@ -246,6 +250,10 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
                    !cell_number(cell, INT64_MIN, INT64_MAX, &number, &ignored);
     if (is_name) {
         return locations_find(locations, file, cell, warehouse, error);
+    }
+    if (locations->created.is_allowed) { /* a new warehouse might get the same number */
+        return table_file_refuse(file, column, error,
+                                 "is a number, but --create-warehouses needs a name in every row");
     }
     *warehouse = (uint32_t)number;
     return table_file_number(file, column, 0, UINT32_MAX, &number, error);
@@ -331,6 +339,10 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
     if (locations->unknown.count > 0) {
         buffer_printf(&text, "%s: line %" PRIu64 ": ", name, locations->unknown_line);
         report_unknown(locations, remedies, &text);
+        if (locations->created.is_offered && !locations->created.is_allowed &&
+            table_file_layout(file)->kind == FILE_STOCK) {
+            buffer_printf(&text, "; to create them all, use --create-warehouses");
+        }
         buffer_append(&text, "", 1);
         line_errors_add_major(line_errors, locations->unknown_line, (const char *)text.data,
                               remedies);
@@ -426,5 +438,6 @@ void locations_free(struct locations *locations)
     id_table_free(&locations->seen);
     buffer_free(&locations->warehouses);
     id_table_free(&locations->unknown);
+    id_table_free(&locations->created.names);
     buffer_free(&locations->above);
 }

@@ -7,6 +7,7 @@
 #define CLUSTER_LOCATIONS_H
 
 #include "cli/cli.h"
+#include "commands/import/guards/new_warehouses.h"
 #include "files/id_table.h"
 #include "files/line_errors.h"
 #include "files/table_file.h"
@@ -17,6 +18,7 @@ struct locations {
     struct cli *cli;
     const char *given;     /* the value of --location, such as "North=1,South=2"; or NULL */
     const char *for_empty; /* the value of --empty-warehouse, or NULL */
+    struct new_warehouses created;
 
     /* private */
     struct id_table seen;     /* the location names that have occurred so far */

@@ -4,6 +4,7 @@
  */
 #include "unread_columns.h"
 
+#include "commands/lots/dates/expiry_date.h"
 #include "files/encoding_hint.h"
 
 #define SHOWN_BYTES 40
@@ -28,6 +29,9 @@ enum trigger {
     IF_ALIAS_DIFFERS,  /* the value differs from the target's, whose heading is an alias */
     IF_AMBIGUOUS_DIFFERS, /* the value differs from the target's, whose heading is ambiguous */
     IF_CONTRADICTING,     /* the value differs from the target's, whatever its heading is */
+    /* These two apply to a row with a lot, if the file lacks the target. */
+    IF_LOT_DATE,
+    IF_LOT_BLOCKED,
 };
 
 static const struct rule {
@@ -41,12 +45,13 @@ static const struct rule {
 } rules[] = {
     {COLUMN_NAMES("location", "locationid", "locationname", "locationcode", "stocklocation*",
                   "inventorylocation*", "warehousename", "warehousecode", "warehouseno",
-                  "warehousenumber", "wh", "whse", "sourcecode", "source", "store", "storeid",
-                  "storename", "storecode", "site", "siteid", "branch", "branchid", "depot",
-                  "plant", "outlet", "facility", "fulfillmentcenter*", "lager", "filiale",
-                  "standort", "almacen", "almacén", "bodega", "sucursal", "magazzino", "entrepot",
-                  "entrepôt", "仓库", "仓库名*", "仓库编*", "仓库id", "所在仓库", "仓别", "库房",
-                  "门店", "门店名称", "店铺", "倉庫", "Склад"),
+                  "warehousenumber", "wh", "whno", "whid", "whcode", "whse", "whseno", "whseid",
+                  "whsecode", "sourcecode", "source", "store", "storeid", "storename", "storecode",
+                  "site", "siteid", "branch", "branchid", "depot", "plant", "outlet", "facility",
+                  "fulfillmentcenter*", "lager", "filiale", "standort", "almacen", "almacén",
+                  "bodega", "sucursal", "magazzino", "entrepot", "entrepôt", "仓库", "仓库名*",
+                  "仓库编*", "仓库id", "所在仓库", "仓别", "库房", "门店", "门店名称", "店铺",
+                  "倉庫", "Склад"),
      IN_ALL, IF_VARYING, "indicates a second location", "warehouse", true},
     {COLUMN_NAMES("orderid", "orderno", "ordernumber", "ordersn", "ordernr", "ordernum",
                   "orderref*", "ordercode", "ordername", "amazonorderid", "salesorder",
@@ -93,6 +98,10 @@ static const struct rule {
     {COLUMN_NAMES("currency*", "*currency", "币种", "币别", "货币", "幣別"), IN_COSTS, IF_MIXED,
      "indicates a second currency", NULL, true},
     {COLUMN_NAMES("*"), IN_COSTS, IF_MIXED_CURRENCY, "indicates a second currency", NULL, false},
+    {COLUMN_NAMES("*"), IN_STOCK | IN_COUNT, IF_LOT_DATE, "may be the lot's expiry date", "expires",
+     false},
+    {COLUMN_NAMES("*"), IN_STOCK, IF_LOT_BLOCKED, "says that the lot must not be sold", "recalled",
+     false},
 };
 
 /* An unread column, at `position` in the file, whose name matches a rule. */
@@ -125,6 +134,11 @@ static bool rule_applies(const struct table_file *file, const struct suspect *su
     }
     if (layout_is_platform(layout) && !rule->also_in_exports) {
         return false;
+    }
+    if (rule->trigger == IF_LOT_DATE || rule->trigger == IF_LOT_BLOCKED) {
+        return suspect->column != TABLE_NO_CELL &&
+               table_file_column_name(file, suspect->column) == NULL &&
+               table_file_column_name(file, layout_column(layout, "lot")) != NULL;
     }
     if (rule->trigger == IF_ALIAS_DIFFERS) {
         return suspect->column != TABLE_NO_CELL &&
@@ -210,6 +224,11 @@ static bool is_currency(struct bytes value)
                             "$", "€", "£", "¥", "￥", "人民币", "美元", "欧元", "日元", "港币"));
 }
 
+static bool has_lot(const struct table_file *file)
+{
+    return !table_file_lacks_id(file, layout_column(table_file_layout(file), "lot"));
+}
+
 static bool changes_result(struct unread_columns *unread, const struct table_file *file,
                            const struct suspect *suspect, struct bytes value)
 {
@@ -219,6 +238,10 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
         return true;
     case IF_SET:
         return cell_is_set(value);
+    case IF_LOT_DATE:
+        return has_lot(file) && looks_like_date(value);
+    case IF_LOT_BLOCKED:
+        return has_lot(file) && column_matches(value, BLOCKED_LOT_WORDS);
     case IF_CLOSED_STATUS:
         return is_closed_status(file, value);
     case IF_VARYING:

@@ -46,4 +46,8 @@ bool unread_columns_check(struct unread_columns *unread, const struct table_file
                           const struct column_choices *choices, struct error *error);
 void unread_columns_free(struct unread_columns *unread);
 
+/* The statuses of a lot that must not be sold, as patterns for column_matches. */
+#define BLOCKED_LOT_WORDS                                                                          \
+    COLUMN_NAMES("blocked", "recalled", "quarantine", "quarantined", "onhold", "冻结", "召回")
+
 #endif

@@ -693,6 +693,10 @@ void import_stocks(const struct import *import, struct table_file *file)
         line_errors_free(&bad);
         return;
     }
+    if (!new_warehouses_create(&import->locations->created, import->cli, import->dry_run)) {
+        stock_list_free(&run.list);
+        return;
+    }
     if (run.list.is_feed) {
         import_feed(import, &run.list);
         stock_list_free(&run.list);

@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "base/amount.h"
+#include "commands/import/guards/unread_columns.h"
 #include "commands/import/rules/ledger_rules.h"
 #include "files/cell_time.h"
 
@@ -46,7 +47,7 @@ static bool has_net_quantities(const struct import *import)
     return import->net.confirmed || import->net.unsellable || import->held != NULL;
 }
 
-/* Returns true if the file should be read by lot because it has the columns "lot" and "expires".
+/* Returns true if the file should be read by lot because it has columns of lots and of dates.
  *
  * Returns false if the options show that the user wants totals. --sum-duplicates is such an option,
  * because scripts that predate lots use it to import totals. It does not count in an import from
@@ -56,8 +57,8 @@ static bool is_by_lot_implied(const struct import *import, const struct table_fi
 {
     bool wants_totals =
         has_net_quantities(import) || (import->sum_duplicates && !import->edits_catalog);
-    return has_canonical_name(file, first) &&
-           has_canonical_name(file, first + LOT_COLUMN_EXPIRES) && !wants_totals;
+    return table_file_column_name(file, first) != NULL &&
+           table_file_column_name(file, first + LOT_COLUMN_EXPIRES) != NULL && !wants_totals;
 }
 
 static bool ledger_supports_lots(const struct import *import)
@@ -192,6 +193,10 @@ static bool read_date(const struct table_file *file, size_t column, struct expir
     char text[CELL_BYTES];
     struct error why;
     normalize_date(table_file_text(file, column), text);
+    /* A spreadsheet stores a month as its first day. Any other day was entered as such. */
+    if (table_file_shows_month(file, column) && strcmp(text + strlen("YYYY-MM"), "-01") == 0) {
+        text[strlen("YYYY-MM")] = '\0';
+    }
     /* ERP systems write the last possible date for goods that do not expire. */
     if (text[0] == '\0' || strcmp(text, "9999-12-31") == 0 || strcmp(text, "31.12.9999") == 0 ||
         expiry_date_parse(bytes_of_string(text), date, &why)) {
@@ -234,6 +239,18 @@ static bool read_flag(const struct table_file *file, size_t column, bool *flag, 
     *flag = column_matches(cell, COLUMN_NAMES("1", "y", "yes", "true"));
     return *flag || cell.len == 0 || column_matches(cell, COLUMN_NAMES("0", "n", "no", "false")) ||
            table_file_refuse(file, column, error, "is neither yes nor no; write 1 or 0");
+}
+
+/* Also reads a column of statuses, as in the console's export. A date decides about expiry. */
+static bool read_recalled(const struct table_file *file, size_t column, bool *is_recalled,
+                          struct error *error)
+{
+    struct bytes cell = table_file_text(file, column);
+    *is_recalled = column_matches(cell, BLOCKED_LOT_WORDS);
+    return *is_recalled ||
+           column_matches(cell, COLUMN_NAMES("available", "shortdated", "expired",
+                                             "tooclosetoexpiry", "lotunknown", "正常")) ||
+           read_flag(file, column, is_recalled, error);
 }
 
 static bool read_period(const struct table_file *file, size_t column, int64_t *period_ms,
@@ -286,7 +303,7 @@ bool lot_cells_read(const struct lot_columns *columns, const struct table_file *
     if (!lot_id_read(file, first, &cells->lot, error) ||
         !read_date(file, first + LOT_COLUMN_EXPIRES, &cells->date, error) ||
         !read_expiry_time(file, first + LOT_COLUMN_EXPIRES_AT, &cells->date, error) ||
-        !read_flag(file, first + LOT_COLUMN_RECALLED, &cells->is_recalled, error) ||
+        !read_recalled(file, first + LOT_COLUMN_RECALLED, &cells->is_recalled, error) ||
         !read_policy(file, first, &cells->policy, error)) {
         return false;
     }

@@ -14,6 +14,7 @@
 #include <strings.h>
 
 #include "commands/import/lots/lot_reads.h"
+#include "commands/import/rules/ledger_rules.h"
 
 struct comparison {
     const struct import *import;
@@ -58,10 +59,23 @@ static void predict_quantity(struct comparison *comparison, const hf_v1_lot_stoc
     }
 }
 
-static void compare_dates(struct lot_prediction *prediction, const hf_named_lot *stated,
-                          const char *known)
+/* From ledger version 6 on, an import adds the date to a lot that has none. */
+static bool accepts_first_date(const struct import *import)
+{
+    struct ledger_rules rules = {.version = import->ledger_version};
+    if (rules.version == 0) {
+        ledger_rules_read_version(&rules, import->cli);
+    }
+    return ledger_rules_have(&rules, 6);
+}
+
+static void compare_dates(const struct import *import, struct lot_prediction *prediction,
+                          const hf_named_lot *stated, const char *known)
 {
     if (stated->expires != NULL && strcmp(stated->expires, known) != 0) {
+        if (known[0] == '\0' && accepts_first_date(import)) {
+            return; /* the stock level counts as unchanged */
+        }
         prediction->differs = true;
         snprintf(prediction->conflict, sizeof prediction->conflict,
                  "lot %s already exists with %s%s", stated->lot,
@@ -80,7 +94,7 @@ static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *s
             return false;
         }
         if (known->count > 0) {
-            compare_dates(comparison->prediction, stated, known->items[0]->expires);
+            compare_dates(import, comparison->prediction, stated, known->items[0]->expires);
             lot.expires_at_ms = known->items[0]->expires_at_ms;
             lot.recalled = known->items[0]->recalled;
         }
@@ -132,7 +146,7 @@ static bool compare_stated_lot(struct comparison *comparison, const hf_named_lot
     for (size_t i = 0; i < comparison->ledger_lots->count; i++) {
         const hf_v1_lot_stock *lot = comparison->ledger_lots->items[i];
         if (strcmp(lot->lot, stated->lot) == 0) {
-            compare_dates(comparison->prediction, stated, lot->expires);
+            compare_dates(comparison->import, comparison->prediction, stated, lot->expires);
             predict_quantity(comparison, lot, stated->quantity);
             return true;
         }

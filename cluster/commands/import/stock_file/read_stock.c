@@ -241,7 +241,8 @@ static bool refuse_duplicate(const struct stock_reader *reader, uint64_t first_l
     return error_set(
         error,
         "is a duplicate of line %" PRIu64 "; keep only one row, or use --sum-duplicates if the "
-        "rows are for different lots or shelves%s%s%s",
+        "rows are for different lots or shelves, or --map sku=COLUMN+COLUMN if for different sizes "
+        "or colors%s%s%s",
         first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "",
         has_lots ? "; " : "", has_lots ? lot_columns_advice(reader->import) : "");
 }

@@ -16,18 +16,46 @@ static bool refuse(struct error *error)
     return error_set(error, "is not a valid date; use a format such as 2027-03-31");
 }
 
+/* Returns whether all of the text has one of the strptime formats. */
+static bool has_format(const char *text, const char *const *formats, struct tm *day)
+{
+    for (; *formats != NULL; formats++) {
+        const char *end = strptime(text, *formats, day);
+        if (end != NULL && *end == '\0' && day->tm_year + 1900 >= FIRST_YEAR) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool parse_month(const char *text, struct tm *day)
+{
+    static const char *const formats[] = {"%Y-%m", "%Y/%m", "%Y.%m", "%Y年%m月", "%m/%Y",
+                                          "%m.%Y", "%m-%Y", "%b %Y", "%b-%Y",    NULL};
+    /* A spreadsheet turns 2027.10 into 2027.1, which is not January. */
+    if ((strlen(text) == strlen("YYYY.M") && text[4] == '.') || !has_format(text, formats, day)) {
+        return false;
+    }
+    /* timegm normalizes day 0 of the next month to the last day of this one. */
+    *day = (struct tm){.tm_year = day->tm_year, .tm_mon = day->tm_mon + 1};
+    timegm(day);
+    return true;
+}
+
 /* Finds the calendar day that the text names, by reading it as noon in UTC. A month, such as
  * 2027-03, means its last day. */
 static bool parse_day(struct bytes text, struct tm *day, struct error *error)
 {
-    char timestamp[MAX_TEXT_BYTES + sizeof "-01 12:00Z"];
+    char timestamp[MAX_TEXT_BYTES + sizeof " 12:00Z"];
     int64_t noon_ms;
     if (text.len == 0 || text.len > MAX_TEXT_BYTES || memchr(text.data, 0, text.len) != NULL) {
         return refuse(error);
     }
-    bool is_month = text.len == strlen("YYYY-MM") && text.data[4] == '-';
-    snprintf(timestamp, sizeof timestamp, "%.*s%s 12:00Z", (int)text.len, (const char *)text.data,
-             is_month ? "-01" : "");
+    snprintf(timestamp, sizeof timestamp, "%.*s", (int)text.len, (const char *)text.data);
+    if (parse_month(timestamp, day)) {
+        return true;
+    }
+    snprintf(timestamp + text.len, sizeof timestamp - text.len, " 12:00Z");
     if (!cell_time(bytes_of_string(timestamp), &noon_ms, error)) {
         return error->kind == ERROR_PRECONDITION
                    ? error_refuse(error, ERROR_PRECONDITION,
@@ -37,13 +65,25 @@ static bool parse_day(struct bytes text, struct tm *day, struct error *error)
     }
     time_t noon = (time_t)(noon_ms / 1000);
     gmtime_r(&noon, day);
-    if (is_month) {
-        /* timegm normalizes day 0 of the next month to the last day of this one. */
-        day->tm_mon++;
-        day->tm_mday = 0;
-        timegm(day);
-    }
     return true;
+}
+
+bool looks_like_date(struct bytes text)
+{
+    static const char *const formats[] = {"%Y-%m-%d", "%Y/%m/%d", "%d/%m/%Y", "%m/%d/%Y",
+                                          "%d.%m.%Y", "%d/%m/%y", "%m/%d/%y", "%d.%m.%y",
+                                          "%d-%b-%y", "%b-%y",    NULL};
+    static const char *const compact[] = {"20%y%m%d", NULL};
+    char word[MAX_TEXT_BYTES];
+    struct tm day = {0};
+    struct error why = {0};
+    if (parse_day(text, &day, &why) || why.kind == ERROR_PRECONDITION) {
+        return true;
+    }
+    snprintf(word, sizeof word, "%.*s", (int)text.len, (const char *)text.data);
+    word[strcspn(word, strchr(word, ':') != NULL ? " T" : "")] = '\0';
+    return has_format(word, formats, &day) ||
+           (strlen(word) == strlen("YYYYMMDD") && has_format(word, compact, &day));
 }
 
 bool expiry_date_parse(struct bytes text, struct expiry_date *date, struct error *error)

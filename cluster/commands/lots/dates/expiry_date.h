@@ -16,10 +16,12 @@ struct expiry_date {
 };
 
 /* Parses a date without a time. The accepted formats, the time zone and the order of day and month
- * are those of cell_time.h. A month, written as 2027-03, means its last day.
+ * are those of cell_time.h. A month means its last day: 2027-03, 03/2027, 2027.03 or Mar 2027.
  *
  * An error message has no subject, as in "is not a valid date". The caller puts `text` in front of
  * it. */
 bool expiry_date_parse(struct bytes text, struct expiry_date *date, struct error *error);
+/* Also true for a date that has a time, or that cannot be parsed because it is ambiguous. */
+bool looks_like_date(struct bytes text);
 
 #endif
