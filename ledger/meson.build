@@ -149,6 +149,7 @@ ledger_sources = files(
   'records/user_record.c',
   'reports/abc.c',
   'reports/demand.c',
+  'reports/expiring.c',
   'reports/forecast.c',
   'reports/late_movements.c',
   'reports/level_table.c',

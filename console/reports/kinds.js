@@ -333,11 +333,11 @@ export const kinds = {
     title: "Stock-outs and expiry",
     kind: "REPORT_KIND_RATES",
     about:
-      "The stock-out rate is the share of the time with nothing available. The expiry rate is the share of held units whose hold expired.",
+      "The stock-out rate is the share of the time with nothing available. The hold expiry rate is the share of held units whose hold expired.",
     tiles: (totals) => [
       ["Stock-out rate", percent(totals.stockOutRate)],
       [
-        "Expiry rate",
+        "Hold expiry rate",
         percent(totals.expiryRate),
         `${number(totals.expiredUnits)} of ${counted(totals.endedHoldUnits, "held unit")}`,
       ],
@@ -358,7 +358,7 @@ export const kinds = {
     columns: [
       ...skuColumns,
       ratio("Stock-out rate", "stock_out_rate", (row) => row.stockOutRate, percent, { main: true }),
-      ratio("Expiry rate", "expiry_rate", (row) => row.expiryRate, percent, { main: true }),
+      ratio("Hold expiry rate", "expiry_rate", (row) => row.expiryRate, percent, { main: true }),
       units("Expired units", "expired_units", (row) => row.expiredUnits),
       units("Units in ended holds", "ended_hold_units", (row) => row.endedHoldUnits),
       units("Available now", "available", (row) => row.available),

@@ -7,6 +7,7 @@
 #include <math.h>
 
 #include "numbers.h"
+#include "reports/expiring.h"
 
 #define SMOOTHING             0.3 /* the weight of the newest week */
 #define DEFAULT_SERVICE_LEVEL 0.95
@@ -35,6 +36,7 @@ static double normal_quantile(double probability)
 struct reorder_rule reorder_rule_of(const struct report_request *request)
 {
     return (struct reorder_rule){
+        .now_ms = request->now_ms,
         .lead_ms = request->lead_time_ms != 0 ? request->lead_time_ms : REPORT_WEEK_MS,
         .z_score = normal_quantile(request->service_level > 0 ? request->service_level
                                                               : DEFAULT_SERVICE_LEVEL),
@@ -101,7 +103,7 @@ static bool has_any_demand(const struct demand *demand)
 }
 
 void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
-                    const struct demand *demand, struct report_figures *figures)
+                    struct bytes lots, const struct demand *demand, struct report_figures *figures)
 {
     /* The inventory position: the units that are here or due within the lead time, minus those
      * already promised. If the stock is below zero (a shortfall), arrivals must make up for that
@@ -119,6 +121,14 @@ void reorder_advise(const struct reorder_rule *rule, const struct stock_record *
         figures->short_history_levels = 1;
     } else if (has_any_demand(demand)) {
         reorder_point = suggest_policy(rule, demand, figures);
+        /* Leave out the units that become short-dated unsold, in the period that the order covers.
+         */
+        int64_t from_ms = rule->now_ms + stock->shipping_window_ms;
+        const struct expected_sales sales = {from_ms, from_ms + rule->lead_ms + REPORT_WEEK_MS,
+                                             stock->reserved, figures->weekly_forecast / 7};
+        position -=
+            smaller(expiring_units(lots, sales),
+                    larger(stock_sellable(stock) - stock->short_dated - stock->reserved, 0));
     }
     /* Order enough to reach the reorder point, plus one week of demand. */
     if (position <= reorder_point) {

@@ -9,6 +9,7 @@
 #include "reports/demand.h"
 
 struct reorder_rule {
+    int64_t now_ms;
     /* The lead time, from placing a purchase order to its delivery. */
     int64_t lead_ms;
     double z_score; /* the safety stock, in standard deviations of the lead time's demand */
@@ -22,6 +23,6 @@ struct reorder_rule reorder_rule_of(const struct report_request *request);
  * API's ReorderAdvice reports. The caller must first set figures->incoming_due to the units that
  * will arrive within the lead time. */
 void reorder_advise(const struct reorder_rule *rule, const struct stock_record *stock,
-                    const struct demand *demand, struct report_figures *figures);
+                    struct bytes lots, const struct demand *demand, struct report_figures *figures);
 
 #endif

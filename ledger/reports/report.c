@@ -125,7 +125,7 @@ static void add_reorder_advice(const struct builder *builder, struct scanned *le
         return;
     }
     level->figures.incoming_due = level->incoming_due;
-    reorder_advise(&builder->rule, level->stock, &builder->demand, &level->figures);
+    reorder_advise(&builder->rule, level->stock, level->lots, &builder->demand, &level->figures);
 }
 
 static void visit(void *context, struct scanned *scanned)
@@ -256,6 +256,7 @@ static void prepare_scan(struct builder *builder)
     if (scan->since_ms > scan->until_ms) {
         scan->since_ms = scan->until_ms;
     }
+    scan->reads_lots = request->kind != REPORT_STOCK;
     if (request->kind == REPORT_REORDER) {
         builder->rule = reorder_rule_of(request);
         demand_init(&builder->demand, scan->since_ms, scan->until_ms);

@@ -27,6 +27,7 @@ struct scanned {
      * change that is dated before the creation takes the place of the creation. */
     int64_t since_ms;
     int64_t incoming_due; /* incoming units that are expected by report_scan.due_ms */
+    struct bytes lots;    /* from expiring_read_lots */
 };
 
 struct report_scan {
@@ -45,7 +46,8 @@ struct report_scan {
     struct report_day *days;
     int64_t days_since_ms;
     struct demand *demand;
-    int64_t due_ms; /* the cutoff for scanned.incoming_due; 0 if that figure is not needed */
+    int64_t due_ms;  /* the cutoff for scanned.incoming_due; 0 if that figure is not needed */
+    bool reads_lots; /* for days of cover and reorder advice */
     /* Called for each result. It must not call the ledger. */
     void (*visit)(void *context, struct scanned *scanned);
     void *context;

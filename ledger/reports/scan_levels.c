@@ -24,6 +24,7 @@
 #include "numbers.h"
 #include "queries/history.h"
 #include "reports/demand.h"
+#include "reports/expiring.h"
 #include "reports/occurrence.h"
 #include "reports/scan.h"
 
@@ -53,6 +54,7 @@ struct batch_level {
     /* The incoming units that are expected by scan->due_ms. */
     int64_t incoming_due;
     struct buffer due_lots; /* the lots of incoming_due; used only during read_arrivals */
+    struct buffer lots;     /* from expiring_read_lots */
     struct stock_record stock;
 };
 
@@ -89,6 +91,7 @@ static void begin_level(struct level_scan *walk)
     walk->current = (struct scanned){.id = level->sku,
                                      .warehouse = level->warehouse,
                                      .stock = &level->stock,
+                                     .lots = buffer_bytes(&level->lots),
                                      .incoming_due = level->incoming_due};
     set_level_start(walk, level->stock.created_ms);
     occurrence_begin(&walk->occurrence, &level->stock);
@@ -175,6 +178,11 @@ static void end_level(struct level_scan *walk, struct level_state last)
         figures->sellable = last.sellable;
         figures->average_on_hand = walk->on_hand_integral / existed_ms;
         figures->daily_sales = (double)report_net_sold(figures) / (days > 1 ? days : 1);
+    }
+    /* The lots are the current ones, so they say nothing about a period before the last change. */
+    if (walk->current.lots.len != 0 && stock->updated_ms <= scan->until_ms) {
+        const struct expected_sales sales = {scan->until_ms, INT64_MAX, 0, figures->daily_sales};
+        figures->expiring = smaller(expiring_units(walk->current.lots, sales), figures->sellable);
     }
     figures->available = stock_available(stock);
     figures->incoming = stock->incoming;
@@ -401,6 +409,12 @@ static void scan_batch(struct level_scan *walk)
     for (uint32_t i = 0; i < walk->count && ledger->state.has_disabled_warehouse; i++) {
         walk->levels[i].stock.disabled = ledger_is_disabled(ledger, walk->levels[i].warehouse);
     }
+    for (struct batch_level *level = walk->levels;
+         scan->reads_lots && level < walk->levels + walk->count; level++) {
+        if (level->stock.in_lots != 0) {
+            expiring_read_lots(ledger, STOCK_KEY_OF(level), &level->stock, &level->lots);
+        }
+    }
     report_scan_check(scan, ledger_take_error(ledger, scan->error));
     if (scan->due_ms != 0 && !scan->failed) {
         read_arrivals(walk);
@@ -414,6 +428,9 @@ static void scan_batch(struct level_scan *walk)
         } else {
             read_history(walk);
         }
+    }
+    for (uint32_t i = 0; i < walk->count; i++) {
+        buffer_free(&walk->levels[i].lots);
     }
 }
 
@@ -439,6 +456,7 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
     level->unselected_before = walk->unselected;
     level->incoming_due = 0;
     level->due_lots = (struct buffer){0};
+    level->lots = (struct buffer){0};
     walk->unselected = 0;
     /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
     level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;

@@ -66,6 +66,7 @@ struct report_request {
     X(returned)                                                                                    \
     X(on_hand)                                                                                     \
     X(sellable)                                                                                    \
+    X(expiring) /* the part of `sellable` that will expire before it is sold */                    \
     X(ended_hold_units)                                                                            \
     X(expired_units)                                                                               \
     X(available)                                                                                   \
@@ -122,7 +123,7 @@ static inline double report_turnover(const struct report_figures *figures)
 /* The result is meaningful only if the net sales are positive. */
 static inline double report_days_of_cover(const struct report_figures *figures)
 {
-    return report_ratio((double)figures->sellable, figures->daily_sales);
+    return report_ratio((double)(figures->sellable - figures->expiring), figures->daily_sales);
 }
 
 static inline double report_stock_out_rate(const struct report_figures *figures)
