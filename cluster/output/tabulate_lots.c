@@ -111,7 +111,8 @@ void append_stock_lots(struct buffer *out, const hf_v1_stock *stock)
 void append_history_lots(struct buffer *out, const hf_v1_history_row *row)
 {
     char number[READABLE_BYTES];
-    if (row->op == HF_OP_LOT && row->blocked_change == 0 && row->short_dated_change == 0) {
+    if (row->op == HF_OP_LOT && row->lots_count == 0 && row->blocked_change == 0 &&
+        row->short_dated_change == 0) {
         buffer_printf(out, "%spolicy for lots changed", separator(out));
     }
     for (size_t i = 0; i < row->lots_count; i++) {

@@ -57,13 +57,25 @@ function readDate(value, currentYear) {
   return date.toISOString().slice(0, "YYYY-MM-DD".length);
 }
 
-/** @type {Record<string, {part: keyof Label, plural: string, read: (value: string, year: number) => string} | undefined>} */
+/** A lot has only a date, so the time is dropped. @param {string} value YYMMDDHHMM @param {number} currentYear */
+function readExpiryTime(value, currentYear) {
+  if (!/^\d{10}$/.test(value)) {
+    throw new Slip("The barcode's expiry time must have 10 digits. Check that the scanner sends the separator GS.");
+  }
+  return readDate(value.slice(0, "YYMMDD".length), currentYear);
+}
+
+/** With the dates that count only if there is no better one. @typedef {Label & {sellBy?: string, expiryTime?: string}} Parts */
+
+/** @type {Record<string, {part: keyof Parts, plural: string, read: (value: string, year: number) => string} | undefined>} */
 const READERS = {
   "01": { part: "gtin", plural: "GTINs", read: readGtin },
   "02": { part: "gtin", plural: "GTINs", read: readGtin },
   10: { part: "lot", plural: "lots", read: readLot },
   15: { part: "bestBefore", plural: "dates", read: readDate },
   17: { part: "expires", plural: "dates", read: readDate },
+  16: { part: "sellBy", plural: "dates", read: readDate },
+  7003: { part: "expiryTime", plural: "dates", read: readExpiryTime },
 };
 
 /** @param {string} text @returns {Generator<Element>} */
@@ -81,12 +93,12 @@ function* scannedElements(text) {
       if (!/^\d\d/.test(rest)) {
         throw new Slip(NOT_GS1);
       }
-      const ai = rest.slice(0, 2);
+      const ai = rest.startsWith("7003") ? "7003" : rest.slice(0, 2);
       const { length } = PREDEFINED_LENGTHS.find(({ from, to }) => from <= Number(ai) && Number(ai) <= to) ?? rest;
       if (length > rest.length) {
         throw new Slip("The barcode is cut off. Scan it again.");
       }
-      yield [ai, rest.slice(2, length)];
+      yield [ai, rest.slice(ai.length, length)];
       rest = rest.slice(length);
     }
   }
@@ -109,7 +121,7 @@ function elementsOf(text) {
 
 /** Throws a Slip if the code is invalid. @param {string} code @param {number} [currentYear] */
 export function parseGs1(code, currentYear = new Date().getFullYear()) {
-  /** @type {Label} */
+  /** @type {Parts} */
   const label = {};
   for (const [ai, text] of elementsOf(code.trim())) {
     const reader = READERS[ai];
@@ -124,7 +136,14 @@ export function parseGs1(code, currentYear = new Date().getFullYear()) {
   if (Object.keys(label).length === 0) {
     throw new Slip("The barcode has no item, lot or date. Scan another one on the label.");
   }
-  return label;
+  const { sellBy, expiryTime, ...result } = label;
+  if (expiryTime) {
+    result.expires ??= expiryTime;
+  }
+  if (sellBy && !result.expires) {
+    result.bestBefore ??= sellBy;
+  }
+  return result;
 }
 
 /** Stricter than parseGs1, which would take a mistyped SKU such as 10442 for a lot. @param {string} code */

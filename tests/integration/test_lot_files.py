@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Stock lists, feeds, count sheets and exports by lot."""
 
+import datetime
 import pathlib
 import shlex
 
@@ -145,7 +146,7 @@ class OtherSystems(LotCase):
         self.load(content)
         self.load(content, "--by-lot", "--ignore", "MHD", "--overwrite")
         dated = HEADER + "A,L1,2026-01-31,5\n"
-        self.assertEqual(self.agreed(dated, "--overwrite"), {"changed": 1})
+        self.assertEqual(self.agreed(dated, "--overwrite"), {"unchanged": 1})
         self.assertEqual(self.lots("expires", "A"), {"L1": "2026-01-31"})
 
     def test_a_blocked_status_is_not_lost(self):
@@ -154,8 +155,10 @@ class OtherSystems(LotCase):
         self.assertEqual(self.level("MILK")["blocked"], 118)
 
     def test_a_month_means_its_last_day(self):
-        self.load(self.fixture("month-dates.csv"))
-        self.assertEqual([lot["expires"] for lot in self.json_lines("lot", "list")], ["2027-03-31"] * 3)
+        months = self.fixture("month-dates.csv")
+        self.assert_stops(months, '"31.03.27" is not a valid date')  # it may also mean 27 March 2031
+        self.load(months.replace(b"31.03.27", b"31.03.2027"))
+        self.assertEqual([lot["expires"] for lot in self.json_lines("lot", "list")], ["2027-03-31"] * 5)
         self.assert_stops(HEADER + "E,L1,2027.1,5\n", "not a valid date")
 
     def test_a_cell_that_shows_a_month_means_its_last_day(self):
@@ -165,7 +168,7 @@ class OtherSystems(LotCase):
     def test_several_columns_form_the_sku(self):
         sizes = self.fixture("sizes.csv")
         self.assert_stops(sizes, "--map sku=COLUMN+COLUMN", "--map", "sku=商品代码")
-        self.assert_stops(sizes, "sku", "--map", "sku=商品代码+size")
+        self.assert_stops(sizes, "has no column", "--map", "sku=商品代码+size")
         self.assert_imports(
             sizes, {"SHIRT-蓝-M": 3, "SHIRT-蓝-L": 0, "SHIRT-红-M": 4}, "--map", "sku=商品代码+颜色+尺码"
         )
@@ -207,6 +210,52 @@ class OtherSystems(LotCase):
         self.assertNotIn("pools", self.holdfast("export", "stock").stderr)
         self.do("pool put all 1")
         self.assertIn("quotas and pools are not exported", self.holdfast("export", "stock").stderr)
+
+
+class Recalls(LotCase):
+    def follow_advice(self, *command):
+        (advice,) = [line for line in self.holdfast(*command).stderr.splitlines() if "holdfast stock mark" in line]
+        self.do(advice[advice.index("stock mark") :])
+
+    def test_units_that_left_by_assumption_are_marked_until_a_count(self):
+        self.do(
+            "stock set MILK 20 --lot L1=10 --lot L2=10", "order sell o MILK=10", "stock policy MILK --lots-required"
+        )
+        self.follow_advice("lot", "block", "MILK", "L1")
+        self.assertEqual(self.level("MILK")["available"], 0)
+        self.do("count open c MILK", "count submit c MILK=10 --lot L1=4 --lot L2=6")
+        self.follow_advice("count", "post", "c")
+        self.assertEqual([self.level("MILK")[part] for part in ("available", "blocked", "inspection")], [6, 4, 0])
+        self.assertNotIn("stock mark", self.holdfast("lot", "trace", "MILK", "L1").stderr)
+
+    def test_the_trace_and_the_history_show_a_recall(self):
+        self.do("stock set MILK 3", "order sell early MILK=1", "stock adjust MILK +5 --reason RECEIVE --lot L1")
+        self.do("order sell maybe MILK=2", "order sell o MILK=1", "lot block MILK L1 --reason GLASS --actor kim")
+        trace = self.holdfast("lot", "trace", "MILK", "L1")
+        self.assertRegex(trace.stdout, "LOT .*kim .*blocked.*GLASS")
+        self.assertIn("possible: order maybe took 2", trace.stderr)
+        self.assertNotIn("early", trace.stderr)
+        sale, recall = self.json_lines("export", "history")[-2:]
+        self.assertEqual(sale["lots"], "L1=-1 (assumed)")
+        self.assertEqual([recall[key] for key in ("lots", "blocked_change", "actor")], ["L1=0", 4, "kim"])
+
+    def test_a_padded_lot_name_is_refused(self):
+        self.assertIn(
+            "ends with a space", self.holdfast("stock", "set", "A", "1", "--lot", "L1 ", status=REFUSED).stdout
+        )
+        self.holdfast("lot", "put", "A", "L1 ", "--expires", "none", status=REFUSED)
+
+    def test_reports_leave_out_what_will_expire_unsold(self):
+        today = datetime.datetime.now(datetime.UTC).date()
+        for sku, days in (("SOON", 3), ("LATE", 300)):
+            self.do(f"stock set {sku} 580 --as-of 28d --lot L1 --expires {today + datetime.timedelta(days=days)}")
+            self.do(*(f"order sell {sku}-{day} {sku}=70 --occurred-at {day}d" for day in (24, 17, 10, 3)))
+        rows = {each.get("sku"): each for each in self.json_lines("report", "reorder", "--lead-time", "14d")}
+        self.assertGreaterEqual(rows["SOON"]["order_quantity"], 140)
+        self.assertEqual(rows["LATE"]["order_quantity"], 0)
+        rows = {each.get("sku"): each for each in self.json_lines("report", "turnover", "--by", "occurred")}
+        self.assertLess(rows["SOON"]["days_of_cover"], 5)
+        self.assertGreater(rows["LATE"]["days_of_cover"], 25)
 
 
 class Updating(LotCase):

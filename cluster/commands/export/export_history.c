@@ -7,6 +7,7 @@
  */
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/stat.h>
 
 #include "base/limits.h"
@@ -66,9 +67,15 @@ static const char *const history_columns[] = {"sku",
                                               "forced",
                                               "metadata",
                                               "channel",
+                                              "lots",
+                                              "blocked_change",
                                               NULL};
 
+/* The last two columns are written only if the ledger has lots. */
+enum { ALL_COLUMNS = sizeof history_columns / sizeof *history_columns - 1, LOT_COLUMNS = 2 };
+
 struct history_export {
+    bool has_lots;
     /* --done: record the finished export in the ledger, which allows the history to be purged. */
     bool done;
     const char *after;                /* the earlier export to continue from, or NULL */
@@ -126,6 +133,21 @@ static bool is_wanted(const struct export *export, const hf_history_row *row)
 {
     const struct history_export *state = export->user;
     return row->log_index > state->position.log_index && row->log_index <= export->first_index;
+}
+
+/* Writes the lots as in "L1=-2; L2=-1 (assumed)". */
+static void write_lots(struct sheet *sheet, const hf_v1_history_row *row)
+{
+    struct buffer text = {0};
+    for (size_t i = 0; i < row->lots_count; i++) {
+        const hf_v1_lot_units *units = row->lots[i];
+        buffer_printf(&text, "%s%s=%" PRId64 "%s", i > 0 ? "; " : "", units->lot, units->quantity,
+                      units->assumed ? " (assumed)" : "");
+    }
+    buffer_append(&text, "", 1);
+    sheet_text(sheet, (const char *)text.data);
+    sheet_int(sheet, row->blocked_change);
+    buffer_free(&text);
 }
 
 /* Writes the availability, condition and policy columns. available_before and available_after are
@@ -197,6 +219,9 @@ static void write_history_page(struct export *export, const struct history_page 
         sheet_uint(sheet, row_message->forced);
         sheet_text(sheet, row_message->metadata);
         sheet_text(sheet, row_message->channel);
+        if (((const struct history_export *)export->user)->has_lots) {
+            write_lots(sheet, row_message);
+        }
         export->rows++;
     }
 }
@@ -418,7 +443,13 @@ static bool check_done_option(struct cli *cli)
 
 static void run_export(struct cli *cli)
 {
-    export_run(cli, &state, history_columns, write_all);
+    const char *plain_columns[ALL_COLUMNS] = {NULL};
+    for (size_t i = 0; i < ALL_COLUMNS - LOT_COLUMNS; i++) {
+        plain_columns[i] = history_columns[i];
+    }
+    if (export_detect_lots(cli, &state.has_lots)) {
+        export_run(cli, &state, state.has_lots ? history_columns : plain_columns, write_all);
+    }
 }
 
 const struct subcommand export_history_subcommand = {

@@ -12,12 +12,22 @@
  * years ahead. In 2026, 77 means 1977 and 76 means 2076. */
 #define MAX_YEARS_AGO 49
 
-enum { AI_GTIN = 1, AI_CONTAINED_GTIN = 2, AI_LOT = 10, AI_BEST_BEFORE = 15, AI_EXPIRY = 17 };
+enum {
+    AI_GTIN = 1,
+    AI_CONTAINED_GTIN = 2,
+    AI_LOT = 10,
+    AI_BEST_BEFORE = 15,
+    AI_SELL_BY = 16,
+    AI_EXPIRY = 17,
+    AI_70XX = 70
+};
 
 struct parser {
     struct gs1_code *code;
     int year; /* the current year */
     struct error *error;
+    char sell_by[EXPIRY_DATE_BYTES];
+    char expiry_time[EXPIRY_DATE_BYTES]; /* the date of AI 7003 */
 };
 
 static struct bytes skip(struct bytes text, size_t count)
@@ -108,6 +118,17 @@ static bool read_date(struct parser *parser, struct bytes value, char *field)
     return store(field, bytes_of_string(date.text), "dates", parser->error);
 }
 
+/* Reads YYMMDDHHMM. A lot has only a date, so the time is dropped. */
+static bool read_expiry_time(struct parser *parser, struct bytes value)
+{
+    if (value.len != strlen("YYMMDDHHMM") || leading_digits(value) != value.len) {
+        return error_set(
+            parser->error,
+            "the expiry time must have 10 digits; check that the scanner sends the separator GS");
+    }
+    return read_date(parser, bytes_of(value.data, strlen("YYMMDD")), parser->expiry_time);
+}
+
 static bool read_element(struct parser *parser, int ai, struct bytes value)
 {
     switch (ai) {
@@ -118,6 +139,11 @@ static bool read_element(struct parser *parser, int ai, struct bytes value)
         return read_lot(parser, value);
     case AI_BEST_BEFORE:
         return read_date(parser, value, parser->code->best_before);
+    case AI_SELL_BY:
+        return read_date(parser, value, parser->sell_by);
+    case AI_70XX:
+        return !bytes_begin_with(value, BYTES_LITERAL("03")) ||
+               read_expiry_time(parser, skip(value, 2));
     case AI_EXPIRY:
         return read_date(parser, value, parser->code->expires);
     default:
@@ -145,6 +171,9 @@ static bool read_printed(struct parser *parser, struct bytes text)
         }
         struct bytes value = bytes_trim(bytes_of(text.data + start, end - start));
         if (start == strlen("(01)") && !read_element(parser, two_digits(text.data + 1), value)) {
+            return false;
+        }
+        if (bytes_begin_with(text, BYTES_LITERAL("(7003)")) && !read_expiry_time(parser, value)) {
             return false;
         }
         text = skip(text, end);
@@ -243,8 +272,15 @@ static bool read_any_form(struct parser *parser, struct bytes text)
 bool gs1_parse(const char *text, int year, struct gs1_code *code, struct error *error)
 {
     memset(code, 0, sizeof *code);
-    if (!read_any_form(&(struct parser){code, year, error}, bytes_trim(bytes_of_string(text)))) {
+    struct parser parser = {.code = code, .year = year, .error = error};
+    if (!read_any_form(&parser, bytes_trim(bytes_of_string(text)))) {
         return false;
+    }
+    if (*code->expires == '\0') {
+        memcpy(code->expires, parser.expiry_time, sizeof code->expires);
+    }
+    if (*code->expires == '\0' && *code->best_before == '\0') {
+        memcpy(code->best_before, parser.sell_by, sizeof code->best_before);
     }
     return *code->gtin != '\0' || *code->lot != '\0' || *code->expires != '\0' ||
            *code->best_before != '\0' ||

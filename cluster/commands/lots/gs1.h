@@ -20,8 +20,8 @@
 struct gs1_code {
     char gtin[GS1_GTIN_DIGITS + 1];      /* AI 01 or 02, padded with leading zeros */
     char lot[GS1_LOT_BYTES + 1];         /* AI 10 */
-    char expires[EXPIRY_DATE_BYTES];     /* AI 17, as YYYY-MM-DD */
-    char best_before[EXPIRY_DATE_BYTES]; /* AI 15 */
+    char expires[EXPIRY_DATE_BYTES];     /* AI 17, or else 7003, as YYYY-MM-DD */
+    char best_before[EXPIRY_DATE_BYTES]; /* AI 15, or 16 (sell by) if there is no other date */
 };
 
 /* `year` is the current year, which determines the century of the dates. */

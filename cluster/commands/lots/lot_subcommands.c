@@ -41,7 +41,8 @@ const struct subcommand lot_block_subcommand = {
     .summary = "Recall or quarantine a lot in all warehouses. Shipping stops at once.",
     .details = "The units stay on hand, and can be moved or written off with --lot. No order is "
                "cancelled: other lots cover the holds, or the stock level is overcommitted. To "
-               "find the orders that got the lot, use lot trace.",
+               "find the orders that got the lot, use lot trace. If the lot left a stock level "
+               "only by assumption, the command says how to keep those units off sale.",
     .examples = "holdfast lot block milk L1 --reason RECALL\n",
     .id = {"the SKU", &request.command.sku},
     .check = take_lot,

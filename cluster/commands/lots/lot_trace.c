@@ -3,6 +3,7 @@
 
 #include "cli/hint.h"
 #include "cli/subcommand.h"
+#include "lot_doubts.h"
 #include "lot_options.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -24,7 +25,7 @@ static hf_verdict fetch_rows(struct cli *cli, const char *token, void *page)
 }
 
 static const char *const headings[] = {
-    "TIME", "?OCCURRED", ">WH", "OP", ">CHANGE", "?>MARKED", "+?ACTOR", "~ORDER, REASON", NULL};
+    "TIME", "?OCCURRED", ">WH", "OP", ">CHANGE", "?>MARKED", "?ACTOR", "~ORDER, REASON", NULL};
 
 static void tabulate_row(struct table *table, const hf_v1_history_row *row,
                          const hf_v1_lot_units *units)
@@ -34,6 +35,9 @@ static void tabulate_row(struct table *table, const hf_v1_history_row *row,
     if (row->other_warehouse != 0) {
         snprintf(route, sizeof route, "%s warehouse %u",
                  row->op == HF_OP_TRANSFER_OUT ? "to" : "from", (unsigned)row->other_warehouse);
+    }
+    if (row->op == HF_OP_LOT && row->blocked_change != 0) {
+        snprintf(route, sizeof route, "%s", row->blocked_change > 0 ? "blocked" : "unblocked");
     }
     table_text(table, readable_local_time(row->time_ms, time));
     table_text(table,
@@ -119,6 +123,7 @@ static void run_trace(struct cli *cli)
                  "units that moved without a lot are not traced; to see all movements, run: %s",
                  hint_command("stock history", HINT_OPERANDS(trace.sku), NULL));
         warn_about_untraced_units(cli);
+        note_lot_doubts(cli, trace, true);
     }
 }
 
@@ -131,7 +136,8 @@ const struct subcommand lot_trace_subcommand = {
         "oldest first. Exits with status 1 if the lot is not found.",
     .details = "The trace is complete only if every movement of the SKU named its true lot. A "
                "shipment without --lot or --scan is listed under the lot that the ledger assumed, "
-               "if any. Units without a lot are not traced.",
+               "if any. Orders that took units without a lot while this one was in stock are "
+               "listed as possible, on standard error.",
     .examples = "holdfast lot trace milk L1\n",
     .options = OPTIONS(
         WAREHOUSE_OPTION("warehouse", &trace.warehouse, "Show only this warehouse (default: all)")),

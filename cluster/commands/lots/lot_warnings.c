@@ -1,6 +1,7 @@
 /* lot_warnings.c - see lot_warnings.h. If a lookup for a warning fails, the warning is silently
  * omitted. */
 #include "lot_warnings.h"
+#include "lot_doubts.h"
 
 #include "cli/hint.h"
 
@@ -95,6 +96,15 @@ static void warn_about_kept_lots(struct cli *cli, const hf_request *request,
 void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_command_result *result)
 {
     size_t checked = 0;
+    if (request->command.kind == HF_BLOCK_LOT) {
+        const hf_v1_trace_lot_request trace = {
+            .size = sizeof trace, .sku = request->command.sku, .lot = request->lot};
+        note_lot_doubts(cli, trace, false);
+    }
+    if (request->command.kind == HF_POST_COUNT && result->count != NULL &&
+        (request->command.line_count != 0 || result->count->posted == result->count->counted)) {
+        note_marks_to_lift(cli, request->count_id);
+    }
     if (result->stock != NULL) {
         warn_about_write_off(cli, request, result);
         warn_about_kept_lots(cli, request, result->stock);
