@@ -85,7 +85,7 @@ export function textOf(data, name) {
 
 /** A whole number, 0 or more. @param {string} typed @param {string} label */
 export function parseQuantity(typed, label) {
-  const text = typed.replace(/\s/g, "");
+  const text = typed.replace(/\s/g, "").replace(/[０-９]/g, (digit) => digit.normalize("NFKC"));
   if (/^\d+[.,']\d/.test(text)) {
     throw new Slip(`${label}: “${text}” is ambiguous. Enter digits only, such as 1000.`);
   }

@@ -162,11 +162,11 @@ export class QuantityGrid extends ScanList {
    * @param {Line[]} lines `quantity` is the maximum of a line's first field
    * @param {string} limitHead
    * @param {GridColumn[]} columns
-   * @param {'named' | 'dated'} lots
-   * @param {(line: Line) => string} [detail] shown below the SKU
+   * @param {import('../scanning/scan_list.js').Options} options
+   * @param {(line: Line) => string | import('../dom.js').Child[]} [detail] shown below the SKU
    */
-  constructor(draft, lines, limitHead, columns, lots, detail) {
-    super(draft, { lots });
+  constructor(draft, lines, limitHead, columns, options, detail) {
+    super(draft, options);
     this.#lines = lines;
     this.#columns = columns;
     this.#inputs = lines.map((line, i) =>

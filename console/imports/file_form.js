@@ -26,7 +26,7 @@ function sampleOf(reading, name) {
   /** @type {Record<string, any>[]} */
   const rows = (isItemField ? (reading.items ?? []) : rowsOf(reading)).slice(0, SAMPLES);
   return rows
-    .map((row) => row[key] ?? row.policy?.[key] ?? "–")
+    .map((row) => row[key] ?? row.policy?.[key] ?? row.lots?.[0]?.[key] ?? "–")
     .map((value) => (typeof value === "number" ? number(value) : value))
     .join(", ");
 }

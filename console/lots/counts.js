@@ -3,7 +3,7 @@ import { Slip } from "../forms/fields.js";
 import { levelsNow, unitsOf } from "../tasks/levels.js";
 import { nameText } from "../words.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "./preview.js";
-import { readLotStock, supportsLots } from "./records.js";
+import { isBlocked, readLotStock, supportsLots } from "./records.js";
 
 /** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
 /** @typedef {{sku: string, quantity: number, lots: import('./preview.js').EnteredLot[]}} EnteredLine */
@@ -27,6 +27,7 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
   );
   const listed = new Set([...lots, ...(addedTo?.lots ?? [])].map(({ lot }) => lot));
   const omitted = (await readLotStock({ sku, warehouse })).filter(({ lot }) => lot !== "" && !listed.has(lot));
+  const blocked = omitted.filter(isBlocked).map(({ lot }) => nameText(lot));
   return {
     fields: { byLot, lots: namedLots(lots) },
     changes,
@@ -34,6 +35,9 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
       ...cautions,
       omitted.length > 0 &&
         `Lots of ${nameText(sku)} that were not counted, and that posting will empty: ${omitted.map(({ lot }) => nameText(lot)).join(", ")}.`,
+      blocked.length > 0 &&
+        quantity > 0 &&
+        `List the blocked lots too, with 0 if they are gone: ${blocked.join(", ")}.`,
       quantity > unitsOf(lots) && `${nameText(sku)}: ${UNASSIGNED_CAUTION}`,
     ],
   };

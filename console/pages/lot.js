@@ -5,6 +5,7 @@ import { actorColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { referenceOf } from "../history.js";
 import { itemLabel, loadItems } from "../items.js";
+import { doubtNotices, readDoubts, unitsWithoutLot } from "../lots/doubts.js";
 import { lotText, MAX_LOT_ROWS, readLotStock } from "../lots/records.js";
 import { blockLot, correctDate, unblockLot } from "../lots/tasks.js";
 import { action, facts, heading, mark, section } from "../page.js";
@@ -66,6 +67,17 @@ const traceColumns = [
   actorColumn,
 ];
 
+/** @type {import('../table.js').Column<HistoryRow>[]} */
+const possibleColumns = [
+  { head: "Order", main: "long", value: (row) => row.orderId, show: referenceOf },
+  warehouseColumn,
+  { head: "Units without a lot", kind: "number", value: unitsWithoutLot },
+  { head: "Time", kind: "time", value: (row) => row.occurredAt ?? row.time },
+];
+
+/** @param {HistoryRow} row */
+const rowKey = (row) => `${row.logIndex}.${row.sub}`;
+
 /** @param {HistoryRow[]} rows oldest first */
 function recipientsOf(rows) {
   /** @type {Map<string, Recipient>} */
@@ -102,7 +114,20 @@ async function readTrace({ sku, lot }, signal) {
     purgedUntil && `The history up to ${timeText(purgedUntil)} was purged, so earlier orders are missing.`,
     !mayRead(sku, 0) && "Only your warehouses are included.",
   ];
-  return { rows: rows.sort((a, b) => Number(a.logIndex) - Number(b.logIndex) || a.sub - b.sub), gaps };
+  return {
+    rows: rows.sort((a, b) => Number(a.logIndex) - Number(b.logIndex) || a.sub - b.sub),
+    gaps,
+    isPurged: purgedUntil !== "",
+  };
+}
+
+/** For each warehouse in the trace. @param {Lot} record @param {HistoryRow[]} rows oldest first @param {boolean} isPurged @param {AbortSignal} signal */
+async function doubtsOf({ sku, lot }, rows, isPurged, signal) {
+  const doubts = [];
+  for (const [warehouse, arrival] of new Map(rows.toReversed().map((row) => [row.warehouse, row.time]))) {
+    doubts.push(await readDoubts({ sku, warehouse, lot, since: isPurged ? undefined : arrival }, signal));
+  }
+  return doubts.sort((a, b) => a.place.warehouse - b.place.warehouse);
 }
 
 /** @param {Lot} record @param {number} onHand */
@@ -124,20 +149,20 @@ export function lotPage({ path: [, sku = "", lot = ""] }) {
   const head = el("div", { class: "numbers card" });
   const places = lotStockTable(`Stock of lot ${about}`, ["Lot", "SKU", "Expires"]);
   const orders = new Table(`Orders with lot ${about}`, orderColumns, (row) => row.orderId, "No shipments on record.");
-  const trace = new Table(
-    `Trace of lot ${about}`,
-    traceColumns,
-    (row) => `${row.logIndex}.${row.sub}`,
-    "No movements.",
-  );
+  const trace = new Table(`Trace of lot ${about}`, traceColumns, rowKey, "No movements.");
   const cautions = el("div");
+  const doubted = el("div", { class: "lot-notices" });
+  const possible = new Table(`Possible orders with lot ${about}`, possibleColumns, rowKey, "");
+  const possibleSection = section("Orders that may have got this lot", [possible.saver], possible.node);
+  possibleSection.hidden = true;
   const advice =
     "If a shipment names no lot, the ledger assumes one, and may be wrong. In a recall, check all such orders of this SKU, even those that are not listed here.";
   const traced = el(
     "div",
     { hidden: true },
-    section("Stock", [], places.node),
+    section("Stock", [], doubted, places.node),
     section("Orders that got this lot", [orders.saver], el("p", { class: "note" }, advice), cautions, orders.node),
+    possibleSection,
     section("Trace", [trace.saver], trace.node),
   );
   const edit = action("Correct date", "e", () => record && correctDate(record));
@@ -164,12 +189,20 @@ export function lotPage({ path: [, sku = "", lot = ""] }) {
       fill(head, found ? factsOf(found, unitsOf(stock)) : el("p", {}, "Lot not found."));
       await places.show(stock);
       if (found) {
-        const { rows, gaps } = await readTrace(found, signal);
+        const { rows, gaps, isPurged } = await readTrace(found, signal);
         fill(
           cautions,
           gaps.map((text) => text && el("p", { class: "caution" }, text)),
         );
         await Promise.all([orders.show(recipientsOf(rows).reverse()), trace.show(rows.toReversed())]);
+        const doubts = await doubtsOf(found, rows, isPurged, signal);
+        signal.throwIfAborted();
+        fill(
+          doubted,
+          doubts.filter((each) => found.recalled || each.marked > 0 || !each.isComplete).flatMap(doubtNotices),
+        );
+        await possible.show(doubts.flatMap((each) => each.possible));
+        possibleSection.hidden = possible.rows.length === 0;
       }
     },
     heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.sku === sku),

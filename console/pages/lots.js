@@ -78,7 +78,7 @@ const stockColumns = [
 export const recordStatus = (lot) => (lot.recalled ? "blocked" : hasExpired(lot) ? "expired" : "");
 
 /** @type {Column<Lot>[]} */
-const recordColumns = [
+export const recordColumns = [
   lotColumn,
   itemColumn,
   { head: "Status", quiet: true, value: recordStatus, show: (lot) => mark(recordStatus(lot), "bad") },

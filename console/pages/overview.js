@@ -6,6 +6,7 @@ import { el, fill } from "../dom.js";
 import { filterForm, warehouseChoice } from "../filter.js";
 import { hasItems, loadItems } from "../items.js";
 import { ledgerNow } from "../live.js";
+import { lotsPart } from "../lots/attention.js";
 import { action, heading, mark, primaryAction, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { DayChart, salesSeries, tile } from "../reports/charts.js";
@@ -339,11 +340,13 @@ export function overviewPage(address, again) {
     action("Move stock", "m", () => moveStock()),
     primaryAction("Expect delivery", "d", () => expectDelivery()),
   ];
+  const lots = lotsPart(() => chosenWarehouse(address));
   const start = firstSteps();
   const figures = el(
     "div",
     {},
     sales.notice,
+    lots.node,
     el(
       "div",
       { class: "tiles" },
@@ -365,7 +368,7 @@ export function overviewPage(address, again) {
       start.hidden = hasStock;
       [figures, ...tools].forEach((each) => (each.hidden = !hasStock));
       if (hasStock) {
-        await Promise.all([sales, work, cluster].map((part) => part.refresh(signal)));
+        await Promise.all([sales, work, lots, cluster].map((part) => part.refresh(signal)));
       }
     },
     heeds: () => true,

@@ -1,5 +1,5 @@
-// One search for SKUs, names, barcodes, orders and transfers. Every lookup uses an index of the ledger, except
-// that a part of an order's id is looked for in the latest changes.
+// One search for SKUs, names, barcodes, orders, transfers and lots. Every lookup uses an index of the ledger, except
+// that a part of an order's id is looked for in the latest changes, and a lot in one page of lots.
 import { href, stockHref } from "../address.js";
 import { CallError, read } from "../calls.js";
 import { itemColumn } from "../columns.js";
@@ -16,6 +16,7 @@ import { readSums } from "../stock_sums.js";
 import { Table } from "../table.js";
 import { warehouseName } from "../warehouse_names.js";
 import { name } from "../words.js";
+import { recordColumns } from "./lots.js";
 import { itemsColumn, orderColumns, stateMark } from "./orders.js";
 import { closedTransfer, transferColumns } from "./transfers.js";
 
@@ -126,6 +127,14 @@ async function findSkus(text, signal) {
   return { sums: await readSums(skus.slice(0, MAX_SKUS), signal), hasMore };
 }
 
+/** @param {string[]} names @param {AbortSignal} signal */
+async function findLots(names, signal) {
+  /** @param {string} lot @returns {Promise<import('../messages.d.ts').ListLotsResponse>} */
+  const firstPage = (lot) => read("ListLots", { lot }, signal);
+  const pages = supportsLots() ? await Promise.all(names.map((lot) => ifPossible(firstPage(lot)))) : [];
+  return { rows: pages.flatMap((page) => page?.lots ?? []), hasMore: pages.some((page) => page?.nextPageToken) };
+}
+
 /** @type {import('../table.js').Column<StockSum>[]} */
 const skuColumns = [
   itemColumn,
@@ -145,8 +154,9 @@ export function searchPage(address) {
   const skus = new Table("SKUs", skuColumns, (sum) => sum.sku, "");
   const orders = new Table("Orders", [id, state, itemsColumn, ...others], (order) => order.orderId, "");
   const transfers = new Table("Transfers", Object.values(transferColumns), (transfer) => transfer.transferId, "");
-  const tables = [skus, orders, transfers];
-  const sections = ["SKUs", "Orders", "Transfers"].map((title, i) => section(title, [], tables[i].node));
+  const lots = new Table("Lots", recordColumns, ({ sku, lot }) => JSON.stringify([sku, lot]), "");
+  const tables = [skus, orders, transfers, lots];
+  const sections = ["SKUs", "Orders", "Transfers", "Lots"].map((title, i) => section(title, [], tables[i].node));
   const summary = el("p", { class: "note", role: "status" });
   sections.forEach((each) => (each.hidden = true));
   /** Read once, because the page refreshes with every key. @type {string[] | undefined} */
@@ -166,21 +176,23 @@ export function searchPage(address) {
     async refresh(signal) {
       const text = address.query.get("q") ?? "";
       const ids = isSearchable(text) ? spellings(text) : [];
-      const [found, foundOrders, foundTransfers, label] = await Promise.all([
+      const [found, foundOrders, foundTransfers, foundLots, label] = await Promise.all([
         ids.length > 0 ? findSkus(text, signal) : { sums: [], hasMore: false },
         findOrders(ids, signal),
         Promise.all(ids.map((each) => findTransfer(each, signal))),
+        findLots(ids, signal),
         looksLikeGs1(text) ? lookUpLabel(text) : undefined,
       ]);
       await Promise.all([
         skus.show(found.sums),
+        lots.show(foundLots.rows),
         orders.show(foundOrders.flatMap((order) => order ?? [])),
         transfers.show(foundTransfers.flatMap((transfer) => transfer ?? [])),
       ]);
       signal.throwIfAborted();
       sections.forEach((each, i) => (each.hidden = tables[i].rows.length === 0));
       const advice =
-        "Enter the start of a SKU or of a word in a name, a part of a recent order's id, or a whole barcode or transfer reference.";
+        "Enter the start of a SKU or of a word in a name, a part of a recent order's id, or a whole barcode, lot or transfer reference.";
       const more = found.hasMore && " Only the first SKUs are shown. Type more to narrow the search.";
       const isEmpty = sections.every((each) => each.hidden);
       fill(
@@ -191,6 +203,7 @@ export function searchPage(address) {
             ? ["Nothing matches “", name(text), `”. ${label?.problem ?? advice}`]
             : ["Results for “", name(text), "”.", more],
         text !== "" && [" ", el("a", { href: href(["orders"], { state: "any", find: text }) }, "Look in older orders")],
+        foundLots.hasMore && [" ", el("a", { href: href(["lots"], { show: "all", lot: text }) }, "Look in all lots")],
       );
     },
   };

@@ -22,7 +22,7 @@ import { isUndecided, takeScans, unlessScanned } from "./scanner.js";
  * @typedef {object} Options
  * @property {boolean} [acceptsNew] an unknown code is offered as a new SKU
  * @property {boolean} [outlivesTask] the list is on a page, so unrecognized scans can stay in it after a submission
- * @property {(sku: string) => Promise<void>} [check] throws a Slip to reject a SKU
+ * @property {(sku: string, lot?: string) => Promise<void>} [check] throws a Slip to reject a scan
  * @property {'named' | 'dated'} [lots] lines can name lots; a dated lot can be a new one
  * @property {() => void} [onChange]
  */
@@ -68,7 +68,7 @@ export class ScanList {
       spellcheck: "false",
       enterkeyhint: "enter",
       maxlength: 255,
-      onkeydown: (event) => event.key === "Enter" && (event.preventDefault(), this.#takeTyped()),
+      onkeydown: (event) => event.key === "Enter" && !event.isComposing && (event.preventDefault(), this.#takeTyped()),
       oninput: () => this.#suggestSoon(),
     });
     this.status = el("p", { class: "scanned", role: "status" });
@@ -273,7 +273,7 @@ export class ScanList {
       const known = this.#matches.get(key);
       const match = known ?? (await matchScan(scan, this.options.acceptsNew ?? false));
       if (known === undefined) {
-        await Promise.all([this.options.check?.(match.sku), loadItems([match.sku])]);
+        await Promise.all([this.options.check?.(match.sku, match.label?.lot), loadItems([match.sku])]);
         this.#matches.set(key, match);
       }
       this.#count(scan, match);

@@ -7,6 +7,7 @@
 // Only the keys' own timestamps decide, so a busy page does not change the result.
 import { ledgerNow } from "../live.js";
 import { GROUP_SEPARATOR } from "./gs1.js";
+import { plainKey } from "./input_method.js";
 
 /** Takes a scan, or returns false to pass it on. `at` is ledger time. @typedef {(code: string, at: number) => boolean} Receiver */
 /** @typedef {HTMLInputElement | HTMLSelectElement} Field */
@@ -36,6 +37,8 @@ const MODIFIERS = new Set(["Shift", "CapsLock", "AltGraph", "Alt", "Control", "N
 let run;
 let idleTimer = 0;
 let scanEndedAt = -Infinity;
+/** An input method may still commit the keys of a scan that has ended. */
+let undoComposition = () => {};
 /** @type {WeakMap<Element, Receiver>} */
 const receivers = new WeakMap();
 /** @type {(code: string, at: number) => void} */
@@ -123,6 +126,7 @@ function decide(suffixAt) {
   }
   run = undefined; // only now, so that work which the restoring has deferred is dropped too
   scanEndedAt = keys.lastKeyAt;
+  undoComposition = () => keys.restorers.forEach((restore) => restore());
   deliver(keys.text, ledgerNow());
   return true;
 }
@@ -130,7 +134,7 @@ function decide(suffixAt) {
 /** @param {KeyboardEvent} event */
 function isCharacter(event) {
   const isCommand = event.metaKey || (event.ctrlKey && !event.getModifierState("AltGraph"));
-  return event.key.length === 1 && !isCommand && !event.repeat;
+  return plainKey(event).length === 1 && !isCommand && !event.repeat;
 }
 
 /** A scanner types the separator of a GS1 barcode as Ctrl+]. @param {KeyboardEvent} event */
@@ -163,18 +167,19 @@ const isWithin = (ms, limit) => ms >= 0 && ms <= limit;
 
 /** @param {KeyboardEvent} event */
 function onKey(event) {
-  if (MODIFIERS.has(event.key)) {
+  const key = plainKey(event);
+  if (MODIFIERS.has(key)) {
     return;
   }
   if (run && !isWithin(event.timeStamp - run.lastKeyAt, MAX_GAP_MS)) {
     decide();
   }
   if (isCharacter(event)) {
-    addCharacter(event, event.key);
+    addCharacter(event, key);
   } else if (run && isSeparator(event)) {
     event.preventDefault();
     addCharacter(event, GROUP_SEPARATOR);
-  } else if (event.key !== "Enter" && event.key !== "Tab") {
+  } else if (key !== "Enter" && key !== "Tab") {
     decide();
   } else if (decide(event.timeStamp) || isWithin(event.timeStamp - scanEndedAt, MAX_SUFFIX_DELAY_MS)) {
     event.preventDefault();
@@ -187,6 +192,10 @@ export function listenToScanner(onUnclaimed) {
   fallback = onUnclaimed;
   addEventListener("keydown", onKey, true);
   addEventListener("focusin", ({ target }) => remember(target), true); // a key can move the focus before it is typed
+  addEventListener(
+    "compositionend",
+    ({ timeStamp }) => isWithin(timeStamp - scanEndedAt, MAX_SUFFIX_DELAY_MS) && undoComposition(),
+  );
   addEventListener("pointerdown", () => decide(), true);
   addEventListener("pagehide", () => decide());
 }

@@ -24,6 +24,9 @@ const commandNames = {
   receive_transfer: "Receipt",
   cancel_transfer: "Cancellation",
   undo_import: "Undo",
+  put_lot: "New expiry date",
+  unblock_lot: "End of a recall",
+  set_policy: "Shorter minimum shelf life",
 };
 
 /** @param {WaitingAdjustment} waiting */
@@ -61,6 +64,12 @@ export function commandLabel(waiting) {
 async function previewOf(waiting) {
   if (waiting.command === "undo_import") {
     return previewUndo(waiting.importId);
+  }
+  if (["put_lot", "unblock_lot", "set_policy"].includes(waiting.command)) {
+    return {
+      changes: [[subject(waiting, "Blocked units that go on sale"), "", change(waiting.change)]],
+      cautions: [waiting.command !== "set_policy" && "This is its largest change. It applies in all warehouses."],
+    };
   }
   const stock = await levelNow(waiting);
   if (mayBeLotChange(waiting, stock)) {

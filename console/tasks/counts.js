@@ -9,6 +9,7 @@ import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { previewCountedLots } from "../lots/counts.js";
+import { quarantineLinks } from "../lots/doubts.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
@@ -219,7 +220,7 @@ function postedRows({ sku, onHand, difference, lotDifferences }) {
 /** @param {string} countId @param {LineEditor} editor @returns {Promise<Plan>} */
 async function planPosting(countId, editor) {
   await refuseUnsent(countId, editor);
-  const { totals } = await openCountNow(countId);
+  const { totals, warehouse } = await openCountNow(countId);
   if (!totals?.counted) {
     throw new Slip("Nothing has been counted yet. Submit quantities, or cancel the count.");
   }
@@ -235,6 +236,10 @@ async function planPosting(countId, editor) {
   const short = different.filter((line) => line.onHand + line.difference < line.reserved);
   const [{ limit }] = await Promise.all([approvalRules(), loadItems(different.map(({ sku }) => sku))]);
   const large = different.filter((line) => limit > 0 && largestDifference(line) > limit);
+  const quarantines = await quarantineLinks(
+    unposted.filter((line) => line.byLot).map(({ sku }) => sku),
+    warehouse,
+  );
   await refuseUnsent(countId, editor); // scans may have arrived during the reads
   return {
     steps: [{ method: "PostCount", request: { countId } }],
@@ -251,7 +256,7 @@ async function planPosting(countId, editor) {
         `${counted(large.length, "difference exceeds", "differences exceed")} ${number(limit)} units, so only someone who did not count those SKUs can post this.`,
       "Posting closes the count.",
     ],
-    done: () => ["Count ", countLink(countId), " was posted."],
+    done: () => ["Count ", countLink(countId), " was posted.", ...quarantines],
     refused: ({ verdict }) =>
       verdict === "NOT_APPROVED" &&
       "A large difference must be posted by someone other than the person who counted it.",

@@ -9,6 +9,7 @@ import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses } from "../forms/warehouse_field.js";
 import { loadItems } from "../items.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
+import { proposePicks, refuseBlockedLot } from "../lots/picking.js";
 import { namedLots, previewLots } from "../lots/preview.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
@@ -243,15 +244,28 @@ const pinTexts = ({ lots }) =>
  */
 function partGrid(task, shown, partOf, limitHead, head, isFull) {
   const pins = new Map(shown.lines.map((line) => [keyText(line), task === "return" ? [] : pinTexts(line)]));
+  const unpinned = task === "ship" ? partOf(shown).filter((line) => !pins.get(keyText(line))?.length) : [];
+  const picks = new Map(unpinned.map((line) => [keyText(line), el("div")]));
+  proposePicks(unpinned).then(
+    (texts) => [...picks.values()].forEach((node, i) => node.append(texts[i])),
+    () => {}, // the preview reports a failure
+  );
   /** @param {Line} line */
-  const detail = (line) =>
+  const detail = (line) => [
     [...(isImplied(line.warehouse) ? [] : [warehouseName(line.warehouse)]), ...(pins.get(keyText(line)) ?? [])].join(
       ", ",
-    );
+    ),
+    picks.get(keyText(line)),
+  ];
+  /** @type {import('../scanning/scan_list.js').Options} */
+  const options = {
+    lots: "named",
+    check: task === "ship" ? (sku, lot) => refuseBlockedLot(partOf(shown), sku, lot) : undefined,
+  };
   const { orderId, createdAt } = shown;
   const title = `${head}: order ${nameText(orderId)}`;
   const draft = new Draft(`${task} ${createdAt} ${orderId}`, title, href(["order", orderId], { task }));
-  const grid = new QuantityGrid(draft, partOf(shown), limitHead, [{ name: "units", head, isFull }], "named", detail);
+  const grid = new QuantityGrid(draft, partOf(shown), limitHead, [{ name: "units", head, isFull }], options, detail);
   return {
     list: grid,
     /** The entered lines and lots, checked against the current order. @param {Order} order */

@@ -9,6 +9,7 @@ import { approvalCaution } from "../forms/review.js";
 import { openTask } from "../forms/task_dialog.js";
 import { allWarehouses, usualWarehouses, warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { hasLedgerVersion } from "../live.js";
+import { proposePicks } from "../lots/picking.js";
 import { namedLots, previewLots, UNASSIGNED_CAUTION } from "../lots/preview.js";
 import { Draft } from "../scanning/draft.js";
 import { mayStock } from "../scope.js";
@@ -137,6 +138,11 @@ async function planMove(editor, data) {
   }
   const arriving = at(lines, toWarehouse);
   const byLot = await previewLots(lots, "remove", force.isForced);
+  const unnamed = mark ? [] : lines.filter(({ sku }) => !lots.some((lot) => lot.sku === sku));
+  const picks = await proposePicks(unnamed);
+  byLot.cautions.push(
+    ...unnamed.map(({ sku }, i) => picks[i] !== "" && `${nameText(sku)}: ${picks[i]}, or scan what you take.`),
+  );
   const changes = [
     ...(await shifts(lines, "onHand", -1)),
     ...byLot.changes,
@@ -316,7 +322,7 @@ export function receiveTransfer({ transferId, createdAt, lines, fromOutside, toW
     lines,
     "In transit",
     inputs,
-    "dated",
+    { lots: "dated" },
     fromOutside ? undefined : (line) => `From ${warehouseName(line.warehouse)}`,
   );
   openTask({

@@ -389,6 +389,16 @@ class Lots(NewNode):
         self.upload(text("sku,batch,on_hand", "MILK,L2,12"))
         self.preview("The lots in this file are not read")
 
+    def test_a_lot_without_its_leading_zeros_is_refused(self):
+        self.holdfast("stock", "set", "MILK", "28", "--lot", "0012")
+        self.holdfast("lot", "block", "MILK", "0012")
+        self.upload(text("sku,lot,expires,on_hand", "MILK,12,2099-02-20,28"))
+        self.user.sees("2099-02-20", "dialog")  # a sample of the column
+        self.preview("Lot 12")
+        self.user.activate("dialog .preview button.first")
+        self.user.sees("leading zeros", "body")
+        self.assertEqual(self.lots(), {"0012": 28})
+
     def test_a_recall_must_be_in_the_ledger(self):
         self.upload(text("sku,lot,expires,on_hand,recalled", "MILK,L1,,12,1"))
         self.user.press("Continue", "dialog")

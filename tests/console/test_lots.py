@@ -151,6 +151,9 @@ class Desktop(LotCase):
         user.visit("#/order/held", "MILK")
         user.press("Ship", "header.page")
         user.scan(L1)
+        user.sees("Lot L1 of MILK is blocked. Put it aside", "dialog .problems")
+        user.activate("dialog [aria-label^=Dismiss]")
+        self.add_lot("L1", 1)
         self.is_told("is blocked, and must not be shipped")
         user.tick("dialog [name=force]")
         self.apply("Ship 1 unit anyway", "has shipped")
@@ -168,6 +171,65 @@ class Desktop(LotCase):
         user.fill(reason="MISTAKE")
         self.apply("Unblock lot", "is unblocked")
         self.assertFalse(self.call("ListLots", recalledOnly=True).lots)
+
+    def test_a_recall_from_the_receipt_to_the_exported_trace(self):
+        user = self.open_dairy()
+        self.command("SetStock", sku="MILK", onHand=1)
+        self.open_receipt()
+        user.scan(L1, L1, L1, L2, L2, L2)
+        user.sees("MILK: 6 of 30", "dialog")
+        self.apply("Receive 6 units", "Received 6 units")
+        self.command("DeductNow", orderId="old-stock", lines=milk(1))
+        self.command("Reserve", orderId="picked", lines=milk(1))
+        user.visit("#/order/picked", "MILK")
+        user.press("Ship", "header.page")
+        user.sees("pick 1 of lot L1", "dialog")
+        user.scan(L1)
+        self.apply("Ship 1 unit", "has shipped")
+        self.command("DeductNow", orderId="guessed", lines=milk(2))  # the picker took L2
+
+        user.scan(L1)
+        user.sees("old-stock", "table[aria-label^=Possible]")
+        user.press("Block", "header.page")
+        user.fill(reason="RECALL")
+        self.apply("Block lot", "is blocked")
+        user.sees("up to 2 of the sellable units")
+        self.inspect("doubts")
+        user.press("Quarantine")
+        self.apply("Quarantine 2 units", "marked for inspection")
+        self.assertEqual(self.stock().available, 1)
+
+        self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
+        user.visit("#/count/fridge", "Enter quantities")
+        user.scan(L1, L1, L2)
+        user.sees("MILK: 3")
+        user.press("Submit 1 SKU")
+        self.apply("Submit 1 SKU", "Submitted 1 SKU")
+        user.press("Review and post")
+        self.apply("Post 1 difference", "To end a quarantine of MILK, open lot L1")
+        user.visit("#/lot/MILK/L1", "2 units are in quarantine")
+        user.press("End quarantine")
+        self.apply("Release 2 units", "2 units released")
+        self.assertEqual((self.stock().available, self.stock().blocked, self.stock().inspection), (1, 2, 0))
+        user.page.wait("!document.querySelector('main .caution')")
+
+        with user.page.tab.expect_download() as download:
+            user.page.tab.locator("section:has(table[aria-label^=Trace]) button", has_text="CSV").click()
+        self.assertRegex(pathlib.Path(download.value.path()).read_text(), r"(?s)RECALL.*guessed.*picked.*po-1")
+
+    def test_the_overview_the_search_and_a_move_know_lots(self):
+        user = self.open_dairy(L1=4, L2=5)
+        self.receive("OLD", 1, in_days(-3))
+        self.receive("NEAR", 2, in_days(3))
+        self.command("BlockLot", sku="MILK", lot="L1")
+        user.visit("#/search?q=near", "Whole milk")
+        self.listed_lots("NEAR")
+        user.visit("#/overview", "4 units recalled or in quarantine. 1 unit too old to ship. 2 units to ship within")
+        self.inspect("overview")
+        user.visit(STOCK_PAGE, "NEAR")
+        user.press("Move")
+        user.type("[aria-label='Quantity of MILK']", "\N{FULLWIDTH DIGIT THREE}")
+        self.previews("move", "MILK: pick 2 of lot NEAR, 1 of lot L2")
 
     def test_policies_and_what_expires(self):
         user = self.open_dairy(L1=10)
@@ -312,6 +374,38 @@ class Rules(LotCase):
         self.apply("Write off 2", "applied only once")
         self.assertEqual((self.lots(), self.stock().damaged), ({"L1": 1}, 0))
         user.page.complaints[:] = [text for text in user.page.complaints if "ERR_CONNECTION_RESET" not in text]
+
+    def test_a_scan_passes_an_input_method(self):
+        user = self.open_dairy()
+        self.open_receipt()
+        user.sees("MILK", "dialog")
+        keys = [{"key": key} for key in f"01{GTIN}1026"]
+        keys += [{"key": "Process", "code": code, "shiftKey": True} for code in ("ShiftLeft", "KeyA")]
+        keys += [{"key": "Process", "code": code, "isComposing": True} for code in ("Digit0", "Digit7", "Enter")]
+        script = """(keys) => {
+            const field = document.querySelector('dialog [name=scan]');
+            const events = keys.map((key) => new KeyboardEvent('keydown', {...key, bubbles: true}));
+            const end = new CompositionEvent('compositionend', {bubbles: true});
+            events.forEach((event) => field.dispatchEvent(event));
+            field.value = 'A07';
+            field.dispatchEvent(end);
+        }"""
+        user.page.tab.evaluate(script, keys)
+        self.apply("Receive 1 unit", "Received 1 unit")
+        self.assertEqual(self.lots(), {"26A07": 1})
+
+    def test_the_end_of_a_recall_is_approved(self):
+        user = self.open_dairy(L1=30)
+        self.command("BlockLot", sku="MILK", lot="L1")
+        self.command("ChangeSettings", largestAdjustment=10, largerAdjustmentsWait=True)
+        self.call("UnblockLot", requestId="end", sku="MILK", lot="L1")
+        user.visit("#/approvals", "MILK")
+        user.press("Approve", "main tbody")
+        user.sees("End of a recall", "dialog")
+        user.fill(reason="CHECKED")
+        self.previews("unblock-approval", "Blocked units that go on sale")
+        self.apply("Approve", "Approved +30")
+        self.assertEqual(self.stock().available, 30)
 
     def test_a_bad_label_is_not_counted(self):
         user = self.open_dairy()
