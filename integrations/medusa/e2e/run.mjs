@@ -8,6 +8,7 @@ import { Api } from "./api.mjs";
 import { CASES, GATES, LEDGER_CASES } from "./cases.mjs";
 import { CHANNEL_CASES } from "./channels.mjs";
 import { simulateDay } from "./day.mjs";
+import { LOT_CASES } from "./lots.mjs";
 import { build, migrate, startHoldfast, startMedusa, startPostgres, stopAll } from "./servers.mjs";
 
 /** The modes that use the module, with its option deductAt. */
@@ -110,7 +111,13 @@ async function runMode(mode, postgres, { store, existing }) {
   let failures = 0;
   const day = { "a simulated day": () => simulateDay(context, Number(options.day)) };
   const cases = Object.entries(
-    options.day ? day : { ...CASES, ...(holdfast && { ...CHANNEL_CASES, ...LEDGER_CASES }) },
+    options.day
+      ? day
+      : {
+          ...CASES,
+          ...(holdfast && { ...CHANNEL_CASES, ...LEDGER_CASES }),
+          ...(holdfast?.ledgerVersion >= 5 && LOT_CASES),
+        },
   );
   for (const [name, run] of cases.filter(([name]) => new RegExp(options.only ?? "").test(name))) {
     try {

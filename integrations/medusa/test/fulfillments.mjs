@@ -30,9 +30,9 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
   };
   const stamp = (id, column) => db.query(`update fulfillment set ${column} = now() where id = ?`, String(id));
   /** Adds a fulfillment to Medusa's tables only. */
-  const create = async (units, named = "berlin", ships = true, time = undefined) => {
+  const create = async (units, named = "berlin", ships = true, time = undefined, lots = undefined) => {
     const id = fulfillments.push({ units, named }) - 1;
-    const metadata = JSON.stringify({ holdfast_shipped_at: time });
+    const metadata = JSON.stringify({ holdfast_shipped_at: time, holdfast_lots: lots });
     await db.query("insert into fulfillment values (?, ?, ?, ?::text::jsonb)", String(id), named, ships, metadata);
     await db.query("insert into fulfillment_item values (?, 'line-r1', 'TEAPOT')", String(id));
     return id;
@@ -51,8 +51,8 @@ async function shopWithOrder(context, deductAt, stocked, ordered) {
     },
 
     /** `location` is where Medusa takes the units, and `named` the fulfillment's own location. */
-    async fulfill(units, { location = "berlin", named = location, ships, time, ...options } = {}) {
-      const id = await create(units, named, ships, time);
+    async fulfill(units, { location = "berlin", named = location, ships, time, lots, ...options } = {}) {
+      const id = await create(units, named, ships, time, lots);
       await move(id, -units, location, options).catch(async (error) => {
         await stamp(id, "canceled_at");
         throw error;
@@ -914,4 +914,81 @@ test("a cancellation skips packed units that were returned, whatever other order
   await returnInHoldfast(shop, await shop.orderOf("r1"), 2);
   await shop.cancel(fulfillment);
   assert.deepEqual(await shop.settled(), [8, 2, 2]);
+});
+
+/** 4 teapots are of lot L1 and 3 of L2, and r1 has reserved 5. */
+async function shopWithLots(context, deductAt) {
+  const shop = await shopWithOrder(context, deductAt, 7, 5);
+  const sku = "TEAPOT";
+  const lots = [
+    { lot: "L1", quantity: 4, expires: "2045-03-31" },
+    { lot: "L2", quantity: 3, expires: "2045-04-30" },
+  ];
+  assertOk(await shop.ledger.setStock({ sku, onHand: 7, lots }));
+  return {
+    ...shop,
+    recall: async () => assertOk(await shop.ledger.blockLot({ sku, lot: "L1" })),
+    lots: async () =>
+      Object.fromEntries((await shop.ledger.listLotStock({ sku })).rows.map((row) => [row.lot, row.quantity])),
+  };
+}
+
+const requireLots = async ({ ledger }) => assertOk(await ledger.setPolicy({ sku: "TEAPOT", lotsRequired: true }));
+
+for (const deductAt of ["fulfillment", "shipment"]) {
+  test(`${deductAt}: expired and pinned units are not fulfilled`, async (context) => {
+    const shop = await shopWithLots(context, deductAt);
+    const lines = [{ sku: "TEAPOT", quantity: 1 }];
+    assertOk(await shop.ledger.reserve({ orderId: "pin", lines, lots: [{ lot: "L2" }] }));
+    assertOk(await shop.ledger.putLot({ sku: "TEAPOT", lot: "L1", expires: "2020-01-01" }));
+    await assert.rejects(shop.fulfill(3), /only 2 can ship/);
+    await assert.rejects(shop.fulfill(1, { lots: { TEAPOT: { L1: 1 } } }), /only 0 of lot L1/);
+    await shop.ship(await shop.fulfill(2));
+    assert.deepEqual([await shop.lots(), shop.warnings], [{ L1: 4, L2: 1 }, []]);
+  });
+
+  test(`${deductAt}: a fulfillment names the required lots of all its holds`, async (context) => {
+    const shop = await shopWithLots(context, deductAt);
+    await shop.update("r1", "quantity = 6");
+    await requireLots(shop);
+    await assert.rejects(shop.fulfill(6), /name the lot of every unit/);
+    await assert.rejects(shop.fulfill(6, { lots: { TEAPOT: { L1: 3, L2: 2 } } }), /name the lot of every unit/);
+    await assert.rejects(shop.fulfill(6, { lots: { TEAPOT: "L1" } }), /must have the form/);
+    await shop.ship(await shop.fulfill(6, { lots: { TEAPOT: { L1: 3, L2: 3 } } }));
+    assert.deepEqual([await shop.lots(), shop.warnings], [{ L1: 1 }, []]);
+  });
+}
+
+test("a parcel that ships despite a recall is recorded, logged and listed", async (context) => {
+  const shop = await shopWithLots(context, "shipment");
+  await shop.db.query("insert into order_item values ('line-r1', 'order_1')");
+  const id = await shop.fulfill(5);
+  await shop.recall();
+  await tick();
+  await shop.ship(id);
+  assert.deepEqual(await shop.lots(), { L1: 2 });
+  assert.match(shop.warnings.join(), /recorded by force/);
+  assert.match((await compare(shop)).find(({ kind }) => kind === "blocked-sale").message, /order_1 .* lot L1/);
+});
+
+for (const force of [true, false]) {
+  test(`units come back after lots have become required, ${force ? "with" : "without"} force`, async (context) => {
+    const shop = await shopWithOrder(context, "fulfillment", 5, 3);
+    shop.rights.force = force;
+    const id = await shop.fulfill(2);
+    await shop.ship(await shop.fulfill(1));
+    await requireLots(shop);
+    await shop.cancel(id);
+    await receiveReturn(shop, 1);
+    assert.deepEqual(await shop.settled(), [5, 2, 2]);
+    assert.equal((await shop.ledger.getStock({ sku: "TEAPOT" })).stock.lotsRequired, true);
+  });
+}
+
+test("a quota turns backorders off, and the other units sell", async (context) => {
+  const shop = await testShop(context);
+  await shop.addLevel("TEAPOT", 10);
+  assertOk(await shop.ledger.putQuota({ sku: "TEAPOT", channel: "app", quantity: 6 }));
+  await shop.change(["r1"], insert("r1", "TEAPOT", 4, true));
+  await assert.rejects(shop.change(["r2"], insert("r2", "TEAPOT", 1, true)), /Not enough stock/);
 });

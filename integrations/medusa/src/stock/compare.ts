@@ -4,16 +4,40 @@ import { PAGE, pages } from "./database";
 import { lockHolds, orderPrefix, readOrder, readOrderOf, unitsNeeded } from "./holds";
 import { isCurrent, readQuantities, readStocks, refreshCopy } from "./levels";
 import { allLevels, placeOf, type Place } from "./links";
+import { lotsOfParcel } from "./lots";
 import { findRenamed } from "./relink";
 import { lockReservations, recordChanges } from "./reservations";
 import { deduct, settleReservations } from "./settle";
 import { ACTOR, StockError, type Shop } from "./shop";
 
 export interface Difference {
-  kind: "not-imported" | "missing-stock" | "renamed" | "stale-copy" | "reservation" | "hold" | "orphan";
-  /** The id of the inventory level, the reservation, or for an orphan the Holdfast order. */
+  kind:
+    "not-imported" | "missing-stock" | "renamed" | "stale-copy" | "reservation" | "hold" | "orphan" | "blocked-sale";
+  /** The id of the inventory level, the reservation, or for an orphan and a blocked sale the Holdfast order. */
   id: string;
   message: string;
+}
+
+/** Nothing can repair a blocked sale, so it is listed only long enough for a daily comparison to see it. */
+const BLOCKED_SALE_MS = 48 * 3_600_000;
+
+/** Finds this shop's recent shipments of recalled or expired units. */
+async function* findBlockedSales({ db, ledger }: Shop, { sku, warehouse }: Place): AsyncGenerator<Difference> {
+  const request = { sku, warehouse, since: new Date(Date.now() - BLOCKED_SALE_MS), pageSize: 1000 };
+  for await (const { op, orderId, lots } of ledger.listHistoryIter(request)) {
+    if (op !== "BLOCKED_SALE") {
+      continue;
+    }
+    const orders = await db.query<{ id: string }>(
+      `select distinct i.order_id as id from holdfast_parcel p join order_item i on i.item_id = p.line_item_id
+       where p.order_id = ?`,
+      orderId,
+    );
+    for (const { id } of orders) {
+      const message = `${id} was shipped with the blocked lot ${lots.map(({ lot }) => lot).join(", ")} of SKU ${sku}`;
+      yield { kind: "blocked-sale", id: orderId, message };
+    }
+  }
 }
 
 async function* compareLevels(shop: Shop): AsyncGenerator<Difference> {
@@ -35,6 +59,9 @@ async function* compareLevels(shop: Shop): AsyncGenerator<Difference> {
         const copy = `Medusa's copy has ${level.stocked} and ${level.reserved}`;
         const message = `${name} has ${actual.stocked} stocked and ${actual.reserved} reserved; ${copy}`;
         yield { kind: "stale-copy", id: level.id, message };
+      }
+      if (stocks[index]?.hasLots === true) {
+        yield* findBlockedSales(shop, placeOf(level));
       }
     }
   }
@@ -164,15 +191,16 @@ export async function importReservations(shop: Shop): Promise<void> {
 async function closeOrphan(shop: Shop, orderId: string): Promise<void> {
   const order = await readOrder(shop, orderId);
   // With their times, the units are not subtracted from a count that was made since.
-  const parcels = await shop.db.query<Place & { total: number; units: number; leftAt: number }>(
-    `select sku, warehouse::float8, shipped_total::float8 as total, units::float8,
+  const parcels = await shop.db.query<Place & { id: string; total: number; units: number; leftAt: number }>(
+    `select id::text, sku, warehouse::float8, shipped_total::float8 as total, units::float8,
        round(extract(epoch from coalesce(left_at, created_at)) * 1000)::float8 as "leftAt"
      from holdfast_parcel where order_id = ? and shipped_total > ? and not cancelled order by shipped_total`,
     ...[orderId, order.deducted],
   );
-  for (const { total, units, leftAt, ...place } of parcels) {
+  for (const { id, total, units, leftAt, ...place } of parcels) {
     const from = Math.max(total - units, order.deducted);
-    await deduct(shop, { ...place, orderId, refusals: 0 }, { from, units: total - from, leftAt });
+    const lots = (await lotsOfParcel(shop.db, id, total - from)) ?? [];
+    await deduct(shop, { ...place, orderId, refusals: 0 }, { from, units: total - from, lots, leftAt });
   }
   if ((await readOrder(shop, orderId)).open > 0) {
     assertOk(await shop.ledger.releaseAll({ orderId, actor: ACTOR, reason: "REPAIR" }));

@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { assertOk, HoldfastError, VerdictError } from "@holdfast/client";
 import { rawQuantity, type Database } from "./database";
 import { allLevels, findLevels, isAt, linkLevels, placeOf, type Level, type Place } from "./links";
+import { exemptFromLots } from "./lots";
 import { countDeparted, countOutgoing } from "./outgoing";
 import { returnCommands, undoReceipt, unitsToReceive, type Receipt } from "./returns";
 import { recordShipments } from "./shipments";
@@ -274,7 +275,13 @@ export function adjustLevels(
         commands.push(adjustment(level, stock, amount, reason));
       }
     }
-    const changed = await change(shop, levels, commands, receipt && db);
+    const changed = await change(shop, levels, commands, receipt && db).catch(async (error: unknown) => {
+      if (receipt === undefined || !(error instanceof VerdictError && error.verdict === "LOT_REQUIRED")) {
+        throw error;
+      }
+      const strict = stocks.flatMap((stock) => (stock?.lotsRequired === true ? [stock] : []));
+      return (await change(shop, levels, exemptFromLots(strict, commands), db)).slice(strict.length);
+    });
     const quantities: QuantityMap = new Map();
     for (const [index, level] of levels.entries()) {
       // The reply to a return has no stock level. Reading it now could fail a change that has been made.
@@ -293,7 +300,11 @@ export async function permitBackorders(shop: Shop, places: Place[]): Promise<voi
   for (const stock of backorderLimit === 0 ? [] : await readStocks(shop, places)) {
     if (stock?.backorderLimit === 0) {
       const { sku, warehouse } = stock;
-      assertOk(await shop.ledger.setPolicy({ sku, warehouse, backorderLimit, actor: ACTOR }));
+      const reply = await shop.ledger.setPolicy({ sku, warehouse, backorderLimit, actor: ACTOR });
+      // A stock level with quotas cannot have backorders, but still sells what is available.
+      if (reply.verdict !== "LIMIT_EXCEEDED") {
+        assertOk(reply);
+      }
     }
   }
 }

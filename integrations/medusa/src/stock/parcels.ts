@@ -5,6 +5,7 @@
 import type { Database, Parameter } from "./database";
 import type { Hold } from "./holds";
 import type { Place } from "./links";
+import { lotsOfParcel, type NamedLot } from "./lots";
 
 export interface Parcel extends Place {
   fulfillmentId: string;
@@ -60,6 +61,7 @@ export function packingHolds(condition: string): string {
 export interface Deduction {
   from: number;
   units: number;
+  lots: NamedLot[];
   leftAt: number | null;
 }
 
@@ -72,16 +74,18 @@ export async function pendingDeductions(
   if (shipped <= deducted) {
     return [];
   }
-  const parcels = await db.query<{ total: number; leftAt: number | null }>(
-    `select shipped_total::float8 as total, ${LEFT_AT} from holdfast_parcel
-     where order_id = ? and shipped_total <= ? order by 1`,
+  const parcels = await db.query<{ id: string; total: number; leftAt: number | null }>(
+    `select id::text, shipped_total::float8 as total, ${LEFT_AT} from holdfast_parcel
+     where order_id = ? and shipped_total <= ? order by shipped_total`,
     ...[orderId, shipped],
   );
   const deductions: Deduction[] = [];
   // An earlier release of the module sold units without a parcel.
-  for (const { total, leftAt } of [...parcels, { total: shipped, leftAt: null }]) {
+  for (const { id, total, leftAt } of [...parcels, { id: null, total: shipped, leftAt: null }]) {
     if (total > deducted) {
-      deductions.push({ from: deducted, units: total - deducted, leftAt });
+      const units = total - deducted;
+      const lots = id === null ? [] : ((await lotsOfParcel(db, id, units)) ?? []);
+      deductions.push({ from: deducted, units, lots, leftAt });
       deducted = total;
     }
   }

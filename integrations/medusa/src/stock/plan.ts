@@ -53,6 +53,8 @@ export interface Plan {
   holds: Hold[];
   /** The holds whose fulfillment reports a past shipment. */
   late: Set<Hold>;
+  /** The parcels of a new fulfillment. */
+  parcels: StoredParcel[];
   /** By order, the sold units that this plan takes back. */
   taken: Map<string, number>;
 }
@@ -96,6 +98,7 @@ async function fulfill(plan: Plan, reservation: Reservation, wanted: Parcel): Pr
   if (lacking > 0) {
     await book(addHold(plan, reservation, wanted, { allowBackorder: false }), lacking);
   }
+  plan.parcels.push(...parcels);
   return parcels;
 }
 

@@ -20,6 +20,7 @@ import {
 } from "./holds";
 import { permitBackorders, readStocks } from "./levels";
 import { isAt } from "./links";
+import { checkFreeUnits, checkNamedLots } from "./lots";
 import { packingHolds } from "./parcels";
 import { planHolds, type Cause, type Plan, type Reservation } from "./plan";
 import {
@@ -80,6 +81,18 @@ async function checkFulfillments(shop: Shop, holds: Hold[]): Promise<void> {
   }
 }
 
+/** Refuses new parcels that could ship only by force, because of their lots. */
+async function checkLots({ shop, transaction, parcels }: Plan): Promise<void> {
+  const stocks = await readStocks(shop, parcels);
+  for (const [index, parcel] of parcels.entries()) {
+    const stock = stocks[index];
+    await checkNamedLots(shop, transaction, parcel, stock);
+    if (stock?.hasLots === true && parcel.leftAt === null) {
+      await checkFreeUnits(shop, transaction, stock);
+    }
+  }
+}
+
 /** Places short holds, all or none. Holdfast decides here whether there is enough stock. */
 async function acquire({ shop, transaction }: Plan, holds: Hold[]): Promise<void> {
   if (holds.length === 0) {
@@ -110,6 +123,7 @@ async function admit(plan: Plan, stored: StoredHold[], holds: StoredHold[], adde
   const fulfilled = (hold?: Hold): number => (hold?.packed ?? 0) + (hold?.shipped ?? 0);
   const fulfilling = holds.filter((hold, index) => fulfilled(hold) > fulfilled(stored[index]));
   await checkFulfillments(shop, await refusable(plan, fulfilling));
+  await checkLots(plan);
   // A hold that may need units which the edit is about to release is placed after the commit instead.
   const shrinking = holds.filter(({ id, quantity }) => quantity < (run.kept.get(id) ?? 0));
   const takesBack = (hold: Hold): boolean => hold.restock > 0 || (hold.promised && hold.quantity > 0);
@@ -154,7 +168,17 @@ export async function recordChanges(
   const stored = [...own, ...kept.filter(({ reservationId }) => !current.has(reservationId))];
   const holds = stored.map((hold) => ({ ...hold }));
   const prefix = await orderPrefix(transaction);
-  const plan: Plan = { shop, transaction, cause, run, prefix, holds: [...holds], late: new Set(), taken: new Map() };
+  const plan: Plan = {
+    shop,
+    transaction,
+    cause,
+    run,
+    prefix,
+    holds: [...holds],
+    late: new Set(),
+    parcels: [],
+    taken: new Map(),
+  };
   for (const [id, reservation] of current) {
     if (kept.length > 0 && (previous.get(id)?.quantity ?? 0) === 0 && reservation.quantity > 0) {
       await reuseHolds(transaction, run, reservation, holds);

@@ -2,6 +2,7 @@
 import { assertOk } from "@holdfast/client";
 import { ifPermitted } from "./force";
 import { linesOf, readOrder, type StoredHold } from "./holds";
+import { exemptFromLots } from "./lots";
 import { ACTOR, CANCELED, type Command, type Shop } from "./shop";
 
 interface Attempt {
@@ -40,11 +41,25 @@ async function attemptsFor(shop: Shop, hold: StoredHold): Promise<Attempt[]> {
   ];
 }
 
+async function execute(
+  { ledger }: Shop,
+  { sku, restockWarehouse }: StoredHold,
+  requestId: string,
+  commands: Command[],
+): ReturnType<Shop["ledger"]["execute"]> {
+  const reply = await ledger.execute({ atomic: true, requestId, commands });
+  if (!reply.results.some(({ verdict }) => verdict === "LOT_REQUIRED")) {
+    return reply;
+  }
+  const exempt = exemptFromLots([{ sku, warehouse: restockWarehouse }], commands);
+  return ledger.execute({ atomic: true, requestId: `${requestId}:exempt`, commands: exempt });
+}
+
 export async function restock(shop: Shop, hold: StoredHold): Promise<void> {
   const attempts = await attemptsFor(shop, hold);
   for (const attempt of attempts) {
     const requestId = `${hold.orderId}:restock:${hold.refusals}${attempt.name}`;
-    const request = shop.ledger.execute({ atomic: true, requestId, commands: attempt.commands });
+    const request = execute(shop, hold, requestId, attempt.commands);
     const reply = await (attempt.forced ? ifPermitted(request) : request);
     const verdicts = reply?.results.map(({ verdict }) => verdict) ?? [];
     // After a mismatch, the earlier request with this id may have been applied.

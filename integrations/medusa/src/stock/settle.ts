@@ -55,22 +55,26 @@ async function holdAgain(shop: Shop, transaction: Database, hold: StoredHold, or
 
 /** The units have left, so a refused Deduct is forced if possible. */
 export async function deduct(
-  { ledger }: Shop,
+  { ledger, log }: Shop,
   hold: Pick<StoredHold, "orderId" | "sku" | "warehouse" | "refusals">,
-  { from, units, leftAt }: Deduction,
+  { from, units, lots, leftAt }: Deduction,
 ): Promise<void> {
   // If an earlier attempt is still in flight, it has the same request id, so only one of the two is applied.
   const requestId = `${hold.orderId}:ship:${from}:${hold.refusals}`;
   // A time in the future would be refused.
   const time = leftAt !== null && leftAt <= Date.now() && { occurredAt: new Date(leftAt) };
-  const request = { orderId: hold.orderId, lines: linesOf(hold, units), actor: ACTOR, ...time };
+  const named = lots.length > 0 && { lots };
+  const request = { orderId: hold.orderId, lines: linesOf(hold, units), actor: ACTOR, ...time, ...named };
   const reply = await ledger.deductLines({ ...request, requestId });
   if (reply.verdict === "OK" || reply.verdict === "IDEMPOTENCY_MISMATCH") {
     assertOk(reply);
     return;
   }
   const forced = await ifPermitted(ledger.deductLines({ ...request, requestId: `${requestId}:force`, force: true }));
-  assertOk(forced ?? reply);
+  if (assertOk(forced ?? reply).lots.length > 0 || reply.verdict === "LOT_REQUIRED") {
+    const problem = `Holdfast refused the shipment of order ${hold.orderId}: ${reply.message}`;
+    log.warn(`${problem}. It has left, so it was recorded by force. Check which lots of SKU ${hold.sku} it had.`);
+  }
 }
 
 /** Returns whether the hold has a new order, and has to be settled again. */
