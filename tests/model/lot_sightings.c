@@ -160,7 +160,10 @@ static void revise_guesses(struct model *model, const struct shelf *shelf,
     int64_t found = sighting->found - lots_quantity(sighting->lots);
     for (uint32_t i = 0; i < shelf->lots.count; i++) {
         const struct lot *lot = &shelf->lots.items[i];
-        int64_t quantity = stated_quantity(lot, sighting) + lot->balance.deficit;
+        int64_t quantity = stated_quantity(lot, sighting);
+        if (lot->balance.deficit_ms >= sighting->time_ms) {
+            quantity += lot->balance.deficit;
+        }
         if (!is_stated(shelf, lot, sighting)) {
             found -= lots_units_before(&lot->balance, sighting->later_lots);
         } else if (quantity < 0 && lots_item(sighting->later_lots, lot->id).is_assumed != 0) {

@@ -10,7 +10,8 @@
 #include "numbers.h"
 
 void ledger_revise_later_guesses(struct ledger *ledger, struct level_lots *lots,
-                                 struct later_movements *later, int64_t unassigned)
+                                 struct later_movements *later, int64_t observed_ms,
+                                 int64_t unassigned)
 {
     if (!ledger_has(ledger, FEATURE_REVISED_GUESSES) || PLANTED(COUNT_KEEPS_GUESSES)) {
         return;
@@ -18,8 +19,9 @@ void ledger_revise_later_guesses(struct ledger *ledger, struct level_lots *lots,
     assert(unassigned >= 0);
     int64_t without_lot = -later->unassigned - unassigned;
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
-        /* A deficit that the lot already had comes from named units, and stays. */
-        int64_t missing = -lot->planned - lot->balance.deficit;
+        /* A deficit since the observation comes from named units, and stays. */
+        int64_t named = lot->balance.deficit_ms >= observed_ms ? lot->balance.deficit : 0;
+        int64_t missing = -lot->planned - named;
         if (missing > 0 && later_change_of(later, lot->balance.lot).is_assumed != 0) {
             without_lot += missing;
             lot->planned += missing;

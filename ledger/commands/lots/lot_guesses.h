@@ -12,7 +12,8 @@
 /* Adjusts the `planned` quantities of an observation by lot, which found `unassigned` units without
  * a lot. Later departures that were assumed to take units which it did not find take others. */
 void ledger_revise_later_guesses(struct ledger *ledger, struct level_lots *lots,
-                                 struct later_movements *later, int64_t unassigned);
+                                 struct later_movements *later, int64_t observed_ms,
+                                 int64_t unassigned);
 
 /* If a late receipt repays the shortfall of later sales that had no lot, takes those units from the
  * lots, and adds that to `corrections`. The receipt must already be in the balances. */

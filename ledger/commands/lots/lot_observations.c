@@ -132,7 +132,7 @@ static bool list_changes(struct measuring *measuring)
     struct lot_list changes;
     uint32_t table_size = 0;
     ledger_revise_later_guesses(measuring->ledger, measuring->lots, &measuring->later,
-                                measuring->unassigned);
+                                observation->time_ms, measuring->unassigned);
     lot_list_clear(&changes);
     for (const struct level_lot *lot = measuring->lots->first; lot != NULL; lot = lot->next) {
         int64_t change = larger(lot->planned, 0) - lot->balance.quantity;

@@ -55,6 +55,17 @@ static const struct fixture_case cases[] = {
               "submit c A=20 lot=L1:0 lot=L2:20 => OK ...\n"
               "post c => OK ...\n"
               "lots A => L2=20\n"},
+    {"a deficit from before a count does not keep a later guess",
+     "set A 3 lot=K:1 => OK ...\n"
+     "sell first A=3 lot=K:3 => OK ...\n"
+     "wait 1s\n"
+     "adjust A +2 lot=K => OK ...\n"
+     "open c => OK ...\n"
+     "submit c A=2 lot=L:2 => OK ...\n"
+     "wait 1s\n"
+     "sell second A=1 => OK ...\n"
+     "post c => OK ...\n"
+     "lots A => L=1\n"},
     {"units that leave several blocked lots are approved together",
      "set A 8 lot=K:4 lot=L:4 => OK ...\n"
      "block A K => OK ...\n"
