@@ -138,6 +138,9 @@ void ledger_report_ended_limits(struct ledger *ledger, const struct ledger_comma
     }
     if (ended->len != 0) {
         result->ended_limits = record_cache_copy(&ledger->cache, buffer_bytes(ended));
+    }
+    /* A warning about lots comes first, because no other field of the result carries it. */
+    if (ended->len != 0 && result->message == NULL) {
         result->message = "`until` of a purchase limit is in the past, so the limit no longer "
                           "applies; if the sale is still open, check the time zone";
     }

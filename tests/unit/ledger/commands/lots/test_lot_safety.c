@@ -222,6 +222,7 @@ static void doubtful_results_have_a_warning(void **state)
     expect_warning(&fixture, "lot A l2", "resembles lot \"L2\"");
     fixture_run(&fixture, "reserve cart A=1 lot=L2 => OK ...\n");
     expect_warning(&fixture, "reserve o A=2 replaces=cart", "do not cover all units");
+    expect_warning(&fixture, "sell late A=1 force limit=ann:6:1d lot=L1", "BLOCKED_SALE");
     fixture_close(&fixture);
 }
 
