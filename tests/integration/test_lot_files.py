@@ -245,6 +245,14 @@ class Recalls(LotCase):
         )
         self.holdfast("lot", "put", "A", "L1 ", "--expires", "none", status=REFUSED)
 
+    def test_units_that_escape_a_recall_are_named(self):
+        self.do("stock set MILK 10 --lot L1", "stock set MILK 5 --warehouse 2")
+        self.assertIn("warehouse 2, no recall or date blocks the 5", self.holdfast("lot", "block", "MILK", "L1").stderr)
+        self.do("transfer ship po MILK=1 --to 1 --from-outside")
+        self.assertIn("arrived without a lot", self.holdfast("transfer", "receive", "po").stdout)
+        self.do("stock adjust MILK -10 --reason RECALL --lot L1")
+        self.assertIn("blocks the 11", self.holdfast("stock", "set", "MILK", 11).stderr)
+
     def test_reports_leave_out_what_will_expire_unsold(self):
         today = datetime.datetime.now(datetime.UTC).date()
         for sku, days in (("SOON", 3), ("LATE", 300)):

@@ -155,6 +155,35 @@ void note_lot_doubts(struct cli *cli, hf_v1_trace_lot_request trace, bool lists_
     }
 }
 
+void note_units_without_lot(struct cli *cli, const hf_v1_stock *stock)
+{
+    int64_t units = stock->has_lots ? stock->unassigned : stock->on_hand;
+    if (units > 0) {
+        cli_note(cli,
+                 "warning: in warehouse %" PRIu32 ", no recall or date blocks the %" PRId64
+                 " of %s without a lot. Count them by lot",
+                 stock->warehouse, units, stock->sku);
+    }
+}
+
+void note_levels_without_lot(struct cli *cli, const char *sku)
+{
+    for (struct pages pages = pages_of(NULL, NULL); pages_next(&pages);) {
+        const hf_v1_list_stock_request query = {.size = sizeof query,
+                                                .sku_prefix = sku,
+                                                .page_size = LIMIT_PAGE_ROWS,
+                                                .page_token = pages.token};
+        hf_v1_list_stock_response *page;
+        hf_verdict verdict = CLI_CALL(cli, hf_v1_list_stock(cli->client, &query, NULL, &page));
+        size_t count = accept_page(cli, &pages, verdict, page) ? page->count : 0;
+        for (size_t i = 0; i < count; i++) {
+            if (strcmp(page->items[i]->sku, sku) == 0) {
+                note_units_without_lot(cli, page->items[i]);
+            }
+        }
+    }
+}
+
 static void note_marks_of(struct cli *cli, const char *sku, const char *count_id)
 {
     struct doubts doubts = {.cli = cli, .sku = sku, .lot = ""};

@@ -100,6 +100,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
         const hf_v1_trace_lot_request trace = {
             .size = sizeof trace, .sku = request->command.sku, .lot = request->lot};
         note_lot_doubts(cli, trace, false);
+        note_levels_without_lot(cli, trace.sku);
     }
     if (request->command.kind == HF_POST_COUNT && result->count != NULL &&
         (request->command.line_count != 0 || result->count->posted == result->count->counted)) {
@@ -108,6 +109,9 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
     if (result->stock != NULL) {
         warn_about_write_off(cli, request, result);
         warn_about_kept_lots(cli, request, result->stock);
+        if (request->command.kind == HF_SET_STOCK && result->stock->has_lots) {
+            note_units_without_lot(cli, result->stock);
+        }
     }
     if (request->command.kind == HF_SET_STOCK && request->lots_count > 0 && !request->by_lot) {
         warn_about_omitted_lots(cli, request, result);
