@@ -238,5 +238,37 @@ class FromSecondRelease(Upgrade, harness.TestCase):
         self.assertEqual(sum(event.HasField("warehouse_change") for event in events), 2)
 
 
+class FromFourthRelease(Upgrade, harness.TestCase):
+    commit = released.FOURTH
+
+    def do(self, line):
+        run = holdfast(*line.split(), "-o", "json", endpoints=self.endpoints)
+        self.assertEqual(run.returncode, 0, run)
+        return [json.loads(row) for row in run.stdout.splitlines()]
+
+    def lots(self):
+        return {row.get("lot", ""): row["quantity"] for row in self.do("lot list milk")}
+
+    def before_the_upgrade(self, cluster):
+        self.endpoints = cluster.endpoints
+        self.sales = []
+        self.do("stock set milk 50 --lot bad=10 --lot good=30")
+        self.do("order reserve pinned milk=2 --lot good --ttl 1h")
+        self.do("lot block milk bad")
+
+    def after_a_node(self):
+        self.sales.append(f"milk-{len(self.sales)}")
+        self.do(f"order sell {self.sales[-1]} milk=1")
+
+    def after_the_raise(self):
+        """Unassigned units leave first only from now on."""
+        good = 30 - len(self.sales)
+        self.assertEqual(self.lots(), {"bad": 10, "good": good, "": 10})
+        self.do("order sell raised milk=1")
+        self.do("order deduct pinned")
+        self.assertEqual(self.lots(), {"bad": 10, "good": good - 2, "": 9})
+        return ["milk"], [*self.sales, "pinned", "raised"]
+
+
 if __name__ == "__main__":
     harness.main()
