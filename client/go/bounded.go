@@ -57,11 +57,26 @@ func (table *endpoints) chooseBounded(now time.Time) *endpoint {
 	return candidates[table.random.Intn(len(candidates))]
 }
 
+// chooseUntried returns first, or another node if the call has tried that one. It starts again once all are tried.
+// Without a quorum, the one node that can answer is suspect too, because it fails all other calls.
+func (call *call) chooseUntried(table *endpoints, first *endpoint) *endpoint {
+	if call.tried != nil {
+		for _, each := range append([]*endpoint{first}, table.all...) {
+			if each.isUsable() && !call.tried[each] {
+				call.tried[each] = true
+				return each
+			}
+		}
+	}
+	call.tried = map[*endpoint]bool{first: true}
+	return first
+}
+
 // sendBounded makes one attempt of a read with max_age.
 func (call *call) sendBounded(ctx context.Context, token string, reply any, options []grpc.CallOption) outcome {
 	client, began, isOlder := call.client, time.Now(), false
 	node, ctx := client.beginAttempt(withToken(ctx, token), func(table *endpoints, now time.Time) *endpoint {
-		chosen := table.chooseBounded(now)
+		chosen := call.chooseUntried(table, table.chooseBounded(now))
 		isOlder = chosen.olderUntil.After(now)
 		return chosen
 	}, began)
@@ -78,6 +93,7 @@ func (call *call) sendBounded(ctx context.Context, token string, reply any, opti
 		client.lock.Lock()
 		defer client.lock.Unlock()
 		node.olderUntil = time.Now().Add(olderPeriod)
+		call.tried = nil // the node can still take a linearizable read
 		ended.result, ended.refusal = notExecuted, ""
 	}
 	return ended

@@ -47,8 +47,9 @@ type call struct {
 	encoded     []byte // the request, for a batch
 
 	attempts int
-	inDoubt  bool          // one of them may have been executed
-	told     time.Duration // the last one's node wants a pause of so long
+	tried    map[*endpoint]bool // for chooseUntried
+	inDoubt  bool               // one of them may have been executed
+	told     time.Duration      // the last one's node wants a pause of so long
 	where    string
 	cause    error
 }

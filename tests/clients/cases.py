@@ -516,6 +516,18 @@ class BoundedStaleness(Case):
         self.read_until(lambda: self.attempts(self.one) and self.attempts(self.two))
         self.assertEqual(self.bounded_attempts(), self.attempts())
 
+    def test_every_node_is_tried(self):
+        """A read with max_age tries every node before it repeats one, even a node that has often failed."""
+        self.open()
+        self.three.always = UNAVAILABLE
+        self.read_until(lambda: len(self.attempts(self.three)) >= 5)
+        self.one.always = self.two.always = UNAVAILABLE
+        self.three.always = ANSWER
+        before = len(self.attempts())
+        self.assert_answer(self.call("GetStock", self.READ))
+        asked = [each.node for each in self.attempts()[before:][:3]]
+        self.assertEqual(len(set(asked)), len(asked))
+
     def test_older_node(self):
         """Reads with max_age skip a node of an older release."""
         self.one.knows_max_age = False

@@ -76,14 +76,14 @@ export function learn({ endpoints, hints }: Nodes, endpoint: Endpoint, beganAt: 
   }
 }
 
-function choose(endpoints: Endpoints, call: Call, now: number): Endpoint {
+function choose(endpoints: Endpoints, call: Call, tried: Set<Endpoint>, now: number): Endpoint {
   if (call.asLinearizable !== undefined) {
-    return endpoints.chooseBounded(Math.random(), now);
+    return endpoints.chooseUntried(endpoints.chooseBounded(Math.random(), now), tried);
   }
   return call.isSpread ? endpoints.chooseAny(Math.random(), now) : endpoints.choose(now);
 }
 
-async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, signal: AbortSignal): Promise<Outcome> {
+async function attempt(nodes: Nodes, call: Call, bytes: Buffer, tried: Set<Endpoint>, until: number, signal: AbortSignal): Promise<Outcome> {
   const { endpoints, connections } = nodes;
   let token: string | undefined;
   try {
@@ -93,7 +93,7 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
     return { failure: "denied", where: "not sent", words: `cannot get the token: ${wordsOf(error)}` };
   }
   const beganAt = performance.now();
-  const endpoint = choose(endpoints, call, beganAt);
+  const endpoint = choose(endpoints, call, tried, beganAt);
   const fallback = endpoint.olderUntil > beganAt ? call.asLinearizable?.() : undefined;
   endpoints.begin(endpoint, beganAt);
   const guard = nodes.hints.guard(endpoint);
@@ -107,6 +107,7 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, until: number, s
   const words = end.code === status.OK ? "invalid reply" : end.words;
   if (call.asLinearizable !== undefined && fallback === undefined && isOlderNode(failure, words)) {
     endpoints.markOlder(endpoint, performance.now());
+    tried.clear(); // the node can still take a linearizable read
     return { failure: "notExecuted", where: endpoint.address, words };
   }
   return reply === undefined ? { failure, where: endpoint.address, words, toldMs: end.toldMs } : { reply };
@@ -133,10 +134,11 @@ function errorOf(call: Call, last: Failed, attempts: number, mayHaveBeenExecuted
 export async function dispatch(nodes: Nodes, call: Call, timeoutMs: number, signal: AbortSignal): Promise<object> {
   const deadline = performance.now() + timeoutMs;
   const longestAttempt = attemptTimeoutMs(timeoutMs);
+  const tried = new Set<Endpoint>();
   let { bytes } = call;
   let mayHaveBeenExecuted = false;
   for (let attempts = 1; ; attempts++) {
-    const outcome = await attempt(nodes, call, bytes, Math.min(performance.now() + longestAttempt, deadline), signal);
+    const outcome = await attempt(nodes, call, bytes, tried, Math.min(performance.now() + longestAttempt, deadline), signal);
     if ("reply" in outcome) {
       return outcome.reply;
     }

@@ -101,6 +101,19 @@ export class Endpoints {
     return candidates[Math.floor(random * candidates.length)] ?? this.chooseAny(random, now);
   }
 
+  /**
+   * Returns `first`, or another node if the call has tried that one. Starts again once all are tried.
+   * Without a quorum, the one node that can answer a read with maxAge is suspect too, because it fails all other calls.
+   */
+  chooseUntried(first: Endpoint, tried: Set<Endpoint>): Endpoint {
+    const untried = [first, ...this.#all].find((each) => (each.isGiven || each.isVerified) && !tried.has(each));
+    if (untried === undefined) {
+      tried.clear();
+    }
+    tried.add(untried ?? first);
+    return untried ?? first;
+  }
+
   markOlder(endpoint: Endpoint, now: number): void {
     endpoint.olderUntil = now + OLDER_MS;
   }

@@ -101,12 +101,19 @@ class Places:
             place = self._from(random.choice(self._places) if any_node else self._preferred, time.monotonic())
             return place, guard(place.identity, self._retired)
 
-    def choose_bounded(self, now: float) -> tuple[Place, list[tuple[str, str]], bool]:
-        """Like `choose`, for a read with max_age. The flag marks a node of an older release, chosen only if all others are suspect."""
+    def choose_bounded(self, now: float, tried: set[Place]) -> tuple[Place, list[tuple[str, str]], bool]:
+        """Like `choose`, for a read with max_age. The flag marks a node of an older release, chosen only if all others are suspect or tried.
+
+        A call tries every node before it repeats one. Without a quorum, the one node that can answer is suspect too, because it fails all other calls.
+        """
         with self._lock:
             usable = [place for place in self._places if place.given or place.is_verified]
             candidates = [place for place in usable if max(place.suspect_until, place.older_until) <= now]
-            place = self._from(random.choice(candidates or usable), now)
+            first = self._from(random.choice(candidates or usable), now)
+            if tried.issuperset(usable):
+                tried.clear()
+            place = next(place for place in (first, *usable) if place not in tried)
+            tried.add(place)
             return place, guard(place.identity, self._retired), place.older_until > now
 
     def mark_older(self, place: Place) -> None:

@@ -153,12 +153,13 @@ class Call:
     def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], Any]:
         deadline = time.monotonic() + self._timeout
         attempts = 0
+        tried: set[Place] = set()
         while True:
             now = time.monotonic()
             seconds = min(max(self._timeout / 4, ATTEMPT_MIN), deadline - now)
             request = self._request
             if self._method.is_bounded(request):
-                place, guard, is_older = self._places.choose_bounded(now)
+                place, guard, is_older = self._places.choose_bounded(now, tried)
                 if is_older:
                     request = _as_linearizable(request)
             else:
@@ -174,6 +175,7 @@ class Call:
                 return end.reply
             if self._method.is_bounded(request) and _is_older_node(end):
                 self._places.mark_older(place)
+                tried.clear()  # the node can still take a linearizable read
                 sense = Sense.NOT_EXECUTED
             self._may_have_been_executed |= sense is Sense.DOUBT and not self._method.is_read
             left = deadline - time.monotonic() - LAST_ATTEMPT

@@ -15,6 +15,7 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -34,6 +35,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     private final Context context;
     private final CallOptions options;
     private final Endpoint endpoint;
+    private final Set<Endpoint> tried;
     private final boolean isBounded;
     private final boolean omitsMaxAge;
     private final long beganAtMs = Nodes.nowMs();
@@ -47,16 +49,18 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     /**
      * @param token null: none
      * @param context from {@link Nodes#callersContext}
+     * @param tried see {@link Endpoints#begin}
      * @param timeoutMs 0: any
      */
-    Attempt(Nodes nodes, MethodDescriptor<Q, R> method, String token, Context context, Route route, long timeoutMs) {
+    Attempt(Nodes nodes, MethodDescriptor<Q, R> method, String token, Context context, Route route, Set<Endpoint> tried, long timeoutMs) {
         this.nodes = nodes;
         this.method = method;
         this.context = context;
+        this.tried = tried;
         headers = credentials(token);
         isBounded = route == Route.BOUNDED;
         synchronized (nodes.endpoints) { // no other call may mark the endpoint in between
-            endpoint = nodes.endpoints.begin(route, headers);
+            endpoint = nodes.endpoints.begin(route, tried, headers);
             omitsMaxAge = isBounded && nodes.endpoints.isOlder(endpoint, Nodes.nowMs());
         }
         CallOptions traced = CallOptions.DEFAULT.withStreamTracerFactory(new Tracers());
@@ -147,7 +151,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             learn(end.kind);
         }
         if (isBounded && !omitsMaxAge && end.isOlderNode()) {
-            nodes.endpoints.markOlder(endpoint);
+            nodes.endpoints.markOlder(endpoint, tried);
             end = AttemptEnd.unanswered(false, end.words);
         }
         nodes.endpoints.end(endpoint);

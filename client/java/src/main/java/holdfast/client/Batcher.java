@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -249,6 +250,7 @@ final class Batcher {
                     queue.token,
                     Context.ROOT,
                     Endpoints.Route.LEADER,
+                    Set.of(),
                     Math.max(1, latestMs(members) - Nodes.nowMs()));
             this.queue = queue;
             this.members = members;

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -122,9 +123,16 @@ final class Endpoints {
         return preferred.address;
     }
 
-    /** The endpoint for the next attempt, until {@link #end}. Adds its guard to the headers. */
-    synchronized Endpoint begin(Route route, Metadata headers) {
+    /**
+     * The endpoint for the next attempt, until {@link #end}. Adds its guard to the headers.
+     *
+     * @param tried the call's earlier endpoints; used and updated only for {@link Route#BOUNDED}
+     */
+    synchronized Endpoint begin(Route route, Set<Endpoint> tried, Metadata headers) {
         Endpoint chosen = choose(route, clockMs.getAsLong());
+        if (route == Route.BOUNDED && !tried.add(chosen)) {
+            chosen = chooseUntried(chosen, tried);
+        }
         chosen.attempts++;
         chosen.usedAtMs = clockMs.getAsLong();
         guard(headers, chosen.identity, String.join(",", retiredClusters));
@@ -142,7 +150,22 @@ final class Endpoints {
         return chooseFrom(route == Route.LEADER ? all.indexOf(preferred) : random.nextInt(all.size()), nowMs);
     }
 
-    synchronized void markOlder(Endpoint endpoint) {
+    /**
+     * Starts again with {@code first} once all are tried. Without a quorum, the one node that can
+     * answer a read with max_age is suspect too, because it fails all other calls.
+     */
+    private Endpoint chooseUntried(Endpoint first, Set<Endpoint> tried) {
+        for (Endpoint each : all) {
+            if ((each.isGiven || each.isVerified) && tried.add(each)) {
+                return each;
+            }
+        }
+        tried.retainAll(Set.of(first));
+        return first;
+    }
+
+    synchronized void markOlder(Endpoint endpoint, Set<Endpoint> tried) {
+        tried.clear(); // the node can still take a linearizable read
         endpoint.olderUntilMs = clockMs.getAsLong() + OLDER_MS;
     }
 

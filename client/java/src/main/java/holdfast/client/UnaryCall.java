@@ -2,10 +2,13 @@ package holdfast.client;
 
 import com.google.protobuf.Message;
 import holdfast.client.AttemptEnd.Kind;
+import holdfast.client.Endpoints.Endpoint;
 import holdfast.client.Endpoints.Route;
 import holdfast.client.HoldfastException.Reason;
 import io.grpc.Context;
 import io.grpc.MethodDescriptor;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Future;
 
 /**
@@ -21,6 +24,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
     private final Context context;
     private final boolean isAsync;
     private final Route route;
+    private final Set<Endpoint> tried = new HashSet<>(); // under the lock of the endpoints
     private final long deadlineMs;
     private final long attemptMs;
     private final PendingCall<R> answer;
@@ -41,7 +45,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
         private R reply;
 
         OneAttempt(String token, long timeoutMs, Runnable freeSlot) {
-            super(nodes, method, token, context, route, timeoutMs);
+            super(nodes, method, token, context, route, tried, timeoutMs);
             this.freeSlot = freeSlot;
         }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -50,7 +51,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         private boolean isSpoilt;
 
         Stream() {
-            super(nodes, LedgerMethods.WATCH, Attempt.tokenOf(nodes), context, Endpoints.Route.ANY, 0);
+            super(nodes, LedgerMethods.WATCH, Attempt.tokenOf(nodes), context, Endpoints.Route.ANY, Set.of(), 0);
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,20 +25,20 @@ class EndpointsTest {
 
     /** Where an attempt goes that ends at once, and says nothing of the node. */
     private static String next(Endpoints endpoints) {
-        Endpoint endpoint = endpoints.begin(Endpoints.Route.LEADER, new Metadata());
+        Endpoint endpoint = endpoints.begin(Endpoints.Route.LEADER, Set.of(), new Metadata());
         endpoints.end(endpoint);
         return endpoint.address;
     }
 
     /** A hint whose probe succeeds at once. */
     private static void verifiedLeader(Endpoints endpoints, String address) {
-        Endpoint source = endpoints.begin(Endpoints.Route.LEADER, new Metadata());
+        Endpoint source = endpoints.begin(Endpoints.Route.LEADER, Set.of(), new Metadata());
         endpoints.leaderNamed(address, "", source).forEach(probe -> endpoints.endProbe(probe, true));
         endpoints.end(source);
     }
 
     private String failNext(Endpoints endpoints) {
-        Endpoint endpoint = endpoints.begin(Endpoints.Route.LEADER, new Metadata());
+        Endpoint endpoint = endpoints.begin(Endpoints.Route.LEADER, Set.of(), new Metadata());
         endpoints.failed(endpoint, nowMs);
         endpoints.end(endpoint);
         return endpoint.address;
@@ -84,14 +85,14 @@ class EndpointsTest {
             assertEquals("node:2", next(endpoints), ms + " ms are not over");
             nowMs++;
         }
-        Endpoint answering = endpoints.begin(Endpoints.Route.ANY, new Metadata());
+        Endpoint answering = endpoints.begin(Endpoints.Route.ANY, Set.of(), new Metadata());
         endpoints.answered(answering);
     }
 
     @Test
     void oneFailureCountsOnce() {
         Endpoints endpoints = endpoints(1);
-        Endpoint first = endpoints.begin(Endpoints.Route.LEADER, new Metadata());
+        Endpoint first = endpoints.begin(Endpoints.Route.LEADER, Set.of(), new Metadata());
         nowMs += 5;
         for (int i = 0; i < 20; i++) {
             endpoints.failed(first, nowMs - 5);
