@@ -471,12 +471,14 @@ bool jobs_use_max_age(const struct jobs *jobs, const struct job_method *method)
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,
                 hf_client *client, struct bytes message)
 {
-    bool is_blocking = method->method->is_blocking ||
-                       (method->method->checks_availability && has_only_availability(call));
-    if (is_blocking && jobs->blocking >= LIMIT_GATEWAY_POOL_CALLS) {
+    bool is_public = has_only_availability(call);
+    bool is_blocking =
+        method->method->is_blocking || (method->method->checks_availability && is_public);
+    /* Payments use the same pool, so the public must not fill it. */
+    unsigned limit = is_public ? LIMIT_GATEWAY_POOL_CALLS / 2 : LIMIT_GATEWAY_POOL_CALLS;
+    if (is_blocking && jobs->blocking >= limit) {
         rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "too many queries in progress (limit: %d). Try again later",
-                      LIMIT_GATEWAY_POOL_CALLS);
+                      "too many queries in progress (limit: %u). Try again later", limit);
         return;
     }
     ProtobufCMessage *input =

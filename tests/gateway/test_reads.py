@@ -1,8 +1,10 @@
 #!/usr/bin/python3
 """Public stock checks, and the limits of reads without a quorum."""
 
+import http.client
 import json
 import re
+import select
 
 import gateways  # first: it finds grpcio and the stubs
 
@@ -66,6 +68,31 @@ class Reads(AccessCase):
 
         gateway, before = self.start("--read-max-age", "10m"), counts()
         wait_until(all_have_answered, counts, 30)
+
+    @test_mode.timing
+    def test_public_checks_leave_room_for_payments(self):
+        def send(*request):
+            connection = http.client.HTTPConnection(address, timeout=harness.seconds(30))
+            self.addCleanup(connection.close)
+            connection.request(*request)
+            return connection
+
+        address = self.start().address
+        for token in (None, self.admin):
+            self.assertEqual(ask_http(address, CHECK, token)[0], 200)
+        self.addCleanup(self.cluster.wait_settled, 60)
+        nodes = [self.cluster.leader(), *self.cluster.followers()]
+        for node in nodes:
+            node.pause()
+            self.addCleanup(node.resume)
+        checks = {each.sock: each for each in (send("GET", CHECK) for _ in range(513))}
+        answered = select.select(list(checks), [], [], harness.seconds(30))[0]
+        self.assertEqual(checks[answered[0]].getresponse().status, 429)
+        headers = {"Authorization": f"Bearer {self.admin}", "Content-Type": "application/json"}
+        payment = send("POST", "/inventory/deduct", '{"order_id": "unknown"}', headers)
+        for node in nodes:
+            node.resume()
+        self.assertEqual(payment.getresponse().status, 404)
 
     @test_mode.timing
     def test_two_frozen_nodes_fail_no_read(self):
