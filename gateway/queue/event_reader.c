@@ -208,6 +208,21 @@ static bool parse_warehouse(const struct event *event, enum event_field which, c
     return true;
 }
 
+/* Reads the first warehouse other than 0 in the object, the event or its envelope. */
+static bool parse_nearest_warehouse(const struct event *event, const json_t *object,
+                                    uint32_t *warehouse, struct error *error)
+{
+    const json_t *const levels[] = {object, event->data, event->root, NULL};
+    *warehouse = 0;
+    for (size_t i = 0; levels[i] != NULL && *warehouse == 0; i++) {
+        const json_t *value = find_own_field(event, levels[i], EVENT_WAREHOUSE);
+        if (!parse_warehouse(event, EVENT_WAREHOUSE, value, warehouse, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool parse_line(struct event *event, const json_t *object, hf_line *line,
                        struct error *error)
 {
@@ -215,13 +230,7 @@ static bool parse_line(struct event *event, const json_t *object, hf_line *line,
     if (*line->sku == '\0') {
         return error_set(error, "a line has no %s", name_of(event, EVENT_SKU));
     }
-    if (!parse_warehouse(event, EVENT_WAREHOUSE, find_field(event, object, EVENT_WAREHOUSE),
-                         &line->warehouse, error)) {
-        return false;
-    }
-    return (line->warehouse != 0 ||
-            parse_warehouse(event, EVENT_WAREHOUSE, find_field(event, event->data, EVENT_WAREHOUSE),
-                            &line->warehouse, error)) &&
+    return parse_nearest_warehouse(event, object, &line->warehouse, error) &&
            parse_quantity(event, find_field(event, object, EVENT_QUANTITY), &line->quantity, error);
 }
 
@@ -534,11 +543,10 @@ static bool build_stock_command(struct event *event, const json_t *data, int64_t
 static bool build_completion(struct event *event, struct error *error)
 {
     hf_request *request = &event->request;
-    const json_t *warehouse = find_field(event, event->data, EVENT_WAREHOUSE);
     int64_t time_ms;
     char number[16];
     if (!parse_time(event, &time_ms, error) ||
-        !parse_warehouse(event, EVENT_WAREHOUSE, warehouse, &request->command.warehouse, error)) {
+        !parse_nearest_warehouse(event, event->data, &request->command.warehouse, error)) {
         return false;
     }
     set_import_id(event, event->row->feed, time_ms);

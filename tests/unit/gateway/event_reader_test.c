@@ -329,6 +329,8 @@ static void keys_are_read_wherever_they_stand(void **state)
                  "A@2=1 B@3=1 C@2=1");
     assert_reads("sell", "{'order_id':1,'warehouse':2,'data':{'items':[{'sku':'A','num':1}]}}",
                  "E:1 to=0 at=0 A@2=1");
+    assert_reads("hold", "{'warehouse':2,'data':{'order_id':1,'warehouse':0,'sku':'A','num':1}}",
+                 "A@2=1");
     assert_reads("return",
                  "{'items':[{'order_id':1,'event_id':'e','sku':'A','num':1,'destination':4,'"
                  "occurred_at':1795169100}]}",
