@@ -14,6 +14,8 @@
 #define MAX_CLOCK_STEP_MS 1000
 /* The maximum number of waiting orders that are looked up in one pass, before their last chance. */
 #define LOOKUPS_PER_POLL 100
+/* An order that does not exist, and is therefore within every scope. */
+#define PROBE_ORDER "holdfast-gateway-probe"
 
 static const hf_call_options call_options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
 
@@ -239,6 +241,21 @@ static bool execute_received(struct executor *executor)
 
 /* ---- waiting orders ---- */
 
+static hf_verdict read_order(const struct executor *executor, const char *order_id)
+{
+    hf_order *order;
+    hf_verdict verdict = hf_get_order(executor->worker->client, order_id, &call_options, &order);
+    hf_free(order);
+    return verdict;
+}
+
+/* After a denial, tells an order that is partly outside the token's scope from a token that does
+ * not work. The order is read again, because the token may have been renewed meanwhile. */
+static bool is_out_of_scope(const struct executor *executor, const char *order_id)
+{
+    return read_order(executor, PROBE_ORDER) > 0 && read_order(executor, order_id) == HF_DENIED;
+}
+
 /* Asks the ledger for the order, which a call or another gateway may have created. */
 static bool look_up(struct executor *executor, struct waiting_order *order)
 {
@@ -248,9 +265,8 @@ static bool look_up(struct executor *executor, struct waiting_order *order)
         hf_order *found;
         hf_verdict verdict =
             hf_get_order(executor->worker->client, order->id, &call_options, &found);
-        /* After a denial, the command decides: the order may be partly outside the token's scope.
-         */
-        order->exists = verdict == HF_OK || verdict == HF_DENIED;
+        order->exists =
+            verdict == HF_OK || (verdict == HF_DENIED && is_out_of_scope(executor, order->id));
         order->checked_ms = executor->clock_ms;
         is_known = order->exists || verdict == HF_ORDER_NOT_FOUND;
         ok = is_known || wait_for_cluster(executor, found->message);

@@ -8,6 +8,9 @@ import harness
 from holdfast.v1 import ledger_pb2
 from rocketmq_stand_in import Message
 from shops import TOPIC, Shop, new_order
+from test_access import AccessCase
+
+from cluster import get_stock, set_stock
 
 
 class OrderEvents(harness.TestCase):
@@ -43,6 +46,25 @@ class OrderEvents(harness.TestCase):
         shop.results(self.order, 1)
         self.tell("inventory_lock", "OrderPaid")
         self.assertEqual(shop.results(self.order, 3), ["ORDER_NOT_FOUND", "StockReserved", "StockDeducted"])
+
+    def hold_another_product_after(self, payment):
+        shop = self.open()
+        self.tell(payment, "inventory_lock")
+        shop.results(self.order, 2)
+        self.product = shop.new_product(50)
+        self.tell("inventory_lock", "order_timeout")
+        shop.drain()
+        return shop.results(self.order, 3)
+
+    def test_a_hold_after_its_sale_is_reported(self):
+        results = self.hold_another_product_after("OrderPaid")
+        self.assertEqual(results, ["StockReserved", "StockDeducted", "ORDER_DEDUCTED"])
+        self.shop.logged("command failed", cause="inventory_lock", order=self.order, reason="ORDER_DEDUCTED")
+
+    def test_a_hold_after_its_confirmation_joins_the_paid_order(self):
+        results = self.hold_another_product_after("OrderConfirmed")
+        self.assertEqual(results, ["StockReserved", "StockConfirmed", "StockReserved"])
+        self.assertEqual(self.shop.ledger.GetStock(get_stock(str(self.product))).stock.confirmed, 3)
 
     def test_an_early_partial_release_takes_effect_once(self):
         shop = self.open()
@@ -118,6 +140,39 @@ class OrderEvents(harness.TestCase):
         self.assertEqual(
             [(line["topic"], line["count"]) for line in shop.logged("events were deleted")], [(TOPIC, 30), (TOPIC, 5)]
         )
+
+
+class DeniedLookups(AccessCase):
+    size = 1
+
+    def open(self, **scope):
+        self.order = new_order()
+        self.grant = ledger_pb2.Grant(role=ledger_pb2.Grant.SELL, **scope)
+        self.set_user("gateway", self.grant)
+        token = harness.WORK.new("token") / "token"
+        token.write_text(self.add_token("gateway"))
+        self.shop = Shop(self, "--events-wait", "10m", "--token-file", token)
+        self.sku = str(self.shop.new_product(50))
+        return self.shop
+
+    def test_a_payment_keeps_waiting_while_the_token_is_refused(self):
+        shop = self.open()
+        shop.publish("OrderPaid", order_id=self.order)
+        shop.drain()
+        self.set_user("gateway", ledger_pb2.Grant(role=ledger_pb2.Grant.BACKUP))
+        shop.logged("events wait for the cluster")
+        self.set_user("gateway", self.grant)
+        shop.publish("inventory_lock", order_id=self.order, sku=self.sku, quantity=3)
+        self.assertEqual(shop.results(self.order, 2), ["StockReserved", "StockDeducted"])
+
+    def test_a_release_finds_an_order_that_is_partly_out_of_scope(self):
+        shop = self.open(warehouse=1)
+        shop.publish("inventory_release", order_id=self.order, sku=self.sku, quantity=3)
+        shop.wait_for_metric("waiting_events", 1)
+        shop.ledger.SetStock(set_stock(self.sku, 50, new_order(), warehouse=2))
+        lines = [{"sku": self.sku, "warehouse": warehouse, "quantity": 3} for warehouse in (1, 2)]
+        shop.ledger.Reserve(ledger_pb2.ReserveRequest(order_id=self.order, lines=lines))
+        self.assertEqual(shop.results(self.order, 1), ["StockReleased"])
 
 
 if __name__ == "__main__":
