@@ -11,6 +11,7 @@ import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
+import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.namesrv.NamesrvStartup;
 
 /**
@@ -21,6 +22,7 @@ import org.apache.rocketmq.namesrv.NamesrvStartup;
  * batch TOPIC TAG BODY...
  * read READER TOPIC                         from the topic's beginning on, each message as
  *                                           "message READER TAG BODY NAME=VALUE..."
+ * deleted TOPIC                             answered by "done NUMBER": the messages that retention has deleted
  * close READER
  * </pre>
  *
@@ -61,6 +63,15 @@ public final class RocketShop {
             messages.add(new Message(words[1], words[2], unpack(words[i])));
         }
         producer.send(messages);
+    }
+
+    @SuppressWarnings("deprecation") // the replacement is in the admin tools
+    private static long countDeleted(DefaultMQProducer producer, String topic) throws Exception {
+        long count = 0;
+        for (MessageQueue queue : producer.fetchPublishMessageQueues(topic)) {
+            count += producer.minOffset(queue);
+        }
+        return count;
     }
 
     private static void read(String names, String reader, String topic) throws Exception {
@@ -106,13 +117,15 @@ public final class RocketShop {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             String[] words = line.split("\t", -1);
             try {
+                String answer = "";
                 switch (words[0]) {
                     case "send" -> send(producer, words);
                     case "batch" -> sendBatch(producer, words);
                     case "read" -> read(arguments[0], words[1], words[2]);
+                    case "deleted" -> answer = String.valueOf(countDeleted(producer, words[1]));
                     default -> READERS.remove(words[1]).shutdown();
                 }
-                say("done");
+                say("done", answer);
             } catch (Exception error) {
                 say("failed", String.valueOf(error).replaceAll("\\s+", " "));
             }

@@ -46,7 +46,7 @@ foreach each : [
     ['product_service', 30],
     ['rabbitmq4', 300],
     ['reads', 240],
-    ['rocketmq', 300],
+    ['rocketmq', 420],
     ['rocketmq_brokers', 240],
     ['shelf_service', 30],
     ['shop_traces', 30],

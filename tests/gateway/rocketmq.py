@@ -166,6 +166,8 @@ class Broker:
             "flushDiskType": "SYNC_FLUSH",
             "mappedFileSizeCommitLog": 64 << 20,
             "mappedFileSizeConsumeQueue": 60000,
+            "deleteWhen": ";".join(f"{hour:02}" for hour in range(24)),
+            "cleanResourceInterval": 1000,
             "diskMaxUsedSpaceRatio": 98,
             "defaultTopicQueueNums": 4,
             "brokerFastFailureEnable": "false",  # else it refuses what has waited 200 ms for a processor
@@ -202,6 +204,18 @@ class Broker:
         place = Place(self, next(self._numbers))
         self.client.ask("send", place.events, "OrderCreated", "one", pack("from before the first gateway"))
         return place
+
+    def expire_messages(self):
+        """Makes the retention delete every message so far. It takes whole files, and first runs a minute after the start."""
+        directory = self.directory / "store/commitlog"
+        files = list(directory.iterdir())
+        while len(list(directory.iterdir())) < len(files) + 2:  # the newest file is only preallocated
+            self.client.ask("batch", "ready", "", pack(b"x" * (3 << 20)))
+        for file in files:
+            os.utime(file, (0, 0))
+
+    def count_deleted(self, topic):
+        return int(self.client.ask("deleted", topic)[1])
 
     def kill(self):
         self.process.kill()

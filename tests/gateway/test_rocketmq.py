@@ -42,6 +42,21 @@ class Overtaking(overtaking_cases.Overtaking):
         self.gateway.start()
         self.check_all_sold(shop)
 
+    def test_deleted_events_are_reported_once(self):
+        shop = self.start()
+        self.gateway.stop()
+        for batch in range(3):
+            shop.send_all("OrderClosed", [{"order_id": f"deleted-{batch}-{number}"} for number in range(10)])
+        self.broker.expire_messages()
+        # The topic also has one message from before the first gateway.
+        wait_until(lambda: self.broker.count_deleted(self.place.events) == 31, "the events are not deleted", 120, pause=1)
+        for deleted in (30, 0):
+            shop.send("OrderClosed", {"order_id": f"kept-{deleted}"})
+            gateway = self.start_gateway()
+            self.wait_for_metrics(gateway, deleted_events_total=deleted, events_total=1)
+            self.assertEqual(sum(line["count"] for line in gateway.log_events("events were deleted")), deleted)
+            gateway.stop()
+
 
 class Changes(queue_cases.Changes):
     """As they are."""
