@@ -15,10 +15,20 @@
 #include "base/hash.h"
 #include "lot_columns.h"
 
+/* The ledger's record of a lot before the import (known_lots.h). */
+struct known_lot {
+    int64_t expires_at_ms;
+    char expires[sizeof "YYYY-MM-DD"];
+    bool is_read;
+    bool exists;
+    bool is_recalled;
+};
+
 /* A lot of one SKU, in all warehouses. */
 struct file_lot {
     uint64_t line; /* the first line with the lot's expiry date; if none, its first line */
     struct expiry_date date;
+    struct known_lot known;
     bool is_recalled;
     bool is_in_group; /* false if the file describes the lot, but gives it no quantity */
 };
@@ -97,7 +107,7 @@ static inline uint32_t lot_rows_count(const struct lot_rows *rows)
 }
 struct file_lot *lot_rows_lot(const struct lot_rows *rows, uint32_t lot);
 /* Returns NULL if the file does not mention the lot. */
-const struct file_lot *lot_rows_find(const struct lot_rows *rows, const char *sku, const char *lot);
+struct file_lot *lot_rows_find(const struct lot_rows *rows, const char *sku, const char *lot);
 /* Returns the lot with its SKU and date, and a quantity of 0. `rows` owns the strings. */
 hf_named_lot lot_rows_name(const struct lot_rows *rows, uint32_t lot);
 

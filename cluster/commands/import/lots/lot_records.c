@@ -5,7 +5,7 @@
 #include "commands/import/lot_records.h"
 
 #include "commands/import/import_send.h"
-#include "lot_reads.h"
+#include "known_lots.h"
 
 /* One kind of command, PutLot or BlockLot, sent for all lots that need it. */
 struct pass {
@@ -81,6 +81,12 @@ static bool send_pass(struct pass *pass)
     return good;
 }
 
+/* Importing a lot's quantity creates the lot, but does not recall it. */
+static bool may_need_command(const struct file_lot *lot)
+{
+    return !lot->is_in_group || lot->is_recalled;
+}
+
 /* Compares one lot with the ledger. Adds the lot to `put` if it must be created, to `block` if it
  * must be recalled, and to `date_conflicts` if the ledger has a different expiry date. Returns
  * false after reporting a failed call. */
@@ -88,25 +94,22 @@ static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
                      struct noted_rows *date_conflicts)
 {
     const struct file_lot *lot = lot_rows_lot(&put->list->lots, number);
-    /* is_in_group means that the file gives the lot a quantity. Importing that quantity creates the
-     * lot. */
-    if (lot->is_in_group && !lot->is_recalled) {
+    if (!may_need_command(lot)) {
         return true;
     }
     hf_named_lot name = lot_rows_name(&put->list->lots, number);
-    hf_v1_list_lots_response *known = read_lot_record(put->import->cli, name.sku, name.lot);
+    const struct known_lot *known = known_lot_read(put->import->cli, &put->list->lots, &name);
     if (known == NULL) {
         return false;
     }
-    if (known->count == 0) {
+    if (!known->exists) {
         buffer_append(&put->lots, &number, sizeof number);
-    } else if (name.expires != NULL && strcmp(name.expires, known->items[0]->expires) != 0) {
+    } else if (name.expires != NULL && strcmp(name.expires, known->expires) != 0) {
         noted_rows_add_line(date_conflicts, lot->line);
     }
-    if (lot->is_recalled && (known->count == 0 || !known->items[0]->recalled)) {
+    if (lot->is_recalled && !known->is_recalled) {
         buffer_append(&block->lots, &number, sizeof number);
     }
-    hf_free(known);
     return true;
 }
 
@@ -115,7 +118,11 @@ bool import_lot_records(const struct import *import, const struct stock_list *li
     struct pass put = {.import = import, .list = list, .kind = HF_PUT_LOT};
     struct pass block = {.import = import, .list = list, .kind = HF_BLOCK_LOT};
     struct noted_rows date_conflicts = {0};
-    bool good = true;
+    uint32_t lookups = 0; /* including those of predict_lots */
+    for (uint32_t i = 0; i < lot_rows_count(&list->lots); i++) {
+        lookups += import->dry_run || may_need_command(lot_rows_lot(&list->lots, i));
+    }
+    bool good = known_lots_prefetch(import->cli, &list->lots, lookups);
     for (uint32_t i = 0; good && i < lot_rows_count(&list->lots); i++) {
         good = plan_lot(i, &put, &block, &date_conflicts);
     }

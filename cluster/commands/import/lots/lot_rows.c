@@ -23,7 +23,7 @@ struct file_lot *lot_rows_lot(const struct lot_rows *rows, uint32_t lot)
     return (struct file_lot *)(void *)rows->lots.data + lot;
 }
 
-const struct file_lot *lot_rows_find(const struct lot_rows *rows, const char *sku, const char *lot)
+struct file_lot *lot_rows_find(const struct lot_rows *rows, const char *sku, const char *lot)
 {
     uint32_t number;
     return id_table_find(&rows->skus, bytes_of_string(sku), &number) &&

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "commands/import/lots/known_lots.h"
 #include "commands/import/lots/lot_reads.h"
 #include "commands/import/rules/ledger_rules.h"
 
@@ -89,16 +90,15 @@ static bool compare_new_lot(struct comparison *comparison, const hf_named_lot *s
     hf_v1_lot_stock lot = {
         .sku = stated->sku, .lot = stated->lot, .expires_at_ms = stated->expires_at_ms};
     if (import->dry_run) {
-        hf_v1_list_lots_response *known = read_lot_record(import->cli, stated->sku, stated->lot);
+        const struct known_lot *known = known_lot_read(import->cli, comparison->rows, stated);
         if (known == NULL) {
             return false;
         }
-        if (known->count > 0) {
-            compare_dates(import, comparison->prediction, stated, known->items[0]->expires);
-            lot.expires_at_ms = known->items[0]->expires_at_ms;
-            lot.recalled = known->items[0]->recalled;
+        if (known->exists) {
+            compare_dates(import, comparison->prediction, stated, known->expires);
+            lot.expires_at_ms = known->expires_at_ms;
+            lot.recalled = known->is_recalled;
         }
-        hf_free(known);
     }
     if (lot.recalled) {
         lot.state = HF_V1_LOT_STOCK_STATE_RECALLED;
