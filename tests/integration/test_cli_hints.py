@@ -45,7 +45,7 @@ class Pasting(ImportCase):
 
     def paste(self, output, command, *names):
         """Runs the suggested command, which must have these names as arguments."""
-        (line,) = re.findall(rf": (holdfast {command} .*)", output)
+        (line,) = re.findall(rf": +(holdfast {command} .*)", output)
         self.assertEqual([word for word in self.words(line) if word in names], list(names), line)
         return self.shell(line.replace("DATE", "2099-03-04").replace("TIME", "2h"))
 
@@ -56,6 +56,14 @@ class Pasting(ImportCase):
             self.paste(self.do("lot trace", name, "L1"), "stock history", name)
             self.paste(self.do("stock adjust --reason RECEIVE --lot L$2", name, 1), "lot put", name, "L$2")
             self.assertRegex(self.do("lot list", name), r"L\$2 +2099-03-04")
+
+    def test_the_doubts_of_a_recall(self):
+        for name in NAMES:
+            self.do("stock set --lot L1 --expires 2099-01-01", name, 5)
+            self.do("stock adjust --reason RECEIVE --lot L2 --expires 2099-02-01", name, 5)
+            self.do("order sell", name, f"{name}=2")
+            self.paste(self.do("lot block", name, "L1"), "stock mark", name)
+            self.assertEqual(self.levels("inspection")[name], 2)
 
     def test_stock(self):
         for name in NAMES:

@@ -3,11 +3,12 @@
  */
 #include "lot_doubts.h"
 
-#include <ctype.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 #include "base/limits.h"
+#include "cli/hint.h"
 #include "cli/pages.h"
 #include "files/id_table.h"
 
@@ -104,16 +105,12 @@ static void read_history(struct doubts *doubts, int64_t since_ms)
 /* --force lets the marks take held units, and name no lot. */
 static void note_mark_command(const struct doubts *doubts, int64_t units, const char *conditions)
 {
-    struct buffer sku = {0}; /* escaped for a shell */
-    for (const char *at = doubts->sku; *at != '\0'; at++) {
-        bool is_plain = !isascii(*at) || isalnum((unsigned char)*at) || strchr("-_./", *at) != NULL;
-        buffer_printf(&sku, "%s%c", is_plain ? "" : "\\", *at);
-    }
-    cli_note(doubts->cli,
-             "  holdfast stock mark %.*s %" PRId64 " --warehouse %" PRIu32
-             " %s --reason " CHECK_REASON " --force",
-             (int)sku.len, (const char *)sku.data, units, doubts->warehouse, conditions);
-    buffer_free(&sku);
+    char quantity[24];
+    snprintf(quantity, sizeof quantity, "%" PRId64, units);
+    cli_note(doubts->cli, "  %s",
+             hint_command("stock mark", HINT_OPERANDS(doubts->sku, quantity),
+                          "--warehouse %" PRIu32 " %s --reason " CHECK_REASON " --force",
+                          doubts->warehouse, conditions));
 }
 
 static void note_level(struct doubts *doubts, int64_t since_ms)
