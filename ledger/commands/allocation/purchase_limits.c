@@ -142,7 +142,7 @@ void ledger_report_ended_limits(struct ledger *ledger, const struct ledger_comma
     /* A warning about lots comes first, because no other field of the result carries it. */
     if (ended->len != 0 && result->message == NULL) {
         result->message = "`until` of a purchase limit is in the past, so the limit no longer "
-                          "applies; if the sale is still open, check the time zone";
+                          "applies (if the sale is still open, check the time zone)";
     }
 }
 
