@@ -74,7 +74,7 @@ static bool established_on_frame(struct connection *connection, struct frame_con
                                  struct error *error)
 {
     struct peer *peer = connection->owner;
-    peer->heard_ms = uv_now(peer->transport->loop);
+    peer->incoming_session.heard_ms = uv_now(peer->transport->loop);
     if (content->kind == FRAME_MEMBER_HOSTS) {
         node_hosts_learn(peer->transport, &content->members);
         return true;
@@ -236,12 +236,11 @@ static void establish(struct connection *connection, struct peer *peer, const st
         connection_close(peer->incoming);
     }
     peer->incoming = connection;
-    peer->incoming_session = theirs->session;
+    peer->incoming_session =
+        (struct peer_session){.id = theirs->session, .heard_ms = uv_now(peer->transport->loop)};
     peer->incoming_number = theirs->connection;
     peer->incoming_incarnation = theirs->incarnation;
     memcpy(peer->incoming_address, theirs->peer_address, sizeof peer->incoming_address);
-    peer->heard_ms = uv_now(peer->transport->loop);
-    peer->contested_ms = 0;
     connection->handler = &established_handler;
     connection->owner = peer;
     send_acceptance(connection, peer, theirs);
@@ -266,7 +265,7 @@ static bool is_older(const struct peer *peer, const struct hello *hello)
 {
     return hello->purpose == HELLO_BULK
                ? bulk_is_older(peer, hello)
-               : hello_is_older(hello, peer->incoming_session, peer->incoming_number);
+               : hello_is_older(hello, peer->incoming_session.id, peer->incoming_number);
 }
 
 static bool admit_hello(const struct connection *connection, const struct hello *theirs,

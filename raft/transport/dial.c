@@ -277,7 +277,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
         return acceptable; /* if the connection has ended, a callback closed the transport */
     }
     peer->outgoing_session = content->hello.session;
-    if (peer->incoming != NULL && peer->incoming_session != peer->outgoing_session) {
+    if (peer->incoming != NULL && peer->incoming_session.id != peer->outgoing_session) {
         connection_close(peer->incoming); /* of the silent process that this one replaces */
         peer->incoming = NULL;
     }

@@ -21,6 +21,7 @@
 #include "base/random.h"
 #include "connection.h"
 #include "node_hosts.h"
+#include "raft/peer_session.h"
 #include "raft/transport.h"
 
 /* The maximum number of buffers in one vectored write. A write normally has at most
@@ -100,18 +101,13 @@ struct peer {
     bool compares_logs;
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
-    /* The incoming connection (accept.c). The three numbers are copies of hello.session,
+    /* The incoming connection (accept.c). The next three members come from hello.session,
      * hello.connection and hello.incarnation. */
     struct connection *incoming;
-    uint64_t incoming_session;
+    struct peer_session incoming_session;
     uint64_t incoming_number;
     uint64_t incoming_incarnation;
     char incoming_address[LIMIT_ADDRESS_BYTES + 1]; /* hello.peer_address */
-    uint64_t heard_ms;                              /* when the last frame arrived on it */
-    /* The first and the last of a series of hellos from other processes with this id; 0 if there
-     * was none (duplicates.c). */
-    uint64_t contested_ms;
-    uint64_t last_contested_ms;
 
     struct bulk bulk;
 
@@ -230,13 +226,8 @@ bool dial_accepts(struct peer *peer, const struct hello *theirs, struct error *w
 const struct sockaddr *dial_connected_address(const struct peer *peer);
 
 /* duplicates.c */
-/* A process that is silent for this long can be replaced. Members send a ping every second. */
-#define DUPLICATE_SILENCE_MS 3000
-/* A frame that arrives this long after another process's hello was not merely in transit. */
-#define DUPLICATE_PROOF_MS 1000
 /* A refused process exits, so the report must outlast it. */
 #define DUPLICATE_REPORT_MS 300000
-enum duplicate_verdict { DUPLICATE_NO, DUPLICATE_POSSIBLE, DUPLICATE_PROVEN };
 /* Checks whether a valid hello or answer comes from a second process with the peer's id. Sets `why`
  * unless the result is DUPLICATE_NO. */
 enum duplicate_verdict duplicates_check(struct peer *peer, const struct hello *theirs,

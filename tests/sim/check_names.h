@@ -33,6 +33,7 @@
     X(VERSION, "version")                                                                          \
     X(RESERVE, "reserve")                                                                          \
     X(STALL, "stall")                                                                              \
+    X(CLONE, "clone")                                                                              \
     X(LIVENESS, "liveness")                                                                        \
     X(QUIET, "quiet")                                                                              \
     X(FAIL_STOP, "fail-stop")                                                                      \

@@ -34,12 +34,16 @@ static uint64_t ready_at_us(void *context, size_t node)
 static void received(void *context, size_t from, size_t to, struct peer_message *message)
 {
     struct cluster *cluster = context;
+    clones_note_message(cluster, from, to);
     sim_node_receive(&cluster->nodes[to], from, message);
 }
 
 static enum sim_net_hello hello(void *context, size_t from, size_t to)
 {
     struct cluster *cluster = context;
+    if (!clones_admit_original(cluster, from, to)) {
+        return SIM_NET_REFUSED;
+    }
     return sim_node_hello(&cluster->nodes[from], &cluster->nodes[to]);
 }
 
@@ -429,7 +433,11 @@ static void quiet(struct cluster *cluster)
         drill_hand_over(cluster);
     }
     if (!cluster->world.failed) {
+        clones_start(cluster);
+    }
+    if (!cluster->world.failed) {
         quiet_spell(cluster);
+        clones_check_refused(cluster);
     }
     if (!cluster->world.failed) {
         drill_stalls(cluster);

@@ -6,6 +6,7 @@
  *   damages.c  damaged states and log segments
  *   lost_tails.c  logs that lose acknowledged entries
  *   stalls.c   stalled and slow disks
+ *   clones.c   second processes with a node's id
  *   drills.c   what is asked of a quiet cluster besides
  */
 #ifndef TESTS_SIM_CLUSTER_INTERNAL_H
@@ -16,6 +17,7 @@
 #include "handovers.h"
 #include "low_disks.h"
 #include "membership.h"
+#include "raft/peer_session.h"
 #include "replacements.h"
 #include "sim_client.h"
 #include "upgrades.h"
@@ -50,6 +52,12 @@ struct cluster {
     uint64_t probes_answered;
     unsigned probes_slow; /* of this spell */
     uint64_t slowest_us;
+    /* State of clones.c. */
+    struct incoming_session {
+        struct peer_session session;
+        uint64_t receiver_life;           /* a restart forgets the session */
+    } incoming[LIMIT_NODES][LIMIT_NODES]; /* by sender, then by receiver */
+    size_t clone_dials; /* peers that have not yet refused the clone permanently */
 };
 
 /* ---- cluster.c ---- */
@@ -94,6 +102,15 @@ void lost_tails_wait_for_repair(struct cluster *cluster);
 
 void stalls_begin_storm(struct cluster *cluster);
 void drill_stalls(struct cluster *cluster);
+
+/* ---- clones.c ---- */
+
+/* Returns false if the node's hello is refused, because its previous process may still run. */
+bool clones_admit_original(struct cluster *cluster, size_t from, size_t to);
+void clones_note_message(struct cluster *cluster, size_t from, size_t to);
+/* Call these before and after a quiet spell. */
+void clones_start(struct cluster *cluster);
+void clones_check_refused(struct cluster *cluster);
 
 /* ---- drills.c: the cluster is quiet, has settled, and has settled again after it ---- */
 

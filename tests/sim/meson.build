@@ -2,7 +2,7 @@
 # the model (tests/model). main.c says how to run seeds by hand.
 sim_sources = files(
   'checks.c', 'checks_clock.c', 'checks_commit.c', 'checks_history.c', 'checks_log.c', 'checks_members.c', 'checks_model.c', 'checks_said.c',
-  'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c',
+  'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c', 'clones.c',
   'cluster.c', 'damages.c', 'drills.c', 'faults.c', 'flash_sale.c', 'grocery.c', 'handovers.c', 'low_disks.c', 'membership.c', 'moves.c', 'operation.c', 'plan.c', 'replacements.c', 'request.c', 'shelf.c', 'sim_client.c', 'sim_net.c', 'sim_node.c', 'sim_node_env.c',
   'sim_node_damage.c', 'sim_node_log.c', 'lost_tails.c', 'checks_lost_tail.c', 'sim_node_pool.c', 'sim_node_room.c', 'sim_node_turn.c',
   'space.c', 'spoilt.c', 'stalls.c', 'stats.c', 'trace.c', 'upgrades.c', 'witnesses.c', 'world.c')
@@ -53,6 +53,7 @@ sim_runs = {
   'damage': ['--seed', '880001', '--seeds', sanitized ? '10' : '100', '--climate', 'damage'] + (sanitized ? [] : ['--complete']),
   'lost_tails': ['--seed', '910001', '--seeds', sanitized ? '10' : '100', '--climate', 'lost-tails'] + (sanitized ? [] : ['--complete']),
   'stalls': ['--seed', '940001', '--seeds', sanitized ? '10' : '100', '--climate', 'stalls'],
+  'clones': ['--seed', '950001', '--seeds', sanitized ? '10' : '100', '--climate', 'clones'],
   # A leader continues from a delayed message or an old stamp, restarts, and then takes a peer's time.
   'delayed_time': ['--seed', '4629190147', '--seeds', '1'],
   'old_stamp': ['--seed', '1865542562', '--seeds', '1'],

@@ -485,15 +485,14 @@ static void bend_to_lost_tails(struct plan *plan, struct random *random)
     plan->lost_tail_gap_us = between_magnitudes(random, 50000, 500000);
 }
 
-/* Disks stall. All members stay sound voters, so that the others are a quorum in the drill. */
-static void bend_to_stalls(struct plan *plan, struct random *random)
+/* All members stay sound voters, so that a drill can disturb any one of them. */
+static void keep_sound_voters(struct plan *plan)
 {
     keep_members(plan);
     plan->change_gap_us = 0;
     plan->spoil_permille = 0;
     plan->wipe_permille = 0;
     plan->fault_gap_us *= 4;
-    plan->stall_gap_us = between_magnitudes(random, 500000, 4000000);
 }
 
 void plan_bend(struct plan *plan, struct random *random, enum climate climate)
@@ -563,7 +562,12 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
         bend_to_lost_tails(plan, random);
         break;
     case CLIMATE_STALLS:
-        bend_to_stalls(plan, random);
+        keep_sound_voters(plan);
+        plan->stall_gap_us = between_magnitudes(random, 500000, 4000000);
+        break;
+    case CLIMATE_CLONES:
+        keep_sound_voters(plan);
+        plan->has_clones = true;
         break;
     case CLIMATE_SHELF:
         plan->has_erp = true;

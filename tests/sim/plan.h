@@ -75,7 +75,8 @@ static inline const char *fault_name(uint64_t fault)
     X(LOST_TAILS, "lost-tails")                                                                    \
     X(STALLS, "stalls")                                                                            \
     X(HELD_UP, "held-up")                                                                          \
-    X(LOTS, "lots")
+    X(LOTS, "lots")                                                                                \
+    X(CLONES, "clones")
 
 enum climate {
 #define X(name, text) CLIMATE_##name,
@@ -173,6 +174,7 @@ struct plan {
     uint64_t disk_reserve_bytes; /* 0: none is kept */
     uint64_t low_disk_gap_us;    /* between two disks that run low, on average; 0: none does */
 
+    bool has_clones;
     uint64_t stall_gap_us;     /* between two stalls of a disk, on average; 0: none */
     uint64_t damage_gap_us;    /* between two attempts to damage a node, on average; 0: none */
     uint64_t lost_tail_gap_us; /* between two attempts to zero the end of a log; 0: none */

@@ -66,6 +66,7 @@ DAMAGE = ("--climate", "damage")
 FLASH_SALE = ("--climate", "flash-sale")
 LOST_TAILS = ("--climate", "lost-tails")
 STALLS = ("--climate", "stalls")
+CLONES = ("--climate", "clones")
 
 CAUGHT = {
     "ack-before-quorum": Planted(("applied", "acknowledged"), 10),
@@ -124,6 +125,8 @@ CAUGHT = {
     "low-disk-goes-round": Planted(("reserve",), 60, LOW_DISKS, first=6),
     "stalled-leads-on": Planted(("stall",), 20, STALLS),
     "stalled-stores-term": Planted(("stall",), 20, STALLS),
+    "clone-admitted": Planted(("quiet", "clone"), 20, CLONES),
+    "restart-refused": Planted(("clone",), 20, CLONES),
     "scan-halts": Planted(("repair",), 20, DAMAGE),
     # Or by the ledger, which is asked to apply the failed entry again.
     "halted-applies": Planted(("repair", "fail-stop"), 20, DAMAGE, "the ledger is already at index"),

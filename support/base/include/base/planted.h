@@ -125,6 +125,10 @@
       "a leader whose disk has stalled keeps sending heartbeats")                                  \
     X(STALLED_STORES_TERM, "stalled-stores-term", "rule 17",                                       \
       "a node writes a new term to its stalled disk")                                              \
+    X(CLONE_ADMITTED, "clone-admitted", "duplicate nodes",                                         \
+      "a second process with a node's id replaces the first, which still answers")                 \
+    X(RESTART_REFUSED, "restart-refused", "duplicate nodes",                                       \
+      "a restarted node counts as a clone while its old connection is open")                       \
     /* ---- repair ---- */                                                                         \
     X(SCAN_HALTS, "scan-halts", "repair",                                                          \
       "a node stops applying for damage that only a scan has found")                               \

@@ -377,7 +377,7 @@ static void a_newer_connection_replaces_the_older(void **state)
     raw_number(fixture, second, 3);
     wait_for(fixture, a->received_count == 3);
     /* Another session is a peer that was started again, once the first is silent. */
-    node_peer(a, 2)->heard_ms -= DUPLICATE_SILENCE_MS;
+    node_peer(a, 2)->incoming_session.heard_ms -= DUPLICATE_SILENCE_MS;
     int third = raw_member(fixture, 2, 1, 2, 1);
     raw_wait_closed(fixture, second);
     raw_number(fixture, third, 4);
@@ -407,7 +407,7 @@ static void a_second_process_is_refused_while_the_first_sends(void **state)
     assert_true(answer_to_copy(fixture).is_temporary);
     assert_string_equal(transport_duplicate(a->transport), "");
 
-    node_peer(a, 2)->contested_ms -= DUPLICATE_PROOF_MS;
+    node_peer(a, 2)->incoming_session.contested_ms -= DUPLICATE_PROOF_MS;
     raw_number(fixture, first, 1);
     wait_for(fixture, a->received_count == 1);
     const struct frame_content answer = answer_to_copy(fixture);

@@ -257,7 +257,7 @@ static void a_newer_one_replaces_the_older_and_leaves_the_ordinary(void **state)
     /* The ordinary one has a lower number, and is there still. */
     assert_true(raw_is_open(ordinary));
     assert_non_null(node_peer(a, 2)->incoming);
-    node_peer(a, 2)->heard_ms -= DUPLICATE_SILENCE_MS;
+    node_peer(a, 2)->incoming_session.heard_ms -= DUPLICATE_SILENCE_MS;
     raw_bulk(fixture, 8, 1); /* another life of node 2 */
     raw_wait_closed(fixture, newer);
     assert_true(raw_is_open(ordinary));
