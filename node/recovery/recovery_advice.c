@@ -5,16 +5,21 @@
 #include <stdio.h>
 
 struct survey {
-    const struct compared_log *longest;
+    const struct compared_log *best;
     uint64_t silent_id; /* a reachable member that sends no reports, or 0 */
     bool is_finished;
     bool has_majority;
     bool has_loss;
 };
 
-/* A total order, so that all nodes name the same log. */
-static bool is_better(const struct compared_log *a, const struct compared_log *b)
+/* A total order, so that all nodes name the same log. If no node has lost entries, the latest term
+ * has every committed entry, and a longer branch is only a deposed leader's uncommitted tail.
+ * Otherwise terms prove nothing, because older copies can elect a leader among themselves. */
+static bool is_better(const struct compared_log *a, const struct compared_log *b, bool has_loss)
 {
+    if (!has_loss && a->report.last_term != b->report.last_term) {
+        return a->report.last_term > b->report.last_term;
+    }
     if (a->report.last_index != b->report.last_index) {
         return a->report.last_index > b->report.last_index;
     }
@@ -28,7 +33,7 @@ static struct survey survey_of(const struct log_comparison *comparison)
 {
     const struct compared_log *own = &comparison->own;
     struct survey survey = {
-        .longest = own, .is_finished = own->report.is_compared, .has_loss = own->report.has_loss};
+        .best = own, .is_finished = own->report.is_compared, .has_loss = own->report.has_loss};
     size_t voters = own->is_voter;
     size_t reachable = voters;
     for (size_t i = 0; i < comparison->other_count; i++) {
@@ -43,8 +48,13 @@ static struct survey survey_of(const struct log_comparison *comparison)
         survey.has_loss |= other->report.has_loss;
         if (other->reported_ms == 0) {
             survey.silent_id = other->id;
-        } else if (is_better(other, survey.longest)) {
-            survey.longest = other;
+        }
+    }
+    for (size_t i = 0; i < comparison->other_count; i++) {
+        const struct compared_log *other = &comparison->others[i];
+        if (other->is_reachable && other->reported_ms != 0 &&
+            is_better(other, survey.best, survey.has_loss)) {
+            survey.best = other;
         }
     }
     survey.has_majority = reachable * 2 > voters;
@@ -93,22 +103,22 @@ static void advise_election(struct buffer *text, const struct compared_log *succ
     }
 }
 
-static void advise_new_cluster(struct buffer *text, const struct compared_log *longest,
+static void advise_new_cluster(struct buffer *text, const struct compared_log *best,
                                bool is_accepted)
 {
     buffer_printf(text,
-                  "%sTo recover with the longest reachable log, stop all nodes, keep their "
+                  "%sTo recover with the best reachable log, stop all nodes, keep their "
                   "directories, and run holdfastd --force-new-cluster NEWDIR%s on node %" PRIu64
                   "; writes that it lacks are then lost",
                   is_accepted ? "--accept-log-loss is refused. " : "",
-                  longest->report.has_loss ? " --accept-damage on" : "", longest->id);
+                  best->report.has_loss ? " --accept-damage on" : "", best->id);
 }
 
 void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term, bool is_accepted,
                      struct recovery_advice *advice)
 {
     const struct survey survey = survey_of(comparison);
-    const struct compared_log *longest = survey.longest;
+    const struct compared_log *best = survey.best;
     struct buffer text = {0};
     advice->successor = NULL;
     advice->has_majority = survey.is_finished && survey.has_majority;
@@ -119,15 +129,15 @@ void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term
                           ". If it hangs or runs an earlier release, restart it with this release",
                           survey.silent_id);
         }
-    } else if (survey.has_majority && longest->is_voter && longest->report.is_complete) {
-        advice->successor = longest;
+    } else if (survey.has_majority && best->is_voter && best->report.is_complete) {
+        advice->successor = best;
         if (lost_term != 0) {
             describe_members(&text, comparison);
-            advise_election(&text, longest, lost_term, is_accepted);
+            advise_election(&text, best, lost_term, is_accepted);
         }
     } else if (!survey.has_majority || survey.has_loss) {
         describe_members(&text, comparison);
-        advise_new_cluster(&text, longest, is_accepted);
+        advise_new_cluster(&text, best, is_accepted);
     }
     snprintf(advice->text, sizeof advice->text, "%.*s", (int)text.len,
              text.len > 0 ? (const char *)text.data : "");

@@ -5,7 +5,7 @@ foreach path : [
     'core/contacts', 'core/digests', 'core/ledger_clock', 'core/proposer', 'core/reads', 'core/registrations',
     'core/wall_clocks',
     'query/view_breaks',
-    'refusals',
+    'recovery_advice', 'refusals',
     'requests/admission', 'requests/json_needs', 'requests/result_reply', 'requests/results',
     'telemetry/hot_skus', 'telemetry/metrics_text',
     'token_bucket',
