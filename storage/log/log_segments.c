@@ -70,8 +70,8 @@ bool log_segments_list(const struct file_system *files, const char *directory,
     return true;
 }
 
-/* Returns true if the directory can be listed, and lacks the segment. */
-static bool is_missing(const struct file_system *files, const char *directory, uint64_t segment)
+bool log_segment_is_missing(const struct file_system *files, const char *directory,
+                            uint64_t segment)
 {
     struct log_segments segments = {0};
     struct error ignored; /* the caller reports its own error */
@@ -93,7 +93,7 @@ static bool remove_segment(const struct file_system *files, const char *director
     uint64_t size = 0;
     char *path = log_segment_path(directory, segment);
     struct file *file = files->open(files->context, path, false, error);
-    if (file == NULL && is_missing(files, directory, segment)) {
+    if (file == NULL && log_segment_is_missing(files, directory, segment)) {
         free(path);
         return files->sync_directory(files->context, directory, error);
     }

@@ -23,6 +23,9 @@ char *log_segment_path(const char *directory, uint64_t segment);
 /* Lists the segments in the directory, ignoring other files. */
 bool log_segments_list(const struct file_system *files, const char *directory,
                        struct log_segments *segments, struct error *error);
+/* Returns true if the directory can be listed, and lacks the segment. */
+bool log_segment_is_missing(const struct file_system *files, const char *directory,
+                            uint64_t segment);
 
 /* Removes the segments from `from` to `to` inclusive, in that order, which may be descending. */
 bool log_segments_remove(const struct file_system *files, const char *directory, uint64_t from,

@@ -340,6 +340,13 @@ static size_t copy_places(struct log_read *log_read, struct log_place *places, s
     return count;
 }
 
+static void note_damage(struct log_store *store, const struct log_place *place)
+{
+    pthread_mutex_lock(&store->lock);
+    store->damage = (struct log_damage){place->segment, place->first_index + place->count - 1};
+    pthread_mutex_unlock(&store->lock);
+}
+
 static bool read_batch(struct log_read *log_read, const struct log_place *place, uint8_t *memory,
                        struct log_batch_header *header, struct error *error)
 {
@@ -361,15 +368,16 @@ static bool read_batch(struct log_read *log_read, const struct log_place *place,
          * truncation lowers the count in the index, but does not rewrite the batch. */
         if (status != LOG_BATCH_VALID || header->crc != place->crc ||
             header->first_index != place->first_index || header->count < place->count) {
-            pthread_mutex_lock(&log_read->store->lock);
-            log_read->store->damage =
-                (struct log_damage){place->segment, place->first_index + place->count - 1};
-            pthread_mutex_unlock(&log_read->store->lock);
+            note_damage(log_read->store, place);
             read = error_refuse(error, ERROR_DAMAGED,
                                 "%s is damaged at offset %u: the batch with entry %" PRIu64
                                 " differs from what was written; " ADVICE_NODE_LOST,
                                 path, place->offset, place->first_index);
         }
+    } else if (log_read->file == NULL &&
+               log_segment_is_missing(files, log_read->store->directory, place->segment)) {
+        note_damage(log_read->store, place);
+        error_refuse(error, ERROR_DAMAGED, "%s is missing; " ADVICE_NODE_LOST, path);
     }
     free(path);
     return read;

@@ -18,8 +18,8 @@ struct startup_load {
     size_t capacity;
     /* Receives the registrations found in the log. Each binds a node id to a data directory. */
     struct registrations *logged;
-    /* Set if the state is damaged. The core then starts halted, and applies no entries. */
     struct error log_error; /* why core->log is NULL (core_config.opens_without_log) */
+    /* Set if the state is damaged. The core then starts halted, and applies no entries. */
     struct error state_error;
 };
 

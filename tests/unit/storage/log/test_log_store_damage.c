@@ -391,6 +391,26 @@ static void test_random_flips(void **state)
     assert_true(refused > 1200);
 }
 
+static void test_reading_a_deleted_segment_reports_damage(void **state)
+{
+    (void)state;
+    struct fixture *f = fixture_new(7, SEGMENT_BYTES);
+    struct log_record record;
+    struct buffer memory = {0};
+    struct error error;
+    fixture_open(f, NULL);
+    for (uint64_t index = 1; !sim_disk_exists(f->disk, SEGMENT_2); index += 3) {
+        fixture_must_append(f, index, 1, 3, 100);
+    }
+    assert_true(f->files.remove(f->disk, SEGMENT_1, &error));
+    assert_int_equal(log_store_read(f->store, 1, 1, 1, &record, &memory, &error), 0);
+    assert_int_equal(error.kind, ERROR_DAMAGED);
+    assert_int_equal(log_store_damage(f->store).segment, 1);
+    assert_int_equal(log_store_damage(f->store).last_index, 3);
+    buffer_free(&memory);
+    fixture_free(f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -401,6 +421,7 @@ int main(void)
         cmocka_unit_test(test_last_batch_of_a_full_segment_flipped),
         cmocka_unit_test(test_lost_in_the_middle),
         cmocka_unit_test(test_segment_lost),
+        cmocka_unit_test(test_reading_a_deleted_segment_reports_damage),
         cmocka_unit_test(test_unused_segments_are_removed),
         cmocka_unit_test(test_torn_first_batch_of_a_segment),
         cmocka_unit_test(test_another_cluster),
