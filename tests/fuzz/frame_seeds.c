@@ -116,6 +116,12 @@ void write_seeds(void)
     write_frame(frame_of_hello(&hello));
     write_frame(frame_of_answer(&hello, ""));
     write_frame(frame_of_removal(&hello, "node 2 was removed", 8));
+    const struct log_report report = {.first_index = 1,
+                                      .last_index = 9,
+                                      .last_term = 2,
+                                      .is_leaderless = true,
+                                      .wanted_index = 5};
+    write_frame(frame_of_log_report(&report));
     write_members(&members);
     write_append(buffer_bytes(&members));
     write_messages();
