@@ -137,7 +137,13 @@ static bool env_open_state(void *context, const char *path, struct state_store *
         .id_filter_bytes = memory->id_filter,
         .node_id = node->options->id,
         .is_foreign = is_foreign,
+        .compacts_history = node->options->compact_history && is_foreign == NULL,
     };
+    if (options.compacts_history) {
+        log_warning(
+            "disk",
+            LOG_TEXT("message", "compact-history is on: rewriting the history before starting"));
+    }
     struct state_db *db = state_db_open(&options, error);
     if (db == NULL) {
         return false;

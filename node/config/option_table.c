@@ -169,6 +169,12 @@ const struct option_row option_table[OPTION_COUNT] = {
                        .default_text = "off",
                        .help = "on: this standby is at another site; it serves no backups, and "
                                "records the time up to which it has received all writes"},
+    [OPTION_COMPACT_HISTORY] =
+        {.name = "compact-history",
+         .value = "off|on",
+         .default_text = "off",
+         .help = "on: free the disk space of purged history before starting; this "
+                 "rewrites the remaining history"},
     [OPTION_ACCEPT_LOG_LOSS] =
         {.name = "accept-log-loss",
          .value = "TERM",

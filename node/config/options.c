@@ -473,6 +473,8 @@ static bool parse_all(struct node_options *options, struct raw_options *raw_opti
            parse_cluster_id(raw_options, OPTION_TIMELINE, &options->timeline_id, error) &&
            parse_number(raw_options, OPTION_ABOVE_INDEX, &options->above_index, error) &&
            options_parse_switch(raw_options, OPTION_REMOTE, &options->remote, error) &&
+           options_parse_switch(raw_options, OPTION_COMPACT_HISTORY, &options->compact_history,
+                                error) &&
            parse_join(options, raw_options, error) && parse_timing(options, raw_options, error) &&
            parse_memory(options, raw_options, error) &&
            parse_number(raw_options, OPTION_DISK_RESERVE, &options->disk_reserve_bytes, error) &&

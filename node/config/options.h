@@ -41,6 +41,7 @@ struct node_options {
     char *advertise_peer;
     char *initial_cluster; /* NULL if not set */
     uint64_t cluster_id;   /* 0 if not set */
+    bool compact_history;
     /* The Raft term given in --accept-log-loss; 0 if not set. */
     uint64_t accepted_loss_term;
     char *force_new_cluster; /* if set, create this directory and exit (recovery.h) */

@@ -270,6 +270,24 @@ static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
     return db->flusher != NULL;
 }
 
+/* Must precede all iterators, which would keep the replaced files on the disk. A failure of the
+ * compaction itself is reported by state_db_check. */
+static bool compact_history(struct state_db *db, struct error *error)
+{
+    static const char kinds[] = {LEDGER_KIND_CHANGES, LEDGER_KIND_HISTORY};
+    char *message = compaction_update_file_size(db->compaction, db->db, state_db_file_bytes(db));
+    if (message != NULL) {
+        return state_fail(error, db->path, "compacted", message);
+    }
+    compaction_set_backlog(db->compaction, THROTTLE_SLOWDOWN_FILES); /* no pauses */
+    for (size_t i = 0; i < sizeof kinds; i++) {
+        const char end = (char)(kinds[i] + 1);
+        rocksdb_compact_range(db->db, &kinds[i], 1, &end, 1);
+    }
+    compaction_set_backlog(db->compaction, 0);
+    return true;
+}
+
 struct state_db *state_db_open(const struct state_db_options *options, struct error *error)
 {
     size_t write_buffer_bytes = size_or(options->write_buffer_bytes, STATE_WRITE_BUFFER_BYTES);
@@ -309,7 +327,9 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
                       &(struct memory_layers){.pending = db->pending});
     bool ok = read_applied_index(&db->reader, &db->applied_index, is_foreign, error);
     if (ok && !db->is_read_only) {
-        ok = drop_empty_logs(db, error) && start_memtables(db, write_buffer_bytes, options, error);
+        ok = drop_empty_logs(db, error) &&
+             (!options->compacts_history || compact_history(db, error)) &&
+             start_memtables(db, write_buffer_bytes, options, error);
     }
     if (!ok) {
         free_db(db);

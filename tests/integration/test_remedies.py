@@ -2,18 +2,27 @@
 """A node under a tight limit keeps running, and the manual's remedies work when they are needed."""
 
 import pathlib
+import random
 import resource
+import shutil
 import socket
 
 import harness  # first: it finds grpcio and the stubs
 
 # isort: split
+import mounts
+from archive_faults import Clock
 from command import REFUSED, CommandCase
 from harness import WORK, wait_until
+from holdfast.v1 import ledger_pb2
 from recovery import run
 from test_damage import metrics
 from test_log_loss import LogLossCase, status_of
 from test_shipped_files import image_environment
+
+from cluster import adjust_stock
+
+HAS_MOUNTS = False
 
 
 class Remedies(LogLossCase, CommandCase):
@@ -43,21 +52,58 @@ class Remedies(LogLossCase, CommandCase):
         self.assertEqual(done.returncode, 0, done)
         self.assertIn("--confirm-data-loss", run(*inside, "--force-new-cluster", volume / "new").stdout)
 
-    def test_history_can_be_saved_and_purged_below_the_reserve(self):
-        cluster = self.open_cluster(1)
+    def write_history(self, node):
+        """Writes about 3 MB that do not compress."""
+        draw = random.Random(1)
+        for batch in range(24):
+            changes = [adjust_stock("tea", 1, f"{batch}-{n}", remark=draw.randbytes(120).hex()) for n in range(500)]
+            request = ledger_pb2.ExecuteRequest(commands=[{"adjust_stock": change} for change in changes])
+            node.stubs.ledger.Execute(request, timeout=harness.seconds(30))
+
+    def test_purging_history_below_the_reserve_lets_orders_resume(self):
+        if not HAS_MOUNTS:
+            self.skipTest("mounts need root")
+        disk = mounts.Ext4(WORK.new("disk") / "mount", 1024)
+        self.addCleanup(disk.remove)
+        cluster = self.new_cluster(1, program=harness.HOLDFASTD_NEXT)
         (node,) = cluster.nodes
-        self.sell(cluster, "tea", 3)
+        clock = Clock()
+        clock.set(-2 * 3600)
+        node.data, node.environment = disk.path / "data", clock.node_env
+        cluster.start()
+        orders = self.sell(cluster, "tea", 3)
+        self.write_history(node)
+        clock.set(0)
+        wait_until(lambda: "confirm-time" in status_of(node).clock_warning, "the step is not noticed")
+        self.run_holdfast("cluster", "confirm-time", endpoints=cluster.endpoints)
+        orders += self.sell(cluster, "salt", 1)
+        self.assertEqual(node.terminate(), 0)  # writes the history to the state's files
+        cluster.start()
+        node.told += ["--disk-reserve", shutil.disk_usage(disk.path).free + (1 << 20)]
         self.assertEqual(node.terminate(), 0)
-        node.told += ["--disk-reserve", 1 << 40]
         cluster.start()
         wait_until(lambda: "reserve" in status_of(node).refuses, "the disk is not low", 30)
+
         saved = WORK.new("saved")
         for step in (
             ("backup", saved / "backup", "--holdfastd", harness.HOLDFASTD),
             ("export", "history", "--done", saved / "history.csv"),
-            ("settings", "history_retention=30d", "--remove-history"),
+            ("settings", "history_retention=1h", "--remove-history"),
         ):
             self.run_holdfast(*step, endpoints=cluster.endpoints)
+        self.assertGreater(len((saved / "history.csv").read_text().splitlines()), 12000)
+        history = ledger_pb2.ListHistoryRequest(sku="tea", page_size=1000)
+        wait_until(lambda: not node.stubs.ledger.ListHistory(history).next_page_token, "nothing is purged", 15, 0.2)
+        self.assertEqual(node.terminate(), 0)
+        cluster.start()
+        wait_until(lambda: "reserve" in status_of(node).refuses, "the purge alone has freed space", 30)
+        self.assertEqual(node.terminate(), 0)
+        node.told += ["--compact-history", "on"]
+        cluster.start()
+        wait_until(lambda: metrics(node).get("holdfast_disk_free_bytes"), "the disk is not measured", 30)
+        self.assertEqual(status_of(node).refuses, "")
+        self.assert_orders_exist(cluster, orders + self.sell(cluster, "rice", 3))
+        cluster.check_sound()
 
     def test_a_backup_with_old_programs_says_to_upgrade_and_does_not_count(self):
         cluster = self.open_cluster(1, program=harness.HOLDFASTD_NEXT)
@@ -86,6 +132,26 @@ class Remedies(LogLossCase, CommandCase):
         cluster.start()
         self.assert_orders_exist(cluster, orders)
 
+    def test_a_leader_survives_reading_a_deleted_segment(self):
+        cluster = self.open_cluster(3, election_timeout_ms=1000)
+        cluster.wait_settled()
+        behind, *others = cluster.nodes
+        behind.kill()
+        orders = self.sell(cluster, "tea", 5)
+        # After a restart, the entries that the third node needs are only on disk.
+        for node in others:
+            self.assertEqual(node.terminate(), 0)
+        for node in others:
+            node.start()
+        orders += self.sell(cluster, "rice", 1)
+        leader = cluster.leader()
+        for segment in leader.data.glob("log/*.log"):
+            segment.unlink()
+        behind.start()
+        wait_until(lambda: leader.log_events("repaired"), cluster.describe, 30)
+        cluster.wait_caught_up(behind)
+        self.assert_orders_exist(cluster, orders)
+
     def test_a_state_without_its_log_creates_a_new_cluster(self):
         cluster = self.open_cluster(1)
         (node,) = cluster.nodes
@@ -108,4 +174,5 @@ class Remedies(LogLossCase, CommandCase):
 
 
 if __name__ == "__main__":
+    HAS_MOUNTS = mounts.enter_private_mounts()
     harness.main()

@@ -32,6 +32,7 @@ holdfastd:
   - initial-cluster
   - cluster-id
   - remote
+  - compact-history
   - accept-log-loss
   - force-new-cluster
   - confirm-data-loss

@@ -45,6 +45,9 @@ struct state_db_options {
     bool *is_foreign;
     /* Opens the database without modifying its files. It may then be read only through views. */
     bool is_read_only;
+    /* Rewrites the history while opening, which frees the space of purged rows. Not for a read-only
+     * database. */
+    bool compacts_history;
 };
 
 /* Turns off RocksDB's performance counters for the calling thread. Call it on each thread that uses
