@@ -159,8 +159,13 @@ static void warn_of_damage(const struct nodes *nodes, const struct node_answer *
         warn(answer, "DAMAGE: ", "", status->damage[i].message);
     }
     /* A node without a leader advises on a recovery. That is wrong if it is only cut off. */
-    if (status->damage_count > 0 || !has_quorum(nodes)) {
+    if (!has_quorum(nodes)) {
         warn(answer, "repair: ", "", status->repair);
+    } else if (status->damage_count > 0) {
+        bool is_cut_off = strstr(status->repair, "--force-new-cluster") != NULL;
+        warn(answer, "repair: ", "",
+             is_cut_off ? "the other voters have a quorum; check this node's network"
+                        : status->repair);
     }
 }
 

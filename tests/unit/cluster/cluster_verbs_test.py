@@ -78,6 +78,12 @@ class Cluster(unittest.TestCase):
         self.assertEqual(result.returncode, 3)
         self.assertIn(b"holdfast playground", result.stderr)
 
+    def test_status_advises_no_new_cluster_while_one_has_a_leader(self):
+        environment = {"STAND_IN_CUT_OFF": "1", "STAND_IN_MEMBERS": "1,3,17", "STAND_IN_LEADER": "1"}
+        shown = holdfast("cluster", "status", "--endpoints", "127.0.0.1:1,127.0.0.1:3", "-o", "table", **environment)
+        self.assertIn(b"check this node's network", shown.stderr)
+        self.assertNotIn(b"--force-new-cluster", shown.stderr)
+
     def test_equal_nodes(self):
         result = self.verify(1, 3, 17, leader=1)
         self.assertEqual((result.returncode, lines_of(result)[-1]), (0, {"verdict": "EQUAL", "log_index": 76, "nodes": 3, "wrong": [], "unchecked": []}))

@@ -337,6 +337,12 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
     if (is_of_cluster) {
         fill_cluster_status(status, (uint64_t)(port - CLUSTER_PORT));
     }
+    if (port == 3 && getenv("STAND_IN_CUT_OFF") != NULL) {
+        static const hf_damage loss = {"log-tail", "log", "entries are lost", 1};
+        status->damage = &loss;
+        status->damage_count = 1;
+        status->repair = "run holdfastd --force-new-cluster NEWDIR";
+    }
     const char *outsider = getenv("STAND_IN_OUTSIDER");
     if (outsider != NULL && strcmp(outsider, "waits") == 0) {
         status->member_count = 0;
