@@ -21,7 +21,7 @@ not_sanitized = not sanitized ? [] : [
   'cli_cluster', 'example', 'expiry', 'last_unit', 'order_edits', 'replay', # what comes of it: they run no lines of C that others don't
   'released_consumers', 'released_interfaces', 'released_programs', 'released_upgrade', # programs of the first release
   'failover', 'jepsen_speed', 'power_cut', 'rolling_restart', # how long it takes; what a file system keeps
-  'memory', # the sanitizer's own memory would hide the node's
+  'memory', 'lot_memory', # the sanitizer's own memory would hide the node's
   'chaos_planted', 'chaos_runner', 'sim_planted', # bugs that no release has
   'chaos_mixed_long', # chaos_mixed is the same, but shorter
   'jepsen_random', # hundreds of histories, of which others have some

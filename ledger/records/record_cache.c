@@ -13,7 +13,7 @@
 #include <stddef.h>
 #include <stdlib.h>
 
-enum { BLOCK_BYTES = 64 * 1024, BRANCH_BITS = 2 };
+enum { BLOCK_BYTES = 64 * 1024, MAX_BLOCK_BYTES = 4 * 1024 * 1024, BRANCH_BITS = 2 };
 
 struct cache_block {
     struct cache_block *previous;
@@ -51,7 +51,11 @@ static void ensure_capacity(struct record_cache *cache, size_t bytes)
         add_block(cache, BLOCK_BYTES); /* the first block is kept, so it must not be oversized */
     }
     if (bytes > cache->block->capacity - cache->used) {
-        add_block(cache, bytes > BLOCK_BYTES ? bytes : BLOCK_BYTES);
+        /* Blocks grow, because the allocator returns only large ones to the operating system. Small
+         * ones would stay in the arena of each thread that has applied a large command. */
+        size_t capacity = 2 * cache->block->capacity;
+        capacity = capacity < MAX_BLOCK_BYTES ? capacity : MAX_BLOCK_BYTES;
+        add_block(cache, bytes > capacity ? bytes : capacity);
     }
 }
 

@@ -196,6 +196,7 @@ foreach each : [
     ['new_addresses', 120, 1],
     ['texts', 60, 1],
     ['memory', 240, 1],
+    ['lot_memory', 400, 1],
     ['prefetch', 120, 1],
     ['failover', 180, 0],
     ['stalled_disk', 300, 0],
