@@ -378,6 +378,7 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
     struct bytes corrections = NO_LOTS;
     struct bytes seen = NO_LOTS;
     uint32_t remaining = 0;
+    int64_t freed = lesser(withdrawn->by.on_hand, 0);
     bool changes_overlap = sum_rows_since(model, stock, &withdrawn->oldest, &corrections, &seen);
     if (lots_length(corrections) > LIMIT_LISTED_LOTS || lots_length(seen) > LIMIT_LISTED_LOTS) {
         withdrawn->verdict = LEDGER_TIME_OUT_OF_RANGE;
@@ -398,6 +399,12 @@ void lots_plan_undo(struct model *model, const struct stock *stock, struct withd
         withdrawn->is_incomplete |= change > 0 ? balance->deficit > 0 : -change > balance->quantity;
         withdrawn->is_incomplete |= shelf.lots.items[i].has_lost_deficit;
         withdrawn->size = farther_from_zero(withdrawn->size, change);
+        if (lots_is_blocked(&shelf, &shelf.lots.items[i])) {
+            freed += balance->quantity - greater(balance->quantity + change, 0);
+        }
+    }
+    if (model_version(model) >= 6 && freed > 0) {
+        withdrawn->size = farther_from_zero(withdrawn->size, freed);
     }
     withdrawn->verdict = remaining > LIMIT_LEVEL_LOTS ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
     lots_free(&shelf);

@@ -265,7 +265,8 @@ static void post_line(struct count_command *post, const struct summed_line *line
     ledger_plan_observation(ledger, level, post->command, &observation);
     post->result->removed_marks =
         smaller(post->result->removed_marks + observation.removed_marks, LIMIT_QUANTITY);
-    if (observation.change.on_hand != observation.difference) {
+    bool has_lot_note = post->result->message != NULL && post->result->message != ledger->message;
+    if (observation.change.on_hand != observation.difference && !has_lot_note) {
         snprintf(ledger->message, sizeof ledger->message,
                  "more units of %.*s have left since it was counted than were found, so its "
                  "on_hand is 0",

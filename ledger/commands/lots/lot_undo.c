@@ -96,6 +96,24 @@ static bool restores_marks(const struct stock_record *stock, const struct withdr
     return were_observed && stock_unsellable(stock) + STOCK_UNSELLABLE(&withdrawal->change) != 0;
 }
 
+/* Returns the units that the undo takes out of blocked lots, but leaves on hand. */
+static int64_t unblocked_units(struct ledger *ledger, struct level_lots *lots,
+                               const struct withdrawal *withdrawal)
+{
+    struct lot_units change;
+    int64_t removed = 0;
+    if (!ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        return 0;
+    }
+    for (struct reader in = reader_of(withdrawal->lot_changes); lot_units_next(&in, &change);) {
+        const struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
+        if (lot_is_blocked(ledger, lots, lot)) {
+            removed += smaller(-change.quantity, lot->balance.quantity);
+        }
+    }
+    return larger(removed + smaller(withdrawal->change.on_hand, 0), 0);
+}
+
 void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
                                 struct withdrawal *withdrawal)
 {
@@ -129,6 +147,8 @@ void ledger_plan_lot_withdrawal(struct ledger *ledger, struct stock_slot *level,
     }
     withdrawal->is_incomplete = is_inexact;
     withdrawal->lot_changes = lot_list_negate(ledger, lot_list_encode(ledger, &undo.corrections));
+    withdrawal->largest_lot_change =
+        larger_magnitude(withdrawal->largest_lot_change, unblocked_units(ledger, lots, withdrawal));
 }
 
 void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,
@@ -136,6 +156,9 @@ void ledger_withdraw_lots(struct ledger *ledger, struct stock_slot *level,
 {
     struct level_lots *lots = ledger_load_lots(ledger, level);
     struct lot_units change;
+    if (unblocked_units(ledger, lots, withdrawal) != 0) {
+        ledger_note_lots(ledger, LOT_NOTE_RELABELLED);
+    }
     for (struct reader in = reader_of(withdrawal->lot_changes); lot_units_next(&in, &change);) {
         struct level_lot *lot = level_lots_get(ledger, lots, change.lot);
         /* Units that return to the lot reduce its deficit first. */

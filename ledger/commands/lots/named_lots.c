@@ -257,8 +257,8 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
         [LOT_NOTE_UNPINNED] = "the pins of the replaced order do not cover all units of this one; "
                               "to pin the others, reserve it again with lots or expires_after",
         [LOT_NOTE_RELABELLED] =
-            "units of a recalled or expired lot were found under another name, and are now "
-            "sellable; if that is a mistake, count the stock level by lot again",
+            "units of a recalled or expired lot move to another lot or to none, and become "
+            "sellable; if that is a mistake, count the stock level by lot",
         [LOT_NOTE_MARKS_REMAIN] =
             "units that were marked as damaged or in inspection left their lot, but the stock "
             "level still counts the marks; if those units are gone, mark as many as sellable",
@@ -279,8 +279,10 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
             "the movement precedes a feed that left out blocked lots, and the history since is "
             "purged or too long, so on_hand may be inexact; count the stock level by lot",
     };
-    /* The notes are numbered by importance. Replace only the message of a less important note. */
-    bool replaces = ledger->result->message == NULL;
+    /* The notes are numbered by importance. Replace only the message of a less important note.
+     * No other message may hide that blocked units went on sale. */
+    bool replaces = ledger->result->message == NULL ||
+                    (note == LOT_NOTE_RELABELLED && !ledger_is_refused(ledger));
     for (size_t i = 0; i < (size_t)note; i++) {
         replaces = replaces || ledger->result->message == messages[i];
     }

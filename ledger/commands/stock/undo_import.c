@@ -379,6 +379,9 @@ static void set_undo_message(const struct undo *undo)
     struct ledger *ledger = undo->ledger;
     bool is_dry_run = undo->command->dry_run;
     struct buffer text = {0};
+    if (undo->result->message != NULL) {
+        buffer_printf(&text, "; %s", undo->result->message);
+    }
     if (undo->withdrawn != 0) {
         buffer_printf(&text, "; pending adjustments that %s withdrawn: %" PRIu32,
                       is_dry_run ? "would be" : "were", undo->withdrawn);

@@ -71,6 +71,13 @@ static const struct fixture_case cases[] = {
      "block A K => OK ...\n"
      "block A L => OK ...\n" APPROVALS
      "set A 8 lot=K:0 lot=L:0 lot=M:4 lot=N:4 actor=tom => AWAITS_APPROVAL ...\n"},
+    {"units that an undo takes out of several blocked lots are approved together",
+     "set A 8 => OK ...\n"
+     "wait 1m\n"
+     "set A 8 lot=K:4 lot=L:4 import=i => OK ...\n"
+     "block A K => OK ...\n"
+     "block A L => OK ...\n" APPROVALS "undo i actor=tom => AWAITS_APPROVAL ...\n"
+     "lots A => K=4 L=4\n"},
     {"unassigned units leave first", "set A 10 => OK ...\n"
                                      "adjust A +10 lot=L1 => OK ...\n"
                                      "sell o A=10 => OK DEDUCTED\n"
@@ -218,11 +225,21 @@ static void doubtful_results_have_a_warning(void **state)
                                    "submit c A=10 => OK ...\n");
     expect_warning(&fixture, "post c", "count the stock level by lot");
     expect_warning(&fixture, "adjust A +10", "arrived without a lot");
-    expect_warning(&fixture, "set A 20 lot=L1:0 lot=L2:20", "are now sellable");
+    expect_warning(&fixture, "set A 20 lot=L1:0 lot=L2:20", "and become sellable");
     expect_warning(&fixture, "lot A l2", "resembles lot \"L2\"");
     fixture_run(&fixture, "reserve cart A=1 lot=L2 => OK ...\n");
     expect_warning(&fixture, "reserve o A=2 replaces=cart", "do not cover all units");
     expect_warning(&fixture, "sell late A=1 force limit=ann:6:1d lot=L1", "BLOCKED_SALE");
+    fixture_run(&fixture, "set B 4 lot=K:4 => OK ...\n"
+                          "set C 4 lot=K:4 => OK ...\n"
+                          "block C K => OK ...\n"
+                          "set D 4 => OK ...\n"
+                          "open d => OK ...\n"
+                          "submit d D=0 => OK ...\n"
+                          "sell d D=1 => OK ...\n"
+                          "submit d B=3 => OK ...\n"
+                          "submit d C=4 lot=K:0 lot=L:4 => OK ...\n");
+    expect_warning(&fixture, "post d", "and become sellable");
     fixture_close(&fixture);
 }
 
