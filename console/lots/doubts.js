@@ -36,7 +36,7 @@ export async function readDoubts(place, signal) {
   /** @type {{rows: HistoryRow[], next: string}} */
   const { rows, next } = await readAll("ListHistory", "rows", { sku, warehouse, since }, MAX_LOT_ROWS, signal);
   const possible = [];
-  let [quantity, assumed, marked, sellable] = [0, 0, 0, 0];
+  let [quantity, assumed, marked, covered, sellable] = [0, 0, 0, 0, 0];
   for (const row of rows.filter(({ op }) => op !== "BLOCKED_SALE")) {
     if (row.op === "DEDUCT" && unitsWithoutLot(row) > 0 && (quantity > 0 || assumed > 0 || !since)) {
       possible.push(row);
@@ -45,16 +45,20 @@ export async function readDoubts(place, signal) {
       quantity += units.quantity;
       assumed = assumedAfter(assumed, row, units);
     }
-    marked = within(marked + (row.reason === CHECK_REASON ? row.inspectionChange : 0), row.inspectionAfter);
+    const marks = row.reason === CHECK_REASON ? row.inspectionChange : 0;
+    marked = within(marked + marks, row.inspectionAfter);
+    // The trace id names the lot, so that the marks of one recall do not cover another.
+    covered = within(covered + (!row.traceId || row.traceId === lot ? marks : 0), marked);
     sellable = row.onHandAfter - row.damagedAfter - row.inspectionAfter - row.blockedAfter;
   }
-  return { place, possible, marked, unmarked: within(assumed - marked, sellable), isComplete: next === "" };
+  return { place, possible, marked, unmarked: within(assumed - covered, sellable), isComplete: next === "" };
 }
 
 /** @param {Place} place @param {boolean} lifts */
 function changeMarks(place, lifts) {
   const { sku, warehouse } = place;
   const [fromCondition, condition] = lifts ? ["INSPECTION", "SELLABLE"] : ["SELLABLE", "INSPECTION"];
+  const traceId = lifts ? "" : place.lot;
   openTask({
     title: `${lifts ? "End the quarantine of" : "Quarantine"} ${nameText(sku)} in ${warehouseName(warehouse)}`,
     fields: [],
@@ -71,7 +75,12 @@ function changeMarks(place, lifts) {
       }
       return {
         // `force` lets the marks take held units, and name no lot.
-        steps: [{ method: "MarkStock", request: { sku, warehouse, quantity, fromCondition, condition, force: true } }],
+        steps: [
+          {
+            method: "MarkStock",
+            request: { sku, warehouse, quantity, fromCondition, condition, traceId, force: true },
+          },
+        ],
         basis: String(quantity),
         words: `${lifts ? "Release" : "Quarantine"} ${counted(quantity, "unit")}`,
         changes: [shift(subject(place, "In inspection"), stock?.inspection ?? 0, lifts ? -quantity : quantity)],

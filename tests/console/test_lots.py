@@ -394,6 +394,18 @@ class Rules(LotCase):
         self.apply("Receive 1 unit", "Received 1 unit")
         self.assertEqual(self.lots(), {"26A07": 1})
 
+    def test_each_recall_has_its_own_quarantine(self):
+        self.open_dairy(L1=1)
+        level = {"sku": "JAM", "warehouse": HAMBURG}
+        lots = [{"lot": lot, "quantity": units} for lot, units in (("J1", 3), ("J2", 2), ("J3", 9))]
+        self.command("SetStock", **level, onHand=14, lots=lots)
+        self.command("DeductNow", orderId="jam", lines=[level | {"quantity": 5}])
+        for lot, units in (("J1", 3), ("J2", 2)):
+            self.command("BlockLot", sku="JAM", lot=lot)
+            self.user.visit(f"#/lot/JAM/{lot}", f"up to {units} of the sellable units")
+            self.user.press("Quarantine")
+            self.apply(f"Quarantine {units} units", "marked for inspection")
+
     def test_the_end_of_a_recall_is_approved(self):
         user = self.open_dairy(L1=30)
         self.command("BlockLot", sku="MILK", lot="L1")

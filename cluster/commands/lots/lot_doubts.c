@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/shell.h"
 #include "cli/hint.h"
 #include "cli/pages.h"
 #include "files/id_table.h"
@@ -26,6 +27,7 @@ struct doubts {
     int64_t quantity; /* of the lot */
     int64_t assumed;  /* units that left by assumption since a count last corrected the lot */
     int64_t marked;   /* with CHECK_REASON, and not yet lifted */
+    int64_t covered;  /* the part of `marked` whose trace id does not name another lot */
     int64_t sellable;
 };
 
@@ -76,8 +78,10 @@ static void add_row(struct doubts *doubts, const hf_v1_history_row *row)
                  "possible: order %s took %" PRId64 " without a lot in warehouse %" PRIu32,
                  row->order_id, without_lot, doubts->warehouse);
     }
-    doubts->marked += strcmp(row->reason, CHECK_REASON) == 0 ? row->inspection_change : 0;
-    doubts->marked = within(doubts->marked, row->inspection_after);
+    int64_t marks = strcmp(row->reason, CHECK_REASON) == 0 ? row->inspection_change : 0;
+    bool is_for_lot = row->trace_id[0] == '\0' || strcmp(row->trace_id, doubts->lot) == 0;
+    doubts->marked = within(doubts->marked + marks, row->inspection_after);
+    doubts->covered = within(doubts->covered + (is_for_lot ? marks : 0), doubts->marked);
     doubts->sellable =
         row->on_hand_after - row->damaged_after - row->inspection_after - row->blocked_after;
 }
@@ -106,17 +110,19 @@ static void read_history(struct doubts *doubts, int64_t since_ms)
 static void note_mark_command(const struct doubts *doubts, int64_t units, const char *conditions)
 {
     char quantity[24];
+    bool has_lot = doubts->lot[0] != '\0';
     snprintf(quantity, sizeof quantity, "%" PRId64, units);
     cli_note(doubts->cli, "  %s",
              hint_command("stock mark", HINT_OPERANDS(doubts->sku, quantity),
-                          "--warehouse %" PRIu32 " %s --reason " CHECK_REASON " --force",
-                          doubts->warehouse, conditions));
+                          "--warehouse %" PRIu32 " %s --reason " CHECK_REASON " --force%s%s",
+                          doubts->warehouse, conditions, has_lot ? " --trace-id=" : "",
+                          has_lot ? shell_word(doubts->lot).text : ""));
 }
 
 static void note_level(struct doubts *doubts, int64_t since_ms)
 {
     read_history(doubts, since_ms);
-    int64_t units = within(doubts->assumed - doubts->marked, doubts->sellable);
+    int64_t units = within(doubts->assumed - doubts->covered, doubts->sellable);
     if (units > 0) {
         cli_note(doubts->cli,
                  "warning: in warehouse %" PRIu32 ", lot %s left by assumption, so up to %" PRId64

@@ -3,6 +3,9 @@
 #include "lot_warnings.h"
 #include "lot_doubts.h"
 
+#include <ctype.h>
+
+#include "base/limits.h"
 #include "cli/hint.h"
 
 /* The number of lots whose dates are looked up for one command. */
@@ -64,6 +67,40 @@ static void warn_if_undated(struct cli *cli, const hf_v1_lot_units *units)
     }
 }
 
+/* Compares two names without regard to case and separators. */
+static bool names_resemble(const char *a, const char *b)
+{
+    static const char separators[] = " -_./";
+    for (;; a++, b++) {
+        a += strspn(a, separators);
+        b += strspn(b, separators);
+        if (*a == '\0' || tolower((unsigned char)*a) != tolower((unsigned char)*b)) {
+            return *a == *b;
+        }
+    }
+}
+
+/* The ledger accepts B-7 beside B7, because 1-12 and 11-2 may well be different lots. */
+static void warn_if_like_recalled(struct cli *cli, const hf_v1_lot_units *units)
+{
+    const hf_v1_list_lots_request filter = {.size = sizeof filter,
+                                            .sku = units->sku,
+                                            .recalled_only = true,
+                                            .page_size = LIMIT_PAGE_ROWS};
+    hf_v1_list_lots_response *page;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_list_lots(cli->client, &filter, NULL, &page));
+    for (size_t i = 0; verdict == HF_OK && i < page->count; i++) {
+        const char *recalled = page->items[i]->lot;
+        if (strcmp(recalled, units->lot) != 0 && names_resemble(recalled, units->lot)) {
+            cli_note(cli,
+                     "warning: lot %s resembles the recalled lot %s. If they are the same, run: %s",
+                     units->lot, recalled,
+                     hint_command("lot block", HINT_OPERANDS(units->sku, units->lot), NULL));
+        }
+    }
+    hf_free(page);
+}
+
 /* Warns that a write-off without --lot removes sellable units. The user may have meant the blocked
  * ones. */
 static void warn_about_write_off(struct cli *cli, const hf_request *request,
@@ -93,6 +130,24 @@ static void warn_about_kept_lots(struct cli *cli, const hf_request *request,
     }
 }
 
+/* Warns if the units that lots have gained may be blocked goods under another name. */
+static void warn_about_gains(struct cli *cli, const hf_request *request,
+                             const hf_v1_command_result *result)
+{
+    size_t gains = 0;
+    for (size_t i = 0; i < result->lots_count && gains < LOTS_CHECKED; i++) {
+        if (result->lots[i]->quantity > 0) {
+            warn_if_like_recalled(cli, result->lots[i]);
+            gains++;
+        }
+    }
+    if (gains > 0 && request->command.kind == HF_APPROVE_ADJUSTMENT && result->stock != NULL &&
+        result->stock->blocked > 0) {
+        cli_note(cli, "warning: this stock level has blocked lots. If the added units may be the "
+                      "same goods, count it by lot");
+    }
+}
+
 void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_command_result *result)
 {
     size_t checked = 0;
@@ -109,7 +164,11 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
     if (result->stock != NULL) {
         warn_about_write_off(cli, request, result);
         warn_about_kept_lots(cli, request, result->stock);
-        if (request->command.kind == HF_SET_STOCK && result->stock->has_lots) {
+        /* While units are blocked, the ledger itself warns of an arrival without a lot. */
+        bool adds_unassigned = request->command.kind == HF_ADJUST_STOCK &&
+                               request->command.quantity > 0 && request->lots_count == 0 &&
+                               result->stock->blocked == 0;
+        if ((request->command.kind == HF_SET_STOCK || adds_unassigned) && result->stock->has_lots) {
             note_units_without_lot(cli, result->stock);
         }
     }
@@ -123,6 +182,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
             checked++;
         }
     }
+    warn_about_gains(cli, request, result);
 }
 
 void append_lot_advice(struct buffer *line, const hf_request *request,
