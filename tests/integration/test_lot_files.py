@@ -149,6 +149,23 @@ class OtherSystems(LotCase):
         self.assertEqual(self.agreed(dated, "--overwrite"), {"unchanged": 1})
         self.assertEqual(self.lots("expires", "A"), {"L1": "2026-01-31"})
 
+    def test_a_file_with_an_empty_batch_column_has_totals(self):
+        self.load(MILK)
+        header = "sku,Batch,Expiry Date,on_hand\n"
+        for date in ("", "2099-01-20", "N/A"):
+            messages = self.load(f"{header}MILK,,{date},33\n", "--overwrite")
+            self.assertEqual("not enforced" in messages, date != "")
+            self.assertEqual(self.lots(), MILK_LOTS)
+        self.do("count open c MILK")
+        sheet = "sku,batch,expiry,counted\nMILK,,,33\n"
+        submitted = harness.holdfast(
+            "count", "submit", "c", "--file", "-", "--counted-at", "now", input=sheet, endpoints=self.endpoints
+        )
+        self.assertEqual(submitted.returncode, 0, submitted.stderr)
+        self.do("count post c")
+        self.assertEqual(self.lots(), MILK_LOTS)
+        self.assert_stops(header + "A,,2020-01-20,1\nB,L1,2099-01-20,1\n", 'line 2: expires "2020-01-20" has no lot')
+
     def test_a_blocked_status_is_not_lost(self):
         self.assert_stops(self.fixture("lots-exported.csv"), '--map recalled="status"')
         self.load(self.fixture("lots-exported.csv"), "--map", "recalled=status")
@@ -252,6 +269,36 @@ class Recalls(LotCase):
         self.assertIn("arrived without a lot", self.holdfast("transfer", "receive", "po").stdout)
         self.do("stock adjust MILK -10 --reason RECALL --lot L1")
         self.assertIn("blocks the 11", self.holdfast("stock", "set", "MILK", 11).stderr)
+
+    def test_the_marks_of_one_recall_do_not_cover_another(self):
+        self.do("stock set MILK 30 --lot L1=5 --lot L2=4 --lot L3", "order sell o MILK=9")
+        self.follow_advice("lot", "block", "MILK", "L1")
+        self.follow_advice("lot", "block", "MILK", "L2")
+        self.assertEqual(self.level("MILK")["inspection"], 9)
+        self.assertNotIn("stock mark", self.holdfast("lot", "trace", "MILK", "L1").stderr)
+
+    def test_an_import_and_its_undo_say_that_they_unblock_units(self):
+        self.do("stock set MILK 33")
+        import_id = self.summary(MILK, "--overwrite")["import_id"]
+        self.do("lot block MILK L1")
+        self.assertIn("sellable", self.holdfast("undo", import_id, "--dry-run").stderr)
+        self.assertIn("and become sellable", self.holdfast("undo", import_id).stderr)
+        self.assertNotIn("sellable", self.load(SWAPPED, "--overwrite"))
+        self.assertIn("and become sellable", self.load(HEADER + "MILK,L1,,2\nMILK,L2,,31\n", "--overwrite"))
+
+    def test_recalled_units_do_not_come_back_silently(self):
+        self.do("stock set MILK 10 --lot L1", "lot block MILK L1", "stock adjust MILK -10 --reason RECALL --lot L1")
+        receive = ("stock", "adjust", "MILK", "+2", "--reason", "RECEIVE")
+        self.assertIn("blocks the 2", self.holdfast(*receive).stderr)
+        self.assertIn("has 10 without a lot", self.load("sku,on_hand\nMILK,10\n", "--overwrite"))
+        self.assertIn("resembles the recalled lot L1", self.holdfast(*receive, "--lot", "l-1").stderr)
+        self.assertNotIn("resembles", self.holdfast(*receive, "--lot", "L-11").stderr)
+
+    def test_an_approver_learns_of_a_recall(self):
+        self.do("stock set MILK 10 --lot L1", "settings largest_adjustment=5 larger_adjustments_wait=yes")
+        self.holdfast("stock", "set", "MILK", 10, "--lot", "L2", "--actor", "tom", status=REFUSED)
+        self.do("lot block MILK L1")
+        self.assertIn("has blocked lots", self.holdfast("stock", "approve", 1, "--actor", "mia").stderr)
 
     def test_reports_leave_out_what_will_expire_unsold(self):
         today = datetime.datetime.now(datetime.UTC).date()

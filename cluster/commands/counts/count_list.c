@@ -160,8 +160,9 @@ bool count_list_read(struct count_list *list, const struct import *import, struc
     uint64_t left_out = 0;
     const struct row_reader rows = {&reader, take_row, skip_row, &left_out};
     import_report_columns(import, file, NULL);
-    if (!import_read_rows_with(import, file, &rows, line_errors) ||
-        !check_lots(list, import, line_errors)) {
+    bool is_read = import_read_rows_with(import, file, &rows, line_errors);
+    lot_rows_end(&list->lots);
+    if (!is_read || !check_lots(list, import, line_errors)) {
         count_list_free(list);
         return false;
     }

@@ -103,8 +103,19 @@ void note_kept_lots(struct noted_level level, const hf_v1_command_result *result
              : "if they are gone, list them with 0 units");
 }
 
-void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock)
+void note_doubtful_lots(struct noted_level level, const hf_v1_command_result *result)
 {
+    const hf_v1_stock *stock = result->stock;
+    /* Only the message shows this. It is LOT_NOTE_RELABELLED in ledger/commands/lots. */
+    if (strstr(result->message, "and become sellable") != NULL) {
+        NOTE(level, "was set, but %s", result->message);
+    }
+    if (stock != NULL && stock->has_lots && stock->unassigned > 0 &&
+        !level.list->lots.columns.is_by_lot) {
+        NOTE(level,
+             "has %" PRId64 " without a lot, which no recall or date blocks; count it by lot",
+             stock->unassigned);
+    }
     if (stock != NULL && stock->unassigned < 0) {
         NOTE(level, "has %" PRId64 " on hand, but %" PRId64 " in lots; count it by lot",
              stock->on_hand, stock->on_hand - stock->unassigned);

@@ -44,7 +44,7 @@ void check_omitted_lots(struct noted_level level, const struct lot_prediction *l
 /* Warns that the blocked lots that the file omits have kept their units. Call it after the row is
  * applied. Does nothing unless the row's omits_blocked_lots is set. */
 void note_kept_lots(struct noted_level level, const hf_v1_command_result *result);
-/* Adds a note if the level's lots add up to more than on_hand. `stock` may be NULL. */
-void note_lots_exceed_total(struct noted_level level, const hf_v1_stock *stock);
+/* Adds a note if the level's lots do not add up to on_hand, or if blocked units went on sale. */
+void note_doubtful_lots(struct noted_level level, const hf_v1_command_result *result);
 
 #endif

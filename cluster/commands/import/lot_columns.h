@@ -45,6 +45,7 @@ enum lot_column {
 
 struct lot_columns {
     bool is_by_lot;
+    bool is_tentative;     /* only aliases suggest lots, so the file must also name one */
     bool has_unread_lots;  /* the file has a lot column, but is not read by lot */
     bool has_unread_dates; /* the same for a column of expiry dates */
     size_t first;          /* the index of LOT_COLUMN_ID in the layout */

@@ -56,9 +56,14 @@ struct lot_rows {
     struct id_table ids;
     struct buffer lots;
     struct buffer shares;
+    struct error deferred; /* about a row before the first lot; it counts only if a lot follows */
 };
 
 /* ---- reading ---- */
+
+/* Call it after the last row. A tentative file without any lot turns out to have only totals, which
+ * must not empty the ledger's lots. */
+void lot_rows_end(struct lot_rows *rows);
 
 /* One row of the file. The caller sets sku, quantity and marked. lot_rows_take sets the rest. */
 struct lot_row {

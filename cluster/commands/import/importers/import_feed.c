@@ -109,7 +109,7 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
     add_removed_marks(&feed->removed_marks, attempt.reply->removed_marks);
     note_removed_marks(FEED_LEVEL(feed, notes, attempt.item), attempt.reply->removed_marks);
     note_kept_lots(FEED_LEVEL(feed, notes, attempt.item), attempt.reply);
-    note_lots_exceed_total(FEED_LEVEL(feed, notes, attempt.item), stock);
+    note_doubtful_lots(FEED_LEVEL(feed, notes, attempt.item), attempt.reply);
     if (!result->replayed && stock->shortfall > 0) {
         FEED_NOTE(feed, notes, attempt.item,
                   "is set to 0, with a shortfall of %" PRId64

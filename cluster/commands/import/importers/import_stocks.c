@@ -317,7 +317,7 @@ static bool handle_applied(struct stocks_import *run, struct attempt attempt,
     if (attempt.reply != NULL) {
         add_removed_marks(&run->removed_marks, attempt.reply->removed_marks);
         note_removed_marks(LEVEL(run, &run->changes, attempt.item), attempt.reply->removed_marks);
-        note_lots_exceed_total(LEVEL(run, &run->changes, attempt.item), attempt.reply->stock);
+        note_doubtful_lots(LEVEL(run, &run->changes, attempt.item), attempt.reply);
         note_kept_lots(LEVEL(run, &run->changes, attempt.item), attempt.reply);
     }
     return finish_stock(run, attempt, outcome);

@@ -101,6 +101,9 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
     } else {
         columns.is_by_lot =
             is_by_lot_implied(import, file, columns.first) && ledger_supports_lots(import);
+        columns.is_tentative =
+            columns.is_by_lot && !(has_canonical_name(file, columns.first) &&
+                                   has_canonical_name(file, columns.first + LOT_COLUMN_EXPIRES));
     }
     if (!columns.is_by_lot) {
         columns.has_unread_lots = table_file_column_name(file, columns.first) != NULL;

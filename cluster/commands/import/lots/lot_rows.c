@@ -44,7 +44,9 @@ hf_named_lot lot_rows_name(const struct lot_rows *rows, uint32_t lot)
 
 struct lot_share *lot_rows_share(const struct lot_rows *rows, uint32_t number)
 {
-    return number != 0 ? (struct lot_share *)(void *)rows->shares.data + (number - 1) : NULL;
+    return number != 0 && rows->columns.is_by_lot
+               ? (struct lot_share *)(void *)rows->shares.data + (number - 1)
+               : NULL;
 }
 
 void lot_rows_append(const struct lot_rows *rows, uint32_t group, struct buffer *named)
@@ -131,11 +133,45 @@ bool lot_rows_take_record(struct lot_rows *rows, const struct table_file *file, 
     return add_lot(rows, file, row->sku, &cells, &lot, error);
 }
 
+static bool may_be_totals(const struct lot_rows *rows)
+{
+    return rows->columns.is_tentative && lot_rows_count(rows) == 0;
+}
+
+static bool read_cells(struct lot_rows *rows, const struct table_file *file,
+                       struct lot_cells *cells, struct error *error)
+{
+    bool has_deferred = rows->deferred.text[0] != '\0';
+    if (may_be_totals(rows) && table_file_lacks_id(file, rows->columns.first)) {
+        struct error why = {0};
+        if (has_deferred || !lot_cells_read(&rows->columns, file, cells, &why)) {
+            rows->deferred = has_deferred ? rows->deferred : why;
+            *cells = (struct lot_cells){.marked = 0};
+        }
+        return true;
+    }
+    if (has_deferred) {
+        *error = rows->deferred;
+        rows->deferred = (struct error){0};
+        return false;
+    }
+    return lot_cells_read(&rows->columns, file, cells, error);
+}
+
+void lot_rows_end(struct lot_rows *rows)
+{
+    if (may_be_totals(rows)) {
+        rows->columns.is_by_lot = false;
+        rows->columns.has_unread_lots = rows->incomplete.count != 0;
+        rows->columns.has_unread_dates = rows->deferred.text[0] != '\0';
+    }
+}
+
 bool lot_rows_take(struct lot_rows *rows, const struct import *import,
                    const struct table_file *file, struct lot_row *row, struct error *error)
 {
     struct lot_cells cells;
-    if (!lot_cells_read(&rows->columns, file, &cells, error)) {
+    if (!read_cells(rows, file, &cells, error)) {
         return false;
     }
     if (cell_is_total_label(cells.lot) && !import->form->exact_ids && !table_file_is_export(file)) {

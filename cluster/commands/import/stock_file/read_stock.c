@@ -767,6 +767,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         if (!line_errors->is_partial && list->spilled != NULL) {
             merge_runs(&reader);
         }
+        lot_rows_end(&list->lots);
         if (line_errors->count == 0 && list->lots.columns.is_by_lot) {
             check_lot_totals(&reader);
         }
