@@ -62,16 +62,18 @@ static void unknown_keys_are_refused(void **state)
 {
     (void)state;
     REFUSED(GET_STOCK, "{\"SKU\": \"A\"}",
-            "SKU: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
+            "SKU: unknown field; valid fields: sku, warehouse, consistency, minLogIndex, maxAge");
     REFUSED(GET_STOCK, "{\"sku\\u0001\": \"A\"}",
-            "sku\\u0001: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
+            "sku\\u0001: unknown field; valid fields: sku, warehouse, consistency, minLogIndex, "
+            "maxAge");
     REFUSED(RESERVE, "{\"lines\": [{}, {\"qty\": 1}]}",
             "lines[1].qty: unknown field; valid fields: sku, warehouse, quantity");
     REFUSED(&holdfast__v1__get_settings_request__descriptor, "{\"\": 1}",
-            ": unknown field; valid fields: consistency, minLogIndex");
+            ": unknown field; valid fields: consistency, minLogIndex, maxAge");
     /* min_logIndex, minLog_index: neither form. */
     REFUSED(GET_STOCK, "{\"min_logIndex\": 1}",
-            "min_logIndex: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
+            "min_logIndex: unknown field; valid fields: sku, warehouse, consistency, minLogIndex, "
+            "maxAge");
 }
 
 static void keys_come_once(void **state)

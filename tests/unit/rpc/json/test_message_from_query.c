@@ -52,9 +52,9 @@ static void pairs_are_decoded(void **state)
     assert_refused(GET_STOCK, "sku=50%", "the message: invalid percent-encoding in the query");
     assert_refused(GET_STOCK, "sku=%4g", "the message: invalid percent-encoding in the query");
     assert_refused(GET_STOCK, "sku=%ff", "sku: not valid UTF-8");
-    assert_refused(
-        GET_STOCK, "sku%00=A",
-        "sku\\u0000: unknown field; valid fields: sku, warehouse, consistency, minLogIndex");
+    assert_refused(GET_STOCK, "sku%00=A",
+                   "sku\\u0000: unknown field; valid fields: sku, warehouse, consistency, "
+                   "minLogIndex, maxAge");
     assert_refused(GET_STOCK, "sku=A&sku=B", "sku: duplicate field");
     assert_refused(GET_STOCK, "minLogIndex=1&min_log_index=1",
                    "min_log_index: duplicate field, already given as minLogIndex");
