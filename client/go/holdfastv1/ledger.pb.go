@@ -10797,8 +10797,8 @@ type WaitingAdjustment struct {
 	EndsAt     *timestamppb.Timestamp `protobuf:"bytes,11,opt,name=ends_at,json=endsAt,proto3" json:"ends_at,omitempty"` // the deadline for approval
 	RequestId  string                 `protobuf:"bytes,12,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`
 	Force      bool                   `protobuf:"varint,13,opt,name=force,proto3" json:"force,omitempty"`
-	// The command that waits, named as in the message Command: set_stock, adjust_stock, mark_stock, transfer,
-	// ship_transfer, receive_transfer, cancel_transfer or undo_import. If it exceeds the limit in several stock levels,
+	// The command that waits, named as in the message Command, such as set_stock, adjust_stock, mark_stock, transfer,
+	// receive_transfer, undo_import or unblock_lot. If it exceeds the limit in several stock levels,
 	// `sku`, `warehouse` and `change` describe the largest change.
 	Command    string `protobuf:"bytes,14,opt,name=command,proto3" json:"command,omitempty"`
 	TransferId string `protobuf:"bytes,15,opt,name=transfer_id,json=transferId,proto3" json:"transfer_id,omitempty"`

@@ -427,10 +427,10 @@ typedef struct hf_v1_waiting_adjustment {
     int64_t ends_at_ms; /* the deadline for approval */
     const char *request_id;
     bool force;
-    /* The command that waits, named as in the message Command: set_stock, adjust_stock,
-     * mark_stock, transfer, ship_transfer, receive_transfer, cancel_transfer or undo_import. If
-     * it exceeds the limit in several stock levels, `sku`, `warehouse` and `change` describe the
-     * largest change. */
+    /* The command that waits, named as in the message Command, such as set_stock, adjust_stock,
+     * mark_stock, transfer, receive_transfer, undo_import or unblock_lot. If it exceeds the
+     * limit in several stock levels, `sku`, `warehouse` and `change` describe the largest
+     * change. */
     const char *command;
     const char *transfer_id;
     const char *import_id;
