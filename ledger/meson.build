@@ -54,6 +54,7 @@ ledger_sources = files(
   'commands/lots/lot_past.c',
   'commands/lots/lot_spelling.c',
   'commands/lots/lot_sweep.c',
+  'commands/lots/lot_unblocking.c',
   'commands/lots/lot_undo.c',
   'commands/lots/lot_validation.c',
   'commands/lots/named_lots.c',

@@ -184,6 +184,28 @@ static bool next_warehouse(const struct model *model, struct level *level)
     return level->warehouse != previous;
 }
 
+static int64_t in_transit(const struct model *model, struct bytes sku)
+{
+    int64_t units = 0;
+    for (struct level level = {sku, 0}; next_warehouse(model, &level);) {
+        units += state_record(model, sku, level.warehouse).incoming;
+    }
+    return lesser(units, LIMIT_QUANTITY);
+}
+
+/* Includes the marked units. */
+static int64_t units_in_blocked_lots(const struct model *model, struct level level)
+{
+    struct shelf shelf = lots_load(model, level, NO_LOTS);
+    int64_t units = 0;
+    for (uint32_t i = 0; i < shelf.lots.count; i++) {
+        const struct lot *lot = &shelf.lots.items[i];
+        units += lots_is_blocked(&shelf, lot) ? lot->balance.quantity : 0;
+    }
+    lots_free(&shelf);
+    return units;
+}
+
 /* Counts the unblocked units, and writes a row unless there is one since first_row. */
 static void account_for_change(struct model *model, const struct ledger_command *command,
                                struct lot_record before, uint32_t first_row)
@@ -196,7 +218,7 @@ static void account_for_change(struct model *model, const struct ledger_command 
         if (lots_is_blocked(&shelf, &(struct lot){.record = before}) &&
             !lots_is_blocked(&shelf, lot)) {
             limits_count_size(model, command, level.sku, level.warehouse,
-                              lot->balance.quantity + shelf.stock.incoming);
+                              lot->balance.quantity + in_transit(model, level.sku));
         }
         if (model->sub == first_row && shelf.stock.has_lots != 0) {
             write_lot_row(model, level, command);
@@ -270,6 +292,7 @@ void lots_set_policies(struct model *model, const struct ledger_command *command
                               command->lots_required};
     int64_t *const policies[] = {&now.min_shelf_life_ms, &now.shipping_window_ms,
                                  &now.lots_required};
+    const int64_t old_shelf_life_ms = now.min_shelf_life_ms;
     bool changes = false;
     for (size_t i = 0; i < sizeof wanted / sizeof wanted[0]; i++) {
         if (is_named[i] && *policies[i] != wanted[i]) {
@@ -278,11 +301,13 @@ void lots_set_policies(struct model *model, const struct ledger_command *command
         }
     }
     if (changes) {
+        int64_t blocked = units_in_blocked_lots(model, level);
         now.has_lots = 1;
         state_note_quietly(model, state_stock(model, level.sku, level.warehouse), &now);
         write_lot_row(model, level, command);
-        int64_t freed = now.blocked - state_record(model, level.sku, level.warehouse).blocked;
-        if (model_version(model) >= 6 && freed > 0) {
+        if (model_version(model) >= 6 && now.min_shelf_life_ms < old_shelf_life_ms) {
+            int64_t freed =
+                blocked - units_in_blocked_lots(model, level) + in_transit(model, level.sku);
             limits_count_size(model, command, level.sku, level.warehouse, freed);
         }
     }

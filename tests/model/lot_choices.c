@@ -409,6 +409,23 @@ static void add_shipped_lots(struct model *model, const struct booking *booking,
     }
 }
 
+/* Counts the transferred units that are blocked in their source, but not where they arrive. */
+static void count_unblocked(struct model *model, const struct booking *booking, struct level source,
+                            struct bytes chosen)
+{
+    struct shelf here = lots_load(model, LEVEL_OF(booking), chosen);
+    struct shelf there = here;
+    struct lot_units item;
+    int64_t units = 0;
+    there.stock = state_record(model, source.sku, source.warehouse);
+    FOR_EACH_LOT (item, chosen) {
+        const struct lot *lot = lots_on(&here, item.lot);
+        units += lots_is_blocked(&there, lot) && !lots_is_blocked(&here, lot) ? item.quantity : 0;
+    }
+    lots_free(&here);
+    limits_count_size(model, booking->command, booking->sku, booking->warehouse, units);
+}
+
 struct bytes lots_choose_arriving(struct model *model, const struct booking *booking,
                                   const struct origin *origin)
 {
@@ -424,6 +441,9 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
                        !command->discard && lots_quantity(chosen) < balance_sellable(booking->by);
     if (origin != NULL && booking->by.line_lots->len != 0) {
         add_shipped_lots(model, booking, origin, &chosen);
+        if (model_version(model) >= 6 && booking->op != HISTORY_RETURN && !command->discard) {
+            count_unblocked(model, booking, line, chosen);
+        }
     }
     lots_limit_list(model, line, chosen);
     if (needs_names) {

@@ -278,7 +278,10 @@ static void post_line(struct count_command *post, const struct summed_line *line
                                     .op = HISTORY_COUNT,
                                     .document = post->command->count_id,
                                     .command = post->command});
-    bool lots_are_in_doubt = level->record.in_lots > level->record.on_hand ||
+    /* A surplus may be blocked units that were written off, but are still on the shelf. */
+    bool finds_unassigned = level->record.has_lots != 0 && observation.change.on_hand > 0 &&
+                            level->record.on_hand > level->record.in_lots;
+    bool lots_are_in_doubt = finds_unassigned || level->record.in_lots > level->record.on_hand ||
                              (level->record.blocked != 0 && observation.change.on_hand != 0);
     if (!observation.is_by_lot && lots_are_in_doubt && ledger_has(ledger, FEATURE_SAFE_LOTS) &&
         post->result->message == NULL) {

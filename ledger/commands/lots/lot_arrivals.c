@@ -15,6 +15,7 @@
 #include "commands/guard.h"
 #include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_movements.h"
+#include "commands/lots/lot_unblocking.h"
 #include "commands/stock/limits.h"
 #include "numbers.h"
 
@@ -269,6 +270,7 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         unnamed = unassigned;
         if (carries_lots) {
             unassigned = carry_lots(&receiving, posting, away, unassigned);
+            ledger_check_warehouse_change(ledger, posting, source, &receiving.arriving);
         }
         for (uint32_t i = 0; i < receiving.arriving.count; i++) {
             struct lot_units *item = &receiving.arriving.items[i];

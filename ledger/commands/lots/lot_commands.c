@@ -9,62 +9,15 @@
 #include "commands/lots/level_lots.h"
 #include "commands/lots/lot_spelling.h"
 #include "commands/lots/lot_sweep.h"
-#include "commands/stock/limits.h"
-#include "commands/stock/stock.h"
+#include "commands/lots/lot_unblocking.h"
 #include "numbers.h"
 #include "records/store_access.h"
-
-/* Reads one quantity without loading the stock level's other lots. */
-static int64_t stored_quantity(struct ledger *ledger, struct stock_key level, struct bytes lot)
-{
-    struct ledger_key key;
-    struct bytes value;
-    struct lot_table table;
-    struct lot_balance balance;
-    if (ledger_get(ledger, ledger_key_lot_table(&key, level), &value) &&
-        lot_table_decode(value, &table, &ledger->error)) {
-        for (struct reader in = reader_of(table.balances); lot_balance_next(&in, &balance);) {
-            if (bytes_equal(balance.lot, lot)) {
-                return balance.quantity;
-            }
-        }
-    }
-    return 0;
-}
-
-/* Counts the units that the new record unblocks in each stock level against largest_adjustment.
- * Any incoming unit may be of the lot. If there are too many stock levels, assumes the worst. */
-static void count_unblocked_units(struct ledger *ledger, const struct ledger_command *command,
-                                  const struct lot_record *after)
-{
-    struct stock_key key = {command->sku, 0};
-    struct stock_slot level;
-    struct lot_record before;
-    int64_t now_ms = ledger_now_ms(ledger);
-    (void)ledger_read_lot(ledger, command->sku, command->lot, &before);
-    for (int i = 0; ledger_next_level_of_sku(ledger, &key); i++) {
-        if (i == LIMIT_PAGE_RECORDS) {
-            limits_count_adjustment(ledger, command, key, LIMIT_QUANTITY);
-            return;
-        }
-        ledger_read_stock(ledger, key, &level);
-        if (lot_state_at(&before, &level.record, now_ms) == LOT_BLOCKED &&
-            lot_state_at(after, &level.record, now_ms) != LOT_BLOCKED) {
-            limits_count_adjustment(ledger, command, key,
-                                    stored_quantity(ledger, key, command->lot) +
-                                        level.record.incoming);
-        }
-    }
-}
 
 /* Writes the lot, and starts to update the totals of its SKU's stock levels. */
 static void save(struct ledger *ledger, const struct ledger_command *command,
                  const struct lot_record *lot)
 {
-    if (!lot_is_recalled(lot) && ledger_limits_effects(ledger) &&
-        ledger_has(ledger, FEATURE_SAFE_LOTS)) {
-        count_unblocked_units(ledger, command, lot);
-    }
+    ledger_check_lot_change(ledger, command, lot);
     ledger_write_lot(ledger, command->sku, command->lot, lot);
     ledger_refresh_sku(ledger, command);
 }

@@ -9,6 +9,7 @@
 #include <assert.h>
 
 #include "commands/command.h"
+#include "commands/lots/lot_unblocking.h"
 #include "commands/stock/imports.h"
 #include "commands/stock/limits.h"
 
@@ -77,10 +78,7 @@ static void apply_lot_policies(struct ledger *ledger, const struct ledger_comman
         stock->has_lots = 1;
         ledger_apply_posting(
             ledger, &(struct posting){.stock = slot, .op = HISTORY_LOT, .command = command});
-        if (ledger_has(ledger, FEATURE_SAFE_LOTS)) {
-            limits_count_adjustment(ledger, command, slot->key,
-                                    larger(before.blocked - stock->blocked, 0));
-        }
+        ledger_check_shelf_life_change(ledger, command, slot, &before);
     }
 }
 

@@ -11,6 +11,7 @@
 #define TWO_LOTS                                                                                   \
     ONE_LOT "adjust A +10 lot=L2:10:20d => OK ...\n"                                               \
             "wait 1h\n"
+#define TOO_OLD   ONE_LOT "policy A shelf-life=15d => OK ...\n"
 #define APPROVALS "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
 
 static const struct fixture_case cases[] = {
@@ -186,10 +187,33 @@ static const struct fixture_case cases[] = {
                        "ship t A=10 to=2 lot=L1 => OK ...\n"
                        "unblock A L1 actor=tom => AWAITS_APPROVAL #1\n"
                        "receive t A=5 into=3 => OK ...\n"
+                       "receive t => OK ...\n"
                        "unblock A L1 => OK ...\n"
                        "wait 1m\n"
                        "block A L1 => OK ...\n"
                        "approve 1 actor=mia => COUNT_STALE ...\n"},
+    {"marking blocked units does not avoid the approval",
+     TOO_OLD APPROVALS "mark A 10 as=inspection lot=L1 => OK ...\n"
+                       "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #1\n"
+                       "lot A L1 expires= actor=tom => AWAITS_APPROVAL #2\n"
+                       "policy A shelf-life=14d => OK ...\n"
+                       "block A L1 => OK ...\n"
+                       "policy A shelf-life=1d => OK ...\n"
+                       "unblock A L1 actor=tom => AWAITS_APPROVAL #3\n"},
+    {"shipping blocked units does not avoid the approval",
+     TOO_OLD APPROVALS "ship t A=10 to=2 lot=L1 => OK ...\n"
+                       "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #1\n"
+                       "lot A L1 expires= actor=tom => AWAITS_APPROVAL #2\n"
+                       "policy A shelf-life=16d => OK ...\n"
+                       "receive t actor=tom => AWAITS_APPROVAL #3\n"
+                       "approve 3 actor=mia => OK ...\n"
+                       "lots A@2 => L1=10\n"},
+    {"a transfer to a shorter minimum shelf life needs the approval",
+     TOO_OLD APPROVALS "transfer 2 A=6 lot=L1 actor=tom => AWAITS_APPROVAL #1\n"
+                       "lots A => L1=10\n"
+                       "approve 1 actor=mia => OK ...\n"
+                       "transfer 2 A=4 lot=L1 => OK ...\n"
+                       "lots A@2 => L1=10\n"},
     {"the first date completes a lot", "set A@2 1 lot=L9:1 => OK ...\n"
                                        "set A 5 lot=L9:5:10d => OK ...\n"
                                        "adjust A +1 lot=L9:1:20d => LOT_CONFLICT ...\n"
@@ -240,12 +264,32 @@ static void doubtful_results_have_a_warning(void **state)
                           "submit d B=3 => OK ...\n"
                           "submit d C=4 lot=K:0 lot=L:4 => OK ...\n");
     expect_warning(&fixture, "post d", "and become sellable");
+    fixture_run(&fixture, "set E 4 lot=K:4 => OK ...\n"
+                          "block E K => OK ...\n"
+                          "adjust E -4 lot=K => OK ...\n"
+                          "open e => OK ...\n"
+                          "submit e E=4 => OK ...\n");
+    expect_warning(&fixture, "post e", "count the stock level by lot");
+    fixture_close(&fixture);
+}
+
+static void unblocking_has_a_warning(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    fixture_open(&fixture);
+    fixture_run(&fixture, TOO_OLD);
+    expect_warning(&fixture, "transfer 2 A=1 lot=L1", "may now be sold");
+    expect_warning(&fixture, "policy A shelf-life=1d", "may now be sold");
+    fixture_run(&fixture, "wait 10d\n");
+    expect_warning(&fixture, "lot A L1 expires=", "may now be sold");
     fixture_close(&fixture);
 }
 
 int main(void)
 {
-    const struct CMUnitTest others[] = {cmocka_unit_test(doubtful_results_have_a_warning)};
+    const struct CMUnitTest others[] = {cmocka_unit_test(doubtful_results_have_a_warning),
+                                        cmocka_unit_test(unblocking_has_a_warning)};
     return fixture_run_cases("ledger/lot_safety", cases, sizeof cases / sizeof *cases, others,
                              sizeof others / sizeof *others);
 }

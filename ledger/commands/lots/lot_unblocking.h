@@ -1,0 +1,25 @@
+/*
+ * lot_unblocking.h - the rule for units that stop being blocked while they stay in their lot.
+ *
+ * The reply warns of them, and they count against largest_adjustment. Marked units count too,
+ * because lifting a mark needs no approval. So do all units of the SKU that are in transit: they
+ * may be of any lot, and can be received in any warehouse or return to their source.
+ */
+#ifndef LEDGER_COMMANDS_LOTS_LOT_UNBLOCKING_H
+#define LEDGER_COMMANDS_LOTS_LOT_UNBLOCKING_H
+
+#include "commands/lots/level_lots.h"
+#include "commands/lots/lot_list.h"
+#include "commands/stock/posting.h"
+
+/* Call this before `after` replaces the record of the command's lot. */
+void ledger_check_lot_change(struct ledger *ledger, const struct ledger_command *command,
+                             const struct lot_record *after);
+/* Call this after the policies of `level` have changed from those in `before`. */
+void ledger_check_shelf_life_change(struct ledger *ledger, const struct ledger_command *command,
+                                    struct stock_slot *level, const struct stock_record *before);
+/* Checks units that arrive from `source`, which may have a longer minimum shelf life. */
+void ledger_check_warehouse_change(struct ledger *ledger, const struct posting *posting,
+                                   struct stock_key source, const struct lot_list *arriving);
+
+#endif
