@@ -621,8 +621,14 @@ static bool can_say_lots(const struct ledger_command *command)
     enum { MOST_LIST_BYTES = 200 };
     struct error invalid;
     if (command->kind >= LEDGER_PUT_LOT && command->kind <= LEDGER_UNBLOCK_LOT) {
-        return command->sku.len != 0 && command->lot.len != 0 &&
+        return command->sku.len != 0 && command->lot.len != 0 && is_plain(command->lot) &&
                ledger_lots_check(command, &invalid);
+    }
+    struct lot_units item;
+    for (struct reader in = reader_of(command->lots); lot_units_next(&in, &item);) {
+        if (!is_plain(item.lot)) { /* the fixture does not read escapes */
+            return false;
+        }
     }
     return command->lots.len == 0 ||
            (command->lots.len <= MOST_LIST_BYTES && ledger_lots_check(command, &invalid));
