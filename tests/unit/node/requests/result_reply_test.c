@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "holdfast/v1/ledger.pb-c.h"
+#include "ledger/allocation.h"
 #include "ledger/lot.h"
 #include "requests/result_reply.h"
 
@@ -75,6 +76,7 @@ static void assert_result(const Holdfast__V1__CommandResult *message,
     }
     assert_failed_lines(message, result);
     assert_lots(message, result->lots);
+    assert_int_equal(message->n_ended_limits, result->ended_limits.len != 0);
     assert_lines(message->placed_lines, message->n_placed_lines, result->placed_lines,
                  result->has_undo ? 0 : result->placed_line_count);
     assert_lines(message->corrected_lines, message->n_corrected_lines, result->placed_lines,
@@ -190,10 +192,16 @@ static void a_full_result_is_read_as_it_was(void **state)
     struct buffer lots = {0};
     lot_units_write(&lots, &units);
     result.lots = buffer_bytes(&lots);
+    struct buffer limits = {0};
+    purchase_limit_write(
+        &limits,
+        &(struct purchase_limit){.key = BYTES_LITERAL("ann"), .maximum = 2, .until_ms = START_MS});
+    result.ended_limits = buffer_bytes(&limits);
     check(&result, true);
     result.has_undo = false;
     check(&result, false);
     buffer_free(&lots);
+    buffer_free(&limits);
 }
 
 static void what_is_nothing_is_left_out(void **state)
