@@ -206,7 +206,22 @@ static int64_t units_in_blocked_lots(const struct model *model, struct level lev
     return units;
 }
 
-/* Counts the unblocked units, and writes a row unless there is one since first_row. */
+static void ask_second_person(struct model *model, const struct ledger_command *command,
+                              struct level level, int64_t on_hand)
+{
+    if (limits_need_approval(model) && command->approved_by.len == 0) {
+        int64_t shown = greater(on_hand + in_transit(model, level.sku), 1);
+        limits_exceed(model, (struct ledger_failed_line){level.sku, level.warehouse, shown, 0,
+                                                         LEDGER_LIMIT_EXCEEDED});
+    }
+}
+
+static int64_t end_of_life(struct lot_record lot)
+{
+    return lot.expires_ms != 0 ? lot.expires_ms : INT64_MAX;
+}
+
+/* Asks for approval if needed, and writes a row unless there is one since first_row. */
 static void account_for_change(struct model *model, const struct ledger_command *command,
                                struct lot_record before, uint32_t first_row)
 {
@@ -215,10 +230,8 @@ static void account_for_change(struct model *model, const struct ledger_command 
     for (struct level level = {command->sku, 0}; next_warehouse(model, &level);) {
         struct shelf shelf = lots_load(model, level, named);
         const struct lot *lot = lots_on(&shelf, command->lot);
-        if (lots_is_blocked(&shelf, &(struct lot){.record = before}) &&
-            !lots_is_blocked(&shelf, lot)) {
-            limits_count_size(model, command, level.sku, level.warehouse,
-                              lot->balance.quantity + in_transit(model, level.sku));
+        if (command->kind == LEDGER_UNBLOCK_LOT || end_of_life(lot->record) > end_of_life(before)) {
+            ask_second_person(model, command, level, lot->balance.quantity);
         }
         if (model->sub == first_row && shelf.stock.has_lots != 0) {
             write_lot_row(model, level, command);
@@ -306,9 +319,7 @@ void lots_set_policies(struct model *model, const struct ledger_command *command
         state_note_quietly(model, state_stock(model, level.sku, level.warehouse), &now);
         write_lot_row(model, level, command);
         if (model_version(model) >= 6 && now.min_shelf_life_ms < old_shelf_life_ms) {
-            int64_t freed =
-                blocked - units_in_blocked_lots(model, level) + in_transit(model, level.sku);
-            limits_count_size(model, command, level.sku, level.warehouse, freed);
+            ask_second_person(model, command, level, blocked - units_in_blocked_lots(model, level));
         }
     }
 }

@@ -409,7 +409,7 @@ static void add_shipped_lots(struct model *model, const struct booking *booking,
     }
 }
 
-/* Counts the transferred units that are blocked in their source, but not where they arrive. */
+/* Counts the units that are blocked in their source, but not where they arrive. */
 static void count_unblocked(struct model *model, const struct booking *booking, struct level source,
                             struct bytes chosen)
 {
@@ -441,7 +441,7 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
                        !command->discard && lots_quantity(chosen) < balance_sellable(booking->by);
     if (origin != NULL && booking->by.line_lots->len != 0) {
         add_shipped_lots(model, booking, origin, &chosen);
-        if (model_version(model) >= 6 && booking->op != HISTORY_RETURN && !command->discard) {
+        if (model_version(model) >= 6 && !command->discard) {
             count_unblocked(model, booking, line, chosen);
         }
     }

@@ -1,5 +1,5 @@
 /*
- * lot_unblocking.c - counts the units that a command unblocks. See lot_unblocking.h.
+ * lot_unblocking.c - approvals and warnings for unblocked units. See lot_unblocking.h.
  */
 #include "commands/lots/lot_unblocking.h"
 
@@ -49,13 +49,29 @@ static int64_t units_in_transit(struct ledger *ledger, struct bytes sku)
     return units;
 }
 
-static void warn_of_units(struct ledger *ledger, int64_t units)
+static void warn(struct ledger *ledger)
 {
-    if (units != 0 && !ledger_is_refused(ledger)) {
+    if (!ledger_is_refused(ledger)) {
         ledger->result->message =
             "units that were expired or past a minimum shelf life may now be sold; if that is a "
             "mistake, correct the lot's date or the warehouse's minimum shelf life";
     }
+}
+
+/* `units` only informs the approver. A pending adjustment cannot store a change of 0. */
+static void require_approval(struct ledger *ledger, const struct ledger_command *command,
+                             struct stock_key level, int64_t units)
+{
+    if (ledger_limits_effects(ledger) && command->approved_by.len == 0) {
+        limits_note_excess(ledger, EXCESS_SIZE, level, larger(units, 1), 0);
+    }
+}
+
+static bool relaxes_lot(const struct lot_record *before, const struct lot_record *after)
+{
+    bool expires_later = before->expires_ms != 0 &&
+                         (after->expires_ms == 0 || after->expires_ms > before->expires_ms);
+    return expires_later || (lot_is_recalled(before) && !lot_is_recalled(after));
 }
 
 void ledger_check_lot_change(struct ledger *ledger, const struct ledger_command *command,
@@ -64,24 +80,19 @@ void ledger_check_lot_change(struct ledger *ledger, const struct ledger_command 
     struct stock_key key = {command->sku, 0};
     struct stock_slot level;
     struct lot_record before;
-    if (!ledger_has(ledger, FEATURE_SAFE_LOTS) || lot_is_recalled(after)) {
+    if (!ledger_has(ledger, FEATURE_SAFE_LOTS) ||
+        !ledger_read_lot(ledger, command->sku, command->lot, &before) ||
+        !relaxes_lot(&before, after)) {
         return;
     }
     int64_t in_transit = units_in_transit(ledger, command->sku);
-    (void)ledger_read_lot(ledger, command->sku, command->lot, &before);
-    for (int i = 0; ledger_next_level_of_sku(ledger, &key); i++) {
-        if (i == LIMIT_PAGE_RECORDS) {
-            limits_count_adjustment(ledger, command, key, LIMIT_QUANTITY);
-            return;
-        }
+    for (int i = 0; i < LIMIT_PAGE_RECORDS && ledger_next_level_of_sku(ledger, &key); i++) {
+        require_approval(ledger, command, key,
+                         stored_quantity(ledger, key, command->lot) + in_transit);
         ledger_read_stock(ledger, key, &level);
-        if (is_blocked(ledger, &before, &level.record) &&
+        if (command->kind == LEDGER_PUT_LOT && is_blocked(ledger, &before, &level.record) &&
             !is_blocked(ledger, after, &level.record)) {
-            int64_t units = stored_quantity(ledger, key, command->lot) + in_transit;
-            limits_count_adjustment(ledger, command, key, units);
-            if (command->kind != LEDGER_UNBLOCK_LOT) {
-                warn_of_units(ledger, units);
-            }
+            warn(ledger);
         }
     }
 }
@@ -100,8 +111,8 @@ void ledger_check_shelf_life_change(struct ledger *ledger, const struct ledger_c
             units += lot->balance.quantity;
         }
     }
-    limits_count_adjustment(ledger, command, level->key, units);
-    warn_of_units(ledger, units);
+    require_approval(ledger, command, level->key, units);
+    warn(ledger);
 }
 
 void ledger_check_warehouse_change(struct ledger *ledger, const struct posting *posting,
@@ -122,8 +133,8 @@ void ledger_check_warehouse_change(struct ledger *ledger, const struct posting *
             units += arriving->items[i].quantity;
         }
     }
-    if (posting->op != HISTORY_RETURN) { /* a return cannot wait for approval */
+    if (units != 0) {
         limits_count_adjustment(ledger, posting->command, posting->stock->key, units);
+        warn(ledger);
     }
-    warn_of_units(ledger, units);
 }

@@ -1,9 +1,11 @@
 /*
  * lot_unblocking.h - the rule for units that stop being blocked while they stay in their lot.
  *
- * The reply warns of them, and they count against largest_adjustment. Marked units count too,
- * because lifting a mark needs no approval. So do all units of the SKU that are in transit: they
- * may be of any lot, and can be received in any warehouse or return to their source.
+ * With approvals on, ending a recall, postponing an expiry and lowering a minimum shelf life always
+ * need a second person. The units on hand are no measure, because sold ones can be returned later.
+ *
+ * Units that a move to another warehouse unblocks count against largest_adjustment. Marked units
+ * count too, because lifting a mark needs no approval.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LOT_UNBLOCKING_H
 #define LEDGER_COMMANDS_LOTS_LOT_UNBLOCKING_H

@@ -146,11 +146,11 @@ void ledger_explain_adjustment(struct ledger *ledger, const struct request_recor
         return;
     }
     if (result->verdict == LEDGER_AWAITS_APPROVAL) {
-        snprintf(ledger->message, sizeof ledger->message,
-                 "the change exceeds the setting largest_adjustment and has not been applied: "
-                 "adjustment %" PRIu64
-                 " is pending until another person approves it, for up to %d days",
-                 result->adjustment, LIFE_DAYS);
+        snprintf(
+            ledger->message, sizeof ledger->message,
+            "the change is restricted by the setting largest_adjustment and has not been applied: "
+            "adjustment %" PRIu64 " is pending until another person approves it, for up to %d days",
+            result->adjustment, LIFE_DAYS);
         result->message = ledger->message;
     } else if (result->verdict == LEDGER_COUNT_STALE) {
         result->message = ADJUSTMENT_SUPERSEDED;
@@ -365,25 +365,28 @@ enum ledger_verdict ledger_check_pending(struct ledger *ledger,
                              ? ledger_pending_observation_ms(ledger, command_stock_key(command))
                              : 0;
     if (ledger->is_in_batch) {
-        result->message = "the change exceeds the setting largest_adjustment, and a command in a "
-                          "batch cannot wait for approval; send it separately";
+        result->message =
+            "the change is restricted by the setting largest_adjustment, and a command in a "
+            "batch cannot wait for approval; send it separately";
     } else if (command->actor.len == 0) {
         result->message =
-            "the change exceeds the setting largest_adjustment; set actor to submit it "
+            "the change is restricted by the setting largest_adjustment; set actor to submit it "
             "for approval";
     } else if (pending_ms > ledger_time_or_now(ledger, command->as_of_ms)) {
         result->message = "a newer observation of the stock level is waiting for approval, so "
                           "this one changes nothing";
         return LEDGER_COUNT_STALE;
     } else if (pending_ms == 0 && load_totals(ledger).record.waiting >= LIMIT_WAITING_ADJUSTMENTS) {
-        snprintf(ledger->message, sizeof ledger->message,
-                 "the change exceeds the setting largest_adjustment, and %d adjustments are "
-                 "already pending; approve or reject some first",
-                 LIMIT_WAITING_ADJUSTMENTS);
+        snprintf(
+            ledger->message, sizeof ledger->message,
+            "the change is restricted by the setting largest_adjustment, and %d adjustments are "
+            "already pending; approve or reject some first",
+            LIMIT_WAITING_ADJUSTMENTS);
         result->message = ledger->message;
     } else if (encode_command(ledger, command).len > LIMIT_WAITING_COMMAND_BYTES) {
-        result->message = "the change exceeds the setting largest_adjustment, and the command has "
-                          "too many lines to wait for approval; send fewer lines at a time";
+        result->message =
+            "the change is restricted by the setting largest_adjustment, and the command has "
+            "too many lines to wait for approval; send fewer lines at a time";
     } else {
         return LEDGER_AWAITS_APPROVAL;
     }

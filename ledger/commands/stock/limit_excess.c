@@ -45,10 +45,13 @@ static void explain_refusal(struct ledger *ledger, const struct ledger_command *
     switch (excess->kind) {
     case EXCESS_SIZE:
         snprintf(ledger->message, sizeof ledger->message,
-                 "discarding %" PRId64 " units of " STOCK_KEY_FORMAT
-                 " exceeds the setting largest_adjustment (%" PRId64
-                 "); return them as damaged, and then write them off with MarkStock",
-                 units, STOCK_KEY_ARGUMENTS(level), excess->allowed);
+                 "%s %" PRId64 " units of " STOCK_KEY_FORMAT
+                 " exceeds the setting largest_adjustment (%" PRId64 "); %s",
+                 command->discard ? "discarding" : "unblocking", units, STOCK_KEY_ARGUMENTS(level),
+                 excess->allowed,
+                 command->discard ? "return them as damaged, and then write them off with MarkStock"
+                                  : "return them to the warehouse that sold them, whose minimum "
+                                    "shelf life is longer, and then transfer them");
         break;
     case EXCESS_UNMATCHED:
         snprintf(ledger->message, sizeof ledger->message,

@@ -188,7 +188,8 @@ static const struct fixture_case cases[] = {
                        "unblock A L1 actor=tom => AWAITS_APPROVAL #1\n"
                        "receive t A=5 into=3 => OK ...\n"
                        "receive t => OK ...\n"
-                       "unblock A L1 => OK ...\n"
+                       "unblock A L1 actor=tom => AWAITS_APPROVAL #2\n"
+                       "approve 2 actor=mia => OK ...\n"
                        "wait 1m\n"
                        "block A L1 => OK ...\n"
                        "approve 1 actor=mia => COUNT_STALE ...\n"},
@@ -196,10 +197,42 @@ static const struct fixture_case cases[] = {
      TOO_OLD APPROVALS "mark A 10 as=inspection lot=L1 => OK ...\n"
                        "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #1\n"
                        "lot A L1 expires= actor=tom => AWAITS_APPROVAL #2\n"
-                       "policy A shelf-life=14d => OK ...\n"
+                       "policy A shelf-life=14d actor=tom => AWAITS_APPROVAL #3\n"
                        "block A L1 => OK ...\n"
-                       "policy A shelf-life=1d => OK ...\n"
-                       "unblock A L1 actor=tom => AWAITS_APPROVAL #3\n"},
+                       "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #4\n"
+                       "unblock A L1 actor=tom => AWAITS_APPROVAL #5\n"},
+    {"selling blocked units and returning them does not avoid the approval",
+     TOO_OLD APPROVALS "sell o A=10 lot=L1 force => OK ...\n"
+                       "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #1\n"
+                       "lot A L1 expires= actor=tom => AWAITS_APPROVAL #2\n"
+                       "block A L1 => OK ...\n"
+                       "unblock A L1 actor=tom => AWAITS_APPROVAL #3\n"
+                       "return o => OK ...\n"
+                       "approve 1 actor=mia => OK ...\n"
+                       "approve 2 actor=mia => OK ...\n"
+                       "sell p A=1 => INSUFFICIENT_STOCK ...\n"
+                       "approve 3 actor=mia => OK ...\n"
+                       "sell q A=10 => OK ...\n"},
+    {"a later date needs the approval before the lot expires, but the same or an earlier one does "
+     "not",
+     ONE_LOT APPROVALS "lot A L1 expires=20d actor=tom => AWAITS_APPROVAL #1\n"
+                       "lot A L1 expires=5d => OK ...\n"
+                       "lot A L1 expires=5d => OK ...\n"
+                       "unblock A L1 => OK ...\n"},
+    {"a limit without approvals does not prevent unblocking",
+     TOO_OLD "settings largest_adjustment=5 => OK\n"
+             "block A L1 => OK ...\n"
+             "unblock A L1 => OK ...\n"
+             "policy A shelf-life=1d => OK ...\n"
+             "lot A L1 expires= => OK ...\n"},
+    {"a return to a shorter minimum shelf life is limited",
+     TOO_OLD APPROVALS "set A@2 0 => OK ...\n"
+                       "sell o A=10 lot=L1 force => OK ...\n"
+                       "return o A=6 into=2 => LIMIT_EXCEEDED ...\n"
+                       "return o A=6 into=2 as=inspection => LIMIT_EXCEEDED ...\n"
+                       "return o A=4 into=2 => OK ...\n"
+                       "return o A=6 => OK ...\n"
+                       "lots A@2 => L1=4\n"},
     {"shipping blocked units does not avoid the approval",
      TOO_OLD APPROVALS "ship t A=10 to=2 lot=L1 => OK ...\n"
                        "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #1\n"
@@ -280,6 +313,7 @@ static void unblocking_has_a_warning(void **state)
     fixture_open(&fixture);
     fixture_run(&fixture, TOO_OLD);
     expect_warning(&fixture, "transfer 2 A=1 lot=L1", "may now be sold");
+    fixture_run(&fixture, "sell o A=9 lot=L1 force => OK ...\n");
     expect_warning(&fixture, "policy A shelf-life=1d", "may now be sold");
     fixture_run(&fixture, "wait 10d\n");
     expect_warning(&fixture, "lot A L1 expires=", "may now be sold");
