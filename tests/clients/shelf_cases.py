@@ -160,7 +160,9 @@ class Shelf:
             [(row["state"], row["quantity"]) for row in rows], [("RECALLED", "3"), ("AVAILABLE", "6")]
         )
         rows = self.read("TraceLot", sku="MILK", lot="L1")["rows"]
-        self.test.assertEqual([(row["op"], row.get("orderId", "")) for row in rows], [("SET", ""), ("DEDUCT", "milk")])
+        self.test.assertEqual(
+            [(row["op"], row.get("orderId", "")) for row in rows], [("SET", ""), ("DEDUCT", "milk"), ("LOT", "")]
+        )
         self.send("UnblockLot", sku="MILK", lot="L1")
         self.send("SetPolicy", sku="MILK", lotsRequired=True)
         self.send("DeductNow", "LOT_REQUIRED", orderId="unnamed", lines=lines("MILK", 1))
