@@ -54,6 +54,7 @@ class Order:
         self.product = shop.new_product(ON_HAND)
         self.state = "new"
         self.waiting = []
+        self.ignored = set()  # timeouts of a paid order; their duplicates get the stored refusal, and no result
         self.expected = []  # whether each result of an event is a success
 
     def send(self, step):
@@ -98,7 +99,9 @@ class Order:
         while self.waiting and not (self.state == "new" and self.waiting[0].meaning in NEED_THE_ORDER):
             event = self.waiting.pop(0)
             succeeds = self.apply(event)
-            if succeeds or event.meaning != "time out":
+            if event.meaning == "time out" and not succeeds:
+                self.ignored.add(event)
+            if event not in self.ignored:
                 self.expected.append(succeeds)
         results = self.shop.results(self.id, len(self.expected))
         assert [each.startswith("Stock") for each in results] == self.expected, f"{results} after {step}"
