@@ -78,7 +78,8 @@ class Stalls(StallCase):
         cluster, disks = self.open_with_disks()
         load = self.start_load(cluster)
         slow = cluster.leader()
-        disks[slow].fail(f"sync {slow.data.name}/ 2000")
+        # A leader tolerates one election timeout, which the harness raises on a busy machine.
+        disks[slow].fail(f"sync {slow.data.name}/ {max(2000, 2 * cluster.election_timeout_ms)}")
         begun = time.monotonic()
         load.wait_more(200)  # over a minute at the slow disk's pace
         self.assertLess(time.monotonic() - begun, slowed(30))
