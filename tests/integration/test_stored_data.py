@@ -21,7 +21,7 @@ from cluster import Stubs, set_stock
 FIXTURES = SOURCES / "tests" / "fixtures" / "released"
 PORT = 23000  # the stored playgrounds have their members' addresses in their logs
 
-# Answers that were wrong, and their corrections. docs/operating/upgrade.md has a note for each.
+# Answers that were wrong, and their corrections. CHANGELOG.md has a note for each.
 CORRECTED = {
     # Nothing is available in a disabled warehouse.
     '"warehouse":3,"on_hand":5,"reserved":0,"available":5,': '"warehouse":3,"on_hand":5,"reserved":0,"available":0,',
