@@ -83,6 +83,7 @@ def tarball(build: Build, output: Path, work: Path) -> None:
     name = f"holdfast-{version()}-linux-{platform.machine()}"
     readme = TARBALL_README.format(version=version(), machine=platform.machine(), glibc=glibc, name=name)
     (tree / "share/doc/holdfast/README").write_text(readme)
+    shutil.copy(SOURCES / "CHANGELOG.md", tree / "share/doc/holdfast")
     write_tarball(output / f"{name}.tar.gz", tree, name)
     print(f"   the programs need glibc {glibc} or later")
 

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """The release files that come from the existing build. The client packages have tests of their own in tests/clients."""
 
+import gzip
 import io
 import os
 import pathlib
@@ -114,6 +115,9 @@ class Release(harness.TestCase):
         self.assertIn("/usr/share/common-licenses/Apache-2.0", titles)
         self.assertIn("GNU LESSER GENERAL PUBLIC LICENSE", text)
 
+    def test_the_changelog_describes_this_release(self):
+        self.assertIn(f"\n## {self.version}\n", (self.unpacked / "share/doc/holdfast/CHANGELOG.md").read_text())
+
     def test_the_oldest_glibc_is_stated(self):
         (glibc,) = re.findall(r"glibc (\S+) or later", (self.unpacked / "share/doc/holdfast/README").read_text())
         self.assertIn(f"-manylinux_{glibc.replace('.', '_')}_", self.file("holdfast_server-*.whl").name)
@@ -149,6 +153,8 @@ class Release(harness.TestCase):
             names = archive.getnames()
             (unit,) = (name for name in names if name.endswith("/holdfastd.service"))
             self.assertIn(b"ExecStart=/usr/bin/holdfastd ", archive.extractfile(unit).read())
+            changelog = gzip.decompress(archive.extractfile("./usr/share/doc/holdfastd/changelog.gz").read())
+            self.assertEqual(changelog, (SOURCES / "CHANGELOG.md").read_bytes())
         self.assertIn("./usr/bin/holdfastd", names)
         self.assertIn("./usr/libexec/holdfastd/holdfast", names)
         counts = {pathlib.Path(name).name for name in names if "counts" in name}
