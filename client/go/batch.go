@@ -3,7 +3,6 @@ package holdfast
 import (
 	"context"
 	"reflect"
-	"runtime"
 	"sync"
 	"time"
 
@@ -14,20 +13,20 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
-	"google.golang.org/protobuf/types/known/emptypb"
 
 	"holdfast/client/go/holdfastv1"
 )
 
 // Batching sends the attempts of concurrent calls as one request: commands as an Execute, and linearizable GetStock
 // calls as a BatchGetStock. A batch replaces only one attempt. Each call still runs its own retry loop (call.go), and
-// stops waiting for the batch when its own context ends.
+// stops waiting for the batch when its own context ends. pacing.go decides when a batch is sent.
 
 const (
-	maxInFlight   = 2 // requests of one queue; further attempts wait
-	maxBatchWait  = 2 * time.Millisecond
 	maxBatchCalls = 256
 	maxBatchBytes = 32 << 10
+
+	// Nearly all batches end within this time. Only after it does each call start a timer for its own deadline.
+	sharedTimeout = 100 * time.Millisecond
 
 	metadataLimited = "holdfast-limited" // the caller has a rate limit
 )
@@ -42,6 +41,11 @@ var commandNumbers = func() map[protoreflect.FullName]protowire.Number {
 	return numbers
 }()
 
+// commandNumber returns 0 if the request cannot be part of an Execute.
+func commandNumber(request proto.Message) protowire.Number {
+	return commandNumbers[request.ProtoReflect().Descriptor().FullName()]
+}
+
 // isBatchable reports whether a batch would carry everything that the call sends and receives on its own.
 func isBatchable(ctx context.Context, request proto.Message, options []grpc.CallOption) bool {
 	for _, each := range options {
@@ -54,26 +58,36 @@ func isBatchable(ctx context.Context, request proto.Message, options []grpc.Call
 	if own, _ := metadata.FromOutgoingContext(ctx); len(own) > 0 {
 		return false
 	}
-	_, isCommand := commandNumbers[request.ProtoReflect().Descriptor().FullName()]
 	switch request := request.(type) {
 	case *holdfastv1.GetStockRequest: // without the other fields, it is encoded like a StockKey
 		return request.Consistency == holdfastv1.Consistency_LINEARIZABLE && request.MinLogIndex == 0 && request.MaxAge == nil
-	case interface{ GetTraceId() string }:
-		return request.GetTraceId() == "" && isCommand
+	case interface {
+		proto.Message
+		GetTraceId() string
+	}:
+		return request.GetTraceId() == "" && commandNumber(request) != 0
 	}
 	return false
 }
 
-// batchItem encodes the call as one element of ExecuteRequest.commands or BatchGetStockRequest.keys.
-func (call *call) batchItem() []byte {
-	item := make([]byte, 0, len(call.encoded)+16)
-	item = protowire.AppendTag(item, 1, protowire.BytesType)
-	if !call.isRead {
-		number := commandNumbers[call.request.ProtoReflect().Descriptor().FullName()]
-		item = protowire.AppendVarint(item, uint64(protowire.SizeTag(number)+protowire.SizeBytes(len(call.encoded))))
-		item = protowire.AppendTag(item, number, protowire.BytesType)
+// A member is an attempt in a batch.
+type member struct {
+	encoded     []byte
+	number      protowire.Number // its field in Command; 0 for a read
+	position    uint16           // in the request, once that is sent
+	isWithdrawn bool             // it left before that
+}
+
+const maxFramingBytes = 9 // two tags and two lengths
+
+// appendTo appends one element of ExecuteRequest.commands or BatchGetStockRequest.keys.
+func (m *member) appendTo(request []byte) []byte {
+	request = protowire.AppendTag(request, 1, protowire.BytesType)
+	if m.number != 0 {
+		request = protowire.AppendVarint(request, uint64(protowire.SizeTag(m.number)+protowire.SizeBytes(len(m.encoded))))
+		request = protowire.AppendTag(request, m.number, protowire.BytesType)
 	}
-	return protowire.AppendBytes(item, call.encoded)
+	return protowire.AppendBytes(request, m.encoded)
 }
 
 // Only attempts with the same key share a request, because a request has one method and one token.
@@ -82,70 +96,122 @@ type queueKey struct {
 	token  string
 }
 
-// A queue exists while it has requests in flight.
+// A queue exists while it has calls in flight.
 type queue struct {
 	key      queueKey
-	inFlight int
-	waiting  []*waiter
-	timer    *time.Timer // set while attempts wait
-}
-
-// A waiter is an attempt in a queue or in a batch.
-type waiter struct {
-	item     []byte
-	deadline time.Time
-	done     chan struct{} // closed when the fields below are final
-
-	batch   *batch // nil while it waits, and if it must be sent alone
-	holds   bool   // it must be sent alone, and counts as in flight
-	reply   proto.Message
-	outcome outcome
+	inFlight int    // calls, not requests
+	next     *batch // nil if no attempt waits
 }
 
 type batch struct {
-	waiters []*waiter
-	waiting int // callers that have not left
-	node    *endpoint
-	began   time.Time
-	cancel  context.CancelFunc
+	members  []member
+	present  int         // members that have not left
+	bytes    int         // an upper bound of the request's size
+	deadline time.Time   // the latest of its members
+	timer    *time.Timer // limits the wait in the queue
+
+	shared    context.Context // ends with the batch, or after sharedTimeout
+	endShared context.CancelFunc
+	asleep    sync.WaitGroup // members that are still in await
+
+	node   *endpoint // nil while the batch waits, and if its members must be sent alone
+	began  time.Time
+	cancel context.CancelFunc
+
+	done    chan struct{} // closed when all fields are final
+	reply   any
+	outcome outcome
+}
+
+func (group *batch) isDone() bool {
+	select {
+	case <-group.done:
+		return true
+	default:
+		return false
+	}
+}
+
+// end wakes the members. The caller holds the lock.
+func (group *batch) end() {
+	close(group.done)
+	group.endShared()
+}
+
+// await returns an error if the context ends or the deadline passes before the batch is done.
+func (group *batch) await(ctx context.Context, deadline time.Time) error {
+	defer group.asleep.Done()
+	if shared, _ := group.shared.Deadline(); shared.Before(deadline) {
+		select {
+		case <-group.shared.Done():
+		case <-ctx.Done():
+		}
+		if group.isDone() {
+			return nil
+		}
+	}
+	ctx, cancel := context.WithDeadline(ctx, deadline)
+	defer cancel()
+	select {
+	case <-group.done:
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }
 
 type batcher struct {
 	client *Client
-	wait   time.Duration
 
-	lock   sync.Mutex // taken before the client's lock
-	queues map[queueKey]*queue
+	// Tests replace these two.
+	wait          func(*pacer) time.Duration
+	sharedTimeout time.Duration
+
+	lock            sync.Mutex // taken before the client's lock
+	queues          map[queueKey]*queue
+	reads, commands pacer
+}
+
+func newBatcher(client *Client) *batcher {
+	return &batcher{client: client, wait: (*pacer).wait, sharedTimeout: sharedTimeout, queues: map[queueKey]*queue{}}
+}
+
+func (b *batcher) pacerOf(q *queue) *pacer {
+	if q.key.isRead {
+		return &b.reads
+	}
+	return &b.commands
 }
 
 // attempt makes one attempt of a batchable call.
 func (b *batcher) attempt(ctx context.Context, call *call, token string, reply any, options []grpc.CallOption) outcome {
-	q, w := b.join(ctx, call, queueKey{call.isRead, token})
-	if w != nil {
-		select {
-		case <-w.done:
-		case <-ctx.Done():
-			if left, ok := b.leave(ctx, q, w); ok {
+	own := member{encoded: call.encoded, number: commandNumber(call.request)}
+	q, group, index := b.join(queueKey{call.isRead, token}, own, call.until)
+	if group != nil {
+		if err := group.await(ctx, call.until); err != nil {
+			if left, ok := b.leave(group, index, err); ok {
 				return left
 			}
 		}
-		// If a batch is refused, one of its calls is at fault and none was executed. Each call then gets its own answer.
-		if w.batch != nil && w.outcome.result != refused {
-			if w.outcome.result == answered {
-				// A shallow copy is enough, because nothing else uses this part of the batch's reply.
-				reflect.ValueOf(reply).Elem().Set(reflect.ValueOf(w.reply).Elem())
-			}
-			return w.outcome
-		}
 	}
-	if w == nil || w.holds {
-		defer b.finish(q)
+	switch {
+	case group == nil || group.node == nil:
+		ended := call.send(ctx, token, reply, options)
+		b.finish(q, 1, ended)
+		return ended
+	case group.outcome.result == refused: // one call is at fault and none was executed, so each gets its own answer
+		return call.send(ctx, token, reply, options)
+	case group.outcome.result == answered:
+		// A shallow copy is enough, because nothing else uses this part of the batch's reply.
+		part := resultAt(group.reply, int(group.members[index].position))
+		reflect.ValueOf(reply).Elem().Set(reflect.ValueOf(part).Elem())
 	}
-	return call.send(ctx, token, reply, options)
+	return group.outcome
 }
 
-// join returns a nil waiter if the attempt can be sent at once. It then counts as in flight.
-func (b *batcher) join(ctx context.Context, call *call, key queueKey) (*queue, *waiter) {
+// join returns the attempt's batch and its index there. Without a batch, the attempt counts as in flight, and the caller
+// sends it.
+func (b *batcher) join(key queueKey, own member, deadline time.Time) (*queue, *batch, int) {
 	b.lock.Lock()
 	defer b.lock.Unlock()
 	q := b.queues[key]
@@ -153,60 +219,76 @@ func (b *batcher) join(ctx context.Context, call *call, key queueKey) (*queue, *
 		q = &queue{key: key}
 		b.queues[key] = q
 	}
-	if q.inFlight < maxInFlight {
-		q.inFlight++
-		return q, nil
+	bytes := len(own.encoded) + maxFramingBytes
+	if q.next != nil && q.next.bytes+bytes > maxBatchBytes {
+		b.flush(q)
 	}
-	deadline, _ := ctx.Deadline()
-	w := &waiter{item: call.batchItem(), deadline: deadline, done: make(chan struct{})}
-	q.waiting = append(q.waiting, w)
-	if q.timer == nil {
-		var timer *time.Timer
-		timer = time.AfterFunc(b.wait, func() {
-			b.lock.Lock()
-			defer b.lock.Unlock()
-			if q.timer == timer {
-				b.flush(q)
-			}
-		})
-		q.timer = timer
+	if q.next == nil {
+		if isDue(key.isRead, 1, q.inFlight) {
+			q.inFlight++
+			return q, nil, 0
+		}
+		q.next = b.newBatch(q)
 	}
-	return q, w
+	group := q.next
+	group.members = append(group.members, own)
+	group.present++
+	group.bytes += bytes
+	group.asleep.Add(1)
+	if deadline.After(group.deadline) {
+		group.deadline = deadline
+	}
+	if isDue(key.isRead, group.present, q.inFlight) || len(group.members) == maxBatchCalls {
+		b.flush(q)
+	}
+	return q, group, len(group.members) - 1
 }
 
-// leave ends an attempt whose context has ended. It returns false if the waiter is already done.
-func (b *batcher) leave(ctx context.Context, q *queue, w *waiter) (outcome, bool) {
+func (b *batcher) newBatch(q *queue) *batch {
+	group := &batch{members: make([]member, 0, 32), done: make(chan struct{})}
+	group.shared, group.endShared = context.WithTimeout(context.Background(), b.sharedTimeout)
+	group.timer = time.AfterFunc(b.wait(b.pacerOf(q)), func() {
+		b.lock.Lock()
+		defer b.lock.Unlock()
+		if q.next == group {
+			b.flush(q)
+		}
+	})
+	return group
+}
+
+// leave ends an attempt with the error of its context. It returns false if the batch is already done.
+func (b *batcher) leave(group *batch, index int, cause error) (outcome, bool) {
 	b.lock.Lock()
 	defer b.lock.Unlock()
-	select {
-	case <-w.done:
+	if group.isDone() {
 		return outcome{}, false
-	default:
 	}
-	err := status.FromContextError(ctx.Err()).Err()
-	if w.batch == nil {
-		for i, each := range q.waiting {
-			if each == w {
-				q.waiting = append(q.waiting[:i], q.waiting[i+1:]...)
-				break
-			}
-		}
+	err := status.FromContextError(cause).Err()
+	group.present--
+	if group.node == nil {
+		group.members[index].isWithdrawn = true
 		return outcome{result: notExecuted, err: err}, true
 	}
-	if w.batch.waiting--; w.batch.waiting == 0 {
-		w.batch.cancel()
+	if group.present == 0 {
+		group.cancel()
 	}
-	if ctx.Err() == context.DeadlineExceeded {
-		b.client.timedOut(w.batch.node, w.batch.began)
+	if cause == context.DeadlineExceeded {
+		b.client.timedOut(group.node, group.began)
 	}
-	return outcome{result: inDoubt, where: w.batch.node.address, err: err}, true
+	return outcome{result: inDoubt, where: group.node.address, err: err}, true
 }
 
-// finish ends a request that was in flight.
-func (b *batcher) finish(q *queue) {
+// finish ends a request that had this many calls.
+func (b *batcher) finish(q *queue, calls int, ended outcome) {
 	b.lock.Lock()
 	defer b.lock.Unlock()
-	if q.inFlight--; q.inFlight < maxInFlight {
+	if ended.result == answered {
+		b.pacerOf(q).observe(ended.roundTrip)
+	}
+	q.inFlight -= calls
+	// A batch does not wait for smaller requests that are still in flight.
+	if q.next != nil && (q.next.present >= q.inFlight || isDue(q.key.isRead, q.next.present, q.inFlight)) {
 		b.flush(q)
 	}
 	if q.inFlight == 0 {
@@ -214,88 +296,59 @@ func (b *batcher) finish(q *queue) {
 	}
 }
 
-// flush sends all waiting attempts. The caller holds the lock.
+// flush sends the waiting attempts, or wakes them to be sent alone. The caller holds the lock.
 func (b *batcher) flush(q *queue) {
-	if q.timer != nil {
-		q.timer.Stop()
-		q.timer = nil
+	group := q.next
+	q.next = nil
+	q.inFlight += group.present
+	group.timer.Stop()
+	if group.present < 2 || !b.begin(q, group) {
+		group.end()
 	}
-	for len(q.waiting) > 0 {
-		count, bytes := 1, len(q.waiting[0].item)
-		for count < len(q.waiting) && count < maxBatchCalls && bytes+len(q.waiting[count].item) <= maxBatchBytes {
-			bytes += len(q.waiting[count].item)
-			count++
-		}
-		waiters := q.waiting[:count]
-		q.waiting = q.waiting[count:]
-		if count == 1 || !b.begin(q, waiters) {
-			for _, w := range waiters {
-				q.inFlight++
-				w.holds = true
-				close(w.done)
-			}
-		}
-	}
-	q.waiting = nil
 }
 
 // begin starts a batch. It needs an established connection: a call that leaves a batch cannot find out whether the
 // batch was sent, and must not report an unknown outcome merely because the node is unreachable.
-func (b *batcher) begin(q *queue, waiters []*waiter) bool {
-	sent := &batch{waiters: waiters, waiting: len(waiters), began: time.Now()}
-	node, ctx := b.client.beginAttempt(withToken(context.Background(), q.key.token), (*endpoints).choose, sent.began)
+func (b *batcher) begin(q *queue, group *batch) bool {
+	group.began = time.Now()
+	node, ctx := b.client.beginAttempt(withToken(context.Background(), q.key.token), (*endpoints).choose, group.began)
 	if node == nil {
 		return false
 	}
 	if node.conn.GetState() != connectivity.Ready {
-		b.client.endAttempt(node, notExecuted, sent.began, true, report{})
+		b.client.endAttempt(node, notExecuted, group.began, true, report{})
 		return false
 	}
-	var latest time.Time
-	for _, w := range waiters {
-		w.batch = sent
-		if w.deadline.After(latest) {
-			latest = w.deadline
-		}
-	}
-	sent.node = node
-	ctx, sent.cancel = context.WithDeadline(ctx, latest)
-	q.inFlight++
-	go b.run(ctx, q, sent)
+	group.node = node
+	ctx, group.cancel = context.WithDeadline(ctx, group.deadline)
+	go b.run(ctx, q, group)
 	return true
 }
 
-func (b *batcher) run(ctx context.Context, q *queue, sent *batch) {
-	defer sent.cancel()
-	size := 0
-	for _, w := range sent.waiters {
-		size += len(w.item)
+func (b *batcher) run(ctx context.Context, q *queue, group *batch) {
+	defer group.cancel()
+	request, calls := make([]byte, 0, group.bytes), 0
+	for i := range group.members {
+		if each := &group.members[i]; !each.isWithdrawn {
+			request, each.position = each.appendTo(request), uint16(calls)
+			calls++
+		}
 	}
-	items := make([]byte, 0, size)
-	for _, w := range sent.waiters {
-		items = append(items, w.item...)
-	}
-	request := &emptypb.Empty{}
-	request.ProtoReflect().SetUnknown(items)
-	method, reply := holdfastv1.Ledger_Execute_FullMethodName, any(&holdfastv1.ExecuteResponse{})
+	method := holdfastv1.Ledger_Execute_FullMethodName
 	if q.key.isRead {
-		method, reply = holdfastv1.Ledger_BatchGetStock_FullMethodName, &holdfastv1.BatchGetStockResponse{}
+		method, group.reply = holdfastv1.Ledger_BatchGetStock_FullMethodName, &holdfastv1.BatchGetStockResponse{}
+	} else {
+		group.reply = &holdfastv1.ExecuteResponse{}
 	}
-	check := func() error { return checkResults(reply, len(sent.waiters)) }
-	ended := b.client.invoke(ctx, sent.node, sent.began, method, request, reply, check, nil)
+	check := func() error { return checkResults(group.reply, calls) }
+	group.outcome = b.client.invoke(ctx, group.node, group.began, method, preEncoded(request), group.reply, check, nil)
 
 	b.lock.Lock()
-	for i, w := range sent.waiters {
-		w.outcome = ended
-		if ended.result == answered {
-			w.reply = resultAt(reply, i)
-		}
-		close(w.done)
-	}
+	group.end()
 	b.lock.Unlock()
-	// Let the callers queue their next calls. Otherwise the first of them would take the free slot alone.
-	runtime.Gosched()
-	b.finish(q)
+	// Let the callers queue their next calls. Otherwise the first of them would find the queue idle, and be sent alone.
+	group.asleep.Wait()
+	b.finish(q, calls, group.outcome)
 }
 
 // resultAt returns the part of a batch's reply that the call's own method would have returned.

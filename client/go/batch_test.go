@@ -107,7 +107,7 @@ func newScript(t *testing.T, options Options) *script {
 	}
 	t.Cleanup(s.client.Close)
 	if s.client.batcher != nil {
-		s.client.batcher.wait = time.Hour
+		s.client.batcher.wait = func(*pacer) time.Duration { return time.Hour }
 	}
 	first := s.reserve(context.Background(), order("first")) // its reply shows that there is no rate limit
 	s.next().answer()
@@ -160,7 +160,7 @@ func (s *script) succeeds(calls ...<-chan error) {
 // fill occupies both slots, which shows that these calls do not wait. It returns one of the requests.
 func (s *script) fill(ctx context.Context) (r *received) {
 	s.Helper()
-	for i := 0; i < maxInFlight; i++ {
+	for i := 0; i < unbatchedCalls; i++ {
 		s.reserve(ctx, order("in-flight"))
 		r = s.nextOf(1)
 	}
@@ -180,9 +180,20 @@ func (s *script) waiting() (count int) {
 	s.client.batcher.lock.Lock()
 	defer s.client.batcher.lock.Unlock()
 	for _, each := range s.client.batcher.queues {
-		count += len(each.waiting)
+		if each.next != nil {
+			count += each.next.present
+		}
 	}
 	return count
+}
+
+// addInFlight simulates another request with this many commands, and returns the function that ends it.
+func (s *script) addInFlight(calls int) (finish func()) {
+	s.client.batcher.lock.Lock()
+	defer s.client.batcher.lock.Unlock()
+	commands := s.client.batcher.queues[queueKey{}]
+	commands.inFlight += calls
+	return func() { s.client.batcher.finish(commands, calls, outcome{result: notExecuted}) }
 }
 
 // enqueue starts calls that must wait, in this order.
@@ -240,7 +251,7 @@ func TestWaitingCommandsShareARequestAndKeepTheirIdentity(t *testing.T) {
 
 func TestAWaitingCallIsSentWhenItsWaitEnds(t *testing.T) {
 	s := newScript(t, Options{})
-	s.client.batcher.wait = maxBatchWait
+	s.client.batcher.wait = (*pacer).wait
 	s.fill(background)
 	call := s.reserve(background, order("a"))
 	s.nextOf(1).answer()
@@ -258,13 +269,10 @@ func TestALostBatchIsRetriedWithTheSameIDs(t *testing.T) {
 		calls := s.enqueue(background, order("a"), order("b"))
 		slot.answer()
 		batch := s.nextOf(2)
-		s.client.batcher.lock.Lock()
-		commands := s.client.batcher.queues[queueKey{}]
-		commands.inFlight++ // as if another request were in flight, so that the retries wait and are batched again
-		s.client.batcher.lock.Unlock()
+		finish := s.addInFlight(3) // so that the retries wait and are batched again
 		lose(batch)
 		s.until(func() bool { return s.waiting() == 2 })
-		s.client.batcher.finish(commands)
+		finish()
 		again := s.nextOf(2)
 		again.answer()
 		s.succeeds(calls...)
@@ -375,23 +383,91 @@ func TestCloseEndsBatchedAndWaitingCalls(t *testing.T) {
 
 func TestABatchHasLimits(t *testing.T) {
 	s := newScript(t, Options{})
-	slot := s.fill(background)
+	s.fill(background)
+	s.addInFlight(10 * maxBatchCalls)
 	for i := 0; i < maxBatchCalls+2; i++ {
 		s.reserve(background, order("small"))
 	}
-	s.until(func() bool { return s.waiting() == maxBatchCalls+2 })
-	slot.answer()
-	if a, b := len(s.next().reserves()), len(s.next().reserves()); a*b != 2*maxBatchCalls {
-		t.Errorf("batches of %d and %d", a, b)
-	}
+	s.nextOf(maxBatchCalls)
+	s.until(func() bool { return s.waiting() == 2 })
 
 	s = newScript(t, Options{})
-	slot = s.fill(background)
+	s.fill(background)
 	large := order(strings.Repeat("x", maxBatchBytes/3))
-	s.enqueue(background, large, large, large, large)
+	for i := 0; i < 5; i++ {
+		s.reserve(background, large)
+	}
+	s.nextOf(2)
+	s.nextOf(2)
+}
+
+func TestCallsWaitForTheBatchInFlight(t *testing.T) {
+	s := newScript(t, Options{})
+	first := s.reserve(background, order("first"))
+	slot := s.nextOf(1)
+	finish := s.addInFlight(1)
+	s.enqueue(background, order("a"), order("b"), order("c"))
+	finish()
+	batch := s.nextOf(3)
+	s.enqueue(background, order("d"), order("e"))
 	slot.answer()
-	s.nextOf(2)
-	s.nextOf(2)
+	s.succeeds(first)
+	s.enqueue(background, order("f"), order("g"))
+	batch.answer()
+	s.nextOf(4)
+}
+
+func TestABatchDoesNotWaitForASmallerRequest(t *testing.T) {
+	s := newScript(t, Options{})
+	s.fill(background)
+	finish := s.addInFlight(3)
+	s.enqueue(background, order("a"), order("b"), order("c"))
+	finish()
+	s.nextOf(3)
+}
+
+func TestALargeBatchOfCommandsDoesNotWait(t *testing.T) {
+	s := newScript(t, Options{})
+	s.fill(background)
+	var calls []<-chan error
+	for i := 0; i < minOverlapping; i++ {
+		calls = append(calls, s.reserve(background, order(fmt.Sprint(i))))
+	}
+	s.nextOf(minOverlapping).answer()
+	s.succeeds(calls...)
+	s.until(func() bool { // the pacer has seen the round trip
+		s.client.batcher.lock.Lock()
+		defer s.client.batcher.lock.Unlock()
+		return s.client.batcher.commands.requests == 1 && s.client.batcher.commands.fastest > 0
+	})
+}
+
+func TestAWaitingCallTimesOutWithoutADeadlineInItsContext(t *testing.T) {
+	for _, shared := range []time.Duration{time.Millisecond, time.Hour} {
+		s := newScript(t, Options{})
+		s.client.batcher.sharedTimeout = shared
+		s.client.timeout = 20 * time.Millisecond
+		patient, cancel := context.WithTimeout(background, time.Hour)
+		s.fill(patient)
+		failed(t, receive(t, s.reserve(background, order("a"))), ErrNotExecuted)
+		cancel()
+	}
+}
+
+func TestAnErrorHasACopyOfTheCommandAsItWasSent(t *testing.T) {
+	s := newScript(t, Options{})
+	own := order("a")
+	call := s.reserve(background, own)
+	r := s.nextOf(1)
+	r.fail(codes.PermissionDenied)
+	failure := failed(t, receive(t, call), ErrDenied)
+	if !proto.Equal(own, order("a")) {
+		t.Errorf("the caller's request was changed: %v", own)
+	}
+	own.Lines[0].Quantity++
+	if !proto.Equal(failure.Request, r.request) {
+		t.Errorf("%v, expected %v", failure.Request, r.request)
+	}
 }
 
 func TestOnlyCallsWithTheSameTokenShareARequest(t *testing.T) {

@@ -74,6 +74,8 @@ func (call *call) chooseUntried(table *endpoints, first *endpoint) *endpoint {
 
 // sendBounded makes one attempt of a read with max_age.
 func (call *call) sendBounded(ctx context.Context, token string, reply any, options []grpc.CallOption) outcome {
+	ctx, cancel := context.WithDeadline(ctx, call.until)
+	defer cancel()
 	client, began, isOlder := call.client, time.Now(), false
 	node, ctx := client.beginAttempt(withToken(ctx, token), func(table *endpoints, now time.Time) *endpoint {
 		chosen := call.chooseUntried(table, table.chooseBounded(now))

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/emptypb"
 
 	"holdfast/client/go/holdfastv1"
 )
@@ -44,8 +45,10 @@ type call struct {
 	attempt  time.Duration // how long one may take
 
 	isBatchable bool
-	encoded     []byte // the request, for a batch
+	encoded     []byte // the request, as a batchable call sends it
+	identity    []byte // the end of encoded, while request is still the caller's command and lacks these fields
 
+	until    time.Time // the deadline of the current attempt
 	attempts int
 	tried    map[*endpoint]bool // for chooseUntried
 	inDoubt  bool               // one of them may have been executed
@@ -58,21 +61,26 @@ type call struct {
 func (c *connection) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
 	request = orEmpty(request.(proto.Message))
 	call := newCall(ctx, (*Client)(c), method, request.(proto.Message))
-	tellID(call.request, options)
-	if call.cause = checkLines(request.(proto.Message)); call.cause != nil {
-		call.request = request.(proto.Message) // its copy has lost the mistake, and would be taken
-		return call.end(ErrInvalid)
-	}
-	if call.encoded, call.cause = encode(call.request); call.cause != nil {
-		return call.end(ErrInvalid)
-	}
 	call.isBatchable = c.batcher != nil && isBatchable(ctx, call.request, options)
+	call.cause = call.encode()
+	call.tellID(options)
+	if err := checkLines(request.(proto.Message)); err != nil {
+		call.request, call.identity = request.(proto.Message), nil // its copy has lost the mistake, and would be taken
+		call.cause = err
+	}
+	if call.cause != nil {
+		return call.end(ErrInvalid)
+	}
 	for {
 		if kind := call.client.interruption(ctx); kind != "" {
 			return call.end(kind)
 		}
-		if !time.Now().Before(call.deadline) { // nobody is asked in vain, and so blamed for it
+		now := time.Now()
+		if !now.Before(call.deadline) { // nobody is asked in vain, and so blamed for it
 			return call.end(ErrNotExecuted)
+		}
+		if call.until = now.Add(call.attempt); call.until.After(call.deadline) {
+			call.until = call.deadline
 		}
 		last, refusal := call.try(ctx, reply, options)
 		switch last {
@@ -124,40 +132,62 @@ func checkLines(request proto.Message) error {
 }
 
 // encode also finds what can't be sent. gRPC would tell it only when an attempt has begun, as it tells of one that a node may be executing.
-func encode(request proto.Message) ([]byte, error) {
-	encoded, err := proto.Marshal(request)
-	if err == nil && len(encoded) > mostRequestBytes {
-		return nil, fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(encoded), mostRequestBytes)
+func (call *call) encode() (err error) {
+	switch {
+	case call.isRead:
+		call.encoded, err = proto.Marshal(call.request)
+	case call.isBatchable:
+		call.encoded, call.identity, err = encodeIdentified(call.request.(command))
+	default:
+		call.request = identified(call.request)
+		call.encoded, err = proto.Marshal(call.request)
 	}
-	return encoded, err
+	if err == nil && len(call.encoded) > mostRequestBytes {
+		return fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(call.encoded), mostRequestBytes)
+	}
+	return err
 }
 
-func newCall(ctx context.Context, client *Client, method string, request proto.Message) *call {
+// sent returns the request with its identity. For a command that is a copy, which most batchable calls never need.
+func (call *call) sent() proto.Message {
+	if call.identity != nil {
+		call.request = proto.Clone(call.request)
+		mergeIdentity(call.request, call.identity)
+		call.identity = nil
+	}
+	return call.request
+}
+
+// preEncoded returns a message that gRPC encodes as these bytes.
+func preEncoded(encoded []byte) proto.Message {
+	message := &emptypb.Empty{}
+	message.ProtoReflect().SetUnknown(encoded)
+	return message
+}
+
+func newCall(ctx context.Context, client *Client, method string, request proto.Message) call {
+	now := time.Now()
 	deadline, ok := ctx.Deadline()
 	if !ok {
-		deadline = time.Now().Add(client.timeout)
+		deadline = now.Add(client.timeout)
 	}
-	call := &call{
+	read, ok := request.(interface{ GetConsistency() holdfastv1.Consistency })
+	return call{
 		client:   client,
 		method:   method,
 		request:  request,
 		isRead:   !isCommand(request),
+		isSpread: ok && read.GetConsistency() == holdfastv1.Consistency_STALE,
 		deadline: deadline,
-		attempt:  attemptTimeout(time.Until(deadline)),
+		attempt:  attemptTimeout(deadline.Sub(now)),
 	}
-	if !call.isRead {
-		call.request = identified(request)
-	} else if read, ok := request.(interface{ GetConsistency() holdfastv1.Consistency }); ok {
-		call.isSpread = read.GetConsistency() == holdfastv1.Consistency_STALE
-	}
-	return call
 }
 
 // doubt: from here on the request says that it may not be the first of its kind, and no later failure proves that nothing was done.
 func (call *call) doubt() {
 	if !call.isRead && !call.inDoubt {
 		call.inDoubt = true
-		sayResent(call.request)
+		sayResent(call.sent())
 		call.encoded, _ = proto.Marshal(call.request) // it was encoded before, so this cannot fail
 	}
 }
@@ -174,7 +204,7 @@ func (call *call) end(kind Kind) error {
 		failure.Kind = ErrOutcomeUnknown
 	}
 	if !call.isRead {
-		failure.Request = call.request
+		failure.Request = call.sent()
 	}
 	return failure
 }
@@ -186,18 +216,14 @@ type outcome struct {
 	pause   time.Duration // requested by an overloaded node
 	where   string        // the node's address; empty if no node was chosen
 	err     error
+
+	roundTrip time.Duration
 }
 
 // try makes one attempt. With `refused` comes the kind of error that it is.
 func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption) (result, Kind) {
 	client := call.client
-	until := time.Now().Add(call.attempt)
-	if until.After(call.deadline) {
-		until = call.deadline
-	}
-	attempt, cancel := context.WithDeadline(ctx, until)
-	defer cancel()
-	token, err := client.tokenFor(attempt)
+	token, err := call.token(ctx)
 	if err != nil {
 		call.where, call.cause = "", err
 		if ctx.Err() != nil { // the source was interrupted
@@ -207,11 +233,11 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 	}
 	var ended outcome
 	if client.isUnlimited.Load() && call.isBatchable && len(call.encoded) < maxBatchBytes {
-		ended = client.batcher.attempt(attempt, call, token, reply, options)
+		ended = client.batcher.attempt(ctx, call, token, reply, options)
 	} else if isBounded(call.request) {
-		ended = call.sendBounded(attempt, token, reply, options)
+		ended = call.sendBounded(ctx, token, reply, options)
 	} else {
-		ended = call.send(attempt, token, reply, options)
+		ended = call.send(ctx, token, reply, options)
 	}
 	call.told = ended.pause
 	if ended.where != "" {
@@ -221,8 +247,20 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 	return ended.result, ended.refusal
 }
 
+// token gives the token source until the attempt's deadline.
+func (call *call) token(ctx context.Context) (string, error) {
+	if call.client.token == nil {
+		return "", nil
+	}
+	ctx, cancel := context.WithDeadline(ctx, call.until)
+	defer cancel()
+	return call.client.tokenFor(ctx)
+}
+
 // send makes an attempt in a request of its own.
 func (call *call) send(ctx context.Context, token string, reply any, options []grpc.CallOption) outcome {
+	ctx, cancel := context.WithDeadline(ctx, call.until)
+	defer cancel()
 	began := time.Now()
 	choose := (*endpoints).choose
 	if call.isSpread {
@@ -233,7 +271,11 @@ func (call *call) send(ctx context.Context, token string, reply any, options []g
 		return outcome{result: refused, refusal: ErrClosed}
 	}
 	check := func() error { return checkReply(call.request, reply) }
-	return call.client.invoke(ctx, node, began, call.method, call.request, reply, check, options)
+	request := call.request
+	if call.isBatchable { // no interceptor or codec needs the message
+		request = preEncoded(call.encoded)
+	}
+	return call.client.invoke(ctx, node, began, call.method, request, reply, check, options)
 }
 
 // invoke sends a request to the node that beginAttempt chose, validates the reply with check, and ends the attempt.
@@ -251,7 +293,7 @@ func (client *Client) invoke(ctx context.Context, node *endpoint, began time.Tim
 		client.isUnlimited.Store(!isLimited)
 	}
 	client.endAttempt(node, last, began, ctx.Err() == context.Canceled, reportOf(header, trailer))
-	return outcome{result: last, refusal: refusal, pause: toldPause(last, trailer), where: node.address, err: err}
+	return outcome{result: last, refusal: refusal, pause: toldPause(last, trailer), where: node.address, err: err, roundTrip: time.Since(began)}
 }
 
 // keepWords is for the error, should this attempt be the last. One that has only run out of time says less than the one before.

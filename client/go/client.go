@@ -51,8 +51,8 @@ type Options struct {
 	// default the client calls the leader directly, after it has verified in the background that the address in a
 	// follower's hint is reachable and leads to that leader.
 	DisableLeaderHints bool
-	// DisableBatching sends each call in a request of its own. By default, when two requests are in flight, further
-	// commands and GetStock calls wait up to 2 ms and are sent together.
+	// DisableBatching sends each call in a request of its own. By default, when two calls are in flight, further
+	// commands and GetStock calls wait briefly, at most 10 ms, and are sent together.
 	DisableBatching bool
 	// Dialer opens the connections to nodes, for example through a tunnel. Default: TCP.
 	Dialer func(ctx context.Context, address string) (net.Conn, error)
@@ -96,7 +96,7 @@ func Open(addresses string, options Options) (*Client, error) {
 		return nil, fmt.Errorf("holdfast: %w", err)
 	}
 	if !options.DisableBatching && len(options.DialOptions) == 0 {
-		client.batcher = &batcher{client: client, wait: maxBatchWait, queues: map[queueKey]*queue{}}
+		client.batcher = newBatcher(client)
 	}
 	table.ignoresHints = options.DisableLeaderHints
 	client.endpoints = table

@@ -31,7 +31,14 @@ func TestEveryMethodIsACommandOrARead(t *testing.T) {
 			continue
 		}
 		sent := identified(request).ProtoReflect()
-		for _, name := range []protoreflect.Name{fieldRequestID, fieldRequestedAt} {
+		for name, number := range map[protoreflect.Name]protoreflect.FieldNumber{
+			"request_id": fieldRequestID, "requested_at": fieldRequestedAt, "resent": fieldResent,
+		} {
+			if method.Input().Fields().ByName(name).Number() != number {
+				t.Errorf("%s: %s must be field %d", method.Name(), name, number)
+			}
+		}
+		for _, name := range []protoreflect.Name{"request_id", "requested_at"} {
 			if _, isExecute := request.(*holdfastv1.ExecuteRequest); !isExecute && !sent.Has(sent.Descriptor().Fields().ByName(name)) {
 				t.Errorf("%s is sent without %s", method.Name(), name)
 			}
@@ -86,7 +93,7 @@ func TestTheIDIsTold(t *testing.T) {
 		request proto.Message
 		wanted  string
 	}{{&holdfastv1.ReserveRequest{RequestId: "mine"}, "mine"}, {&holdfastv1.GetStockRequest{}, ""}} {
-		tellID(each.request, []grpc.CallOption{SentAs(&id)})
+		(&call{request: each.request}).tellID([]grpc.CallOption{SentAs(&id)})
 		if id != each.wanted {
 			t.Errorf("%q, not %q", id, each.wanted)
 		}
