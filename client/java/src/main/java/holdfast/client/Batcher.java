@@ -22,22 +22,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
  * Sends the attempts of concurrent calls as one request: commands as an Execute, and linearizable
  * GetStock calls as a BatchGetStock. A batch replaces only one attempt, so each call keeps its own
- * retries, deadline and cancellation.
+ * retries, deadline and cancellation. {@link Pacer} decides when a batch is sent.
  *
  * <p>Threads: calls hold their own lock when they enter the batcher, so the batcher never calls a
  * member while it holds its lock.
  */
 final class Batcher {
-    static final int MAX_IN_FLIGHT = 2; // requests of one queue; further attempts wait
     static final int MAX_CALLS = 256;
     static final int MAX_BYTES = 32 << 10;
-    static final long MAX_WAIT_MS = 2;
 
     /** The field of Command for each request type. */
     private static final Map<Descriptor, FieldDescriptor> COMMANDS =
@@ -75,7 +75,8 @@ final class Batcher {
         final boolean isRead;
         final String token;
         final ArrayDeque<Member> waiting = new ArrayDeque<>();
-        int inFlight;
+        int inFlight; // calls, not requests
+        long waitEndsNs; // for the first waiting attempt
         boolean hasTimer;
 
         Queue(boolean isRead, String token) {
@@ -85,15 +86,17 @@ final class Batcher {
     }
 
     private final Nodes nodes;
-    private final long waitMs;
+    private final ToLongFunction<Pacer> waitNs;
+    private final Pacer commandPacer = new Pacer();
+    private final Pacer readPacer = new Pacer();
 
     // By token, which may be null. A queue exists while it has requests in flight.
     private final Map<String, Queue> commands = new HashMap<>();
     private final Map<String, Queue> reads = new HashMap<>();
 
-    Batcher(Nodes nodes, long waitMs) {
+    Batcher(Nodes nodes, ToLongFunction<Pacer> waitNs) {
         this.nodes = nodes;
-        this.waitMs = waitMs;
+        this.waitNs = waitNs;
     }
 
     /** Returns whether a batch would carry everything that the request says on its own. */
@@ -106,28 +109,33 @@ final class Batcher {
                     && read.getUnknownFields().asMap().isEmpty()
                     && read.getSerializedSize() < MAX_BYTES;
         }
-        Descriptor type = request.getDescriptorForType();
-        return COMMANDS.containsKey(type)
-                && !request.hasField(type.findFieldByName("trace_id"))
+        return COMMANDS.containsKey(request.getDescriptorForType())
+                && !request.hasField(Requests.find(request, "trace_id"))
                 && request.getSerializedSize() < MAX_BYTES;
     }
 
     /**
      * Queues the member and returns null, unless the attempt can be sent at once. In that case the
-     * caller sends it, and runs the returned task when the request has ended.
+     * caller sends it, and passes its end to the returned function.
      */
-    synchronized Runnable join(Member member, String token) {
+    synchronized Consumer<AttemptEnd> join(Member member, String token) {
         boolean isRead = member.request instanceof GetStockRequest;
         Queue queue = queues(isRead).computeIfAbsent(token, key -> new Queue(isRead, key));
-        if (queue.inFlight < MAX_IN_FLIGHT) {
-            queue.inFlight++;
-            return () -> finish(queue);
+        if (queue.waiting.isEmpty()) {
+            long nowNs = System.nanoTime();
+            if (Pacer.isDue(isRead, 1, queue.inFlight)) {
+                queue.inFlight++;
+                return end -> finish(queue, 1, end, System.nanoTime() - nowNs);
+            }
+            queue.waitEndsNs = nowNs + waitNs.applyAsLong(pacer(queue));
         }
         member.queue = queue;
         queue.waiting.add(member);
-        if (!queue.hasTimer) {
-            queue.hasTimer = true;
-            nodes.later(waitMs, () -> waitEnded(queue));
+        int waiting = queue.waiting.size();
+        if (waiting == MAX_CALLS || Pacer.isDue(isRead, waiting, queue.inFlight)) {
+            flush(queue);
+        } else if (!queue.hasTimer) {
+            startTimer(queue);
         }
         return null;
     }
@@ -151,13 +159,34 @@ final class Batcher {
         return isRead ? reads : commands;
     }
 
-    private synchronized void waitEnded(Queue queue) {
-        queue.hasTimer = false;
-        flush(queue);
+    private Pacer pacer(Queue queue) {
+        return queue.isRead ? readPacer : commandPacer;
     }
 
-    private synchronized void finish(Queue queue) {
-        if (--queue.inFlight < MAX_IN_FLIGHT) {
+    /** The timer outlives a batch that is sent earlier, because each start wakes a thread. */
+    private void startTimer(Queue queue) {
+        queue.hasTimer = true;
+        nodes.onTimerThread(queue.waitEndsNs - System.nanoTime(), () -> timerEnded(queue));
+    }
+
+    private synchronized void timerEnded(Queue queue) {
+        queue.hasTimer = false;
+        if (queue.waitEndsNs - System.nanoTime() <= 0) {
+            flush(queue);
+        } else if (!queue.waiting.isEmpty()) {
+            startTimer(queue);
+        }
+    }
+
+    /** Ends a request that had this many calls. */
+    private synchronized void finish(Queue queue, int calls, AttemptEnd end, long roundTripNs) {
+        if (end.kind == Kind.ANSWERED) {
+            pacer(queue).observe(roundTripNs);
+        }
+        queue.inFlight -= calls;
+        int waiting = queue.waiting.size();
+        // A batch does not wait for smaller requests that are still in flight.
+        if (waiting >= queue.inFlight || Pacer.isDue(queue.isRead, waiting, queue.inFlight)) {
             flush(queue);
         }
         if (queue.inFlight == 0) {
@@ -170,7 +199,7 @@ final class Batcher {
         while (!queue.waiting.isEmpty() && !nodes.isClosed()) {
             List<Member> members = take(queue);
             if (!members.isEmpty()) {
-                queue.inFlight++;
+                queue.inFlight += members.size();
                 if (queue.isRead) {
                     sendReads(queue, members);
                 } else {
@@ -203,9 +232,10 @@ final class Batcher {
 
     private void sendCommands(Queue queue, List<Member> members) {
         ExecuteRequest.Builder request = ExecuteRequest.newBuilder();
+        Command.Builder command = Command.newBuilder(); // reused, because it is large
         for (Member each : members) {
             FieldDescriptor kind = COMMANDS.get(each.request.getDescriptorForType());
-            request.addCommands(Command.newBuilder().setField(kind, each.request));
+            request.addCommands(command.setField(kind, each.request));
         }
         new Batch<>(queue, members, LedgerMethods.EXECUTE, request.build()).send();
     }
@@ -237,6 +267,7 @@ final class Batcher {
         private final Queue queue;
         private final List<Member> members;
         private final Q request;
+        private final long beganNs = System.nanoTime();
         private R reply;
 
         // Guarded by the batcher's lock.
@@ -308,6 +339,7 @@ final class Batcher {
 
         @Override
         void closed(AttemptEnd end) {
+            long roundTripNs = System.nanoTime() - beganNs;
             List<Integer> present = new ArrayList<>();
             synchronized (Batcher.this) {
                 if (timer != null) {
@@ -331,7 +363,7 @@ final class Batcher {
                     nodes.execute(delivery);
                 }
             }
-            finish(queue);
+            finish(queue, members.size(), end, roundTripNs);
         }
 
         @Override

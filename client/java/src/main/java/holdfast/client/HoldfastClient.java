@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * A thread-safe client for a Holdfast cluster. One client can serve a whole process.
@@ -116,7 +117,7 @@ public final class HoldfastClient extends LedgerMethods implements LedgerClient,
         Supplier<String> token = () -> null;
         boolean leaderHints = true;
         boolean batching = true;
-        long batchWaitMs = Batcher.MAX_WAIT_MS;
+        ToLongFunction<Pacer> batchWaitNs = Pacer::waitNs;
         final List<ClientInterceptor> interceptors = new ArrayList<>();
         final Security security = new Security();
 
@@ -167,8 +168,8 @@ public final class HoldfastClient extends LedgerMethods implements LedgerClient,
         }
 
         /**
-         * Turns batching on or off. When two requests are in flight, further commands and GetStock calls wait up
-         * to 2 ms and are sent together. Each keeps its own request id, timeout, cancellation and result.
+         * Turns batching on or off. When two calls are in flight, further commands and GetStock calls wait up
+         * to 10 ms and are sent together. Each keeps its own request id, timeout, cancellation and result.
          *
          * @param enabled default: true
          * @return this

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  *
  * <p>Threads: whatever may run a program's code - the end of a call, the making of a token - runs
  * in {@code threads}, of which there are as many as it takes, and which end by themselves; the timer
- * only hands things there.
+ * hands such things there.
  */
 final class Nodes {
     /** As many calls and watches may be under way at once. */
@@ -59,7 +59,7 @@ final class Nodes {
         endpoints = new Endpoints(options.endpoints, Nodes::nowMs, new Random(), connections::drop, options.leaderHints);
         token = options.token;
         interceptors = List.copyOf(options.interceptors);
-        batcher = options.batching && interceptors.isEmpty() ? new Batcher(this, options.batchWaitMs) : null;
+        batcher = options.batching && interceptors.isEmpty() ? new Batcher(this, options.batchWaitNs) : null;
         connections.to(endpoints.first()).getState(true); // it connects now, and not in the first call's time
     }
 
@@ -73,8 +73,13 @@ final class Nodes {
 
     /** Runs it in so many milliseconds, unless the client is closed before. */
     Future<?> later(long ms, Runnable task) {
+        return onTimerThread(TimeUnit.MILLISECONDS.toNanos(ms), () -> threads.execute(task));
+    }
+
+    /** Like {@link #later}, for a task that neither blocks nor runs the application's code. */
+    Future<?> onTimerThread(long ns, Runnable task) {
         try {
-            return timer.schedule(() -> threads.execute(task), ms, TimeUnit.MILLISECONDS);
+            return timer.schedule(task, ns, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
             return null; // what is ongoing has been stopped, or is about to be
         }

@@ -1,5 +1,6 @@
 package holdfast.client;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
@@ -8,6 +9,9 @@ import holdfast.v1.ExecuteRequest;
 import holdfast.v1.GetReportRequest;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * What makes attempts at a command one request: its id, its time, and the word that an attempt may
@@ -20,6 +24,8 @@ final class Requests {
 
     /** What a node takes, less the word that is added later. */
     static final int MOST_BYTES = (4 << 20) - 16;
+
+    private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS = new ConcurrentHashMap<>();
 
     private Requests() {}
 
@@ -64,13 +70,13 @@ final class Requests {
 
     /** A read that any node may answer by itself. */
     static boolean isStale(Message request) {
-        FieldDescriptor consistency = request.getDescriptorForType().findFieldByName("consistency");
+        FieldDescriptor consistency = find(request, "consistency");
         return consistency != null && request.hasField(consistency);
     }
 
     /** In a STALE report, max_age limits only the reuse of a result, which older nodes support. */
     static boolean isBounded(Message request) {
-        FieldDescriptor maxAge = request.getDescriptorForType().findFieldByName("max_age");
+        FieldDescriptor maxAge = find(request, "max_age");
         return maxAge != null && request.hasField(maxAge) && !(request instanceof GetReportRequest && isStale(request));
     }
 
@@ -79,8 +85,17 @@ final class Requests {
         return built(request.toBuilder().clearField(field(request, "max_age")).clearField(field(request, "consistency")));
     }
 
+    /** Returns the field, or null. Unlike findFieldByName, it does not build the field's full name each time. */
+    static FieldDescriptor find(Message request, String name) {
+        return FIELDS.computeIfAbsent(request.getDescriptorForType(), Requests::fieldsByName).get(name);
+    }
+
+    private static Map<String, FieldDescriptor> fieldsByName(Descriptor type) {
+        return type.getFields().stream().collect(Collectors.toMap(FieldDescriptor::getName, field -> field));
+    }
+
     private static FieldDescriptor field(Message request, String name) {
-        FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
+        FieldDescriptor field = find(request, name);
         if (field == null) {
             throw new IllegalArgumentException(request.getDescriptorForType().getFullName() + " has no " + name);
         }

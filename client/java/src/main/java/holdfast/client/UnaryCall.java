@@ -10,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 
 /**
  * One call on its way to an answer: docs/guides/clients.md, "Retries".
@@ -24,7 +25,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
     private final Context context;
     private final boolean isAsync;
     private final Route route;
-    private final Set<Endpoint> tried = new HashSet<>(); // under the lock of the endpoints
+    private final Set<Endpoint> tried; // under the lock of the endpoints
     private final long deadlineMs;
     private final long attemptMs;
     private final PendingCall<R> answer;
@@ -41,17 +42,17 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
 
     /** What was told of an attempt, where one ends the call. */
     private final class OneAttempt extends Attempt<Q, R> {
-        private final Runnable freeSlot;
+        private final Consumer<AttemptEnd> freeSlot;
         private R reply;
 
-        OneAttempt(String token, long timeoutMs, Runnable freeSlot) {
+        OneAttempt(String token, long timeoutMs, Consumer<AttemptEnd> freeSlot) {
             super(nodes, method, token, context, route, tried, timeoutMs);
             this.freeSlot = freeSlot;
         }
 
         @Override
         void closed(AttemptEnd end) {
-            freeSlot.run();
+            freeSlot.accept(end);
         }
 
         @Override
@@ -100,6 +101,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
         isBatchable = nodes.batcher != null && Batcher.takes(request);
         attemptMs = Backoff.attemptMs(timeoutMs);
         route = method.isSafe() ? routeOf(request) : Route.LEADER;
+        tried = route == Route.BOUNDED ? new HashSet<>() : Set.of();
         deadlineMs = Nodes.nowMs() + timeoutMs;
         answer = new PendingCall<>(this, request);
     }
@@ -138,7 +140,7 @@ final class UnaryCall<Q extends Message, R extends Message> implements Nodes.Ong
                 String token = Attempt.tokenOf(nodes);
                 long timeoutMs = Math.min(Math.max(1, deadlineMs - Nodes.nowMs()), attemptMs);
                 attempts++;
-                Runnable freeSlot = () -> {};
+                Consumer<AttemptEnd> freeSlot = end -> {};
                 if (isBatchable && nodes.mayBatch && timeoutMs > Backoff.LAST_ATTEMPT_MS) {
                     BatchedAttempt member = new BatchedAttempt(timeoutMs);
                     freeSlot = nodes.batcher.join(member, token);

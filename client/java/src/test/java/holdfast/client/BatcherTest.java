@@ -30,7 +30,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +55,7 @@ class BatcherTest {
 
     private void open(Consumer<HoldfastClient.Builder> configure) throws Exception {
         HoldfastClient.Builder builder = node.client();
-        builder.batchWaitMs = TimeUnit.HOURS.toMillis(1);
+        builder.batchWaitNs = pacer -> TimeUnit.HOURS.toNanos(1);
         configure.accept(builder);
         client = builder.build();
         PendingCall<CommandResult> first = reserve("first"); // its reply shows no rate limit
@@ -73,7 +72,7 @@ class BatcherTest {
     /** Also shows that the first calls do not wait. */
     private Received fill() throws InterruptedException {
         Received last = null;
-        for (int i = 0; i < Batcher.MAX_IN_FLIGHT; i++) {
+        for (int i = 0; i < Pacer.UNBATCHED_CALLS; i++) {
             reserve("in-flight");
             last = single();
         }
@@ -138,7 +137,7 @@ class BatcherTest {
 
     @Test
     void aWaitingCallIsSentWhenItsWaitEnds() throws Exception {
-        open(builder -> builder.batchWaitMs = Batcher.MAX_WAIT_MS);
+        open(builder -> builder.batchWaitNs = Pacer::waitNs);
         fill();
         PendingCall<CommandResult> call = reserve("a");
         batchOf(1).answer();
@@ -254,15 +253,41 @@ class BatcherTest {
     }
 
     @Test
-    void aBatchHasAMaximumNumberOfCalls() throws Exception {
-        Received slot = openAndFill();
-        for (int i = 0; i < Batcher.MAX_CALLS + 2; i++) {
+    void batchesGrowWithTheCallsInFlightUpToAMaximum() throws Exception {
+        openAndFill();
+        for (int size : List.of(32, 32, 33, 50, 75, 112, 168, 252, Batcher.MAX_CALLS)) {
+            for (int i = 0; i < size; i++) {
+                reserve("small");
+            }
+            batchOf(size);
+        }
+    }
+
+    @Test
+    void callsWaitForTheBatchInFlight() throws Exception {
+        open(builder -> {});
+        PendingCall<CommandResult> first = reserve("first");
+        Received slot = single();
+        reserve("second");
+        List.of("a", "b", "c").forEach(this::reserve);
+        single().answer();
+        Received batch = batchOf(3);
+        reserve("d");
+        slot.answer();
+        first.get();
+        reserve("e");
+        batch.answer();
+        batchOf(2);
+    }
+
+    @Test
+    void aBatchDoesNotWaitForSmallerRequests() throws Exception {
+        openAndFill();
+        for (int i = 0; i < Pacer.MIN_OVERLAPPING + 3; i++) {
             reserve("small");
         }
-        slot.answer();
-        assertEquals(
-                Set.of(Batcher.MAX_CALLS, 2),
-                Set.of(node.next().reserves().size(), node.next().reserves().size()));
+        batchOf(Pacer.MIN_OVERLAPPING).answer();
+        batchOf(3);
     }
 
     @Test
