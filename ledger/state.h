@@ -15,12 +15,12 @@
 #include "ledger/ledger.h"
 #include "ledger/results.h"
 #include "ledger/settings.h"
+#include "ledger/versions.h"
 #include "numbers.h"
 #include "records/key_cache.h"
 #include "records/record_cache.h"
 #include "records/stored_times.h"
 #include "slots.h"
-#include "versions.h"
 
 /* The progress of purging and backfilling the history, stored as the META record "history". */
 struct history_progress {

@@ -8,9 +8,9 @@
 #include <stdatomic.h>
 
 #include "ledger/audit_options.h"
+#include "ledger/versions.h"
 #include "records/time_record.h"
 #include "state.h"
-#include "versions.h"
 
 /* The state of one kind of alert, according to a stock level's history. */
 struct alert_state {

@@ -21,6 +21,7 @@
 #include "ledger/settings.h"
 #include "ledger/user.h"
 #include "ledger/verdict.h"
+#include "ledger/versions.h"
 
 enum ledger_command_kind {
 #define X(number, NAME, ...) LEDGER_##NAME = (number),
@@ -279,19 +280,6 @@ unsigned ledger_choice_since(unsigned field_number, unsigned value);
  * format 2 only if the header needs it. */
 #define LEDGER_ENTRY_FORMAT        1
 #define LEDGER_ENTRY_FORMAT_CLOCKS 2
-/* The newest ledger version that this program supports, and the version of a new ledger. The
- * version defines the meaning of commands. Only a command in the log raises it, once every node
- * supports the new version. */
-#define LEDGER_VERSION       6
-#define LEDGER_VERSION_FIRST 1
-/* The first version in which a command may be `authenticated`. */
-#define LEDGER_VERSION_REQUEST_OWNERS 4
-/* The first version in which a stock level's quantity may be negative, and a command may have
- * `lacks_stock_role`. */
-#define LEDGER_VERSION_SIGNED_STOCK 5
-/* The first version that distinguishes clock jumps from elapsed time
- * (commands/admin/ledger_time.h). */
-#define LEDGER_VERSION_CLOCKS 5
 
 /* The leader's corrections for wrong clocks. Ledger time is the replicated clock, which the time_ms
  * of each entry sets. All members are 0 below LEDGER_VERSION_CLOCKS. */

@@ -37,9 +37,7 @@
 #include "base/quantities.h"
 #include "ledger/settings.h"
 #include "ledger/verdict.h"
-
-/* The ledger version that added observations, stock conditions and `available` in history rows. */
-#define LEDGER_VERSION_OBSERVATIONS 4
+#include "ledger/versions.h"
 
 /* Identifies a stock level. The SKU is a valid id, and the warehouse is never 0. */
 struct stock_key {

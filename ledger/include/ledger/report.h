@@ -28,11 +28,6 @@ enum report_kind {
     REPORT_STOCK,
 };
 
-/* From this ledger version on, a cursor identifies the report_result that it came from, so later
- * pages can be served without another scan. At earlier versions, the request for the next page
- * could reach a node of an older release, which would refuse such a cursor. */
-#define LEDGER_VERSION_REPORT_RESULTS 5
-
 #define REPORT_WEEK_MS (7 * SETTING_DAY_MS)
 
 /* If a member is 0 or empty, the default documented for GetReportRequest applies. */

@@ -13,6 +13,7 @@
 #include "base/bytes.h"
 #include "base/error.h"
 #include "base/limits.h"
+#include "ledger/versions.h"
 
 /* These values match ledger.proto and are stored in logs, so they must never change. A new role
  * requires a new ledger version. */
@@ -25,11 +26,6 @@ enum ledger_role {
     LEDGER_ROLE_RECORD = 6, /* SELL, and `force` on order commands */
     LEDGER_ROLE_AVAILABILITY = 7, /* only GetAvailability and Identify */
 };
-
-#define LEDGER_VERSION_BACKUP_ROLE       4
-#define LEDGER_VERSION_RECORD_ROLE       5
-#define LEDGER_VERSION_GRANT_CHANNEL     5
-#define LEDGER_VERSION_AVAILABILITY_ROLE 6
 
 static inline bool ledger_role_takes_channel(enum ledger_role role)
 {

@@ -11,8 +11,31 @@
 #ifndef LEDGER_VERSIONS_H
 #define LEDGER_VERSIONS_H
 
-#include "ledger/command.h"
-#include "ledger/record.h"
+/* The newest ledger version that this program supports, and the version of a new ledger. The
+ * version defines the meaning of commands. Only a command in the log raises it, once every node
+ * supports the new version. */
+#define LEDGER_VERSION       6
+#define LEDGER_VERSION_FIRST 1
+
+/* The ledger version that added observations, stock conditions and `available` in history rows. */
+#define LEDGER_VERSION_OBSERVATIONS 4
+/* The first version in which a command may be `authenticated`. */
+#define LEDGER_VERSION_REQUEST_OWNERS 4
+/* The first version in which a stock level's quantity may be negative, and a command may have
+ * `lacks_stock_role`. */
+#define LEDGER_VERSION_SIGNED_STOCK 5
+/* The first version that distinguishes clock jumps from elapsed time
+ * (commands/admin/ledger_time.h). */
+#define LEDGER_VERSION_CLOCKS 5
+/* From this ledger version on, a cursor identifies the report_result that it came from, so later
+ * pages can be served without another scan. At earlier versions, the request for the next page
+ * could reach a node of an older release, which would refuse such a cursor. */
+#define LEDGER_VERSION_REPORT_RESULTS 5
+/* The first versions in which a user may have these grants. */
+#define LEDGER_VERSION_BACKUP_ROLE       4
+#define LEDGER_VERSION_RECORD_ROLE       5
+#define LEDGER_VERSION_GRANT_CHANNEL     5
+#define LEDGER_VERSION_AVAILABILITY_ROLE 6
 
 /* Each value is the first ledger version that has the feature. Each comment describes the OLD
  * behavior, in the versions that lack the feature. */
@@ -112,6 +135,7 @@ enum ledger_feature {
      * - An arrival that named a blocked lot could be booked to another lot.
      * - A write-off could name a lot that lacked the units.
      * - Unblocking a lot needed no approval.
+     * - A quantity without lots could bring back sold blocked units as unassigned ones.
      * - A receipt could not add the date to a lot that had none. */
     FEATURE_SAFE_LOTS = 6,
     /* Unassigned units left last, and an assumed lot was never revised. */
