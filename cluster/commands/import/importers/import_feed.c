@@ -18,9 +18,9 @@
 #include "base/quantities.h"
 #include "commands/import/feed.h"
 #include "commands/import/import_send.h"
-#include "commands/import/lot_records.h"
+#include "commands/import/lots/lot_records.h"
 #include "commands/import/missing_levels.h"
-#include "commands/import/predict_lots.h"
+#include "commands/import/predict/predict_lots.h"
 #include "output/readable.h"
 
 /* ---- sending ---- */

@@ -22,8 +22,8 @@
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "commands/import/level_notes.h"
-#include "commands/import/lot_records.h"
-#include "commands/import/predict_lots.h"
+#include "commands/import/lots/lot_records.h"
+#include "commands/import/predict/predict_lots.h"
 #include "output/readable.h"
 
 /* The result of a row's SetStock. OUTCOME_PENDING means that none has been recorded. */

@@ -2,7 +2,7 @@
  * lot_records.c - creates and recalls the lots of a stock list, before its quantities are imported.
  * See lot_records.h.
  */
-#include "commands/import/lot_records.h"
+#include "lot_records.h"
 
 #include "commands/import/import_send.h"
 #include "known_lots.h"

@@ -12,7 +12,7 @@
 #include <inttypes.h>
 
 #include "commands/import/feed.h"
-#include "commands/import/predict_lots.h"
+#include "predict_lots.h"
 
 struct prediction {
     struct feed *feed;

@@ -6,7 +6,7 @@
  * (a "stated" lot) gets the file's quantity. An omitted lot drops to 0, unless it is blocked, which
  * means expired or recalled.
  */
-#include "commands/import/predict_lots.h"
+#include "predict_lots.h"
 
 #include <inttypes.h>
 #include <stdio.h>

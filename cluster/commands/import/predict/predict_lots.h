@@ -3,7 +3,7 @@
 #define CLUSTER_PREDICT_LOTS_H
 
 #include "commands/import/rules/predict_level.h"
-#include "stock_list.h"
+#include "commands/import/stock_list.h"
 
 /* Predicts how importing a row of `list` would change the lots of its stock level. `stock` is the
  * level's current state, or NULL if the level does not exist. *prediction is zeroed if the list

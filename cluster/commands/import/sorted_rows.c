@@ -4,7 +4,7 @@
  * A run is a temporary file of sorted records. One pass merges all runs, and writes two files: the
  * merged records, and the offset of each record. Both files are then mapped into memory.
  */
-#include "commands/import/sorted_rows.h"
+#include "sorted_rows.h"
 
 #include <assert.h>
 #include <errno.h>

@@ -7,9 +7,9 @@
  */
 #include <stdlib.h>
 
-#include "commands/import/import_send.h"
-#include "commands/import/sorted_rows.h"
-#include "commands/import/stock_list.h"
+#include "import_send.h"
+#include "sorted_rows.h"
+#include "stock_list.h"
 
 /* ---- sorting ---- */
 

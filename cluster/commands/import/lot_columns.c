@@ -5,7 +5,7 @@
  * stock level. The columns for lots are consecutive in a layout. Throughout this file, `first` is
  * the index of the first of them, the column "lot".
  */
-#include "commands/import/lot_columns.h"
+#include "lot_columns.h"
 
 #include <stdio.h>
 

@@ -10,7 +10,7 @@
  * - key.sku is the lot's name.
  * - key.warehouse is 1 + the SKU's number in rows->skus.
  */
-#include "commands/import/lot_rows.h"
+#include "lot_rows.h"
 
 #include <inttypes.h>
 

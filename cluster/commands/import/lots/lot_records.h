@@ -8,7 +8,7 @@
 #ifndef CLUSTER_LOT_RECORDS_H
 #define CLUSTER_LOT_RECORDS_H
 
-#include "stock_list.h"
+#include "commands/import/stock_list.h"
 
 /* Sends the list's recalls and its lots without a quantity to the ledger. A dry run only prints the
  * recalls. Returns false after reporting a failure. The caller must then not send the
