@@ -65,6 +65,35 @@ class Pasting(ImportCase):
             self.paste(self.do("lot block", name, "L1"), "stock mark", name)
             self.assertEqual(self.levels("inspection")[name], 2)
 
+    def test_a_lot_that_resembles_a_recalled_one(self):
+        for name in NAMES:
+            self.do("stock set --lot L$1", name, 5)
+            self.do("lot block", name, "L$1")
+            self.paste(self.do("stock adjust --reason RECEIVE --lot L$-1", name, 1), "lot block", name, "L$-1")
+            self.assertEqual(self.levels("blocked")[name], 6)
+
+    def test_the_end_of_a_quarantine(self):
+        for name in NAMES:
+            self.do("stock set --lot L$1 --expires 2099-01-01", name, 5)
+            self.do("stock adjust --reason RECEIVE --lot L2 --expires 2099-02-01", name, 5)
+            self.do("order sell", name, f"{name}=2")
+            self.paste(self.do("lot block", name, "L$1"), "stock mark", "--trace-id=L$1")
+            self.do("count open", name, name)
+            self.do("count submit --lot L$1=5 --lot L2=3", name, f"{name}=8")
+            self.paste(self.do("count post", name), "stock mark", name)
+            self.assertEqual(self.levels("inspection")[name], 0)
+
+    def test_lot_options(self):
+        self.do("item put --barcode 4006381333931", "OTHER")
+        for name in NAMES:
+            for command, other_lines, expected in (
+                ("order sell --scan (01)04006381333931(10)L1", (), f"{name}:LOT"),
+                ("order sell --lot L$1", ("B=1",), f"{name}:L$1"),
+                ("count submit --lot L$1 --lot L$2", (), "L$1=N"),
+            ):
+                message = self.do(command, "o", f"{name}=2", *other_lines, status=USAGE)
+                self.assertEqual(self.words(re.findall(r"(?:write|as in) --lot (.*)", message)[0]), [expected])
+
     def test_stock(self):
         for name in NAMES:
             self.do("stock set", name, 5)

@@ -287,6 +287,12 @@ class Changes(unittest.TestCase):
         self.assertEqual(result.returncode, 4)
         self.assertIn(b"run the same command again within 24 hours with --request-id made-by-the-library", result.stderr)
 
+    def test_the_suggested_request_id_can_be_pasted(self):
+        name = "O'Neil $1 *"
+        result = holdfast("stock", "set", "x", "1", "--request-id", name, STAND_IN_FAULT="OUTCOME_UNKNOWN:1")
+        script = b"printf '<%s>' " + result.stderr.split(b"--request-id ")[1]
+        self.assertEqual(subprocess.check_output(["bash", "-c", script], text=True), f"<{name}>")
+
 
 class Reads(unittest.TestCase):
     def test_get(self):
