@@ -153,6 +153,11 @@ void cell_time_set_date_order(enum date_order order)
     date_order = order;
 }
 
+enum date_order cell_time_date_order(void)
+{
+    return date_order;
+}
+
 /* Parses a month name, such as Nov or November. */
 static const char *take_month_name(const char *text, int *month)
 {

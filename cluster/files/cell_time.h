@@ -34,6 +34,7 @@ bool cell_time_readings(struct bytes cell, struct time_readings *out, struct err
 /* The process-wide rule for reading an ambiguous date such as 01/02/2026. */
 enum date_order { DATE_ORDER_UNKNOWN, DATE_ORDER_DAY_FIRST, DATE_ORDER_MONTH_FIRST };
 void cell_time_set_date_order(enum date_order order);
+enum date_order cell_time_date_order(void);
 
 /* Sets the time zone of the process, which applies to times that are parsed without a zone and to
  * all printed times. `zone` is UTC, an offset such as +08:00, or a name such as Asia/Shanghai. Call

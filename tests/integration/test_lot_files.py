@@ -172,11 +172,16 @@ class OtherSystems(LotCase):
         self.assertEqual(self.level("MILK")["blocked"], 118)
 
     def test_a_month_means_its_last_day(self):
-        months = self.fixture("month-dates.csv")
-        self.assert_stops(months, '"31.03.27" is not a valid date')  # it may also mean 27 March 2031
-        self.load(months.replace(b"31.03.27", b"31.03.2027"))
+        self.load(self.fixture("month-dates.csv"))
         self.assertEqual([lot["expires"] for lot in self.json_lines("lot", "list")], ["2027-03-31"] * 5)
         self.assert_stops(HEADER + "E,L1,2027.1,5\n", "not a valid date")
+
+    def test_a_short_year_is_never_guessed_to_be_the_later_one(self):
+        content = HEADER + "E,L1,27.03.31,5\n"
+        self.assert_stops(content, "or use --dates day-first")
+        self.assert_stops(content, "day or year first", "--dates", "month-first")
+        self.load(content, "--dates", "day-first")
+        self.assertEqual([lot["expires"] for lot in self.json_lines("lot", "list")], ["2031-03-27"])
 
     def test_a_cell_that_shows_a_month_means_its_last_day(self):
         self.load(self.fixture("month-cell.xlsx"))

@@ -209,6 +209,9 @@ static bool read_date(const struct table_file *file, size_t column, struct expir
         return table_file_refuse(file, column, error, "%s", why.text);
     }
     remedies_add(table_file_remedies(file), "dates", "day-first");
+    if (strchr(text, '.') != NULL) { /* the month never comes first */
+        return table_file_refuse(file, column, error, "%s; or use --dates day-first", why.text);
+    }
     remedies_add(table_file_remedies(file), "dates", "month-first");
     return table_file_refuse(file, column, error,
                              "%s; or use --dates day-first or --dates month-first", why.text);

@@ -42,6 +42,24 @@ static bool parse_month(const char *text, struct tm *day)
     return true;
 }
 
+/* Writes out the year of a date such as 31.03.27; `text` has space for that. Some countries put the
+ * year first, so without a date order this fails if that reading would expire earlier. */
+static bool add_century(char *text, struct error *error)
+{
+    static const char *const formats[] = {"%d.%m.%y", NULL};
+    struct tm day = {0};
+    if (strlen(text) != strlen("DD.MM.YY") || !has_format(text, formats, &day)) {
+        return true;
+    }
+    day.tm_year = 100 + day.tm_year % 100; /* strptime reads 99 as 1999 */
+    if (day.tm_mday < day.tm_year % 100 && cell_time_date_order() != DATE_ORDER_DAY_FIRST) {
+        return error_refuse(
+            error, ERROR_PRECONDITION,
+            "is ambiguous (day or year first); write the year in full, such as 2027-03-31");
+    }
+    return strftime(text, EXPIRY_DATE_BYTES, "%d.%m.%Y", &day) != 0 || refuse(error);
+}
+
 /* Finds the calendar day that the text names, by reading it as noon in UTC. A month, such as
  * 2027-03, means its last day. */
 static bool parse_day(struct bytes text, struct tm *day, struct error *error)
@@ -55,7 +73,11 @@ static bool parse_day(struct bytes text, struct tm *day, struct error *error)
     if (parse_month(timestamp, day)) {
         return true;
     }
-    snprintf(timestamp + text.len, sizeof timestamp - text.len, " 12:00Z");
+    if (!add_century(timestamp, error)) {
+        return false;
+    }
+    size_t len = strlen(timestamp);
+    snprintf(timestamp + len, sizeof timestamp - len, " 12:00Z");
     if (!cell_time(bytes_of_string(timestamp), &noon_ms, error)) {
         return error->kind == ERROR_PRECONDITION
                    ? error_refuse(error, ERROR_PRECONDITION,
