@@ -78,6 +78,9 @@ static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
         {"receive_transfer", "transfer receive"},
         {"cancel_transfer", "transfer cancel"},
         {"undo_import", "undo"},
+        {"put_lot", "lot put"},
+        {"unblock_lot", "lot unblock"},
+        {"set_policy", "stock policy"},
     };
     /* An older node does not name the command. On such a node, only SetStock and AdjustStock can be
      * pending. */
@@ -101,6 +104,9 @@ static void append_pending_command(struct buffer *out, const hf_v1_waiting_adjus
     const char *id = has_import ? adjustment->import_id : adjustment->transfer_id;
     if (*id != '\0') {
         buffer_printf(out, " %s", id);
+    }
+    if (adjustment->expires[0] != '\0') {
+        buffer_printf(out, " --expires %s", adjustment->expires);
     }
     if (adjustment->force) {
         buffer_printf(out, " --force");

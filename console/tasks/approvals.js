@@ -43,8 +43,10 @@ const mayBeLotChange = ({ command, lots }, stock) =>
   command === "set_stock" && (lots.length > 0 || Boolean(stock?.hasLots));
 
 /** Such as ". Lot L2: 31". @param {WaitingAdjustment} waiting */
-const namedLots = ({ lots, set }) =>
-  lots.flatMap(({ lot, quantity }) => [". Lot ", name(lot), quantity || set ? `: ${number(quantity)}` : ""]);
+const namedLots = ({ lots, set, expires }) => [
+  ...lots.flatMap(({ lot, quantity }) => [". Lot ", name(lot), quantity || set ? `: ${number(quantity)}` : ""]),
+  expires ? `, expiry date: ${expires}` : "",
+];
 
 /** Such as "Receipt of PO-17". @param {WaitingAdjustment} waiting */
 export function commandText(waiting) {

@@ -297,6 +297,10 @@ static void add_waiting_command(struct arena *arena, Holdfast__V1__WaitingAdjust
             copy_text(arena, bytes_of_string(ledger_command_row(command.kind)->name));
         message->transfer_id = copy_text(arena, command.transfer_id);
         message->import_id = copy_text(arena, command.import_id);
+        if (command.kind == LEDGER_PUT_LOT) {
+            message->expires = copy_text(arena, command.expires.len != 0 ? command.expires
+                                                                         : BYTES_LITERAL("none"));
+        }
         add_waiting_lots(arena, message, STOCK_KEY_OF(adjustment), &command);
     }
     ledger_command_lines_free(&lines);

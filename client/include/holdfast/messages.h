@@ -438,6 +438,8 @@ typedef struct hf_v1_waiting_adjustment {
     /* The first 16 lots that the command names for this stock level, with their quantities as in
      * NamedLot. */
     const hf_v1_lot_units *const *lots;
+    /* for put_lot: the requested date, or "none" if the lot would no longer expire */
+    const char *expires;
 } hf_v1_waiting_adjustment;
 
 typedef struct hf_v1_list_waiting_adjustments_response {
