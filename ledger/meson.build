@@ -42,6 +42,7 @@ ledger_sources = files(
   'commands/counts/legacy_count.c',
   'commands/guard.c',
   'commands/items.c',
+  'commands/lots/blocked_sales.c',
   'commands/lots/level_lots.c',
   'commands/lots/lot_arrivals.c',
   'commands/lots/lot_booking.c',

@@ -63,6 +63,7 @@ struct undo_log {
 };
 
 enum excess_kind {
+    EXCESS_NONE,
     /* The command creates or destroys more units than the setting largest_adjustment allows. */
     EXCESS_SIZE,
     /* The command exceeds the stock level's allowance for unmatched units (struct stock_allowance).
@@ -70,11 +71,13 @@ enum excess_kind {
     EXCESS_UNMATCHED,
     /* A return with the option hold_again would reserve more units than it made sellable. */
     EXCESS_HOLD,
+    /* The command unblocks a lot, which needs approval even if it has no units. */
+    EXCESS_UNBLOCKING,
 };
 
 /* The largest change by which the current command exceeds a limit (commands/stock/limits.h). */
 struct limit_excess {
-    int64_t change; /* 0 if the command is within the limits */
+    int64_t change;
     enum excess_kind kind;
     int64_t allowed;
     struct ledger_key level; /* a STOCK key, which outlives the rollback of the command */

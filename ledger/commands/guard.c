@@ -4,8 +4,8 @@
  * The writes of a "guarded" command are recorded in the undo log. They are rolled back at the end
  * of the command in two cases:
  * - ledger_refuse was called.
- * - The command exceeded a limit on the units that it may create or destroy. ledger->excess.change
- *   is then nonzero.
+ * - The command exceeded a limit on the units that it may create or destroy. ledger->excess
+ *   then describes it.
  */
 #include "commands/guard.h"
 
@@ -32,7 +32,7 @@ void ledger_begin_guard(struct ledger *ledger)
         return;
     }
     guard->is_active = true;
-    ledger->excess.change = 0;
+    ledger->excess.kind = EXCESS_NONE;
     if (!ledger->is_in_batch) { /* a batch has already opened the undo log */
         ledger_set_savepoint(ledger);
     }
@@ -139,7 +139,7 @@ void ledger_end_guard(struct ledger *ledger, const struct ledger_command *comman
         ledger_check_named_lots_used(ledger);
     }
     ledger->named_lots = NULL;
-    if (ledger_is_refused(ledger) || ledger->excess.change != 0) {
+    if (ledger_is_refused(ledger) || ledger->excess.kind != EXCESS_NONE) {
         roll_back(ledger, command, result);
     } else if (!ledger->is_in_batch) {
         ledger_release_savepoint(ledger);

@@ -97,7 +97,8 @@ bool adjustment_record_decode(struct bytes value, struct adjustment_record *adju
     }
     in.failed = in.failed || adjustment->sku.len == 0 || adjustment->sku.len > LIMIT_ID_BYTES ||
                 adjustment->warehouse == 0 || adjustment->request_id.len == 0 ||
-                adjustment->request_id.len > LIMIT_ID_BYTES || adjustment->change == 0 ||
+                adjustment->request_id.len > LIMIT_ID_BYTES ||
+                (adjustment->change == 0 && adjustment->command.len == 0) ||
                 adjustment->change > LIMIT_QUANTITY || adjustment->change < -LIMIT_QUANTITY;
     return read_end(&in, "adjustment", error);
 }

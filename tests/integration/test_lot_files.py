@@ -273,7 +273,19 @@ class Recalls(LotCase):
         self.do("transfer ship po MILK=1 --to 1 --from-outside")
         self.assertIn("arrived without a lot", self.holdfast("transfer", "receive", "po").stdout)
         self.do("stock adjust MILK -10 --reason RECALL --lot L1")
-        self.assertIn("blocks the 11", self.holdfast("stock", "set", "MILK", 11).stderr)
+        self.assertIn("blocks the 11", self.holdfast("stock", "set", "MILK", 11).stdout)
+
+    def test_a_feed_does_not_free_the_units_of_a_false_sale(self):
+        self.do("stock set MILK 10 --lot L1", "lot block MILK L1", "order sell o MILK=10 --lot L1 --force")
+        self.assertIn("went back to their lot", self.load("sku,on_hand\nMILK,10\n", "--as-of", "now"))
+        self.assertEqual(self.level("MILK")["blocked"], 10)
+
+    def test_a_pending_date_is_shown_even_without_units(self):
+        self.do("lot put MILK L1 --expires 2099-01-01", "settings largest_adjustment=5 larger_adjustments_wait=yes")
+        for date in ("2099-02-03", "none"):
+            self.holdfast("lot", "put", "MILK", "L1", "--expires", date, "--actor", "tom", status=REFUSED)
+            self.assertIn(f"lot put --expires {date}", self.holdfast("stock", "waiting").stdout)
+        self.assertEqual([each["change"] for each in self.json_lines("stock", "waiting")], [0, 0])
 
     def test_the_marks_of_one_recall_do_not_cover_another(self):
         self.do("stock set MILK 30 --lot L1=5 --lot L2=4 --lot L3", "order sell o MILK=9")
@@ -294,7 +306,7 @@ class Recalls(LotCase):
     def test_recalled_units_do_not_come_back_silently(self):
         self.do("stock set MILK 10 --lot L1", "lot block MILK L1", "stock adjust MILK -10 --reason RECALL --lot L1")
         receive = ("stock", "adjust", "MILK", "+2", "--reason", "RECEIVE")
-        self.assertIn("blocks the 2", self.holdfast(*receive).stderr)
+        self.assertIn("arrived without a lot", self.holdfast(*receive).stdout)
         self.assertIn("has 10 without a lot", self.load("sku,on_hand\nMILK,10\n", "--overwrite"))
         self.assertIn("resembles the recalled lot L1", self.holdfast(*receive, "--lot", "l-1").stderr)
         self.assertNotIn("resembles", self.holdfast(*receive, "--lot", "L-11").stderr)
@@ -303,7 +315,7 @@ class Recalls(LotCase):
         self.do("stock set MILK 10 --lot L1", "settings largest_adjustment=5 larger_adjustments_wait=yes")
         self.holdfast("stock", "set", "MILK", 10, "--lot", "L2", "--actor", "tom", status=REFUSED)
         self.do("lot block MILK L1")
-        self.assertIn("has blocked lots", self.holdfast("stock", "approve", 1, "--actor", "mia").stderr)
+        self.assertIn("of a blocked lot", self.holdfast("stock", "approve", 1, "--actor", "mia").stdout)
 
     def test_reports_leave_out_what_will_expire_unsold(self):
         today = datetime.datetime.now(datetime.UTC).date()

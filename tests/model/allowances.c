@@ -17,7 +17,7 @@ bool limits_need_approval(const struct model *model)
 void limits_exceed(struct model *model, struct ledger_failed_line excess)
 {
     assert(model->has_savepoint);
-    if (llabs(excess.requested) > llabs(model->excess.requested)) {
+    if (model->excess.sku.len == 0 || llabs(excess.requested) > llabs(model->excess.requested)) {
         model->excess = excess;
         model->excess.sku = state_text(model, excess.sku);
         model->excess.requested = within_limit(excess.requested);
@@ -132,12 +132,11 @@ void limits_judge(struct model *model, const struct ledger_command *command,
     model->uses_lots = model->uses_lots || lots_are_used(command);
     bool needs_savepoint = (is_limited || model->uses_lots || command->dry_run) && !model->in_batch;
     struct savepoint *savepoint = needs_savepoint ? savepoint_set(model) : NULL;
-    model->excess.requested = 0;
+    model->excess = (struct ledger_failed_line){0};
     judge_by_kind(model, command, result);
     lots_end_command(model, result);
     result->lots = model->reported_lots;
-    bool is_exceeded =
-        (model->excess.requested != 0 || lots_is_refused(model)) && !command->dry_run;
+    bool is_exceeded = (model->excess.sku.len != 0 || lots_is_refused(model)) && !command->dry_run;
     if (savepoint != NULL) {
         savepoint_end(model, savepoint, is_exceeded || command->dry_run);
     }

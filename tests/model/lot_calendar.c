@@ -210,7 +210,7 @@ static void ask_second_person(struct model *model, const struct ledger_command *
                               struct level level, int64_t on_hand)
 {
     if (limits_need_approval(model) && command->approved_by.len == 0) {
-        int64_t shown = greater(on_hand + in_transit(model, level.sku), 1);
+        int64_t shown = on_hand + in_transit(model, level.sku);
         limits_exceed(model, (struct ledger_failed_line){level.sku, level.warehouse, shown, 0,
                                                          LEDGER_LIMIT_EXCEEDED});
     }
@@ -227,10 +227,16 @@ static void account_for_change(struct model *model, const struct ledger_command 
 {
     struct bytes named = NO_LOTS;
     lots_append(model, &named, (struct lot_units){.lot = command->lot});
+    bool relaxes =
+        command->kind == LEDGER_UNBLOCK_LOT ||
+        end_of_life(lots_find(model, command->sku, command->lot)->record) > end_of_life(before);
+    if (relaxes && !next_warehouse(model, &(struct level){command->sku, 0})) {
+        ask_second_person(model, command, (struct level){command->sku, 1}, 0);
+    }
     for (struct level level = {command->sku, 0}; next_warehouse(model, &level);) {
         struct shelf shelf = lots_load(model, level, named);
         const struct lot *lot = lots_on(&shelf, command->lot);
-        if (command->kind == LEDGER_UNBLOCK_LOT || end_of_life(lot->record) > end_of_life(before)) {
+        if (relaxes) {
             ask_second_person(model, command, level, lot->balance.quantity);
         }
         if (model->sub == first_row && shelf.stock.has_lots != 0) {

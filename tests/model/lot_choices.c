@@ -410,8 +410,8 @@ static void add_shipped_lots(struct model *model, const struct booking *booking,
 }
 
 /* Counts the units that are blocked in their source, but not where they arrive. */
-static void count_unblocked(struct model *model, const struct booking *booking, struct level source,
-                            struct bytes chosen)
+static int64_t unblocked_units(struct model *model, const struct booking *booking,
+                               struct level source, struct bytes chosen)
 {
     struct shelf here = lots_load(model, LEVEL_OF(booking), chosen);
     struct shelf there = here;
@@ -420,10 +420,12 @@ static void count_unblocked(struct model *model, const struct booking *booking, 
     there.stock = state_record(model, source.sku, source.warehouse);
     FOR_EACH_LOT (item, chosen) {
         const struct lot *lot = lots_on(&here, item.lot);
-        units += lots_is_blocked(&there, lot) && !lots_is_blocked(&here, lot) ? item.quantity : 0;
+        units += lots_is_blocked(&there, lot) && !lots_is_blocked(&here, lot)
+                     ? item.quantity - item.arrived
+                     : 0;
     }
     lots_free(&here);
-    limits_count_size(model, booking->command, booking->sku, booking->warehouse, units);
+    return units;
 }
 
 struct bytes lots_choose_arriving(struct model *model, const struct booking *booking,
@@ -440,9 +442,14 @@ struct bytes lots_choose_arriving(struct model *model, const struct booking *boo
     bool needs_names = origin != NULL && origin->departure->has_unlisted_lots != 0 &&
                        !command->discard && lots_quantity(chosen) < balance_sellable(booking->by);
     if (origin != NULL && booking->by.line_lots->len != 0) {
+        int64_t freed = unblocked_units(model, booking, line, *booking->by.line_lots);
         add_shipped_lots(model, booking, origin, &chosen);
-        if (model_version(model) >= 6 && !command->discard) {
-            count_unblocked(model, booking, line, chosen);
+        freed = greater(freed - unblocked_units(model, booking, line, *booking->by.line_lots),
+                        unblocked_units(model, booking, line, chosen));
+        if (model_version(model) >= 6 && !command->discard && freed != 0 &&
+            limits_need_approval(model) && command->approved_by.len == 0) {
+            limits_exceed(model, (struct ledger_failed_line){booking->sku, booking->warehouse,
+                                                             freed, 0, LEDGER_LIMIT_EXCEEDED});
         }
     }
     lots_limit_list(model, line, chosen);

@@ -290,9 +290,15 @@ struct bytes lots_move(struct model *model, const struct booking *booking, struc
 static void write_blocked_sale(struct model *model, const struct booking *booking,
                                struct bytes lots)
 {
+    int64_t occurred_ms =
+        model_version(model) >= 6
+            ? movements_time(model, booking->command, booking->sku, booking->warehouse)
+            : 0;
     state_write_row(model, booking->sku, booking->warehouse, HISTORY_BLOCKED_SALE,
-                    (struct moved){.lots = lots, .more_follows = true}, booking->id,
-                    booking->command);
+                    (struct moved){.lots = lots,
+                                   .occurred_ms = lesser(occurred_ms, model->time_ms),
+                                   .more_follows = true},
+                    booking->id, booking->command);
     struct stock *stock = state_stock(model, booking->sku, booking->warehouse);
     stock->changes.items[stock->changes.count - 1].row.requested = -lots_quantity(lots);
 }

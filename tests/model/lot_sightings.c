@@ -211,10 +211,78 @@ static void judge_relabelling(struct model *model, const struct shelf *shelf,
     }
 }
 
+/* Sums the forced sales of blocked lots since the previous observation, the newest first. */
+static struct bytes blocked_sales(struct model *model, const struct stock *stock, int64_t time_ms)
+{
+    const struct stock_record *now = state_stock_now(stock);
+    int64_t since_ms = stock_newest_observed_ms(now) < time_ms ? stock_newest_observed_ms(now)
+                                                               : stock_observed_ms(now);
+    struct bytes sold = NO_LOTS;
+    for (uint32_t i = stock->changes.count; i > 0; i--) {
+        const struct change *change = &stock->changes.items[i - 1];
+        const struct history_record *row = &change->row;
+        if (observations_corrects(row) && row->occurred_ms == 0) {
+            break;
+        }
+        if (row->op == HISTORY_BLOCKED_SALE && !change->is_gone && since_ms <= row->occurred_ms &&
+            row->occurred_ms <= time_ms) {
+            lots_add_all(model, &sold, row->lots);
+        }
+    }
+    return sold;
+}
+
+/* A surplus without lots is first taken for blocked units that were not really sold. */
+static void doubt_blocked_sales(struct model *model, struct level level, struct sighting *sighting)
+{
+    const struct stock_record now = state_record(model, level.sku, level.warehouse);
+    int64_t surplus =
+        lesser(sighting->difference + now.observed.shortfall, LIMIT_QUANTITY - now.in_lots);
+    if (model_version(model) < 6 || now.has_lots == 0 || surplus <= 0) {
+        return;
+    }
+    sighting->involved_lots =
+        blocked_sales(model, state_stock(model, level.sku, level.warehouse), sighting->time_ms);
+    struct shelf shelf = lots_load(model, level, sighting->involved_lots);
+    struct lot_units sold;
+    FOR_EACH_LOT (sold, sighting->involved_lots) {
+        const struct lot *lot = lots_on(&shelf, sold.lot);
+        int64_t units =
+            lesser(-sold.quantity - lot->balance.deficit, surplus - sighting->more_blocked);
+        struct bytes changes = NO_LOTS;
+        lots_add_all(model, &changes, sighting->lot_changes);
+        lots_append(model, &changes, (struct lot_units){.lot = sold.lot, .quantity = units});
+        struct shelf after = lots_load(model, level, changes);
+        if (units > 0 && lots_is_blocked(&shelf, lot) && after.lots.count <= LIMIT_LEVEL_LOTS) {
+            sighting->lot_changes = changes;
+            sighting->more_blocked += units;
+        }
+        lots_free(&after);
+    }
+    lots_free(&shelf);
+}
+
+void lots_take_back(struct model *model, struct level level, struct bytes unsold,
+                    struct stock_record *stock)
+{
+    struct shelf shelf = lots_load(model, level, unsold);
+    struct lot_units item;
+    FOR_EACH_LOT (item, unsold) {
+        struct lot *lot = lots_on(&shelf, item.lot);
+        lots_set_quantity(&lot->balance, lot->balance.quantity + item.quantity, model->time_ms);
+        lots_store_balance(model, level, lot);
+        stock->observed.lossy_lot_observations += lot->has_lost_deficit;
+    }
+    lots_settle(model, level);
+    lots_report(model, level, unsold);
+    lots_free(&shelf);
+}
+
 bool lots_measure(struct model *model, const struct ledger_command *command, struct level level,
                   struct sighting *sighting)
 {
     if (!sighting->is_by_lot && (sighting->net_of & NET_OF_UNSELLABLE) == 0) {
+        doubt_blocked_sales(model, level, sighting);
         return true;
     }
     struct moved later = {0};

@@ -215,6 +215,9 @@ int64_t lots_overlap(const struct shelf *shelf, int64_t time_ms, struct bytes la
 /* Stores the lots of an observation by lot, and updates `stock`, which is about to be written. */
 void lots_observe(struct model *model, const struct ledger_command *command, struct level level,
                   const struct sighting *sighting, bool overrules, struct stock_record *stock);
+/* Books the lot_changes of an observation without lots. */
+void lots_take_back(struct model *model, struct level level, struct bytes unsold,
+                    struct stock_record *stock);
 /* `other` is the shelf that the line adds to, or NULL. */
 void lots_submit(struct model *model, const struct ledger_command *command, const struct want *want,
                  const struct count_line *other, struct count_line *line);

@@ -238,6 +238,8 @@ static void book(struct model *model, const struct ledger_command *command, stru
                           plan->fewer_marks - lots_quantity(sighting->lost_marks));
     if (sighting->is_by_lot) {
         lots_observe(model, command, level, sighting, plan->changes, &now);
+    } else if (sighting->lot_changes.len != 0) {
+        lots_take_back(model, level, sighting->lot_changes, &now);
     }
     if (stock != NULL && (has_row || is_count)) {
         now.counted_ms = model->time_ms;

@@ -156,8 +156,10 @@ static void receive_lots(struct shop *shop, const struct ledger_result *result, 
         const struct shelf *shelf = shop_find_shelf(shop, item.sku, (uint32_t)item.warehouse);
         reply->taken[shelf_index(shop, shelf)].units[lot_number(item.lot)] -= item.quantity;
     }
-    reply->asks_for_lot_count =
-        result->message != NULL && strstr(result->message, "did not change their lot") != NULL;
+    const char *message = result->message != NULL ? result->message : "";
+    reply->asks_for_lot_count = strstr(message, "did not change their lot") != NULL;
+    reply->doubts_sale = strstr(message, "went back to their lot") != NULL;
+    reply->would_unblock = strstr(message, "to the warehouse that sold them") != NULL;
 }
 
 static void receive(void *context, uint32_t position, const struct ledger_result *result)

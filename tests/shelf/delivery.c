@@ -81,6 +81,15 @@ void recount_as_advised(struct shop *shop, struct shelf *shelf)
     recount(shop, shelf);
 }
 
+void recount_if_sale_doubted(struct shop *shop, const struct shelf *site, const struct reply *reply)
+{
+    if (reply->doubts_sale) {
+        struct shelf *shelf = &shop->shelves[shelf_index(shop, site)];
+        shelf->had_sale_doubted = true;
+        recount_as_advised(shop, shelf);
+    }
+}
+
 /* ---- replies ---- */
 
 static void deliver_duplicate(struct shop *shop, struct job *job)
@@ -142,6 +151,20 @@ static void send_after_count(struct shop *shop, struct job *job)
 static void return_for_inspection(struct shop *shop, struct job *job)
 {
     job->request.command.condition = LEDGER_INSPECTION;
+    job->needs_recount = true;
+    report_deliver(shop, job);
+}
+
+/* "Return them to the warehouse that sold them." Counts of both shelves stand for the transfer. */
+static void return_to_source(struct shop *shop, struct job *job)
+{
+    struct request *request = &job->request;
+    shop->story->totals->limit_refusals++;
+    recount_as_advised(shop, &shop->shelves[shelf_index(shop, request->site)]);
+    request->site = shelf_neighbor(shop, request->site);
+    request->command.has_destination = false;
+    request->command.destination = 0;
+    request->number = 0;
     job->needs_recount = true;
     report_deliver(shop, job);
 }
@@ -224,6 +247,10 @@ void report_deliver(struct shop *shop, struct job *job)
     struct request sent =
         job->adjustment != 0 ? approval_request(&job->request, job->adjustment) : job->request;
     const struct reply reply = shop_send(shop, &sent);
+    if (reply.would_unblock && shop->plan.approval_limit != 0 && sent.command.has_destination) {
+        return_to_source(shop, job);
+        return;
+    }
     if (reply.verdict != LEDGER_OK && reply.verdict != LEDGER_AWAITS_APPROVAL) {
         handle_refusal(shop, job, reply.verdict);
         return;
@@ -241,6 +268,7 @@ void report_deliver(struct shop *shop, struct job *job)
     }
     shop->story->totals->approvals += job->adjustment != 0;
     recount_failed_lines(shop, &reply); /* a return that was not restocked in full */
+    recount_if_sale_doubted(shop, job->request.site, &reply);
     if (reply.asks_for_lot_count || job->needs_recount) {
         recount_as_advised(shop, &shop->shelves[shelf_index(shop, job->request.site)]);
     }

@@ -28,5 +28,7 @@ void report_deliver(struct shop *shop, struct job *job);
 void recount(struct shop *shop, struct shelf *shelf);
 /* Like recount, because a reply advised it. */
 void recount_as_advised(struct shop *shop, struct shelf *shelf);
+void recount_if_sale_doubted(struct shop *shop, const struct shelf *site,
+                             const struct reply *reply);
 
 #endif

@@ -15,7 +15,7 @@
 static const char USAGE[] =
     "usage: shelf-model PROPERTY [OPTION]...\n"
     "properties: truth, order, undo, limits, scope, reports, allocation, blocks, window, lots,\n"
-    "            picking, recount\n"
+    "            picking, recount, unblocking\n"
     "  --seed N             the first story (default: 1; 0: choose one at random)\n"
     "  --actions N          play stories until they have N actions (default: 100000)\n"
     "  --ledger-version N   use the rules of an earlier ledger version, from 3 on\n"
@@ -42,6 +42,7 @@ static const struct property {
     {"lots", check_lots},
     {"picking", check_picking},
     {"recount", check_recount},
+    {"unblocking", check_unblocking},
 };
 
 struct options {

@@ -68,6 +68,7 @@ struct shelf {
     bool was_skipped;     /* an undo left it alone, because it has quotas */
     bool had_backorders_stopped; /* by an import */
     bool was_recounted;          /* a reply asked for a count */
+    bool had_sale_doubted;       /* see reply.doubts_sale */
 };
 
 #define SHELF_FORMAT           STOCK_KEY_FORMAT
@@ -138,6 +139,8 @@ struct reply {
     bool replayed;
     bool has_removed_marks;
     bool asks_for_lot_count; /* a limit kept some units from changing their lot */
+    bool doubts_sale;        /* a surplus went back to a blocked lot, so a count must follow */
+    bool would_unblock;      /* a return was refused because of a shorter minimum shelf life */
     uint64_t adjustment;
     int64_t expires_ms;
     /* For each shelf: */

@@ -106,8 +106,10 @@ void note_kept_lots(struct noted_level level, const hf_v1_command_result *result
 void note_doubtful_lots(struct noted_level level, const hf_v1_command_result *result)
 {
     const hf_v1_stock *stock = result->stock;
-    /* Only the message shows this. It is LOT_NOTE_RELABELLED in ledger/commands/lots. */
-    if (strstr(result->message, "and become sellable") != NULL) {
+    /* Only the message shows these: LOT_NOTE_RELABELLED and LOT_NOTE_UNSOLD in
+     * ledger/commands/lots. */
+    if (strstr(result->message, "and become sellable") != NULL ||
+        strstr(result->message, "reported as sold") != NULL) {
         NOTE(level, "was set, but %s", result->message);
     }
     if (stock != NULL && stock->has_lots && stock->unassigned > 0 &&

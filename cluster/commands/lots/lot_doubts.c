@@ -158,7 +158,7 @@ void note_lot_doubts(struct cli *cli, hf_v1_trace_lot_request trace, bool lists_
     }
 }
 
-void note_units_without_lot(struct cli *cli, const hf_v1_stock *stock)
+static void note_units_without_lot(struct cli *cli, const hf_v1_stock *stock)
 {
     int64_t units = stock->has_lots ? stock->unassigned : stock->on_hand;
     if (units > 0) {

@@ -15,8 +15,7 @@ void note_lot_doubts(struct cli *cli, hf_v1_trace_lot_request trace, bool lists_
 /* Prints a command that lifts those marks, for each line of the count that was posted by lot. */
 void note_marks_to_lift(struct cli *cli, const char *count_id);
 
-/* Warn of the units that have no lot, in one stock level or in all of a SKU's. */
-void note_units_without_lot(struct cli *cli, const hf_v1_stock *stock);
+/* Warns of the units that have no lot, in each of the SKU's stock levels. */
 void note_levels_without_lot(struct cli *cli, const char *sku);
 
 #endif

@@ -80,7 +80,7 @@ static bool names_resemble(const char *a, const char *b)
     }
 }
 
-/* The ledger accepts B-7 beside B7, because 1-12 and 11-2 may well be different lots. */
+/* The ledger warns of B-7 only if the same stock level has units of a blocked B7. */
 static void warn_if_like_recalled(struct cli *cli, const hf_v1_lot_units *units)
 {
     const hf_v1_list_lots_request filter = {.size = sizeof filter,
@@ -131,8 +131,7 @@ static void warn_about_kept_lots(struct cli *cli, const hf_request *request,
 }
 
 /* Warns if the units that lots have gained may be blocked goods under another name. */
-static void warn_about_gains(struct cli *cli, const hf_request *request,
-                             const hf_v1_command_result *result)
+static void warn_about_gains(struct cli *cli, const hf_v1_command_result *result)
 {
     size_t gains = 0;
     for (size_t i = 0; i < result->lots_count && gains < LOTS_CHECKED; i++) {
@@ -140,11 +139,6 @@ static void warn_about_gains(struct cli *cli, const hf_request *request,
             warn_if_like_recalled(cli, result->lots[i]);
             gains++;
         }
-    }
-    if (gains > 0 && request->command.kind == HF_APPROVE_ADJUSTMENT && result->stock != NULL &&
-        result->stock->blocked > 0) {
-        cli_note(cli, "warning: this stock level has blocked lots. If the added units may be the "
-                      "same goods, count it by lot");
     }
 }
 
@@ -164,13 +158,6 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
     if (result->stock != NULL) {
         warn_about_write_off(cli, request, result);
         warn_about_kept_lots(cli, request, result->stock);
-        /* While units are blocked, the ledger itself warns of an arrival without a lot. */
-        bool adds_unassigned = request->command.kind == HF_ADJUST_STOCK &&
-                               request->command.quantity > 0 && request->lots_count == 0 &&
-                               result->stock->blocked == 0;
-        if ((request->command.kind == HF_SET_STOCK || adds_unassigned) && result->stock->has_lots) {
-            note_units_without_lot(cli, result->stock);
-        }
     }
     if (request->command.kind == HF_SET_STOCK && request->lots_count > 0 && !request->by_lot) {
         warn_about_omitted_lots(cli, request, result);
@@ -182,7 +169,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
             checked++;
         }
     }
-    warn_about_gains(cli, request, result);
+    warn_about_gains(cli, result);
 }
 
 void append_lot_advice(struct buffer *line, const hf_request *request,

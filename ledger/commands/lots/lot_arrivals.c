@@ -269,8 +269,10 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
         }
         unnamed = unassigned;
         if (carries_lots) {
+            const struct bytes line_before = *posting->line_lots;
             unassigned = carry_lots(&receiving, posting, away, unassigned);
-            ledger_check_warehouse_change(ledger, posting, source, &receiving.arriving);
+            ledger_check_warehouse_change(ledger, posting, source, &receiving.arriving,
+                                          line_before);
         }
         for (uint32_t i = 0; i < receiving.arriving.count; i++) {
             struct lot_units *item = &receiving.arriving.items[i];
@@ -287,7 +289,9 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
                       "; return the units with their lots, or for inspection",
                       STOCK_KEY_ARGUMENTS(source));
     }
-    if (unassigned > 0 && posting->stock->record.blocked != 0 && !command->discard &&
+    bool may_be_blocked = posting->stock->record.blocked != 0 ||
+                          (posting->op == HISTORY_ADJUST && posting->stock->record.has_lots != 0);
+    if (unassigned > 0 && may_be_blocked && !command->discard &&
         ledger_has(ledger, FEATURE_SAFE_LOTS)) {
         ledger_note_lots(ledger, LOT_NOTE_UNASSIGNED);
     }

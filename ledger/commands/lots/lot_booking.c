@@ -24,6 +24,7 @@
 #include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_movements.h"
 #include "commands/lots/lot_past.h"
+#include "commands/lots/lot_spelling.h"
 #include "commands/stock/limits.h"
 #include "numbers.h"
 
@@ -336,6 +337,10 @@ static void note_surprises(struct ledger *ledger, const struct posting *posting,
     if (after->quantity > lot->balance.quantity && posting->op != HISTORY_RETURN &&
         lot_is_blocked(ledger, ledger_load_lots(ledger, posting->stock), lot)) {
         ledger_note_lots(ledger, LOT_NOTE_BLOCKED_RECEIPT);
+    }
+    if (after->quantity > lot->balance.quantity) {
+        ledger_note_lot_gain(ledger, ledger_load_lots(ledger, posting->stock), lot,
+                             posting->command->approved_by.len != 0);
     }
 }
 

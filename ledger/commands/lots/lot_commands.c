@@ -10,6 +10,7 @@
 #include "commands/lots/lot_spelling.h"
 #include "commands/lots/lot_sweep.h"
 #include "commands/lots/lot_unblocking.h"
+#include "commands/stock/stock.h"
 #include "numbers.h"
 #include "records/store_access.h"
 
@@ -96,10 +97,28 @@ static void set_recalled(struct ledger *ledger, const struct ledger_command *com
     save(ledger, command, &lot);
 }
 
+static bool has_unassigned_units(struct ledger *ledger, struct bytes sku)
+{
+    struct stock_key key = {sku, 0};
+    struct stock_slot level;
+    for (int i = 0; i < LIMIT_PAGE_RECORDS && ledger_next_level_of_sku(ledger, &key); i++) {
+        ledger_read_stock(ledger, key, &level);
+        if (level.record.on_hand > level.record.in_lots) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void ledger_execute_block_lot(struct ledger *ledger, const struct ledger_command *command,
                               struct ledger_result *result)
 {
     set_recalled(ledger, command, true, result);
+    if (result->verdict == LEDGER_OK && ledger_has(ledger, FEATURE_SAFE_LOTS) &&
+        has_unassigned_units(ledger, command->sku)) {
+        result->message = "the SKU also has units without a lot, which no recall blocks; count "
+                          "their stock levels by lot";
+    }
 }
 
 void ledger_execute_unblock_lot(struct ledger *ledger, const struct ledger_command *command,

@@ -14,8 +14,10 @@
 
 #include "base/planted.h"
 #include "commands/guard.h"
+#include "commands/lots/blocked_sales.h"
 #include "commands/lots/lot_guesses.h"
 #include "commands/lots/lot_past.h"
+#include "commands/lots/lot_spelling.h"
 #include "commands/lots/named_lots.h"
 #include "numbers.h"
 #include "records/store_access.h"
@@ -193,6 +195,7 @@ const char *ledger_measure_lots(struct ledger *ledger, struct stock_slot *level,
 {
     bool is_net = (observation->net_of & NET_OF_UNSELLABLE) != 0 && level->record.has_lots != 0;
     if (!observation->is_by_lot && !is_net) {
+        ledger_plan_unsold_units(ledger, level, observation);
         return NULL;
     }
     struct measuring measuring; /* too large to be zeroed for every feed row */
@@ -266,6 +269,7 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     int64_t time_ms = observation->time_ms;
     level_lots_forget_marks(lots, -observation->marks_change - observation->missing_lot_marks);
     if (!observation->is_by_lot) {
+        ledger_restore_unsold_units(ledger, lots, observation);
         ledger_save_lots(ledger, lots);
         return;
     }
@@ -274,6 +278,9 @@ void ledger_observe_lots(struct ledger *ledger, struct stock_slot *level,
     bool overrules = observation_changes(observation);
     bool is_lossy = false;
     for (struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
+        if (lot->planned > lot->balance.quantity) {
+            ledger_note_lot_gain(ledger, lots, lot, observation->is_approved);
+        }
         if (lot->is_stated) {
             int64_t stated_ms = overrules ? time_ms : larger(lot->balance.stated_ms, time_ms);
             is_lossy = apply_lot_plan(ledger, lot, stated_ms, observed->lots_ms) || is_lossy;

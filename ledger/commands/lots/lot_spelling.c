@@ -104,3 +104,35 @@ void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level, st
                       LOT_ARGUMENTS(level.sku, lot), (int)similar.len, similar.text);
     }
 }
+
+/* Returns the name in lower case and without separators. The result points into `plain`. */
+static struct bytes plain_name(struct bytes name, struct lot_name *plain)
+{
+    plain->len = 0;
+    for (size_t i = 0; i < name.len && i < sizeof plain->text; i++) {
+        int byte = name.data[i];
+        if (strchr(" -_./", byte) == NULL) {
+            plain->text[plain->len++] =
+                (char)(byte >= 'A' && byte <= 'Z' ? byte - 'A' + 'a' : byte);
+        }
+    }
+    return bytes_of(plain->text, plain->len);
+}
+
+void ledger_note_lot_gain(struct ledger *ledger, const struct level_lots *lots,
+                          const struct level_lot *lot, bool is_approved)
+{
+    struct lot_name ours;
+    struct lot_name theirs;
+    if (!ledger_has(ledger, FEATURE_SAFE_LOTS) || lot_is_blocked(ledger, lots, lot)) {
+        return;
+    }
+    const struct bytes name = plain_name(lot->balance.lot, &ours);
+    for (const struct level_lot *other = lots->first; other != NULL; other = other->next) {
+        if (lot_is_blocked(ledger, lots, other) &&
+            (is_approved || bytes_equal(name, plain_name(other->balance.lot, &theirs)))) {
+            ledger_note_lots(ledger, LOT_NOTE_LIKE_BLOCKED);
+            return;
+        }
+    }
+}

@@ -7,7 +7,7 @@
 #ifndef LEDGER_COMMANDS_LOTS_LOT_SPELLING_H
 #define LEDGER_COMMANDS_LOTS_LOT_SPELLING_H
 
-#include "state.h"
+#include "commands/lots/level_lots.h"
 
 struct lot_name {
     char text[LIMIT_LOT_BYTES];
@@ -25,5 +25,10 @@ bool ledger_find_similar_lot(struct ledger *ledger, struct bytes sku, struct byt
                              struct lot_name *similar);
 /* Refuses the command if the name of a new lot is padded, or similar to another one. */
 void ledger_check_lot_spelling(struct ledger *ledger, struct stock_key level, struct bytes lot);
+/* Warns if the units that `lot` gains may be those of a blocked lot of the stock level: if the
+ * names differ only in separators, or the gain needed approval. Such names are not refused, because
+ * 1-12 and 11-2 may well be different lots. */
+void ledger_note_lot_gain(struct ledger *ledger, const struct level_lots *lots,
+                          const struct level_lot *lot, bool is_approved);
 
 #endif

@@ -58,12 +58,12 @@ static void warn(struct ledger *ledger)
     }
 }
 
-/* `units` only informs the approver. A pending adjustment cannot store a change of 0. */
+/* `units` only informs the approver. */
 static void require_approval(struct ledger *ledger, const struct ledger_command *command,
                              struct stock_key level, int64_t units)
 {
     if (ledger_limits_effects(ledger) && command->approved_by.len == 0) {
-        limits_note_excess(ledger, EXCESS_SIZE, level, larger(units, 1), 0);
+        limits_note_excess(ledger, EXCESS_UNBLOCKING, level, units, 0);
     }
 }
 
@@ -95,6 +95,8 @@ void ledger_check_lot_change(struct ledger *ledger, const struct ledger_command 
             warn(ledger);
         }
     }
+    /* The SKU may have no stock level yet. Otherwise one of the calls above takes precedence. */
+    require_approval(ledger, command, (struct stock_key){command->sku, ledger_warehouse(0)}, 0);
 }
 
 void ledger_check_shelf_life_change(struct ledger *ledger, const struct ledger_command *command,
@@ -115,8 +117,30 @@ void ledger_check_shelf_life_change(struct ledger *ledger, const struct ledger_c
     warn(ledger);
 }
 
+static bool is_blocked_only_at(struct ledger *ledger, const struct stock_record *source,
+                               struct level_lots *destination, struct bytes id)
+{
+    const struct level_lot *lot = level_lots_get(ledger, destination, id);
+    return is_blocked(ledger, &lot->record, source) && !lot_is_blocked(ledger, destination, lot);
+}
+
+/* Returns the line's units that are still away, and that arriving would unblock. */
+static int64_t units_to_unblock(struct ledger *ledger, const struct stock_record *source,
+                                struct level_lots *destination, struct bytes line)
+{
+    struct lot_units shipped;
+    int64_t units = 0;
+    for (struct reader in = reader_of(line); lot_units_next(&in, &shipped);) {
+        if (is_blocked_only_at(ledger, source, destination, shipped.lot)) {
+            units += shipped.quantity - shipped.arrived;
+        }
+    }
+    return units;
+}
+
 void ledger_check_warehouse_change(struct ledger *ledger, const struct posting *posting,
-                                   struct stock_key source, const struct lot_list *arriving)
+                                   struct stock_key source, const struct lot_list *arriving,
+                                   struct bytes line_before)
 {
     struct stock_slot origin;
     int64_t units = 0;
@@ -127,14 +151,15 @@ void ledger_check_warehouse_change(struct ledger *ledger, const struct posting *
     struct level_lots *lots = ledger_load_lots(ledger, posting->stock);
     ledger_read_stock(ledger, source, &origin);
     for (uint32_t i = 0; i < arriving->count; i++) {
-        const struct level_lot *lot = level_lots_get(ledger, lots, arriving->items[i].lot);
-        if (is_blocked(ledger, &lot->record, &origin.record) &&
-            !lot_is_blocked(ledger, lots, lot)) {
+        if (is_blocked_only_at(ledger, &origin.record, lots, arriving->items[i].lot)) {
             units += arriving->items[i].quantity;
         }
     }
+    /* Units of an assumed lot can arrive under another name. */
+    units = larger(units, units_to_unblock(ledger, &origin.record, lots, line_before) -
+                              units_to_unblock(ledger, &origin.record, lots, *posting->line_lots));
     if (units != 0) {
-        limits_count_adjustment(ledger, posting->command, posting->stock->key, units);
+        require_approval(ledger, posting->command, posting->stock->key, units);
         warn(ledger);
     }
 }

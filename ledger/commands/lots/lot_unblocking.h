@@ -1,11 +1,10 @@
 /*
  * lot_unblocking.h - the rule for units that stop being blocked while they stay in their lot.
  *
- * With approvals on, ending a recall, postponing an expiry and lowering a minimum shelf life always
- * need a second person. The units on hand are no measure, because sold ones can be returned later.
- *
- * Units that a move to another warehouse unblocks count against largest_adjustment. Marked units
- * count too, because lifting a mark needs no approval.
+ * With approvals on, these always need a second person: ending a recall, postponing an expiry,
+ * lowering a minimum shelf life, and moving units to a warehouse in which they are not blocked.
+ * The quantity is no measure, because sold units can be returned later, and a move can be split.
+ * Marked units count too, because lifting a mark needs no approval.
  */
 #ifndef LEDGER_COMMANDS_LOTS_LOT_UNBLOCKING_H
 #define LEDGER_COMMANDS_LOTS_LOT_UNBLOCKING_H
@@ -20,8 +19,10 @@ void ledger_check_lot_change(struct ledger *ledger, const struct ledger_command 
 /* Call this after the policies of `level` have changed from those in `before`. */
 void ledger_check_shelf_life_change(struct ledger *ledger, const struct ledger_command *command,
                                     struct stock_slot *level, const struct stock_record *before);
-/* Checks units that arrive from `source`, which may have a longer minimum shelf life. */
+/* Checks units that arrive from `source`, which may have a longer minimum shelf life.
+ * line_before is *posting->line_lots as it was before this arrival. */
 void ledger_check_warehouse_change(struct ledger *ledger, const struct posting *posting,
-                                   struct stock_key source, const struct lot_list *arriving);
+                                   struct stock_key source, const struct lot_list *arriving,
+                                   struct bytes line_before);
 
 #endif

@@ -254,6 +254,11 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
         [LOT_NOTE_UNASSIGNED] =
             "some units arrived without a lot, so no recall or date blocks them; if they may be of "
             "a blocked lot, count the stock level by lot",
+        [LOT_NOTE_LIKE_BLOCKED] = "the added units may be the goods of a blocked lot under another "
+                                  "name; if they are, count the stock level by lot",
+        [LOT_NOTE_UNSOLD] =
+            "the surplus may be blocked units that were reported as sold, so it went back to their "
+            "lot; to check the lots, count the stock level by lot",
         [LOT_NOTE_UNPINNED] = "the pins of the replaced order do not cover all units of this one; "
                               "to pin the others, reserve it again with lots or expires_after",
         [LOT_NOTE_RELABELLED] =
@@ -280,9 +285,10 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
             "purged or too long, so on_hand may be inexact; count the stock level by lot",
     };
     /* The notes are numbered by importance. Replace only the message of a less important note.
-     * No other message may hide that blocked units went on sale. */
+     * No other message may hide that blocked units went on sale, or came back. */
     bool replaces = ledger->result->message == NULL ||
-                    (note == LOT_NOTE_RELABELLED && !ledger_is_refused(ledger));
+                    (note >= LOT_NOTE_UNSOLD && !ledger_is_refused(ledger) &&
+                     ledger->result->message != messages[LOT_NOTE_RELABELLED]);
     for (size_t i = 0; i < (size_t)note; i++) {
         replaces = replaces || ledger->result->message == messages[i];
     }

@@ -61,7 +61,8 @@ void ledger_report_lots(struct ledger *ledger, struct stock_key level, struct by
 /* The messages of successful commands, from the least to the most important. */
 enum lot_note {
     LOT_NOTE_BLOCKED_RECEIPT, /* units were received into a blocked lot */
-    LOT_NOTE_UNASSIGNED,      /* units arrived without a lot while a lot is blocked */
+    LOT_NOTE_UNASSIGNED,      /* units arrived without a lot */
+    LOT_NOTE_LIKE_BLOCKED,    /* added units may be blocked ones under another name */
     LOT_NOTE_UNPINNED,        /* the pins of a replaced order do not cover its successor */
     LOT_NOTE_MARKS_REMAIN,    /* unsellable units left a lot, but the level still counts them */
     LOT_NOTE_DEFICIT,         /* more units left a lot than it had */
@@ -71,6 +72,7 @@ enum lot_note {
     LOT_NOTE_REPLACED,        /* a different lot was assumed when the units left their source */
     LOT_NOTE_OMITTED,         /* units without a lot were taken to include unlisted blocked lots */
     LOT_NOTE_NO_HISTORY,      /* on_hand may be inexact: the history is purged or too long */
+    LOT_NOTE_UNSOLD,          /* a surplus went back to blocked lots that had been sold */
     LOT_NOTE_RELABELLED,      /* an observation moved units out of blocked lots into others */
 };
 /* Sets the result's message to the text of `note`. An existing message is replaced only if it is a

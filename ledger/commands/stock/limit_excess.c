@@ -43,15 +43,22 @@ static void explain_refusal(struct ledger *ledger, const struct ledger_command *
 {
     int64_t units = llabs(excess->change);
     switch (excess->kind) {
+    case EXCESS_NONE:
+        assert(false);
+        break;
     case EXCESS_SIZE:
         snprintf(ledger->message, sizeof ledger->message,
-                 "%s %" PRId64 " units of " STOCK_KEY_FORMAT
-                 " exceeds the setting largest_adjustment (%" PRId64 "); %s",
-                 command->discard ? "discarding" : "unblocking", units, STOCK_KEY_ARGUMENTS(level),
-                 excess->allowed,
-                 command->discard ? "return them as damaged, and then write them off with MarkStock"
-                                  : "return them to the warehouse that sold them, whose minimum "
-                                    "shelf life is longer, and then transfer them");
+                 "discarding %" PRId64 " units of " STOCK_KEY_FORMAT
+                 " exceeds the setting largest_adjustment (%" PRId64
+                 "); return them as damaged, and then write them off with MarkStock",
+                 units, STOCK_KEY_ARGUMENTS(level), excess->allowed);
+        break;
+    case EXCESS_UNBLOCKING:
+        snprintf(ledger->message, sizeof ledger->message,
+                 "unblocking %" PRId64 " units of " STOCK_KEY_FORMAT
+                 " needs approval; return them to the warehouse that sold them, whose minimum "
+                 "shelf life is longer, and then transfer them",
+                 units, STOCK_KEY_ARGUMENTS(level));
         break;
     case EXCESS_UNMATCHED:
         snprintf(ledger->message, sizeof ledger->message,

@@ -24,8 +24,9 @@ void limits_note_excess(struct ledger *ledger, enum excess_kind kind, struct sto
                         int64_t change, int64_t allowed)
 {
     struct limit_excess *excess = &ledger->excess;
-    assert(change != 0 && ledger->undo.is_open); /* see ledger_may_exceed_limits */
-    if (llabs(change) > llabs(excess->change)) {
+    assert(change != 0 || kind == EXCESS_UNBLOCKING);
+    assert(ledger->undo.is_open); /* see ledger_may_exceed_limits */
+    if (excess->kind == EXCESS_NONE || llabs(change) > llabs(excess->change)) {
         excess->kind = kind;
         excess->change = clamp(change, -LIMIT_QUANTITY, LIMIT_QUANTITY);
         excess->allowed = allowed;

@@ -195,6 +195,15 @@ static void update_lots(struct ledger *ledger, const struct posting *posting,
     row->short_dated_after = stock->short_dated;
 }
 
+/* Adds the row, which is written next, to the chain of dated rows (past.h). */
+static inline void date_row(const struct ledger *ledger, struct stock_record *stock,
+                            struct history_record *row, int64_t occurred_ms)
+{
+    row->occurred_ms = occurred_ms;
+    row->previous_dated = stock->last_dated;
+    stock->last_dated = ledger_next_row(ledger);
+}
+
 void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
 {
     struct stock_slot *slot = posting->stock;
@@ -217,9 +226,7 @@ void ledger_apply_posting(struct ledger *ledger, const struct posting *posting)
     }
     row.confirmed_ms = posting->confirmed_ms;
     if (posting->occurred_ms != 0) {
-        row.occurred_ms = posting->occurred_ms;
-        row.previous_dated = stock->last_dated;
-        stock->last_dated = ledger_next_row(ledger);
+        date_row(ledger, stock, &row, posting->occurred_ms);
     }
     stock_set_quantities(stock, history_after(&row));
     if (posting_has_lots(posting)) {
@@ -356,6 +363,11 @@ void ledger_record_blocked_sale(struct ledger *ledger, const struct posting *sal
     struct lot_units change;
     begin_row(&row, ledger, &event);
     row.lots = lots;
+    if (ledger_has(ledger, FEATURE_SAFE_LOTS)) { /* see lots/blocked_sales.c */
+        date_row(ledger, &sale->stock->record, &row,
+                 smaller(ledger_movement_ms(ledger, sale->command, &sale->stock->record),
+                         ledger_now_ms(ledger)));
+    }
     for (struct reader in = reader_of(lots); lot_units_next(&in, &change);) {
         row.requested -= change.quantity;
     }

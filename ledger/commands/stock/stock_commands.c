@@ -210,6 +210,10 @@ static void explain_observation(const struct stock_command *set)
 {
     struct ledger *ledger = set->ledger;
     const struct observation *observation = &set->observation;
+    const struct stock_record *stock = &set->posting.stock->record;
+    if (!observation->is_by_lot && observation->lot_changes.len != 0) {
+        return; /* LOT_NOTE_UNSOLD is more important */
+    }
     if (observation->change.on_hand != observation->difference) {
         snprintf(ledger->message, sizeof ledger->message,
                  "more units have left since the observation than it found, so on_hand is 0 "
@@ -222,8 +226,15 @@ static void explain_observation(const struct stock_command *set)
                  " marks were removed",
                  observation->removed_marks);
         set->result->message = ledger->message;
-    } else if (set->posting.stock->record.in_lots > set->posting.stock->record.on_hand) {
+    } else if (stock->in_lots > stock->on_hand) {
         set->result->message = "the lots add up to more than on_hand; count the stock level by lot";
+    } else if (stock->has_lots != 0 && stock->in_lots < stock->on_hand &&
+               set->result->message == NULL && ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "no recall or date blocks the %" PRId64
+                 " without a lot; count the stock level by lot",
+                 stock->on_hand - stock->in_lots);
+        set->result->message = ledger->message;
     }
 }
 

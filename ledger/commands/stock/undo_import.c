@@ -362,7 +362,7 @@ static void dry_run(struct undo *undo)
         ledger_key_imported(&cursor, undo->import.tag, command_stock_key(undo->command));
         import_set_next(&undo->import, ledger_key_bytes(&cursor));
     }
-    ledger->excess.change = 0;
+    ledger->excess.kind = EXCESS_NONE;
     ledger_set_savepoint(ledger);
     struct bytes next_key = apply(undo);
     ledger_roll_back(ledger);
@@ -386,7 +386,7 @@ static void set_undo_message(const struct undo *undo)
         buffer_printf(&text, "; pending adjustments that %s withdrawn: %" PRIu32,
                       is_dry_run ? "would be" : "were", undo->withdrawn);
     }
-    if (is_dry_run && ledger->excess.change != 0) {
+    if (is_dry_run && ledger->excess.kind != EXCESS_NONE) {
         buffer_printf(&text, "; the undo exceeds the setting largest_adjustment, and would wait "
                              "for approval");
     }

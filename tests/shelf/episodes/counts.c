@@ -74,8 +74,10 @@ static void deliver_count_step(struct shop *shop, struct job *job)
         report_postpone(shop, job);
         return;
     }
-    enum ledger_verdict verdict =
-        count->is_abandoned ? LEDGER_OK : shop_send(shop, &job->request).verdict;
+    const struct reply reply =
+        count->is_abandoned ? (struct reply){.verdict = LEDGER_OK} : shop_send(shop, &job->request);
+    enum ledger_verdict verdict = reply.verdict;
+    recount_if_sale_doubted(shop, count->shelf, &reply);
     if (verdict == LEDGER_COUNT_STALE) {
         count->is_abandoned = true;
         send_or_fail(shop, count_request(LEDGER_CANCEL_COUNT, count, -1));

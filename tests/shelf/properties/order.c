@@ -26,7 +26,9 @@ static void compare(struct shop *punctual, struct shop *late)
         const struct stock_record a = shop_stock_level(punctual, &punctual->shelves[i]);
         const struct stock_record b = shop_stock_level(late, &late->shelves[i]);
         bool has_same_marks = a.damaged == b.damaged && a.inspection == b.inspection;
-        if (shelf_total_is_unknown(&late->shelves[i])) {
+        /* The count that follows a doubted sale is a report that the other story lacks. */
+        if (shelf_total_is_unknown(&late->shelves[i]) || late->shelves[i].had_sale_doubted ||
+            punctual->shelves[i].had_sale_doubted) {
             late->story->totals->not_compared++;
             continue;
         }

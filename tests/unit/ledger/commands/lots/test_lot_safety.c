@@ -11,7 +11,11 @@
 #define TWO_LOTS                                                                                   \
     ONE_LOT "adjust A +10 lot=L2:10:20d => OK ...\n"                                               \
             "wait 1h\n"
-#define TOO_OLD   ONE_LOT "policy A shelf-life=15d => OK ...\n"
+#define TOO_OLD ONE_LOT "policy A shelf-life=15d => OK ...\n"
+#define SOLD_BLOCKED                                                                               \
+    TWO_LOTS "block A L1 => OK ...\n"                                                              \
+             "sell o A=4 lot=L1 force => OK ...\n"                                                 \
+             "wait 1h\n"
 #define APPROVALS "settings largest_adjustment=5 larger_adjustments_wait=1 => OK\n"
 
 static const struct fixture_case cases[] = {
@@ -225,14 +229,14 @@ static const struct fixture_case cases[] = {
              "unblock A L1 => OK ...\n"
              "policy A shelf-life=1d => OK ...\n"
              "lot A L1 expires= => OK ...\n"},
-    {"a return to a shorter minimum shelf life is limited",
+    {"a return to a shorter minimum shelf life is refused, however small",
      TOO_OLD APPROVALS "set A@2 0 => OK ...\n"
                        "sell o A=10 lot=L1 force => OK ...\n"
-                       "return o A=6 into=2 => LIMIT_EXCEEDED ...\n"
-                       "return o A=6 into=2 as=inspection => LIMIT_EXCEEDED ...\n"
-                       "return o A=4 into=2 => OK ...\n"
-                       "return o A=6 => OK ...\n"
-                       "lots A@2 => L1=4\n"},
+                       "return o A=1 into=2 => LIMIT_EXCEEDED ...\n"
+                       "return o A=1 into=2 as=inspection => LIMIT_EXCEEDED ...\n"
+                       "return o A=1 into=2 discard => OK ...\n"
+                       "return o A=9 => OK ...\n"
+                       "lots A => L1=9\n"},
     {"shipping blocked units does not avoid the approval",
      TOO_OLD APPROVALS "ship t A=10 to=2 lot=L1 => OK ...\n"
                        "policy A shelf-life=1d actor=tom => AWAITS_APPROVAL #1\n"
@@ -245,8 +249,54 @@ static const struct fixture_case cases[] = {
      TOO_OLD APPROVALS "transfer 2 A=6 lot=L1 actor=tom => AWAITS_APPROVAL #1\n"
                        "lots A => L1=10\n"
                        "approve 1 actor=mia => OK ...\n"
-                       "transfer 2 A=4 lot=L1 => OK ...\n"
-                       "lots A@2 => L1=10\n"},
+                       "transfer 2 A=1 lot=L1 actor=tom => AWAITS_APPROVAL #2\n"
+                       "lots A@2 => L1=6\n"},
+    {"another name on arrival does not avoid the approval",
+     TOO_OLD APPROVALS "ship t A=2 to=2 force => OK ...\n"
+                       "receive t lot=X actor=tom => AWAITS_APPROVAL #1\n"
+                       "lot A Y => OK\n"
+                       "sell o A=2 force => OK ...\n"
+                       "return o into=2 lot=Y => LIMIT_EXCEEDED ...\n"},
+    {"unblocking needs the approval before the SKU has a stock level",
+     APPROVALS "lot A L1 expires=5d => OK\n"
+               "block A L1 => OK ...\n"
+               "unblock A L1 actor=tom => AWAITS_APPROVAL #1\n"
+               "lot A L1 expires= actor=tom => AWAITS_APPROVAL #2\n"
+               "set A@2 3 lot=L1:3 => OK ...\n"
+               "stock A@2 => 3/0 v1 blocked=3\n"
+               "approve 1 actor=mia => OK ...\n"
+               "stock A@2 => 3/0 v1\n"
+               "stock A => absent\n"},
+    {"a feed returns its surplus to a blocked lot that was sold, and an undo reverses that",
+     SOLD_BLOCKED APPROVALS "set A 21 as-of=-2m import=i => OK ...\n"
+                            "lots A => L1=10 L2=10 unassigned=1\n"
+                            "undo i => OK ...\n"
+                            "lots A => L1=6 L2=10\n"
+                            "set A 19 as-of=-1m import=j => OK ...\n"
+                            "lots A => L1=9 L2=10\n"},
+    {"so does a count, also if the lot has run out",
+     SOLD_BLOCKED "sell p A=6 lot=L1 force occurred=-5m => OK ...\n"
+                  "open c => OK ...\n"
+                  "submit c A=20 => OK ...\n"
+                  "post c => OK ...\n"
+                  "lots A => L1=10 L2=10\n"},
+    {"a feed from before a blocked sale neither confirms nor refutes it",
+     SOLD_BLOCKED "set A 21 as-of=-90m import=i => OK ...\n"
+                  "lots A => L1=6 L2=10 unassigned=1\n"
+                  "set A 21 as-of=-1m import=j => OK ...\n"
+                  "lots A => L1=10 L2=10 unassigned=1\n"},
+    {"a feed without a surplus confirms a blocked sale",
+     SOLD_BLOCKED "set A 16 as-of=-2m import=i => OK ...\n"
+                  "set A 20 as-of=-1m import=j => OK ...\n"
+                  "lots A => L1=6 L2=10 unassigned=4\n"},
+    {"a blocked lot gets back no more than it had",
+     SOLD_BLOCKED "sell p A=9 lot=L1 force => OK ...\n"
+                  "set A 20 => OK ...\n"
+                  "lots A => L1=10 L2=10\n"},
+    {"a full lot table does not stop a feed", ONE_LOT "block A L1 => OK ...\n"
+                                                      "sell o A=10 lot=L1 force => OK ...\n"
+                                                      "adjust A +128 lots=K:128 => OK ...\n"
+                                                      "set A 138 => OK 138/0 ...\n"},
     {"the first date completes a lot", "set A@2 1 lot=L9:1 => OK ...\n"
                                        "set A 5 lot=L9:5:10d => OK ...\n"
                                        "adjust A +1 lot=L9:1:20d => LOT_CONFLICT ...\n"
@@ -320,10 +370,38 @@ static void unblocking_has_a_warning(void **state)
     fixture_close(&fixture);
 }
 
+static void units_that_may_escape_a_recall_have_a_warning(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    fixture_open(&fixture);
+    fixture_run(&fixture, TWO_LOTS "set A@2 1 => OK ...\n");
+    expect_warning(&fixture, "block A L1", "also has units without a lot");
+    expect_warning(&fixture, "adjust A +1 lot=l-1", "under another name");
+    expect_warning(&fixture, "set A 22 lot=L1:10 lot=L2:10 lot=L.1:2", "under another name");
+    fixture_run(&fixture, "sell o A=1 lot=L1 force => OK ...\n");
+    expect_warning(&fixture, "set A 22", "went back to their lot");
+    fixture_run(&fixture, "set C 1 lot=K:1 => OK ...\n"
+                          "block C K => OK ...\n"
+                          "sell p C=1 force => OK ...\n"
+                          "open c => OK ...\n"
+                          "submit c C=1 => OK ...\n"
+                          "sell q C=3 force => OK ...\n");
+    expect_warning(&fixture, "post c", "went back to their lot");
+    fixture_run(&fixture, APPROVALS "adjust A +6 lot=X actor=tom => AWAITS_APPROVAL ...\n"
+                                    "set B 1 lot=K:1 => OK ...\n");
+    expect_warning(&fixture, "approve 1 actor=mia", "under another name");
+    expect_warning(&fixture, "adjust B +1", "arrived without a lot");
+    expect_warning(&fixture, "set B 4", "blocks the 3 without a lot");
+    fixture_close(&fixture);
+}
+
 int main(void)
 {
-    const struct CMUnitTest others[] = {cmocka_unit_test(doubtful_results_have_a_warning),
-                                        cmocka_unit_test(unblocking_has_a_warning)};
+    const struct CMUnitTest others[] = {
+        cmocka_unit_test(doubtful_results_have_a_warning),
+        cmocka_unit_test(unblocking_has_a_warning),
+        cmocka_unit_test(units_that_may_escape_a_recall_have_a_warning)};
     return fixture_run_cases("ledger/lot_safety", cases, sizeof cases / sizeof *cases, others,
                              sizeof others / sizeof *others);
 }
