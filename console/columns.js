@@ -28,7 +28,7 @@ export const warehouseColumn = {
 
 /** @type {Column<{actor: string}>} */
 export const actorColumn = {
-  head: "Actor",
+  head: "By",
   csv: "Who",
   quiet: true,
   value: (row) => row.actor,

@@ -1,4 +1,4 @@
-// How the node is, in the head of the page: who leads, and whether anything can be changed.
+// How the node is, in the head of the page: whether it responds, and whether anything can be changed.
 import { byId, fill } from './dom.js';
 import { health } from './live.js';
 import { time } from './words.js';
@@ -7,25 +7,24 @@ import { time } from './words.js';
 function healthText() {
   const { status, lostAt, live, busy, denied, trouble: why } = health;
   if (lostAt !== 0) {
-    return ['bad', ['no response since ', time(lostAt)]];
+    return ['bad', ['No response since ', time(lostAt)]];
   }
   if (status === null) {
     return ['', ['…']];
   }
   if (Number(status.removedIndex) !== 0) {
-    return ['bad', [`node ${status.nodeId} was removed from the cluster`]];
+    return ['bad', ['This server is no longer in use']];
   }
   if (Number(status.leaderId) === 0) {
-    return ['bad', ['no leader: changes are unavailable']];
+    return ['bad', ['Changes are unavailable']];
   }
-  const leads = status.nodeId === status.leaderId ? `node ${status.nodeId} (leader)` : `node ${status.nodeId} (leader: node ${status.leaderId})`;
   if (status.digestAlarm || status.refuses) {
-    return ['bad', [`${leads}: needs attention`]];
+    return ['bad', ['The server needs attention']];
   }
   if (busy) {
-    return ['good', [`${leads}; high activity, refreshing every few seconds`]];
+    return ['good', ['Busy: refreshing every few seconds']];
   }
-  return live || denied ? ['good', [leads]] : ['warn', [`${leads}; live updates unavailable${why && `: ${why}`}`]];
+  return live || denied ? ['good', ['Connected']] : ['warn', [`Live updates unavailable${why && `: ${why}`}`]];
 }
 
 let shownHealth = '';

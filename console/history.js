@@ -5,6 +5,7 @@ import { el } from './dom.js';
 import { hasLedgerVersion } from './live.js';
 import { lotsColumn } from './lots/records.js';
 import { Table } from './table.js';
+import { activityName } from './terms.js';
 import { change, name, nameText, number, word } from './words.js';
 
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
@@ -63,7 +64,7 @@ function told(row) {
     case 'LOST':
       return `${number(row.requested)} lost in transit`;
     case 'CORRECTION':
-      return row.importId ? `undo of import ${row.importId}` : 'offsets a shortfall, or a movement that an observation includes';
+      return row.importId ? `undo of import ${row.importId}` : 'makes up for a shortfall, or for a movement that was already counted';
     default: {
       // What has come, and is reserved now, is seen there.
       const waits = row.backorderedChange;
@@ -96,14 +97,15 @@ const columns = [
     csv: 'What',
     main: true,
     value: (row) => word(row.op),
-    show: (row) => el('span', { class: alarms.has(row.op) || row.forced ? 'mark warn' : 'words' }, word(row.op)),
+    text: activityName,
+    show: (row) => el('span', { class: alarms.has(row.op) || row.forced ? 'mark warn' : 'words' }, activityName(row)),
   },
   { head: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHandChange, show: (row) => change(row.onHandChange) },
   { head: 'After', csv: 'On hand after', kind: 'number', joined: true, value: (row) => row.onHandAfter, still: (row) => row.onHandChange === 0 },
   { head: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reservedChange, show: (row) => change(row.reservedChange) },
   { head: 'After', csv: 'Reserved after', kind: 'number', joined: true, value: (row) => row.reservedAfter, still: (row) => row.reservedChange === 0 },
   { head: 'Available', csvLast: true, kind: 'number', value: (row) => row.availableAfter, still: (row) => row.availableAfter === row.availableBefore },
-  lotsColumn('Lots', (row) => row.lots, ({ quantity, marked }) => [change(quantity), marked !== 0 && `marked ${change(marked)}`]),
+  lotsColumn('Lots', (row) => row.lots, ({ quantity, marked }) => [change(quantity), marked !== 0 && `damaged or in inspection ${change(marked)}`]),
   { head: 'Occurred', csvLast: true, kind: 'time', quiet: true, value: (row) => row.occurredAt },
   {
     head: 'Reference',

@@ -50,6 +50,6 @@ export function warningsOf(outcome) {
     lines.length > MAX_LINES_SHOWN &&
       ` ${counted(lines.length - MAX_LINES_SHOWN, "more stock level needs", "more stock levels need")} attention.`,
     marks > 0 &&
-      ` Fewer units were found than were marked, so ${counted(marks, "unit is", "units are")} no longer marked as damaged or in inspection.`,
+      ` Fewer units were found than were damaged or in inspection, so those were reduced by ${number(marks)}.`,
   ].filter(Boolean);
 }

@@ -18,7 +18,7 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
     );
   }
   if (!byLot) {
-    const caution = hasLots && `${nameText(sku)} is counted without lots, so only its unassigned units change.`;
+    const caution = hasLots && `${nameText(sku)} is counted without lots, so only its units without a lot change.`;
     return { fields: {}, changes: [], cautions: [caution] };
   }
   const { changes, cautions } = await previewLots(

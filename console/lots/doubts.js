@@ -66,7 +66,7 @@ function changeMarks(place, lifts) {
     reason: CHECK_REASON,
     async plan(data) {
       if (data.get("reason") !== CHECK_REASON) {
-        throw new Slip(`Keep the reason ${CHECK_REASON}, by which these marks are recognized.`);
+        throw new Slip(`Keep the reason ${CHECK_REASON}, by which quarantined units are recognized.`);
       }
       const stock = await levelNow({ sku, warehouse });
       const quantity = (await readDoubts(place))[lifts ? "marked" : "unmarked"];
@@ -89,7 +89,7 @@ function changeMarks(place, lifts) {
             ? "Do this only after a count by lot was posted. Units of blocked lots stay off sale."
             : "Orders cannot ship these units. Count this SKU by lot next.",
         ],
-        done: () => [`${nameText(sku)}: ${counted(quantity, "unit")} ${lifts ? "released" : "marked for inspection"}.`],
+        done: () => [`${nameText(sku)}: ${counted(quantity, "unit")} ${lifts ? "released" : "quarantined"}.`],
       };
     },
   });

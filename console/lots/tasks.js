@@ -139,7 +139,7 @@ export function writeOffLot(row) {
   const from = selectField(
     "Condition",
     "from",
-    [["SELLABLE", "Not marked"], ...conditions.slice(1, 3)],
+    [["SELLABLE", "Not damaged or in inspection"], ...conditions.slice(1, 3)],
     marked === quantity ? "DAMAGED" : "SELLABLE",
   );
   from.hidden = marked === 0;

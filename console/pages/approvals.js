@@ -14,7 +14,7 @@ import { change, left, name, number } from '../words.js';
 const columns = [
   itemColumn,
   warehouseColumn,
-  { head: 'Command', csvLast: true, whole: true, value: commandText, show: commandLabel },
+  { head: 'Activity', csv: 'Command', csvLast: true, whole: true, value: commandText, show: commandLabel },
   { head: 'On hand at request', csv: 'On hand then', kind: 'number', value: (row) => row.onHand },
   { head: 'Change', kind: 'number', main: true, value: (row) => row.change, show: (row) => el('strong', {}, change(row.change)) },
   { head: 'Requested by', csv: 'Who asks', value: (row) => row.actor, show: (row) => name(row.actor) },

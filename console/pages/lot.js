@@ -12,6 +12,7 @@ import { action, facts, heading, mark, section } from "../page.js";
 import { mayRead, mayStock } from "../scope.js";
 import { Table } from "../table.js";
 import { unitsOf } from "../tasks/levels.js";
+import { activityName } from "../terms.js";
 import { change, name, number, time, timeText, word } from "../words.js";
 import { lotStockTable, recordStatus } from "./lots.js";
 
@@ -54,9 +55,9 @@ const orderColumns = [
 const traceColumns = [
   { head: "Time", kind: "time", value: (row) => row.time },
   warehouseColumn,
-  { head: "Activity", main: "long", value: (row) => word(row.op) },
+  { head: "Activity", main: "long", value: (row) => word(row.op), text: activityName },
   { head: "Units", kind: "number", value: movedUnits, show: (row) => change(movedUnits(row)) },
-  { head: "Marked", kind: "number", quiet: true, value: markedUnits, show: (row) => change(markedUnits(row)) },
+  { head: "Damaged or in inspection", csv: "Marked", kind: "number", quiet: true, value: markedUnits, show: (row) => change(markedUnits(row)) },
   { head: "Reference", quiet: true, value: (row) => row.orderId, show: referenceOf },
   sourceColumn(isAssumed),
   {

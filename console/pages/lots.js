@@ -25,7 +25,7 @@ const lotColumn = {
   head: "Lot",
   main: true,
   value: (row) => row.lot,
-  show: (row) => (row.lot ? lotLink(row) : "Unassigned"),
+  show: (row) => (row.lot ? lotLink(row) : row.quantity < 0 ? "Missing from lots" : "Without lot"),
 };
 
 /** @type {Column<{expires: string}>} */
@@ -57,7 +57,7 @@ const stockColumns = [
   { head: "Days left", kind: "number", value: daysLeft },
   { head: "Ship by", quiet: true, value: lastShippingDay, show: (row) => el("time", {}, lastShippingDay(row)) },
   { head: "On hand", kind: "number", value: (row) => row.quantity },
-  { head: "Pinned by orders", csv: "Pinned", kind: "number", quiet: true, value: (row) => row.pinned },
+  { head: "Reserved by lot", csv: "Pinned", kind: "number", quiet: true, value: (row) => row.pinned },
   { head: "Damaged or in inspection", csv: "Marked", kind: "number", quiet: true, value: (row) => row.marked },
   {
     head: "Actions",
@@ -112,7 +112,7 @@ export function lotsSection(sku) {
         note,
         "Open a lot to block or trace it.",
         shortDated > 0 && " Short-dated units can still be shipped, but are not available for new orders.",
-        unassigned > 0 && " Unassigned units never expire and cannot be blocked, so count them by lot.",
+        unassigned > 0 && " Units without a lot never expire and cannot be blocked, so count them by lot.",
         unassigned < 0 && " The lots add up to more than is on hand. Count by lot to find which one lacks units.",
       );
       node.hidden = !stock?.hasLots;

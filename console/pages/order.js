@@ -29,7 +29,7 @@ const columns = [
   { head: 'Expired', kind: 'number', quiet: true, value: (line) => line.expired },
   { head: 'Returned', kind: 'number', quiet: true, value: (line) => line.returned },
   lotsColumn('Lots', (line) => line.lots, ({ pinned, quantity, arrived }) => [
-    pinned > 0 && `${number(pinned)} pinned`,
+    pinned > 0 && `${number(pinned)} reserved`,
     quantity > 0 && `${number(quantity)} shipped`,
     arrived > 0 && `${number(arrived)} returned`,
   ]),

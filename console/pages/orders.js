@@ -9,6 +9,7 @@ import { heading, panel, primaryAction, resumable } from '../page.js';
 import { maySell } from '../scope.js';
 import { Table } from '../table.js';
 import { newOrderTask } from '../tasks/new_order.js';
+import { orderStatus } from '../terms.js';
 import { left, name, nameText, number, word } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').Order} Order */
@@ -19,16 +20,10 @@ const LINES_SHOWN = 3;
 /** @param {Order} order */
 const stateText = ({ state, confirmedAt }) => (state === 'ACTIVE' && confirmedAt ? 'confirmed' : word(state));
 
-/** The tabs' words. Exports keep the API's. @type {Record<string, string>} */
-const shownStates = { active: 'open', deducted: 'sold' };
-
-/** @param {Order} order */
-const shownState = (order) => shownStates[stateText(order)] ?? stateText(order);
-
 /** @param {Order} order */
 export function stateMark(order) {
   const { state } = order;
-  return el('span', { class: `mark ${state === 'ACTIVE' ? 'good' : ''}` }, shownState(order));
+  return el('span', { class: `mark ${state === 'ACTIVE' ? 'good' : ''}` }, orderStatus(order));
 }
 
 /** Lines that are about one stock; warehouse 0 is any. @param {Order} order @param {{sku: string, warehouse: number}} key */
@@ -95,7 +90,7 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: shownState, show: stateMark }, itemsColumn, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: orderStatus, show: stateMark }, itemsColumn, ...others],
     (order) => order.orderId,
     'No orders found.',
   );

@@ -289,8 +289,8 @@ function clusterPart() {
     const troubles = troublesOf(status);
     const nodes = status.members.map(({ nodeId, connected }) => {
       const isUp = connected || nodeId === status.nodeId;
-      const role = nodeId === status.leaderId ? "leader" : isUp ? "connected" : "not connected";
-      return { isUp, item: el("li", {}, `Node ${nodeId}`, mark(role, isUp ? "good" : "bad")) };
+      const state = isUp ? "connected" : "not connected";
+      return { isUp, item: el("li", {}, `Node ${nodeId}`, mark(state, isUp ? "good" : "bad")) };
     });
     fill(
       content,

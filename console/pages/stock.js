@@ -84,10 +84,10 @@ function factsOf(stock, item) {
 /** @param {Sum} sum @returns {Stock[]} each warehouse, and all together where there are several */
 function placesOf({ places, onHand, reserved, available, incoming }) {
   const stocks = places.flatMap(({ stock }) => stock ?? []);
-  /** @param {'confirmed' | 'damaged' | 'inspection' | 'inQuotas' | 'blocked' | 'shortDated' | 'unassigned'} part */
+  /** @param {'confirmed' | 'damaged' | 'inspection' | 'inQuotas' | 'blocked' | 'shortDated'} part */
   const total = (part) => stocks.reduce((units, stock) => units + stock[part], 0);
   const parts = { confirmed: total('confirmed'), damaged: total('damaged'), inspection: total('inspection'), inQuotas: total('inQuotas') };
-  const byLot = { blocked: total('blocked'), shortDated: total('shortDated'), unassigned: total('unassigned') };
+  const byLot = { blocked: total('blocked'), shortDated: total('shortDated'), unassigned: stocks.reduce((units, stock) => units + Math.max(0, stock.unassigned), 0) };
   const all = { onHand, reserved, available, incoming, ...parts, ...byLot, warehouse: 0, lowStockThreshold: 0, safetyStock: 0, backordered: 0, overcommitted: 0, retired: false };
   return stocks.length > 1 ? [...stocks, /** @type {Stock} */ (/** @type {unknown} */ (all))] : stocks;
 }

@@ -35,7 +35,7 @@ function reasonToSkip(pair) {
     return "the stock level has changed since the export or does not exist";
   }
   if (row.lots && unitsIn(row.lots) > (row.onHand ?? 0)) {
-    return "the unassigned units are negative";
+    return "the lots add up to more than is on hand";
   }
   // Setting its quantity would put it on sale.
   return row.retired && differs(pair) ? "the file marks the stock level as retired" : undefined;

@@ -14,7 +14,8 @@ import { namedLots, previewLots } from "../lots/preview.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { isImplied, warehouseName } from "../warehouse_names.js";
-import { counted, name, nameText, number, timeText, word } from "../words.js";
+import { orderStatus } from "../terms.js";
+import { counted, name, nameText, number, timeText } from "../words.js";
 import { keyText, levelsNow, shift, shifts, subject, unitsOf } from "./levels.js";
 import { conditionFields, conditions } from "./stock.js";
 
@@ -89,7 +90,7 @@ export function confirmOrder(shown) {
   openOrderTask(shown, "Confirm", { fields: [], reasons: ["PAID"], reason: "PAID" }, async (order) => {
     if (!canConfirm(order)) {
       throw new Slip(
-        `This order cannot be confirmed: it is ${order.state === "ACTIVE" ? "already confirmed" : word(order.state)}.`,
+        `This order cannot be confirmed: it is ${order.state === "ACTIVE" ? "already confirmed" : orderStatus(order)}.`,
       );
     }
     const reacquire = order.state !== "ACTIVE";
@@ -97,7 +98,7 @@ export function confirmOrder(shown) {
       steps: [{ method: "Confirm", request: { orderId: order.orderId, reacquire } }],
       words: "Confirm order",
       changes: [
-        ["Status", word(order.state), "confirmed"],
+        ["Status", orderStatus(order), "confirmed"],
         ["Hold expires", reacquire ? "no hold" : timeText(order.expiresAt ?? ""), "never"],
       ],
       cautions: [reacquire && "The hold has ended. Its units are reserved again if they are still available."],
@@ -128,7 +129,7 @@ export function extendOrder(shown) {
       const until = ledgerNow() + seconds * 1000;
       if (order.state !== "ACTIVE" || order.confirmedAt) {
         throw new Slip(
-          `This order cannot be extended: it is ${order.state === "ACTIVE" ? "confirmed" : word(order.state)}.`,
+          `This order cannot be extended: it is ${orderStatus(order)}.`,
         );
       }
       if (until <= Date.parse(order.expiresAt ?? "")) {
@@ -219,7 +220,7 @@ async function planCancellation(order, data) {
       held.length > 0 && `This also restocks ${units}. To give up only the units that have not shipped, use Release.`,
       recounted.length > 0 &&
         !isMistake &&
-        `Set or counted since the sale: ${named}. If the units never left, that figure includes them, and this adds them again.${hasLedgerVersion(5) ? " In that case, go back and mark the sale as a mistake." : ""}`,
+        `Set or counted since the sale: ${named}. If the units never left, that figure includes them, and this adds them again.${hasLedgerVersion(5) ? " In that case, go back and select “The sale was a mistake”." : ""}`,
     ],
     done: notice(orderId, `was cancelled, including ${units}`),
   };

@@ -97,9 +97,9 @@ function setCautions(stock, onHand) {
   const unmarked = markedUnits(stock) - onHand;
   const backorders = stock ? stock.backorderLimit - stock.backordered : 0;
   return [
-    Boolean(stock?.hasLots) && "This changes only the unassigned units. To correct a lot, use Adjust or count by lot.",
+    Boolean(stock?.hasLots) && "This changes only the units without a lot. To correct a lot, use Adjust or count by lot.",
     unmarked > 0 &&
-      `On hand includes damaged and inspection units. ${counted(unmarked, "unit")} will no longer be marked.`,
+      `On hand includes damaged and inspection units. ${counted(unmarked, "unit")} will no longer count as damaged or in inspection.`,
     onHand === 0 &&
       backorders > 0 &&
       `${counted(backorders, "unit")} can still be backordered. To stop all sales, set the backorder limit to 0 under Policy.`,

@@ -329,7 +329,7 @@ class Changes(Console):
         page = self.open(stock_address("SHELF") + "?warehouse=31")
         parts = "[...document.querySelectorAll('.sum div')].map((part) => part.textContent).join(' ')"
         page.wait(f"{parts} === 'On hand20 Damaged−2 In inspection−1 Reserved−4 Safety stock−3 Available=10'")
-        for text in ("Confirmed (part of reserved)", "never (confirmed)", "damaged +2", "confirmed +4", "safety stock 0 to 3"):
+        for text in ("Confirmed (part of reserved)", "never (confirmed)", "condition changed", "damaged +2", "confirmed +4", "safety stock 0 to 3"):
             page.wait_text(text, "main")
         do("warehouse put 31 --disable")
         page.wait(f"{parts}.endsWith('Warehouse disabled−10 Available=0')")
@@ -423,7 +423,7 @@ class Live(Console):
         first = self.open_stock("live")
         second = self.open("#/changes", beside=first)
         for page in (first, second):
-            page.wait("document.querySelector('#health.good')")
+            page.wait("document.querySelector('#health.good').textContent === 'Connected'")
         self.call("AdjustStock", adjust_stock("live", 7, "live-1", reason="SEEN_AT_ONCE"))
         for page in (first, second):
             page.tab.bring_to_front()  # what nobody sees is not read anew
@@ -447,7 +447,7 @@ class Live(Console):
         page = self.browser.open(f"http://{node.client_address}/#/stock/gone")
         page.wait_text("Available")
         node.kill()
-        page.wait_text("no response since", "#health")
+        page.wait_text("No response since", "#health")
         self.assertIn("10", page.text(".sum"))
         node.start()
         cluster.wait_ready()

@@ -102,7 +102,7 @@ class Desktop(LotCase):
         user = self.open_dairy(L1=1)
         self.open_receipt()
         self.inspect("receive-empty")
-        self.previews("receive-unassigned", "MILK: Units without a lot become unassigned")
+        self.previews("receive-unassigned", "MILK: Units without a lot never expire")
         self.add_lot()
         self.is_told("A lot of MILK has no name")
         self.edit_lot(L1)
@@ -196,7 +196,7 @@ class Desktop(LotCase):
         user.sees("up to 2 of the sellable units")
         self.inspect("doubts")
         user.press("Quarantine")
-        self.apply("Quarantine 2 units", "marked for inspection")
+        self.apply("Quarantine 2 units", "units quarantined")
         self.assertEqual(self.stock().available, 1)
 
         self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
@@ -237,7 +237,7 @@ class Desktop(LotCase):
             self.receive(lot, quantity, in_days(days))
         self.receive("SOUTH", 6, in_days(5), MUNICH)
         self.command("SetStock", sku="MILK", onHand=25)
-        user.visit(STOCK_PAGE, "Unassigned")
+        user.visit(STOCK_PAGE, "Without lot")
         user.press("Policy")
         user.fill(minShelfLife=4000, shippingWindow=7, reason="SUPPLIER")
         self.is_told("at most 3,660 days")
@@ -271,7 +271,7 @@ class Desktop(LotCase):
         user.enter("MILK")
         self.add_lot("L2", 3)
         self.apply("Hold 3 units", "holds 3 units")
-        user.visit("#/order/o-1", "L2: 3 pinned")
+        user.visit("#/order/o-1", "L2: 3 reserved")
         user.press("Ship", "header.page")
         user.press("Continue", "dialog")
         user.press("Ship 3 units", "dialog .preview")
@@ -404,7 +404,7 @@ class Rules(LotCase):
             self.command("BlockLot", sku="JAM", lot=lot)
             self.user.visit(f"#/lot/JAM/{lot}", f"up to {units} of the sellable units")
             self.user.press("Quarantine")
-            self.apply(f"Quarantine {units} units", "marked for inspection")
+            self.apply(f"Quarantine {units} units", "units quarantined")
 
     def test_the_end_of_a_recall_is_approved(self):
         user = self.open_dairy(L1=30)
@@ -418,6 +418,14 @@ class Rules(LotCase):
         self.previews("unblock-approval", "Blocked units that go on sale")
         self.apply("Approve", "Approved +30")
         self.assertEqual(self.stock().available, 30)
+
+    def test_a_total_below_the_lots_is_explained(self):
+        user = self.open_dairy(L1=5, L2=5)
+        self.command("SetStock", sku="MILK", onHand=8)
+        user.visit(STOCK_PAGE, "Missing from lots")
+        self.inspect("missing")
+        user.visit("#/stocks", "needs a count by lot")
+        self.assertNotIn("\N{MINUS SIGN}", user.page.text("main"))
 
     def test_a_bad_label_is_not_counted(self):
         user = self.open_dairy()

@@ -229,7 +229,7 @@ class Desktop(Case):
         self.assertAlmostEqual(expiry.timestamp() - ledger_time(), 48 * 3600, delta=3600)
 
         user.press("Confirm")
-        self.preview("Status active confirmed")
+        self.preview("Status open confirmed")
         self.apply("Confirm order", "was confirmed")
         self.assertEqual(level(self.pot, "confirmed"), [5])
 
@@ -826,7 +826,7 @@ class Rules(Case):
         self.user.choose("Remove")
         self.preview("leaves the 3 that are damaged or in inspection")
         self.start(f"#/stock/{self.pot}", "Set", onHand=0, reason="COUNT")
-        self.preview("8 units can still be backordered", "3 units will no longer be marked")
+        self.preview("8 units can still be backordered", "3 units will no longer count as damaged")
 
         command("ShipTransfer", transferId=self.tag, fromOutside=True, toWarehouse=HAMBURG, lines=lines((self.mug, 4)))
         command("ReceiveTransfer", transferId=self.tag)
@@ -978,7 +978,7 @@ class Pages(Case):
             "15 left",
             f"{self.tag}-PO",
             f"{self.tag}-paid",
-            "Node 1 leader",
+            "Node 1 connected",
         ):
             self.user.sees(text)
         self.assertRegex(self.page.text("main"), r"Figures from \d+ s ago")
@@ -1028,7 +1028,7 @@ class Pages(Case):
             f"stocks?{where}": "Red teapot",
             f"stock/{self.mug}?{where}": "return",
             f"orders?sku={self.mug}": "confirmed",
-            f"order/{self.tag}": "deduct",
+            f"order/{self.tag}": "sale",
             f"transfers?sku={self.pot}": "overdue",
             f"transfer/{self.tag}-PO": "Red teapot",
             "counts": "posted",

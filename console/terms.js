@@ -1,0 +1,34 @@
+// A stock keeper's terms for the values of the API's enums.
+import { word } from "./words.js";
+
+/** @type {Record<string, string>} */
+const ACTIVITIES = {
+  SET: "quantity set",
+  ADJUST: "adjustment",
+  RESERVE: "reserved",
+  DEDUCT: "sale",
+  RELEASE: "hold released",
+  EXPIRE: "hold expired",
+  COVER: "backorder filled",
+  CONFIRM: "order confirmed",
+  MARK: "condition changed",
+  WRITE_OFF: "write-off",
+  RECOVERED: "no longer low",
+  MADE_GOOD: "no longer overcommitted",
+  RESERVE_FAILED: "order refused",
+  POLICY: "policy changed",
+  RETIRE: "retired",
+  REVIVE: "no longer retired",
+  CREATE: "first expected",
+  LOT: "lot changed",
+};
+
+/** @type {Record<string, string>} */
+const ORDER_STATES = { ACTIVE: "open", DEDUCTED: "sold" };
+
+/** @param {import('./messages.d.ts').HistoryRow} row */
+export const activityName = ({ op }) => ACTIVITIES[op] ?? word(op);
+
+/** @param {import('./messages.d.ts').Order} order */
+export const orderStatus = ({ state, confirmedAt }) =>
+  state === "ACTIVE" && confirmedAt ? "confirmed" : (ORDER_STATES[state] ?? word(state));
