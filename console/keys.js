@@ -4,10 +4,13 @@ import { unlessScanned } from './scanning/scanner.js';
 
 const OFF = 'holdfast.keys-off';
 
+/** The items of a closed dropdown keep their shortcuts. @param {HTMLElement} element */
+const isOffered = (element) => !element.hidden && (element.closest('.dropdown') ?? element).checkVisibility();
+
 /** @returns {HTMLElement[]} those that can be used now */
 function targets() {
   return [...document.querySelectorAll('[aria-keyshortcuts]')].filter(
-    /** @returns {element is HTMLElement} */ (element) => element instanceof HTMLElement && element.checkVisibility() && !element.matches(':disabled'),
+    /** @returns {element is HTMLElement} */ (element) => element instanceof HTMLElement && isOffered(element) && !element.matches(':disabled'),
   );
 }
 

@@ -82,7 +82,7 @@ function entryForm(count) {
       const { stock } = await read("GetStock", { sku, warehouse });
       if (stock === undefined) {
         throw new Slip(
-          `${nameText(sku)} is not stocked in ${warehouseName(warehouse)}. Add it there with Set, and try again.`,
+          `${nameText(sku)} is not stocked in ${warehouseName(warehouse)}. Set a quantity there, and try again.`,
         );
       }
     },

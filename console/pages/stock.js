@@ -2,12 +2,13 @@
 import { href, stockHref } from '../address.js';
 import { read, unlessDenied } from '../calls.js';
 import { el, fill } from '../dom.js';
+import { dropdown } from '../dropdown.js';
 import { Graph } from '../graph.js';
 import { activityChoice, activityFilter, historyTable } from '../history.js';
 import { hasItems, readItems } from '../items.js';
 import { hasLedgerVersion } from '../live.js';
 import { durationText } from '../lots/policies.js';
-import { action, facts, heading, section } from '../page.js';
+import { action, facts, heading, primaryAction, section } from '../page.js';
 import { readAll } from '../paging.js';
 import { drawPast } from '../past.js';
 import { mayStock, ownWarehouses } from '../scope.js';
@@ -161,16 +162,18 @@ export function stockPage(address, again) {
   const lots = lotsSection(sku);
   const addQuota = action('Add quota', 'q', () => editQuota(key));
   const past = section('History', [days, activity, allChanges, history.saver], graph.node, history.node);
-  const set = action('Set', 's', () => setStock(key, stock));
+  const create = primaryAction('Set quantity', 's', () => setStock(key, stock));
+  const adjust = primaryAction('Adjust', 'a', () => stock && adjustStock(stock));
   const ifStocked = [
-    action('Adjust', 'a', () => stock && adjustStock(stock)),
-    action('Move', 'm', () => moveStock(key)),
+    action('Set quantity', 's', () => setStock(key, stock)),
+    action('Move stock', 'm', () => moveStock(key)),
     action('Expect delivery', 'd', () => expectDelivery(key)),
-    action('Condition', 'c', () => stock && markStock(stock)),
-    action('Policy', 'p', () => stock && editPolicy(stock)),
+    action('Change condition', 'c', () => stock && markStock(stock)),
+    action('Edit policy', 'p', () => stock && editPolicy(stock)),
   ];
   const edit = action('Edit item', 'e', () => editItem(sku, item));
-  [set, ...ifStocked, addQuota, edit, byWarehouse, awaiting].forEach((each) => (each.hidden = true));
+  const more = dropdown('More actions', [...ifStocked, addQuota, edit]).node;
+  [create, adjust, more, byWarehouse, awaiting].forEach((each) => (each.hidden = true));
 
   /** @param {AbortSignal} signal */
   async function refresh(signal) {
@@ -188,11 +191,12 @@ export function stockPage(address, again) {
     byWarehouse.hidden = total.places.length < (stock ? 2 : 1);
     const where = !(byWarehouse.hidden && isImplied(key.warehouse)) && warehouseName(key.warehouse);
     fill(subtitle, [item?.name, where].filter(Boolean).join(' · '));
-    [...ifStocked, holders, past].forEach((each) => (each.hidden = stock === undefined));
-    set.hidden = false;
+    [adjust, ...ifStocked, holders, past].forEach((each) => (each.hidden = stock === undefined));
+    create.hidden = stock !== undefined;
     addQuota.hidden = !stock || !hasLedgerVersion(5) || !mayStock(sku, key.warehouse);
     edit.hidden = !hasItems() || !mayStock(sku, 0);
-    fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Use Set to add it.`));
+    more.hidden = !stock && edit.hidden;
+    fill(head, stock ? [sum(stock), el('div', {}, marks(stock)), factsOf(stock, item)] : el('p', {}, `This SKU is not stocked${inWarehouse(key.warehouse)}. Set a quantity to add it.`));
     await Promise.all([lots.refresh(stock, signal), quotas.refresh(stock !== undefined, signal)]);
     if (stock) {
       history.only = activityFilter(activity.value);
@@ -209,7 +213,7 @@ export function stockPage(address, again) {
     node: el(
       'div',
       {},
-      heading([name(sku), ' ', subtitle], set, ...ifStocked, addQuota, edit),
+      heading([name(sku), ' ', subtitle], more, create, adjust),
       head,
       awaiting,
       lots.node,

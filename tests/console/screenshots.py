@@ -73,7 +73,8 @@ VIEWS = {
     "reorder": ("reports/reorder", "All rows"),
     "accuracy": ("reports/accuracy?days=365", "All rows"),
     "rates": ("reports/rates", "All rows"),
-    "move-form": ("stock/MUG-SAGE", "Time", "Move"),
+    "move-form": ("stock/MUG-SAGE", "Time", "More actions", "Move"),
+    "stock-actions": ("stock/MUG-SAGE", "Time", "More actions"),
     "receive-form": ("transfer/PO-2041", "Received", "Receive"),
     "receive-preview": ("transfer/PO-2041", "Received", "Receive", "Continue"),
     "reorder-preview": ("reports/reorder", "All rows", "Apply suggestions", "Continue"),
@@ -229,7 +230,7 @@ def take_screenshots(address: str, directory: pathlib.Path, names: list[str]) ->
             user.visit(f"#/{path}", text)
             for button in buttons:
                 user.press(button, "dialog" if button == "Continue" else "main")
-                page.wait(browser.find("dialog .preview" if button == "Continue" else "dialog"))
+                page.wait(browser.find("dialog .preview" if button == "Continue" else "dialog, :popover-open"))
             picture(page, directory, name)
             page.run("document.querySelector('dialog')?.close()")
         if "login" in names:

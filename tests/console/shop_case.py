@@ -77,7 +77,3 @@ class ShopCase(AccessCase):
         self.user.press(button, "dialog .preview")
         self.user.page.wait(f"window.notices.some((text) => text.includes({notice!r}))")
         self.user.page.wait("!document.querySelector('dialog')")
-
-    def buttons(self) -> list[str]:
-        visible = "[...document.querySelectorAll('main button')].filter((each) => each.checkVisibility())"
-        return list(self.user.page.settled(f"{visible}.map((each) => each.textContent)"))

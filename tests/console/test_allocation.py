@@ -29,8 +29,7 @@ class Desktop(ShopCase):
 
     def test_a_quota_is_put_edited_and_removed(self) -> None:
         user = self.open_shop(Grant(role=Grant.STOCK))
-        user.visit("#/stock/POT?warehouse=1", "Add quota")
-        user.press("Add quota")
+        user.start("#/stock/POT?warehouse=1", "Add quota")
         user.fill(channel="app", quantity=8, priority=3)
         self.set_time("endsAt", "2001-01-01T12:00")
         self.is_told("Until must be in the future")
@@ -49,7 +48,7 @@ class Desktop(ShopCase):
         self.assertNotIn("disabled", user.page.text("main"))
         self.inspect("quotas")
 
-        user.press("Set")
+        user.pick("Set")
         user.fill(onHand=10, reason="COUNT")
         user.press("Continue", "dialog")
         user.sees("Available 12 2", "dialog .preview")
@@ -66,7 +65,7 @@ class Desktop(ShopCase):
         self.apply("Remove quota", "20 on hand now, 17 available")
         self.assertEqual(list(self.call("ListQuotas").quotas), [])
         user.visit("#/orders", "app-1")
-        self.assertNotIn("New order", self.buttons())
+        self.assertNotIn("New order", user.buttons())
         self.assertEqual(user.page.complaints, [])
 
     def test_positions_and_pools(self) -> None:
@@ -148,7 +147,7 @@ class Desktop(ShopCase):
         self.inspect("order")
         for address, text in (("stock/POT?warehouse=1", "In quotas"), ("warehouses", "germany")):
             user.visit(f"#/{address}", text)
-            self.assertEqual({"Add quota", "Add pool", "Edit", "Remove"} & set(self.buttons()), set())
+            self.assertEqual({"Add quota", "Add pool", "Edit", "Remove"} & set(user.buttons()), set())
         self.assertEqual([each for each in user.page.complaints if "net::ERR" not in each], [])
 
     def test_history_and_settings(self) -> None:

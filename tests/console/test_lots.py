@@ -227,7 +227,7 @@ class Desktop(LotCase):
         user.visit("#/overview", "4 units recalled or in quarantine. 1 unit too old to ship. 2 units to ship within")
         self.inspect("overview")
         user.visit(STOCK_PAGE, "NEAR")
-        user.press("Move")
+        user.pick("Move")
         user.type("[aria-label='Quantity of MILK']", "\N{FULLWIDTH DIGIT THREE}")
         self.previews("move", "MILK: pick 2 of lot NEAR, 1 of lot L2")
 
@@ -238,7 +238,7 @@ class Desktop(LotCase):
         self.receive("SOUTH", 6, in_days(5), MUNICH)
         self.command("SetStock", sku="MILK", onHand=25)
         user.visit(STOCK_PAGE, "Without lot")
-        user.press("Policy")
+        user.pick("Edit policy")
         user.fill(minShelfLife=4000, shippingWindow=7, reason="SUPPLIER")
         self.is_told("at most 3,660 days")
         user.fill(minShelfLife=5)
@@ -355,7 +355,7 @@ class Rules(LotCase):
         user.sees("Read: lot L2, expires 2045-04-30", "dialog")
         self.inspect("adjust")
         self.apply("Add 8", "applied only once")
-        user.press("Condition")
+        user.pick("Change condition")
         user.fill(units=2, reason="DAMAGE")
         self.is_told("requires a lot")
         user.fill(lot="L1")
@@ -364,7 +364,7 @@ class Rules(LotCase):
         self.apply("Mark 2 as damaged", "applied only once")
         self.assertEqual(self.lots(part="marked"), {"L1": 0, "L2": 2})
         self.command("BlockLot", sku="MILK", lot="L2")
-        user.press("Move")
+        user.pick("Move")
         self.add_lot(None, 6)
         user.scan(L2)  # names the lot of the six units, and adds none
         self.apply("Move 6 units", "Moved 6 units")
@@ -461,7 +461,7 @@ class Rules(LotCase):
         user.press("L1")
         user.sees("Only your warehouses are included")
         self.assertNotIn("Munich", user.page.text("main"))
-        self.assertFalse({"Block", "Correct date"} & set(self.buttons()))
+        self.assertFalse({"Block", "Correct date"} & set(user.buttons()))
         user.press("Write off")
         user.fill(reason="DAMAGE")
         self.apply("Write off 4", "0 on hand now")
@@ -481,7 +481,7 @@ class Rules(LotCase):
     def test_a_reader_is_offered_no_changes(self):
         user = self.open_dairy(Grant(role=Grant.READ), L1=3)
         user.visit("#/lot/MILK/L1", "RECEIVE")
-        self.assertFalse({"Block", "Correct date", "Write off"} & set(self.buttons()))
+        self.assertFalse({"Block", "Correct date", "Write off"} & set(user.buttons()))
 
 
 if __name__ == "__main__":

@@ -52,7 +52,8 @@ class OldLedger(harness.TestCase):
         user.sees("On hand 20")
         for address, text in PAGES.items():
             user.visit(f"#/{address}", text)
-            self.assertNotRegex(user.page.text("main"), "Add quota|Pools|All activity", address)
+            self.assertNotRegex(user.page.text("main"), "Pools|All activity", address)
+            self.assertNotIn("Add quota", user.buttons())
 
         user.visit("#/orders", "order-1")
         user.press("New order")

@@ -25,8 +25,7 @@ class ScanCase(Case):
 
     def start(self, address: str, button: str) -> None:
         self.close_dialog()
-        self.user.visit(address, button)
-        self.user.press(button)
+        self.user.start(address, button)
 
     def counted(self) -> dict[str, Any]:
         return {line["sku"]: line for line in call("ListCountLines", countId=self.tag)["lines"]}
@@ -65,7 +64,7 @@ class Scans(ScanCase):
 
     def test_a_scan_changes_no_field_of_any_form(self) -> None:
         code = "M1 2026 a"  # it would choose an option, fill a date, and press a button
-        for button in ("Set", "Adjust", "Condition", "Policy", "Move", "Expect delivery"):
+        for button in ("Set", "Adjust", "Change condition", "Edit policy", "Move", "Expect delivery"):
             self.start(f"#/stock/{self.pot}", button)
             controls = self.page.tab.locator("dialog form :is(input, select, button)").filter(visible=True)
             before = self.page.settled(FORM)
@@ -206,7 +205,7 @@ class Scans(ScanCase):
             (f"#/count/{self.tag}", "Submit 1 SKU", "", {}),
             ("#/stocks", "Add SKU", "[name=onHand]", {"sku": f"{self.tag}-NEW"}),
             (stock, "Expect delivery", line, {"id": self.tag}),
-            (stock, "Policy", "[name=safetyStock]", {"reason": "SEASON"}),
+            (stock, "Edit policy", "[name=safetyStock]", {"reason": "SEASON"}),
             (stock, "Set", "[name=onHand]", {"reason": "COUNT"}),
             (stock, "Adjust", "[name=units]", {"reason": "FOUND"}),
         ):

@@ -187,6 +187,19 @@ class Desktop(Case):
         self.apply("Cancel 3 units", "is closed")
         self.assertEqual(level(self.pot, "onHand", "incoming"), [27, 0])
 
+    def test_a_stock_level_has_one_main_action(self) -> None:
+        user, tools = self.user, "header.page .tools"
+        user.visit(f"#/stock/{self.pot}?warehouse={MUNICH}", "not stocked")
+        self.assertEqual(self.page.text(tools).splitlines(), ["More actions", "Set quantity"])
+        user.visit(f"#/stock/{self.pot}", "Adjust")
+        self.assertEqual(self.page.text(tools).splitlines(), ["More actions", "Adjust"])
+        user.press("More actions")
+        self.check_accessibility()
+        user.press("Edit policy")
+        user.press("Close", "dialog")
+        self.page.wait("document.activeElement.textContent === 'More actions'")
+        self.assertNotIn("Edit policy", self.page.text(tools))
+
     def test_adjust_warns_of_an_open_delivery(self) -> None:
         user, po = self.user, f"{self.tag}-PO"
         command("ShipTransfer", transferId=po, fromOutside=True, toWarehouse=HAMBURG, lines=lines((self.pot, 12)))
@@ -201,14 +214,13 @@ class Desktop(Case):
 
     def test_stock_is_moved_and_shipped(self) -> None:
         user = self.user
-        user.visit(f"#/stock/{self.pot}", "Move")
-        user.press("Move")
+        user.start(f"#/stock/{self.pot}", "Move")
         user.type(f"[aria-label='Quantity of {self.pot}']", 4)
         self.preview("On hand in Hamburg 20 16", "On hand in Munich 0 4")
         self.apply("Move 4 units", "Moved 4 units to Munich")
         self.assertEqual(level(self.pot) + level(self.pot, warehouse=MUNICH), [16, 4])
 
-        user.press("Move")
+        user.pick("Move")
         user.choose("Ship")
         user.select("from", "Munich")
         user.select("to", "Hamburg")
@@ -343,15 +355,14 @@ class Desktop(Case):
 
     def test_an_item_is_edited_and_units_are_marked(self) -> None:
         user = self.user
-        user.visit(f"#/stock/{self.pot}", "Edit item")
-        user.press("Edit item")
+        user.start(f"#/stock/{self.pot}", "Edit item")
         user.fill(name="<b>Blue</b> teapot")
         self.preview("Name Red teapot <b>Blue</b> teapot")
         self.apply("Save item", "was saved")
         user.sees("<b>Blue</b> teapot · Hamburg", "main h1")
         self.assertEqual(call("GetItem", sku=self.pot)["item"]["barcode"], self.barcode)
 
-        user.press("Condition")
+        user.pick("Change condition")
         user.fill(units=3, reason="DAMAGE")
         self.preview("Damaged 0 3", "Available 20 17")
         self.apply("Mark 3 as damaged", "17 available")
@@ -612,8 +623,7 @@ class Guards(Case):
 
     def test_a_move_needs_available_units_and_another_warehouse(self) -> None:
         command("Reserve", orderId=self.tag, lines=lines((self.pot, 15)))
-        self.user.visit(f"#/stock/{self.pot}", "Move")
-        self.user.press("Move")
+        self.user.start(f"#/stock/{self.pot}", "Move")
         self.user.type(f"[aria-label='Quantity of {self.pot}']", 6)
         self.refused("only 5 available in Hamburg")
         self.user.select("to", "Hamburg")
@@ -702,8 +712,7 @@ class Rules(Case):
 
     def start(self, address: str, button: str, **fields: object) -> None:
         self.close_dialog()
-        self.user.visit(address, button)
-        self.user.press(button)
+        self.user.start(address, button)
         self.user.fill(**fields)
 
     def require_approvals(self) -> None:

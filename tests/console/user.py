@@ -109,6 +109,25 @@ class User:
         """Activates the button or link that has this text."""
         self.activate(f"{within} :is(button, a)", text)
 
+    def pick(self, text: str, dropdown: str = "More actions", within: str = "main") -> None:
+        """Opens a dropdown, and activates the item that has this text."""
+        self.press(dropdown, within)
+        self.press(text, ":popover-open")
+
+    def start(self, address: str, button: str) -> None:
+        """Opens a page and one of its tasks. A stock level's page has all but Adjust in a dropdown."""
+        if address.startswith("#/stock/") and button != "Adjust":
+            self.visit(address, "Adjust")
+            self.pick(button)
+        else:
+            self.visit(address, button)
+            self.press(button)
+
+    def buttons(self) -> list[str]:
+        """The buttons that the page offers, including those in closed dropdowns."""
+        offered = "[...document.querySelectorAll('main button')].filter((each) => !each.closest('[hidden]'))"
+        return list(self.page.settled(f"{offered}.map((each) => each.textContent)"))
+
     def tick(self, selector: str) -> None:
         self.activate(selector, key=" ")
 
