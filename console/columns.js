@@ -13,6 +13,10 @@ export const itemColumn = {
   value: (row) => row.sku,
   text: (row) => `${row.sku} ${itemName(row.sku)}`,
   show: (row) => itemLabel(row.sku, row.warehouse ?? 0),
+  asShown: [
+    { head: "SKU", value: (row) => row.sku },
+    { head: "Name", value: (row) => itemName(row.sku) },
+  ],
 };
 
 /** Hidden in a shop with a single, unnamed warehouse. @type {Column<{warehouse: number}>} */

@@ -6,7 +6,7 @@ import { hasLedgerVersion } from './live.js';
 import { lotsColumn } from './lots/records.js';
 import { Table } from './table.js';
 import { activityName } from './terms.js';
-import { change, name, nameText, number, word } from './words.js';
+import { change, fullTimeText, name, nameText, number, word } from './words.js';
 
 /** @typedef {import('./messages.d.ts').HistoryRow} HistoryRow */
 /** @template Row @typedef {import('./table.js').Column<Row>} Column */
@@ -85,6 +85,23 @@ export function referenceOf(row) {
   return ['WRITE_OFF', 'CORRECTION', 'UNUSUAL'].includes(row.op) ? name(row.orderId) : el('a', { href: href([pageOf(row), row.orderId]) }, name(row.orderId));
 }
 
+/** @param {HistoryRow} row */
+const reasonText = (row) => [row.forced && 'forced', told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ');
+
+/** The reason, and the facts that too few rows have to deserve a column. @param {HistoryRow} row */
+function notesOf(row) {
+  return [
+    reasonText(row),
+    row.occurredAt && `occurred ${fullTimeText(row.occurredAt)}`,
+    row.op !== 'CORRECTION' && row.importId && `import ${nameText(row.importId)}`,
+    row.approvedBy && `approved by ${nameText(row.approvedBy)}`,
+    row.metadata,
+  ].filter(Boolean);
+}
+
+/** @type {Column<HistoryRow>} */
+const lots = lotsColumn('Lots', (row) => row.lots, ({ quantity, marked }) => [change(quantity), marked !== 0 && `damaged or in inspection ${change(marked)}`]);
+
 const alarms = new Set(['LOW_STOCK', 'OVERCOMMITTED', 'RESERVE_FAILED', 'UNUSUAL', 'BLOCKED_SALE']);
 
 /** @type {Column<HistoryRow>[]} */
@@ -100,13 +117,13 @@ const columns = [
     text: activityName,
     show: (row) => el('span', { class: alarms.has(row.op) || row.forced ? 'mark warn' : 'words' }, activityName(row)),
   },
-  { head: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHandChange, show: (row) => change(row.onHandChange) },
-  { head: 'After', csv: 'On hand after', kind: 'number', joined: true, value: (row) => row.onHandAfter, still: (row) => row.onHandChange === 0 },
-  { head: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reservedChange, show: (row) => change(row.reservedChange) },
-  { head: 'After', csv: 'Reserved after', kind: 'number', joined: true, value: (row) => row.reservedAfter, still: (row) => row.reservedChange === 0 },
+  { head: 'On hand change', csv: 'On hand', kind: 'number', quiet: true, value: (row) => row.onHandChange, show: (row) => change(row.onHandChange) },
+  // By this heading, an import recognizes an exported history and refuses it.
+  { head: 'On hand after', kind: 'number', value: (row) => row.onHandAfter, still: (row) => row.onHandChange === 0 },
+  { head: 'Reserved change', csv: 'Reserved', kind: 'number', quiet: true, value: (row) => row.reservedChange, show: (row) => change(row.reservedChange) },
+  { head: 'Reserved after', csvOnly: true, value: (row) => row.reservedAfter },
   { head: 'Available', csvLast: true, kind: 'number', value: (row) => row.availableAfter, still: (row) => row.availableAfter === row.availableBefore },
-  lotsColumn('Lots', (row) => row.lots, ({ quantity, marked }) => [change(quantity), marked !== 0 && `damaged or in inspection ${change(marked)}`]),
-  { head: 'Occurred', csvLast: true, kind: 'time', quiet: true, value: (row) => row.occurredAt },
+  { head: 'Occurred', csvOnly: true, csvLast: true, value: (row) => row.occurredAt },
   {
     head: 'Reference',
     csv: 'Order',
@@ -114,11 +131,18 @@ const columns = [
     value: (row) => row.orderId,
     show: referenceOf,
   },
-  { head: 'Reason', csv: 'Why', quiet: true, value: (row) => [row.forced && 'forced', told(row), conditionText(row), row.reason, row.remark].filter(Boolean).join(', ') },
-  { head: 'Import', csv: null, quiet: true, value: (row) => row.importId, show: (row) => name(row.importId) },
+  {
+    head: 'Details',
+    csv: 'Why',
+    quiet: true,
+    whole: true,
+    value: reasonText,
+    text: (row) => [...notesOf(row), lots.value(row)].filter(Boolean).join('; '),
+    show: (row) => el('div', {}, notesOf(row).map((note) => el('div', {}, note)), row.lots.length > 0 && lots.show?.(row)),
+  },
   actorColumn,
-  { head: 'Approved by', quiet: true, value: (row) => row.approvedBy, show: (row) => name(row.approvedBy) },
-  { head: 'Metadata', csvLast: true, quiet: true, value: (row) => row.metadata, show: (row) => el('bdi', { class: 'metadata' }, row.metadata) },
+  { head: 'Approved by', csvOnly: true, value: (row) => row.approvedBy },
+  { head: 'Metadata', csvOnly: true, csvLast: true, value: (row) => row.metadata },
 ];
 
 /** A choice of the activities that are rare among the others. @param {string | null} chosen */

@@ -81,7 +81,7 @@ export class List {
       const { rows, next } = await readAll(method, part, request, 1000, undefined, token);
       all.push(...rows);
       token = next;
-      fill(this.table.saver, counted(all.length, "row"));
+      fill(this.table.saveButton, counted(all.length, "row"));
     } while (token !== "" && all.length < MAX_EXPORTED_ROWS);
     if (token !== "") {
       const command = el("code", {}, "holdfast export");

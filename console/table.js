@@ -1,7 +1,9 @@
 // A table that sorts, filters and exports its rows. Rows are updated in place, so that focus and selection survive a
 // refresh, and a number that has changed is highlighted for a moment.
-import { save, sheet } from "./csv.js";
+import { save } from "./csv.js";
 import { el, fill, set } from "./dom.js";
+import { dropdown } from "./dropdown.js";
+import { sheetAsShown, sheetForPrograms } from "./exports.js";
 import { loadItems } from "./items.js";
 import { warn } from "./notices.js";
 import { number, time } from "./words.js";
@@ -13,19 +15,19 @@ import { number, time } from "./words.js";
  * @template Row
  * @typedef {object} Column
  * @property {string} head
- * @property {(row: Row) => Value} value the content of the CSV cell
- * @property {(row: Row) => Value} [text] what is sorted, filtered and watched for changes; default: the value
+ * @property {(row: Row) => Value} value the cell in the export for programs, which the csv properties describe
+ * @property {(row: Row) => Value} [text] what is sorted, filtered, exported as shown and watched for changes; default: the value
  * @property {(row: Row) => Child} [show] default: the text
  * @property {(row: Row) => string[]} [skus] the SKUs whose names the cell needs
  * @property {string | null} [csv] its CSV header, if not derived from head; null: not exported. Headers must not change.
  * @property {boolean} [csvOnly] it is exported, but not shown
  * @property {boolean} [csvLast] in the CSV it follows the columns that were released before it
+ * @property {Column<Row>[]} [asShown] the columns that replace it in the export as shown
  * @property {'number' | 'time' | 'actions'} [kind]
  * @property {boolean | 'long'} [main] on a narrow screen it stays in the first line of the row; a long one fills that line
  * @property {boolean} [whole] on a narrow screen it has a line of its own, without its head
  * @property {boolean} [quiet] empty values and 0 are blank, and the column is hidden if all cells are
  * @property {Value} [usual] the column is hidden if all rows have this value
- * @property {boolean} [joined] it is hidden together with the column before it
  * @property {(row: Row) => boolean} [still] the cell is dimmed
  */
 
@@ -38,6 +40,10 @@ const isEmpty = (value) => value === undefined || value === "" || value === 0;
 
 /** @template Row @param {Column<Row>} column @param {Row} row */
 const textOf = (column, row) => (column.text ?? column.value)(row);
+
+/** @template Row @param {Column<Row>} column @param {Row[]} rows */
+const isHidden = (column, rows) =>
+  rows.every((row) => (column.quiet ? isEmpty(textOf(column, row)) : column.value(row) === column.usual));
 
 /** Blank cells come last in both directions. @param {Value} a @param {Value} b @param {number} direction 1 or -1 */
 function compare(a, b, direction) {
@@ -74,10 +80,10 @@ export class Table {
    * @param {string} whenEmpty
    */
   constructor(title, columns, key, whenEmpty) {
-    this.columns = columns;
+    this.columns = columns.filter((column) => !column.csvOnly);
     this.key = key;
     this.whenEmpty = whenEmpty;
-    this.heads = columns.map((column) => this.#head(column));
+    this.heads = this.columns.map((column) => this.#head(column));
     this.body = el("tbody", { role: "rowgroup", onclick: (event) => this.#follow(event) });
     this.empty = el("p", { class: "empty", hidden: true }, whenEmpty);
     this.noMatch = el("p", { class: "empty", hidden: true }, "No rows match the filter.");
@@ -96,11 +102,15 @@ export class Table {
       "aria-label": `Filter ${title}`,
       oninput: () => this.#rearrange(),
     });
-    this.saver = el(
-      "button",
-      { type: "button", title: "Export all pages of this table", onclick: () => this.#save(title) },
-      "Export CSV",
-    );
+    const file = title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "-");
+    /** @param {string} label @param {string} hint @param {() => unknown} onclick */
+    const format = (label, hint, onclick) => el("button", { type: "button", onclick }, label, el("small", {}, hint));
+    const exports = dropdown("Export CSV", [
+      format("As shown", "These headings and names", () => this.#save(`${file}-as-shown.csv`, (rows) => this.#sheetAsShown(rows))),
+      format("For programs", "Fixed columns and codes", () => this.#save(`${file}.csv`, (rows) => sheetForPrograms(columns, rows))),
+    ]);
+    this.saver = exports.node;
+    this.saveButton = exports.button;
   }
 
   get isArranged() {
@@ -209,22 +219,24 @@ export class Table {
     return loadItems(this.columns.flatMap(({ skus }) => (skus ? rows.flatMap(skus) : [])));
   }
 
-  /** @param {string} title */
-  async #save(title) {
-    this.saver.disabled = true;
+  /** @param {Row[]} rows */
+  async #sheetAsShown(rows) {
+    await this.#loadNames(rows);
+    // Other pages may fill a column that this one hides.
+    const visible = this.columns.filter((column, i) => !this.heads[i].hidden || !isHidden(column, rows));
+    return sheetAsShown(visible, rows);
+  }
+
+  /** @param {string} file @param {(rows: Row[]) => string | Promise<string>} write */
+  async #save(file, write) {
+    this.saveButton.disabled = true;
     try {
-      const exported = this.columns.filter((column) => column.csv !== null);
-      const columns = [...exported.filter((column) => !column.csvLast), ...exported.filter((column) => column.csvLast)];
-      const rows = (await this.filter(await this.everything())).map((row) =>
-        columns.map((column) => column.value(row)),
-      );
-      const heads = columns.map((column) => (column.csv ?? column.head).toLowerCase().replaceAll(" ", "_"));
-      save(`${title.toLowerCase().replace(/[^\p{L}\p{N}]+/gu, "-")}.csv`, sheet(heads, rows));
+      save(file, await write(await this.filter(await this.everything())));
     } catch (error) {
       warn(`Export failed: ${/** @type {Error} */ (error).message}.`);
     }
-    fill(this.saver, "Export CSV");
-    this.saver.disabled = this.rows.length === 0;
+    fill(this.saveButton, "Export CSV");
+    this.saveButton.disabled = this.rows.length === 0;
   }
 
   /** @param {Column<Row>} column @param {Row} row @param {Value} text @returns {Child} */
@@ -286,11 +298,8 @@ export class Table {
         this.body.insertBefore(line, this.body.rows[i] ?? null);
       }
     });
-    let hidden = false;
     this.columns.forEach((column, i) => {
-      /** @param {Row} row */
-      const isDull = (row) => (column.quiet ? isEmpty(textOf(column, row)) : column.value(row) === column.usual);
-      hidden = column.joined ? hidden : (column.csvOnly ?? this.rows.every(isDull));
+      const hidden = isHidden(column, this.rows);
       this.heads[i].hidden = hidden;
       lines.forEach((line) => (line.cells[i].hidden = hidden));
     });
@@ -299,7 +308,7 @@ export class Table {
     this.noMatch.hidden = rows.length > 0 || this.rows.length === 0;
     this.more.hidden = rows.length === arranged.length;
     fill(this.more, `Show more (${number(arranged.length - rows.length)} left)`);
-    this.saver.disabled = this.rows.length === 0;
+    this.saveButton.disabled = this.rows.length === 0;
     this.onRendered();
   }
 

@@ -99,6 +99,12 @@ export function timeText(when) {
   return day(date) === day(new Date()) ? clock(date) : `${day(date)} ${clock(date)}`;
 }
 
+/** In the viewer's zone, always with the date. @param {number | string} when */
+export function fullTimeText(when) {
+  const date = new Date(when);
+  return `${day(date)} ${clock(date)}`;
+}
+
 /** The date alone, in the viewer's zone. @param {number | string} when */
 export function dayText(when) {
   return day(new Date(when));

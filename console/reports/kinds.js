@@ -53,12 +53,15 @@ const units = (head, csv, value, more) => ({
  * @param {(value: number) => string} format @param {Partial<Column>} [more] @returns {Column}
  */
 function ratio(head, csv, value, format, more) {
+  /** @param {Row} row */
+  const show = (row) => (value(row) === undefined ? "" : format(value(row) ?? 0));
   return {
     head,
     csv,
     kind: "number",
     value,
-    show: (row) => (value(row) === undefined ? "" : format(value(row) ?? 0)),
+    show,
+    asShown: format === percent ? [{ head, value: show }] : undefined,
     ...more,
   };
 }

@@ -75,6 +75,7 @@ VIEWS = {
     "rates": ("reports/rates", "All rows"),
     "move-form": ("stock/MUG-SAGE", "Time", "More actions", "Move"),
     "stock-actions": ("stock/MUG-SAGE", "Time", "More actions"),
+    "export": ("stocks", "Cotton apron", "Export CSV"),
     "receive-form": ("transfer/PO-2041", "Received", "Receive"),
     "receive-preview": ("transfer/PO-2041", "Received", "Receive", "Continue"),
     "reorder-preview": ("reports/reorder", "All rows", "Apply suggestions", "Continue"),

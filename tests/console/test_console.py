@@ -137,6 +137,7 @@ class Pages(Console):
         page.wait("document.querySelectorAll('main tbody tr').length === 100")
         page.run("{ const real = URL.createObjectURL; URL.createObjectURL = (blob) => { blob.text().then((text) => (window.saved = text)); return real(blob) } }; 0")
         page.click("button", "CSV")
+        page.click("button", "For programs")
         lines = page.wait("window.saved").removeprefix("\ufeff").splitlines()
         self.assertEqual([line.split(",")[0] for line in lines], ["sku", *skus])
         self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state,confirmed,damaged,inspection,in_quotas")
@@ -175,13 +176,12 @@ class Pages(Console):
         page.click("main .empty a", "CASE-")
         page.wait("document.querySelector('main tbody')?.textContent.includes('CASE-1')")
 
-    def test_no_column_stands_without_the_one_that_explains_it(self):
+    def test_the_history_hides_its_empty_columns(self):
         self.set("after-1", 3)
         page = self.open("#/stock/after-1")
         page.wait("document.querySelector('main table[aria-label^=History] tbody tr')")
         heads = page.run("[...document.querySelectorAll('main table[aria-label^=History] th')].filter((head) => !head.hidden).map((head) => head.textContent)")
-        self.assertEqual(heads[:4], ["Time", "Activity", "On hand", "After"])
-        self.assertEqual(heads.count("After"), 1)
+        self.assertEqual(heads, ["Time", "Activity", "On hand change", "On hand after", "Available"])
 
     def test_keys(self):
         self.set("keys-1", 3)

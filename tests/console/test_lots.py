@@ -213,9 +213,8 @@ class Desktop(LotCase):
         self.assertEqual((self.stock().available, self.stock().blocked, self.stock().inspection), (1, 2, 0))
         user.page.wait("!document.querySelector('main .caution')")
 
-        with user.page.tab.expect_download() as download:
-            user.page.tab.locator("section:has(table[aria-label^=Trace]) button", has_text="CSV").click()
-        self.assertRegex(pathlib.Path(download.value.path()).read_text(), r"(?s)RECALL.*guessed.*picked.*po-1")
+        trace = user.export("As shown", "section:has(table[aria-label^=Trace])")
+        self.assertRegex(trace.read_text(), r"(?s)RECALL.*guessed.*picked.*po-1")
 
     def test_the_overview_the_search_and_a_move_know_lots(self):
         user = self.open_dairy(L1=4, L2=5)

@@ -966,14 +966,44 @@ class Pages(Case):
         command("ShipTransfer", transferId=f"{self.tag}-PO", lines=lines((self.pot, 40)), **delivery)
         return warehouse
 
-    def exported(self) -> list[str]:
-        self.page.run(
-            """window.saved = undefined;
-            URL.createObjectURL = (blob) => (blob.text().then((text) => (window.saved = text)), 'javascript:');
-            void (HTMLAnchorElement.prototype.click = function () { this.download || HTMLElement.prototype.click.call(this) })"""
+    def exported(self, kind: str = "For programs") -> list[str]:
+        return self.user.export(kind).read_text("utf-8-sig").splitlines()
+
+    def test_both_exports_of_the_inventory_can_be_imported(self) -> None:
+        command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1200)
+        command("SetPolicy", sku=self.pot, warehouse=MUNICH, safetyStock=3)
+        self.user.visit(f"#/stocks?sku={self.pot}&warehouse={MUNICH}", "Red teapot")
+        self.assertEqual(
+            self.exported("As shown"),
+            ["SKU,Name,Warehouse,Available,On hand,Reserved,Safety stock", f"{self.pot},Red teapot,Munich,1197,1200,0,3"],
         )
-        self.user.press("Export CSV")
-        return list(self.page.wait("window.saved").splitlines())
+        for path in [self.user.export(kind) for kind in ("As shown", "For programs")]:
+            command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1100)
+            self.user.visit("#/import", "Choose a file")
+            self.user.choose_file("Choose a file", path)
+            self.preview("On hand in Munich 1,100 1,200")
+            self.apply("Apply 1 change", "Imported 1 change")
+            self.assertEqual(level(self.pot, warehouse=MUNICH), [1200])
+
+    def test_the_history_is_exported_as_shown_and_as_released(self) -> None:
+        command("Reserve", orderId=self.tag, lines=lines((self.pot, 2)))
+        command("Deduct", orderId=self.tag, reason="SALE", actor="Tom", metadata="till 4")
+        self.user.visit(f"#/changes?sku={self.pot}", "till 4")
+        heads, sale, *_ = self.exported("As shown")
+        self.assertEqual(heads, "Time,Activity,On hand change,On hand after,Reserved change,Available,Reference,Details,By")
+        self.assertEqual(heads.split(","), self.page.tab.locator("main th").all_text_contents())
+        self.assertRegex(sale, rf'^[\d-]+ [\d:]+,sale,-2,18,-2,18,{self.tag},"SALE; till 4",Tom$')
+        heads, sale, *_ = self.exported()
+        self.assertEqual(
+            heads, "time,what,on_hand,on_hand_after,reserved,reserved_after,order,why,who,approved_by,available,occurred,metadata"
+        )
+        self.assertRegex(sale, rf"^\S+Z,deduct,-2,18,-2,0,{self.tag},SALE,Tom,,18,,till 4$")
+
+        self.user.visit("#/changes", "till 4")
+        self.user.type("main .finder", f"{self.pot} quantity set")
+        self.page.wait(f"{self.column(1)} === '{self.pot} Red teapot'")
+        imported = harness.holdfast("import", self.user.export("As shown"), endpoints=Shared.address)
+        self.assertNotEqual(imported.returncode, 0, imported.stdout)
 
     def test_the_overview_shows_what_needs_attention(self) -> None:
         warehouse = self.stock_shop()
@@ -1001,8 +1031,10 @@ class Pages(Case):
         self.user.visit(f"#/reports/best-sellers?{where}", "Net units sold 50")
         rows = [f"{self.mug},,30,36,6,15", f"{self.pot},Red teapot,20,20,0,0"]
         self.assertEqual(self.exported(), ["sku,name,net_sold,sold,returned,available", *rows])
+        self.assertEqual(self.exported("As shown"), ["SKU,Name,Net sold,Sold,Returned,Available now", *rows])
         self.user.press("Accuracy", "main .tabs")
         self.user.sees("Accuracy 50.0% 1 of 2 lines matched Units missing 3")
+        self.assertIn(",50.0%,", self.exported("As shown")[1])
         self.assertNotIn("retained history", self.page.text("main"))
         self.user.select("days", "Choose dates…", "main")
         self.page.wait("location.hash.includes('until=') && !document.querySelector('main .busy')")

@@ -202,6 +202,11 @@ class User:
             self.press(button)
         chooser.value.set_files(path)
 
+    def export(self, kind: str, within: str = "main") -> pathlib.Path:
+        with self.page.tab.expect_download() as download:
+            self.pick(kind, "Export CSV", within)
+        return pathlib.Path(download.value.path())
+
     def problems(self) -> list[str]:
         """The serious findings of axe-core in the open dialog or else the page, and whether either is too wide."""
         if not self.page.run("'axe' in window"):
