@@ -66,6 +66,8 @@ import { doubtsAbout } from "./review.js";
  * @property {import('../scanning/scan_list.js').ScanList} [list] its lines, among the fields or on the page
  * @property {(code: string) => boolean} [takeScan] for a form without a list; returns whether it took the scan
  * @property {boolean} [wide]
+ * @property {boolean} [skipsForm] opens with the preview if the form is complete; Back leads to the form
+ * @property {() => void} [next] opens the following task after a success, unless the user has closed the dialog
  * @property {boolean} [canForce] after a shortage, the form offers the fields that `forcing` reads
  * @property {(data: FormData) => Promise<Plan>} plan reads the current values; throws a Slip for invalid input
  */
@@ -176,6 +178,9 @@ class TaskDialog {
     document.body.append(this.dialog);
     this.dialog.showModal();
     showReminders();
+    if (task.skipsForm && !remoteHint() && this.form.checkValidity()) {
+      void this.#skipForm();
+    }
   }
 
   /* ---- scans ---- */
@@ -279,6 +284,19 @@ class TaskDialog {
       this.#complainOfPlan(error);
     } finally {
       this.#isPlanning = false;
+    }
+  }
+
+  async #skipForm() {
+    const close = el("button", { type: "button", onclick: () => this.#askToClose() }, "Close");
+    fill(this.preview, el("p", { class: "note" }, "Preparing the preview…"), el("footer", {}, close));
+    this.form.hidden = true;
+    this.preview.hidden = false;
+    try {
+      await this.#preview(new FormData(this.form));
+    } catch (error) {
+      this.#back();
+      this.#complainOfPlan(error);
     }
   }
 
@@ -451,8 +469,10 @@ class TaskDialog {
   /** @param {Outcome} outcome @param {Plan} plan @param {Command} command */
   #answer(outcome, plan, command) {
     if (outcome.verdict === "OK") {
+      const next = this.dialog.open ? this.task.next : undefined;
       this.dialog.close();
       finish(outcome, plan, command);
+      next?.();
     } else if (outcome.verdict === "AWAITS_APPROVAL") {
       this.dialog.close();
       tellPending(command);

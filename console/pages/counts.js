@@ -12,7 +12,7 @@ import { lotsColumn } from "../lots/records.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { Draft } from "../scanning/draft.js";
 import { Table } from "../table.js";
-import { cancelCount, openCount, postCount, submitCount } from "../tasks/counts.js";
+import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
 import { warehouseName } from "../warehouse_names.js";
 import { change, counted, name, nameText, number, time, word } from "../words.js";
 
@@ -73,7 +73,8 @@ function draftOf({ countId, openedAt }) {
 /** The entry form of an open count. Its lines are stored in the browser until they are submitted. @param {Count} count */
 function entryForm(count) {
   const { countId, warehouse } = count;
-  const submit = primaryAction("Submit", "", () => submitCount(countId, editor));
+  const submit = action("Submit", "", () => submitCount(countId, editor));
+  const post = primaryAction("Review and post", "", () => submitAndPost(countId, editor));
   const editor = new LineEditor(draftOf(count), {
     outlivesTask: true,
     lots: "dated",
@@ -89,6 +90,7 @@ function entryForm(count) {
     onChange() {
       const { size } = new Set(editor.draft.read().entries.map(({ sku }) => sku));
       fill(submit, size > 0 ? `Submit ${counted(size, "SKU")}` : "Submit");
+      fill(post, size > 0 ? "Submit and post" : "Review and post");
     },
   });
   editor.scanner.toggleAttribute("data-takes-keys");
@@ -97,7 +99,7 @@ function entryForm(count) {
     { class: "note" },
     "Each scan counts one unit. To enter a total, edit the quantity. Include reserved and damaged units.",
   );
-  return { editor, node: section("Enter quantities", [submit], advice, editor.node) };
+  return { editor, node: section("Enter quantities", [el("div", { class: "tools" }, submit, post)], advice, editor.node) };
 }
 
 /** @param {Count} count @param {LineEditor | undefined} editor @param {() => boolean} isOpen @returns {import('../table.js').Column<CountedLine>[]} */
@@ -185,21 +187,18 @@ export function countPage(address, again) {
   const countId = address.path[1] ?? "";
   const head = el("div", { class: "numbers card" });
   const body = el("div");
-  const buttons = [
-    action("Cancel count", "", () => parts?.editor && cancelCount(countId, parts.editor.draft)),
-    action("Review and post", "", () => parts?.editor && postCount(countId, parts.editor)),
-  ];
+  const cancel = action("Cancel count", "", () => parts?.editor && cancelCount(countId, parts.editor.draft));
   /** @type {ReturnType<typeof countParts> | undefined} */
   let parts;
-  buttons.forEach((button) => (button.hidden = true));
+  cancel.hidden = true;
   return {
     title: `Count ${nameText(countId)}`,
-    node: el("div", {}, heading(["Count ", name(countId)], ...buttons), head, body),
+    node: el("div", {}, heading(["Count ", name(countId)], cancel), head, body),
     async refresh(signal) {
       /** @type {import('../messages.d.ts').GetCountResponse} */
       const { count } = await read("GetCount", { countId }, signal);
       fill(head, count ? factsOf(count) : el("p", {}, "Count not found. It may have been purged."));
-      buttons.forEach((button) => (button.hidden = count?.state !== "OPEN"));
+      cancel.hidden = count?.state !== "OPEN";
       if (count && parts === undefined) {
         parts = countParts(count, address, again);
         fill(body, parts.entry, parts.lines);
@@ -214,6 +213,6 @@ export function countPage(address, again) {
         signal,
       );
     },
-    heeds: () => !buttons[0].hidden, // other people's submissions write no history
+    heeds: () => !cancel.hidden, // other people's submissions write no history
   };
 }

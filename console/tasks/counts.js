@@ -167,8 +167,8 @@ async function planSubmission(countId, editor, choice, data) {
   };
 }
 
-/** @param {string} countId @param {LineEditor} editor */
-export function submitCount(countId, editor) {
+/** @param {string} countId @param {LineEditor} editor @param {() => void} [next] */
+export function submitCount(countId, editor, next) {
   const choice = radioField("Quantities that were submitted before", "earlier", [
     ["add", "Add: more units"],
     ["replace", "Replace: a recount"],
@@ -182,6 +182,8 @@ export function submitCount(countId, editor) {
     fields: [choice],
     reasons: ["COUNT", "RECOUNT"],
     reason: "COUNT",
+    skipsForm: true,
+    next,
     plan: (data) => planSubmission(countId, editor, choice, data),
   });
 }
@@ -197,7 +199,7 @@ async function refuseUnsent(countId, editor) {
     throw new Slip("The last submission is not confirmed yet. Wait for it, or retry it in its notification.");
   }
   if (draft.hasUnsent) {
-    const submit = { label: "Submit them", choose: () => submitCount(countId, editor), leaves: true };
+    const submit = { label: "Submit them", choose: () => submitAndPost(countId, editor), leaves: true };
     const resolve = { label: "Show them", choose: () => editor.scanner.focus(), leaves: true };
     throw new Question(`Not submitted yet: ${unsentText(draft)}. Posting would leave them out.`, [
       entries.length > 0 ? submit : resolve,
@@ -264,15 +266,25 @@ async function planPosting(countId, editor) {
 }
 
 /** @param {string} countId @param {LineEditor} editor */
-export function postCount(countId, editor) {
+function postCount(countId, editor) {
   openTask({
     title: `Post count ${nameText(countId)}`,
     about: `Count ${nameText(countId)}`,
     fields: [],
     reasons: ["COUNT"],
     reason: "COUNT",
+    skipsForm: true,
     plan: () => planPosting(countId, editor),
   });
+}
+
+/** Takes two previews, because only the ledger can tell the differences of a submission. @param {string} countId @param {LineEditor} editor */
+export function submitAndPost(countId, editor) {
+  if (editor.draft.read().entries.length > 0) {
+    submitCount(countId, editor, () => postCount(countId, editor));
+  } else {
+    postCount(countId, editor);
+  }
 }
 
 /** @param {string} countId @param {Draft} draft */

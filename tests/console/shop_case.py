@@ -74,6 +74,9 @@ class ShopCase(AccessCase):
 
     def apply(self, button: str, notice: str) -> None:
         self.user.press("Continue", "dialog")
+        self.confirm(button, notice)
+
+    def confirm(self, button: str, notice: str) -> None:
         self.user.press(button, "dialog .preview")
         self.user.page.wait(f"window.notices.some((text) => text.includes({notice!r}))")
         self.user.page.wait("!document.querySelector('dialog')")

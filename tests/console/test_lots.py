@@ -71,6 +71,9 @@ class LotCase(ShopCase):
 
     def previews(self, name, *texts):
         self.user.press("Continue", "dialog")
+        self.sees_preview(name, *texts)
+
+    def sees_preview(self, name, *texts):
         for text in texts:
             self.user.sees(text, "dialog .preview")
         self.inspect(name)
@@ -204,9 +207,9 @@ class Desktop(LotCase):
         user.scan(L1, L1, L2)
         user.sees("MILK: 3")
         user.press("Submit 1 SKU")
-        self.apply("Submit 1 SKU", "Submitted 1 SKU")
+        self.confirm("Submit 1 SKU", "Submitted 1 SKU")
         user.press("Review and post")
-        self.apply("Post 1 difference", "To end a quarantine of MILK, open lot L1")
+        self.confirm("Post 1 difference", "To end a quarantine of MILK, open lot L1")
         user.visit("#/lot/MILK/L1", "2 units are in quarantine")
         user.press("End quarantine")
         self.apply("Release 2 units", "2 units released")
@@ -302,11 +305,11 @@ class Desktop(LotCase):
         self.add_lot("L3", "2045-05-31", 3)
         self.inspect("count")
         user.press("Submit 1 SKU")
-        self.previews("count-preview", "posting will empty: L1")
+        self.sees_preview("count-preview", "posting will empty: L1")
         self.apply("Submit 1 SKU", "Submitted 1 SKU")
         user.sees("L3: +3")
         user.press("Review and post")
-        self.previews("count-post", "Lot L3 +3")
+        self.sees_preview("count-post", "Lot L3 +3")
         self.apply("Post 1 difference", "was posted")
         self.assertEqual(self.lots(), {"L2": 4, "L3": 3})
 
@@ -445,7 +448,7 @@ class Rules(LotCase):
         user.enter("MILK")
         user.type("[aria-label='Quantity of MILK']", 0)
         user.press("Submit 1 SKU")
-        self.apply("Submit 1 SKU", "Submitted 1 SKU")
+        self.confirm("Submit 1 SKU", "Submitted 1 SKU")
         self.command("PostCount", countId="fridge")
         self.assertEqual(self.lots(), {})
 

@@ -102,6 +102,7 @@ class Case(harness.TestCase):
     def setUp(self) -> None:
         self.page = self.user.page
         self.close_dialog()
+        self.user.sent.clear()
         self.page.run("window.notices = []")
         self.page.run(
             "Object.keys(localStorage).forEach((key) => key.includes('draft') && localStorage.removeItem(key))"
@@ -131,6 +132,9 @@ class Case(harness.TestCase):
         self.check_accessibility()
         self.user.sent.clear()
         self.user.press("Continue", "dialog")
+        self.sees_preview(*texts)
+
+    def sees_preview(self, *texts: str) -> None:
         for text in texts:
             self.user.sees(text, "dialog .preview")
         self.check_accessibility()
@@ -141,6 +145,7 @@ class Case(harness.TestCase):
         self.assertIn(notice, self.page.wait("window.notices.shift()"))
         self.page.wait("!document.querySelector('dialog')")
         self.assertEqual(self.user.sent[1], {**self.user.sent[0], "resent": True})
+        self.user.sent.clear()
 
     def refused(self, problem: str) -> None:
         self.user.press("Continue", "dialog")
@@ -304,17 +309,32 @@ class Desktop(Case):
         user.type(f"[aria-label='Quantity of {self.mug}']", 50)
         self.check_accessibility()
         user.press("Submit 2 SKUs")
-        self.preview("Red teapot 3")
+        self.sees_preview("Red teapot 3")
         self.apply("Submit 2 SKUs", "Submitted 2 SKUs")
 
         user.activate("[aria-label='Dismiss 0000']")
         user.choose("Differences", "main")
         self.page.wait(f"{self.column(3)} === '\u221217'")
         user.press("Review and post")
-        self.preview("Red teapot 20 3 (\u221217)")
+        self.sees_preview("Red teapot 20 3 (\u221217)")
         self.apply("Post 1 difference", "was posted")
         self.assertEqual(level(self.pot) + level(self.mug), [3, 50])
         self.assertEqual(call("GetCount", countId=self.tag)["count"]["state"], "POSTED")
+
+    def test_a_count_is_submitted_and_posted_in_three_clicks(self) -> None:
+        user = self.user
+        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
+        user.visit(f"#/count/{self.tag}", "Enter quantities")
+        user.scan(self.barcode, self.barcode)
+        user.press("Submit and post")
+        self.sees_preview("Red teapot 2")
+        user.press("Submit 1 SKU", "dialog")
+        user.sees("Red teapot 20 2 (\u221218)", "dialog .preview")
+        self.assertIn("Submitted 1 SKU", self.page.wait("window.notices.shift()"))
+        self.assertEqual(level(self.pot), [20])
+        user.sent.clear()
+        self.apply("Post 1 difference", "was posted")
+        self.assertEqual(level(self.pot), [2])
 
     def test_a_sheet_is_imported_and_undone(self) -> None:
         user, new = self.user, f"{self.tag}-NEW"
@@ -561,10 +581,10 @@ class Guards(Case):
         self.page.reload()
         user.keep_notices()
         user.press("Submit 1 SKU")
-        self.preview("Red teapot 19")
+        self.sees_preview("Red teapot 19")
         self.apply("Submit 1 SKU", "Submitted")
         user.press("Review and post")
-        self.preview("15 14 (\u22121)")
+        self.sees_preview("15 14 (\u22121)")
         self.apply("Post 1 difference", "was posted")
         self.assertEqual(level(self.pot), [14])
 
@@ -574,7 +594,7 @@ class Guards(Case):
         self.user.keys(self.barcode, suffix=("Enter",))  # a slow scanner; digits are shortcuts on other pages
         self.user.type(f"[aria-label='Quantity of {self.pot}']", self.barcode)
         self.user.press("Submit 1 SKU")
-        self.refused("looks like a barcode")
+        self.user.sees("looks like a barcode", "dialog .told")
 
     def test_a_large_import_is_previewed_and_undone_whole(self) -> None:
         skus = [f"{self.tag}-{number:04d}" for number in range(1100)]  # the ledger undoes 1,000 at a time
@@ -596,7 +616,7 @@ class Guards(Case):
         self.user.visit(f"#/count/{self.tag}", "Enter quantities")
         self.user.scan(self.barcode, self.barcode)
         self.user.press("Submit 1 SKU")
-        self.refused("Choose whether to add or to replace")
+        self.user.sees("Choose whether to add or to replace", "dialog .told")
         self.user.choose("Replace")
         self.preview("Red teapot 12 2", "replaces the earlier quantity")
         self.user.press("Back", "dialog")
@@ -654,7 +674,7 @@ class Guards(Case):
         command("SubmitCount", countId=self.tag, lines=lines((self.pot, 19)))
         self.user.visit(f"#/count/{self.tag}", "Review and post")
         self.user.press("Review and post")
-        self.preview("20 19")
+        self.sees_preview("20 19")
         command("SubmitCount", countId=self.tag, lines=lines((self.mug, 5)))
         self.user.press("Post 1 difference", "dialog")
         self.user.sees("the preview was out of date", "dialog .told")
@@ -878,7 +898,7 @@ class Failures(Case):
         user.visit(f"#/count/{self.tag}", "Enter quantities")
         user.scan(self.barcode, self.barcode)
         user.press("Submit 1 SKU")
-        self.refused("Choose whether to add or to replace")
+        self.user.sees("Choose whether to add or to replace", "dialog .told")
         user.choose("Add")
         self.preview("12 14")
         self.intercept("SubmitCount", f"request.resent ? {self.REFUSAL} : send()")
