@@ -106,8 +106,12 @@ export class Table {
     /** @param {string} label @param {string} hint @param {() => unknown} onclick */
     const format = (label, hint, onclick) => el("button", { type: "button", onclick }, label, el("small", {}, hint));
     const exports = dropdown("Export CSV", [
-      format("As shown", "These headings and names", () => this.#save(`${file}-as-shown.csv`, (rows) => this.#sheetAsShown(rows))),
-      format("For programs", "Fixed columns and codes", () => this.#save(`${file}.csv`, (rows) => sheetForPrograms(columns, rows))),
+      format("As shown", "These headings and names", () =>
+        this.#save(`${file}-as-shown.csv`, (rows) => this.#sheetAsShown(rows)),
+      ),
+      format("For programs", "Fixed columns and codes", () =>
+        this.#save(`${file}.csv`, (rows) => sheetForPrograms(columns, rows)),
+      ),
     ]);
     this.saver = exports.node;
     this.saveButton = exports.button;

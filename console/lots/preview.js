@@ -13,8 +13,7 @@ import { expiryFields, hasExpired, isBlocked, lotNow, lotText, readLotStock, sta
 /** `expires` is empty unless the user has entered it. @typedef {{sku: string, warehouse: number, lot: string, expires: string, quantity: number}} EnteredLot */
 /** @typedef {'receive' | 'count' | 'return' | 'remove' | 'sell'} Use */
 
-export const UNASSIGNED_CAUTION =
-  "Units without a lot never expire, and no recall blocks them.";
+export const UNASSIGNED_CAUTION = "Units without a lot never expire, and no recall blocks them.";
 export const ASSUMED_CAUTION = "No lot is named, so the ledger assumes one, and may be wrong.";
 
 /** The `lots` of a request. Undefined if there are none, so that it works below ledger version 5. @param {EnteredLot[]} lots */

@@ -99,7 +99,10 @@ function entryForm(count) {
     { class: "note" },
     "Each scan counts one unit. To enter a total, edit the quantity. Include reserved and damaged units.",
   );
-  return { editor, node: section("Enter quantities", [el("div", { class: "tools" }, submit, post)], advice, editor.node) };
+  return {
+    editor,
+    node: section("Enter quantities", [el("div", { class: "tools" }, submit, post)], advice, editor.node),
+  };
 }
 
 /** @param {Count} count @param {LineEditor | undefined} editor @param {() => boolean} isOpen @returns {import('../table.js').Column<CountedLine>[]} */

@@ -57,7 +57,14 @@ const traceColumns = [
   warehouseColumn,
   { head: "Activity", main: "long", value: (row) => word(row.op), text: activityName },
   { head: "Units", kind: "number", value: movedUnits, show: (row) => change(movedUnits(row)) },
-  { head: "Damaged or in inspection", csv: "Marked", kind: "number", quiet: true, value: markedUnits, show: (row) => change(markedUnits(row)) },
+  {
+    head: "Damaged or in inspection",
+    csv: "Marked",
+    kind: "number",
+    quiet: true,
+    value: markedUnits,
+    show: (row) => change(markedUnits(row)),
+  },
   { head: "Reference", quiet: true, value: (row) => row.orderId, show: referenceOf },
   sourceColumn(isAssumed),
   {

@@ -20,12 +20,12 @@ const DEFAULT_DAYS = 30;
 const MAX_DAYS = 3660;
 const NO_LOTS = "No lots found. To create one, enter or scan it when you receive a delivery, adjust or count.";
 
-/** @type {Column<{sku: string, lot: string}>} */
+/** @type {Column<{sku: string, lot: string, quantity?: number}>} */
 const lotColumn = {
   head: "Lot",
   main: true,
   value: (row) => row.lot,
-  show: (row) => (row.lot ? lotLink(row) : row.quantity < 0 ? "Missing from lots" : "Without lot"),
+  show: (row) => (row.lot ? lotLink(row) : (row.quantity ?? 0) < 0 ? "Missing from lots" : "Without lot"),
 };
 
 /** @type {Column<{expires: string}>} */

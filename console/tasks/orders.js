@@ -128,9 +128,7 @@ export function extendOrder(shown) {
       const seconds = positiveQuantityOf(data, "duration", "Hold for") * Number(textOf(data, "unit"));
       const until = ledgerNow() + seconds * 1000;
       if (order.state !== "ACTIVE" || order.confirmedAt) {
-        throw new Slip(
-          `This order cannot be extended: it is ${orderStatus(order)}.`,
-        );
+        throw new Slip(`This order cannot be extended: it is ${orderStatus(order)}.`);
       }
       if (until <= Date.parse(order.expiresAt ?? "")) {
         throw new Slip(`The hold already lasts until ${timeText(order.expiresAt ?? "")}. Enter a longer duration.`);

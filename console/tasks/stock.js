@@ -74,7 +74,7 @@ export function titleOf(key, verb) {
 async function existingLevel(key) {
   const stock = await levelNow(key);
   if (stock === undefined) {
-    throw new Slip("This SKU is not stocked in this warehouse. Use Set to add it.");
+    throw new Slip("This SKU is not stocked in this warehouse. Set a quantity to add it.");
   }
   return stock;
 }
@@ -97,12 +97,13 @@ function setCautions(stock, onHand) {
   const unmarked = markedUnits(stock) - onHand;
   const backorders = stock ? stock.backorderLimit - stock.backordered : 0;
   return [
-    Boolean(stock?.hasLots) && "This changes only the units without a lot. To correct a lot, use Adjust or count by lot.",
+    Boolean(stock?.hasLots) &&
+      "This changes only the units without a lot. To correct a lot, use Adjust or count by lot.",
     unmarked > 0 &&
       `On hand includes damaged and inspection units. ${counted(unmarked, "unit")} will no longer count as damaged or in inspection.`,
     onHand === 0 &&
       backorders > 0 &&
-      `${counted(backorders, "unit")} can still be backordered. To stop all sales, set the backorder limit to 0 under Policy.`,
+      `${counted(backorders, "unit")} can still be backordered. To stop all sales, set the backorder limit to 0 with “Edit policy”.`,
   ];
 }
 
@@ -193,7 +194,7 @@ export function addSku() {
       const { about } = titleOf(key, "");
       if (stock && !stock.retired) {
         throw new Slip(
-          `${about} already exists, with ${number(stock.onHand)} on hand. Open it, and use Set or Adjust.`,
+          `${about} already exists, with ${number(stock.onHand)} on hand. Open it, and set or adjust its quantity.`,
         );
       }
       return {
@@ -240,7 +241,7 @@ async function planAdjust(key, data) {
       stock.hasLots && lots.length === 0 && (by > 0 ? UNASSIGNED_CAUTION : ASSUMED_CAUTION),
       by < 0 &&
         markedUnits(stock) > 0 &&
-        `This removes sellable units, and leaves the ${number(markedUnits(stock))} that are damaged or in inspection. To write those off, use Condition.`,
+        `This removes sellable units, and leaves the ${number(markedUnits(stock))} that are damaged or in inspection. To write those off, use “Change condition”.`,
       ...force.cautions,
     ],
     done: levelNotice,
@@ -248,7 +249,7 @@ async function planAdjust(key, data) {
       verdict === "INSUFFICIENT_STOCK" &&
       now !== undefined &&
       !now.hasLots &&
-      `Not enough unreserved stock: ${number(now.onHand)} on hand, ${number(now.reserved)} reserved. Nothing was removed. To record a lower quantity anyway, use Set.`,
+      `Not enough unreserved stock: ${number(now.onHand)} on hand, ${number(now.reserved)} reserved. Nothing was removed. To record a lower quantity anyway, use “Set quantity”.`,
   };
 }
 

@@ -995,7 +995,10 @@ class Pages(Case):
         self.user.visit(f"#/stocks?sku={self.pot}&warehouse={MUNICH}", "Red teapot")
         self.assertEqual(
             self.exported("As shown"),
-            ["SKU,Name,Warehouse,Available,On hand,Reserved,Safety stock", f"{self.pot},Red teapot,Munich,1197,1200,0,3"],
+            [
+                "SKU,Name,Warehouse,Available,On hand,Reserved,Safety stock",
+                f"{self.pot},Red teapot,Munich,1197,1200,0,3",
+            ],
         )
         for path in [self.user.export(kind) for kind in ("As shown", "For programs")]:
             command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1100)
@@ -1010,12 +1013,15 @@ class Pages(Case):
         command("Deduct", orderId=self.tag, reason="SALE", actor="Tom", metadata="till 4")
         self.user.visit(f"#/changes?sku={self.pot}", "till 4")
         heads, sale, *_ = self.exported("As shown")
-        self.assertEqual(heads, "Time,Activity,On hand change,On hand after,Reserved change,Available,Reference,Details,By")
+        self.assertEqual(
+            heads, "Time,Activity,On hand change,On hand after,Reserved change,Available,Reference,Details,By"
+        )
         self.assertEqual(heads.split(","), self.page.tab.locator("main th").all_text_contents())
         self.assertRegex(sale, rf'^[\d-]+ [\d:]+,sale,-2,18,-2,18,{self.tag},"SALE; till 4",Tom$')
         heads, sale, *_ = self.exported()
         self.assertEqual(
-            heads, "time,what,on_hand,on_hand_after,reserved,reserved_after,order,why,who,approved_by,available,occurred,metadata"
+            heads,
+            "time,what,on_hand,on_hand_after,reserved,reserved_after,order,why,who,approved_by,available,occurred,metadata",
         )
         self.assertRegex(sale, rf"^\S+Z,deduct,-2,18,-2,0,{self.tag},SALE,Tom,,18,,till 4$")
 
