@@ -990,6 +990,7 @@ class Pages(Case):
         return self.user.export(kind).read_text("utf-8-sig").splitlines()
 
     def test_both_exports_of_the_inventory_can_be_imported(self) -> None:
+        self.addCleanup(self.page.run, "localStorage.clear(); localStorage.setItem('holdfast.actor', 'Ann')")
         command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1200)
         command("SetPolicy", sku=self.pot, warehouse=MUNICH, safetyStock=3)
         self.user.visit(f"#/stocks?sku={self.pot}&warehouse={MUNICH}", "Red teapot")
@@ -1010,26 +1011,27 @@ class Pages(Case):
 
     def test_the_history_is_exported_as_shown_and_as_released(self) -> None:
         command("Reserve", orderId=self.tag, lines=lines((self.pot, 2)))
-        command("Deduct", orderId=self.tag, reason="SALE", actor="Tom", metadata="till 4")
-        self.user.visit(f"#/changes?sku={self.pot}", "till 4")
+        command("Deduct", orderId=self.tag, reason="SALE", actor="Tom", metadata='{"till":4}')
+        self.user.visit(f"#/changes?sku={self.pot}", "till")
         heads, sale, *_ = self.exported("As shown")
         self.assertEqual(
             heads, "Time,Activity,On hand change,On hand after,Reserved change,Available,Reference,Details,By"
         )
         self.assertEqual(heads.split(","), self.page.tab.locator("main th").all_text_contents())
-        self.assertRegex(sale, rf'^[\d-]+ [\d:]+,sale,-2,18,-2,18,{self.tag},"SALE; till 4",Tom$')
+        self.assertRegex(sale, rf'^[\d-]+ [\d:]+,sale,-2,18,-2,18,{self.tag},"SALE; {{""till"":4}}",Tom$')
         heads, sale, *_ = self.exported()
         self.assertEqual(
             heads,
             "time,what,on_hand,on_hand_after,reserved,reserved_after,order,why,who,approved_by,available,occurred,metadata",
         )
-        self.assertRegex(sale, rf"^\S+Z,deduct,-2,18,-2,0,{self.tag},SALE,Tom,,18,,till 4$")
+        self.assertRegex(sale, rf'^\S+Z,deduct,-2,18,-2,0,{self.tag},SALE,Tom,,18,,"{{""till"":4}}"$')
 
-        self.user.visit("#/changes", "till 4")
+        self.user.visit("#/changes", "till")
         self.user.type("main .finder", f"{self.pot} quantity set")
         self.page.wait(f"{self.column(1)} === '{self.pot} Red teapot'")
         imported = harness.holdfast("import", self.user.export("As shown"), endpoints=Shared.address)
         self.assertNotEqual(imported.returncode, 0, imported.stdout)
+        self.assertIn("indicates a history of changes", imported.stderr)
 
     def test_the_overview_shows_what_needs_attention(self) -> None:
         warehouse = self.stock_shop()
