@@ -101,7 +101,7 @@ class Login(AccessCase):
         user.sees("On hand 5")
         self.assertEqual(history_of(node.stubs, "TEAPOT", 2)[-1].actor, "kim")
 
-        user.press("Move")
+        user.pick("Move")
         user.choose("Ship")
         user.press("Continue", "dialog")
         user.sees("Incoming +1", "dialog .preview")  # kim may not read the destination
