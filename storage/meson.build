@@ -26,6 +26,7 @@ storage_sources = [storage_log_sources, files(
   'directory/empty_directory.c',
   'state/chunks.c',
   'state/flusher.c',
+  'state/hot_index.c',
   'state/hot_records.c',
   'state/id_filter.c',
   'state/large_pages.c',

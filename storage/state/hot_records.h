@@ -5,10 +5,8 @@
  * A hit avoids searching the memtables and the files, and always gives the same result as that
  * search.
  *
- * Memory: the cache has a young and an old generation, each of up to `bytes` (see hot_records_new).
- * When the young generation is full, it replaces the old one. This evicts the records that were not
- * used while the young generation filled. A value returned by hot_records_find is valid until the
- * next call.
+ * Memory: the cache grows to `bytes` (see hot_records_new), and then evicts records that were not
+ * used recently. A value returned by hot_records_find is valid until the next put or commit.
  *
  * Threads: only the thread that commits may use the cache.
  */
@@ -16,11 +14,6 @@
 #define STORAGE_HOT_RECORDS_H
 
 #include "overlay.h"
-
-/* The cache is split into shards. Each shard stores each generation in an overlay, which is an
- * in-memory hash table (overlay.h). This is the maximum size of one overlay. An overlay of 100,000
- * records can be resized in a few milliseconds. */
-#define HOT_SHARD_BYTES ((size_t)16 << 20)
 
 struct hot_records;
 

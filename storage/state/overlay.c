@@ -281,13 +281,13 @@ void overlay_prefetch_tag(const struct overlay *overlay, uint64_t hash)
     __builtin_prefetch(&overlay->tags[(size_t)hash & (overlay->slot_count - 1)]);
 }
 
-void overlay_prefetch_slot(const struct overlay *overlay, uint64_t hash)
+static void overlay_prefetch_slot(const struct overlay *overlay, uint64_t hash)
 {
     overlay_prefetch_tag(overlay, hash);
     __builtin_prefetch(&overlay->entries[(size_t)hash & (overlay->slot_count - 1)]);
 }
 
-void overlay_prefetch_entry(const struct overlay *overlay, uint64_t hash)
+static void overlay_prefetch_entry(const struct overlay *overlay, uint64_t hash)
 {
     size_t mask = overlay->slot_count - 1;
     for (size_t at = (size_t)hash & mask; overlay->tags[at] != 0; at = (at + 1) & mask) {
@@ -339,8 +339,7 @@ void overlay_merge(struct overlay *overlay, const struct overlay *from)
     }
 }
 
-void overlay_distribute(const struct overlay *from, uint8_t kind,
-                        struct overlay *(*pick)(void *context, uint64_t hash), void *context)
+void overlay_visit(const struct overlay *from, uint8_t kind, overlay_visitor visit, void *context)
 {
     const struct overlay_order *order = from->orders[kind];
     if (order == NULL) {
@@ -350,7 +349,10 @@ void overlay_distribute(const struct overlay *from, uint8_t kind,
     for (size_t i = 0; i <= order->run_count; i++) {
         const struct order_run *run = i < order->run_count ? &order->runs[i] : &order->unsorted;
         for (size_t k = 0; k < run->count; k++) {
-            copy_entry(pick(context, run->items[k].entry->hash), run->items[k].entry);
+            const struct overlay_entry *entry = run->items[k].entry;
+            const struct overlay_key key = {entry->hash, overlay_entry_key(entry), kind};
+            visit(context, &key, bytes_of(entry->current.value, entry->current.value_len),
+                  entry->current.removed);
         }
     }
 }

@@ -50,9 +50,10 @@ void overlay_put(struct overlay *overlay, const struct overlay_key *key, struct 
 void overlay_remove(struct overlay *overlay, const struct overlay_key *key);
 /* Applies all changes in `from` to `overlay`. */
 void overlay_merge(struct overlay *overlay, const struct overlay *from);
-/* Applies each change of one kind to the overlay that `pick` returns for the hash of its key. */
-void overlay_distribute(const struct overlay *from, uint8_t kind,
-                        struct overlay *(*pick)(void *context, uint64_t hash), void *context);
+/* Visits the newest change of each record of one kind, in no particular order. */
+typedef void (*overlay_visitor)(void *context, const struct overlay_key *key, struct bytes value,
+                                bool removed);
+void overlay_visit(const struct overlay *from, uint8_t kind, overlay_visitor visit, void *context);
 
 #define OVERLAY_NEWEST UINT32_MAX
 /* Ends the current epoch and returns its number, starting at 1. If nothing has changed since the
@@ -65,12 +66,8 @@ enum overlay_found { OVERLAY_UNCHANGED, OVERLAY_PUT, OVERLAY_REMOVED };
 enum overlay_found overlay_find(const struct overlay *overlay, const struct overlay_key *key,
                                 uint32_t epoch, struct bytes *value);
 
-/* These prefetch the memory for an upcoming overlay_find into the CPU cache. For a key that is
- * probably absent, call overlay_prefetch_tag. For a key that is probably present, call
- * overlay_prefetch_slot, and a little later overlay_prefetch_entry. */
+/* Prefetches into the CPU cache what overlay_find reads for a key that is probably absent. */
 void overlay_prefetch_tag(const struct overlay *overlay, uint64_t hash);
-void overlay_prefetch_slot(const struct overlay *overlay, uint64_t hash);
-void overlay_prefetch_entry(const struct overlay *overlay, uint64_t hash);
 
 size_t overlay_count(const struct overlay *overlay);
 /* Returns the memory used by the changes and the hash table. */

@@ -252,9 +252,8 @@ static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
 {
     db->memtables = memtables_new(write_buffer_bytes, options->node_id, db->applied_index);
     db->throttle.exempt_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
-    /* The cache has two generations, and each gets half of the memory. */
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
-                              size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES) / 2);
+                              size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES));
     db->prefetch = prefetch_new(db->db);
     db->reader.layers.ahead = read_ahead_new(db->db);
     db->reader.layers.sequential = sequential_gets_new(db->db, NULL);

@@ -13,7 +13,7 @@
 
 #include "state/hot_records.h"
 
-enum { IDS = 500, GENERATION = 24 << 10 };
+enum { IDS = 500, CACHE_BYTES = 40 << 10 };
 
 static uint64_t next_random(uint64_t *state)
 {
@@ -30,7 +30,7 @@ static void test_against_an_array(void **state)
 {
     (void)state;
     static uint64_t stored[IDS]; /* 0: absent */
-    struct hot_records *hot = hot_records_new('S', GENERATION);
+    struct hot_records *hot = hot_records_new('S', CACHE_BYTES);
     struct overlay *changes = overlay_new(0);
     uint64_t random = 1;
     uint64_t shown = 0;
@@ -73,7 +73,7 @@ static void test_against_an_array(void **state)
 static void test_other_kinds_are_ignored(void **state)
 {
     (void)state;
-    struct hot_records *hot = hot_records_new('S', GENERATION);
+    struct hot_records *hot = hot_records_new('S', CACHE_BYTES);
     struct overlay *changes = overlay_new(0);
     char text[16];
     const struct overlay_key order = key_of(text, 'O', 1);
@@ -90,10 +90,10 @@ static void test_other_kinds_are_ignored(void **state)
 static void test_reads_alone_take_no_more_memory(void **state)
 {
     (void)state;
-    struct hot_records *hot = hot_records_new('S', GENERATION);
+    struct hot_records *hot = hot_records_new('S', CACHE_BYTES);
     char text[16];
     struct bytes value;
-    for (uint64_t id = 0; id < 900; id++) {
+    for (uint64_t id = 0; id < 9000; id++) {
         const struct overlay_key key = key_of(text, 'S', id);
         hot_records_put(hot, &key, BYTES_LITERAL("x"));
         assert_int_equal(hot_records_find(hot, &key, &value), OVERLAY_PUT);
@@ -106,10 +106,10 @@ static void test_reads_alone_take_no_more_memory(void **state)
 static void test_a_large_cache_starts_small_and_stays_within_its_size(void **state)
 {
     (void)state;
-    enum { RECORDS = 60000, KEPT = 20000 };
+    enum { RECORDS = 60000, KEPT = 40000 };
     static uint64_t record[256];
-    const size_t generation = 3 * HOT_SHARD_BYTES;
-    struct hot_records *hot = hot_records_new('S', generation);
+    const size_t bytes = 96u << 20;
+    struct hot_records *hot = hot_records_new('S', bytes);
     struct overlay *changes = overlay_new(0);
     char text[16];
     struct bytes value;
@@ -123,7 +123,6 @@ static void test_a_large_cache_starts_small_and_stays_within_its_size(void **sta
             overlay_reset(changes);
         }
     }
-    /* Reading the older generation moves records, but not beyond the size. */
     for (uint64_t id = 0; id < RECORDS; id++) {
         const struct overlay_key key = key_of(text, 'S', id);
         if (hot_records_find(hot, &key, &value) == OVERLAY_PUT) {
@@ -132,8 +131,63 @@ static void test_a_large_cache_starts_small_and_stays_within_its_size(void **sta
             assert_true(id < RECORDS - KEPT);
         }
     }
-    assert_in_range(hot_records_bytes(hot), generation, 2 * generation + (1u << 20));
+    assert_in_range(hot_records_bytes(hot), bytes / 2, bytes);
     overlay_free(changes);
+    hot_records_free(hot);
+}
+
+/* Values grow and shrink, also beyond the size that is cached, while the ring turns many times. */
+static void test_values_of_changing_size_are_never_stale(void **state)
+{
+    (void)state;
+    enum { KEYS = 3000 };
+    static uint8_t pattern[20000];
+    static struct bytes stored[KEYS];
+    struct hot_records *hot = hot_records_new('S', 200u << 10);
+    uint64_t random = 1;
+    size_t hits = 0;
+    char text[16];
+    for (size_t i = 0; i < sizeof pattern; i++) {
+        pattern[i] = (uint8_t)next_random(&random);
+    }
+    for (size_t step = 0; step < 400000; step++) {
+        uint64_t id = next_random(&random) % KEYS;
+        const struct overlay_key key = key_of(text, 'S', id);
+        struct bytes value;
+        if (step % 2 == 0) {
+            /* Small values fill the index first, and large ones the ring. */
+            size_t limit = step / 50000 % 2 == 0 ? 30 : step % 200 == 0 ? 10000 : 200;
+            stored[id] = bytes_of(pattern + step % 10000, next_random(&random) % limit);
+            hot_records_put(hot, &key, stored[id]);
+        } else if (hot_records_find(hot, &key, &value) != OVERLAY_UNCHANGED) {
+            assert_true(bytes_equal(value, stored[id]));
+            hits++;
+        }
+    }
+    assert_in_range(hits, 50000, 150000);
+    hot_records_free(hot);
+}
+
+static void test_used_records_survive_a_scan(void **state)
+{
+    (void)state;
+    enum { SIZE = 1 << 20, POPULAR = 100, SCANNED = 100000 };
+    static const uint8_t record[110];
+    struct hot_records *hot = hot_records_new('S', SIZE);
+    char text[16];
+    struct bytes value;
+    for (uint64_t id = 0; id < SCANNED; id++) {
+        struct overlay_key key = key_of(text, 'S', id);
+        hot_records_put(hot, &key, bytes_of(record, sizeof record));
+        key = key_of(text, 'S', id % POPULAR);
+        assert_int_equal(hot_records_find(hot, &key, &value), OVERLAY_PUT);
+    }
+    size_t cached = 0;
+    for (uint64_t id = 0; id < SCANNED; id++) {
+        const struct overlay_key key = key_of(text, 'S', id);
+        cached += hot_records_find(hot, &key, &value) == OVERLAY_PUT;
+    }
+    assert_true(SIZE / cached < sizeof record + 45);
     hot_records_free(hot);
 }
 
@@ -141,6 +195,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_against_an_array),
+        cmocka_unit_test(test_values_of_changing_size_are_never_stale),
+        cmocka_unit_test(test_used_records_survive_a_scan),
         cmocka_unit_test(test_other_kinds_are_ignored),
         cmocka_unit_test(test_reads_alone_take_no_more_memory),
         cmocka_unit_test(test_a_large_cache_starts_small_and_stays_within_its_size),
