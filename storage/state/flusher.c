@@ -3,7 +3,7 @@
  *
  * The file is synced in pieces, because one large sync at the end would delay the syncs of the log
  * on the same disk. RocksDB rereads the file during ingestion, and a read error at that point ends
- * the process. Such an error is unlikely, because the file is still in the page cache.
+ * the process.
  */
 #include "flusher.h"
 
@@ -24,6 +24,8 @@
 /* Number of records fetched from a memtable at a time. Commits may be blocked during a fetch. */
 #define FETCH_RECORDS ID_FILTER_BATCH_RECORDS
 #define FLUSHED_NAME  "flushed.sst"
+/* The kernel limits one request to read ahead; this is its default. */
+#define READ_AHEAD_BYTES (128 << 10)
 
 struct flusher {
     rocksdb_t *db;
@@ -168,6 +170,16 @@ static bool add_kind(struct sorted_file *file, const struct memtable_part *part,
     return true;
 }
 
+/* RocksDB's writer evicts the file from the page cache, and the C API cannot prevent that. Lookups
+ * and purging would then wait for the disk, so start reading the file back. */
+static void read_back(const struct sorted_file *file)
+{
+    off_t size = lseek(file->fd, 0, SEEK_END);
+    for (off_t offset = 0; offset < size; offset += READ_AHEAD_BYTES) {
+        (void)posix_fadvise(file->fd, offset, READ_AHEAD_BYTES, POSIX_FADV_WILLNEED); /* a hint */
+    }
+}
+
 static bool write_part(struct sorted_file *file, const struct memtable_part *part)
 {
     if (!begin_file(file) || !add_applied_index(file, part->applied_index)) {
@@ -180,7 +192,11 @@ static bool write_part(struct sorted_file *file, const struct memtable_part *par
     }
     char *message = NULL;
     rocksdb_sstfilewriter_finish(file->writer, &message); /* also syncs the file */
-    return message == NULL || file_failed(file, message);
+    if (message != NULL) {
+        return file_failed(file, message);
+    }
+    read_back(file);
+    return true;
 }
 
 /* Adjusts the size of compaction's output files to the current size of the state. */
