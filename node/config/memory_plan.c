@@ -12,7 +12,8 @@
 #define MIN_PEER_QUEUE_BYTES (LIMIT_APPEND_ITERATION_BYTES + LIMIT_PEER_FRAME_BYTES)
 /* Long reads (reports and the audit) get a quarter of the memory that would otherwise go to caches,
  * up to this size. */
-#define MAX_LONG_READ_BYTES (UINT64_C(512) << 20)
+#define MAX_LONG_READ_BYTES   (UINT64_C(512) << 20)
+#define MIN_BLOCK_CACHE_BYTES (8u << 20)
 
 _Static_assert(DISK_RESERVE_BYTES >=
                    LOG_SEGMENT_BYTES + STATE_WRITE_BUFFERS * MAX_WRITE_BUFFER_BYTES,
@@ -36,16 +37,15 @@ struct memory_plan memory_plan_of(uint64_t bytes)
     if (bytes > full) {
         caches -= 2 * (id_filter - LIMIT_ID_FILTER_BYTES);
     }
-    /* Larger write buffers make larger files, which compaction rewrites less often. The extra
-     * memory is taken from the block cache, because the kernel's page cache can substitute for
-     * the block cache. */
-    size_t write_buffer = STATE_WRITE_BUFFER_BYTES * (bytes >> 20) / (full >> 20);
-    if (write_buffer > MAX_WRITE_BUFFER_BYTES) {
-        write_buffer = MAX_WRITE_BUFFER_BYTES;
-    }
-    size_t write_buffer_growth = bytes > full ? write_buffer - STATE_WRITE_BUFFER_BYTES : 0;
+    /* Larger write buffers make larger files, which compaction rewrites less often. They reach
+     * their maximum at twice `full`, at the expense of the caches. */
+    uint64_t beyond = bytes < 2 * full ? bytes - scale : full;
+    size_t write_buffer_growth =
+        (MAX_WRITE_BUFFER_BYTES - STATE_WRITE_BUFFER_BYTES) * beyond / full;
     uint64_t long_reads = caches / 4 < MAX_LONG_READ_BYTES ? caches / 4 : MAX_LONG_READ_BYTES;
-    caches -= long_reads;
+    caches -= long_reads + (STATE_WRITE_BUFFERS + 1) * write_buffer_growth;
+    /* The kernel's page cache can substitute for the block cache, but not for the stock cache. */
+    size_t block_cache = MIN_BLOCK_CACHE_BYTES + (caches - MIN_BLOCK_CACHE_BYTES) / 8;
     return (struct memory_plan){
         .calls = LIMIT_CALL_BYTES * scale / full,
         .waiting_commands = LIMIT_WAITING_BYTES * scale / full,
@@ -53,12 +53,10 @@ struct memory_plan memory_plan_of(uint64_t bytes)
         .log_tail = LIMIT_LOG_TAIL_BYTES * scale / full,
         .log_unsynced = LIMIT_UNSYNCED_BYTES * scale / full,
         .peer_queue = peer_queue > MIN_PEER_QUEUE_BYTES ? peer_queue : MIN_PEER_QUEUE_BYTES,
-        .write_buffer = write_buffer,
+        .write_buffer = STATE_WRITE_BUFFER_BYTES * scale / full + write_buffer_growth,
         .id_filter = id_filter,
-        /* The stock cache gets two thirds of `caches`. The block cache gets the rest, minus the
-         * growth of all write buffers, including the spare one. */
-        .stock_cache = caches / 3 * 2,
-        .block_cache = caches / 3 - (STATE_WRITE_BUFFERS + 1) * write_buffer_growth,
+        .stock_cache = caches - block_cache,
+        .block_cache = block_cache,
         .audit = long_reads / 8,
         .report_rows = long_reads / 2 / LIMIT_VIEW_READS,
         .report_cache = long_reads / 8 * 3,
