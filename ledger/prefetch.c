@@ -11,6 +11,7 @@
  */
 #include "prefetch.h"
 
+#include "ledger/hints.h"
 #include "state.h"
 
 /* The maximum number of lines prefetched per command. Any further records would be evicted from the
@@ -24,9 +25,9 @@ static void prefetch(const struct ledger *ledger, enum ledger_kind kind, struct 
     }
 }
 
-static void prefetch_stock(const struct ledger *ledger, struct bytes sku, uint32_t warehouse)
+void ledger_prefetch_stock(const struct ledger *ledger, struct bytes sku, uint32_t warehouse)
 {
-    if (sku.len > 0 && sku.len <= LIMIT_ID_BYTES) {
+    if (sku.len > 0 && sku.len <= LIMIT_ID_BYTES && ledger->store.ops->prefetch != NULL) {
         struct ledger_key key;
         ledger_key_stock(&key, (struct stock_key){sku, ledger_warehouse(warehouse)});
         prefetch(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&key));
@@ -44,9 +45,9 @@ void ledger_prefetch(struct ledger *ledger, struct ledger_entry_reader *ahead, u
            ledger_entry_next(ahead, &command, &ledger->prefetch_lines, &ignored_error)) {
         prefetch(ledger, LEDGER_KIND_REQUEST, command.request_id);
         prefetch(ledger, LEDGER_KIND_ORDER, command.order_id);
-        prefetch_stock(ledger, command.sku, command.warehouse);
+        ledger_prefetch_stock(ledger, command.sku, command.warehouse);
         for (uint32_t i = 0; i < command.line_count && i < PREFETCH_LINES; i++) {
-            prefetch_stock(ledger, command.lines[i].sku, command.lines[i].warehouse);
+            ledger_prefetch_stock(ledger, command.lines[i].sku, command.lines[i].warehouse);
         }
     }
 }

@@ -8,6 +8,7 @@
 #include "commands/orders/hold.h"
 #include "commands/stock/stock.h"
 #include "ledger/allocation.h"
+#include "ledger/hints.h"
 #include "records/store_access.h"
 
 /* Recomputes the blocked and short-dated units in memory, as Reserve would before its check.
@@ -23,16 +24,6 @@ static uint32_t update_lot_totals(struct ledger *ledger, struct stock_slot *leve
     return count;
 }
 
-/* In a large ledger, a lookup spends most of its time waiting for memory. */
-static void prefetch_level(const struct ledger_store *store, struct stock_key level)
-{
-    struct ledger_key key;
-    if (level.sku.len != 0 && store->ops->prefetch != NULL) {
-        store->ops->prefetch(store->store, LEDGER_KIND_STOCK,
-                             ledger_key_bytes(ledger_key_stock(&key, level)));
-    }
-}
-
 bool ledger_get_availability(struct ledger *ledger, struct availability_query *query,
                              struct bytes sku, int64_t *units, bool *is_known, struct error *error)
 {
@@ -45,7 +36,7 @@ bool ledger_get_availability(struct ledger *ledger, struct availability_query *q
         uint32_t warehouse = query->warehouses->warehouses[i];
         struct stock_slot level;
         struct summed_line line = {.quantity = LIMIT_QUANTITY, .stock = &level};
-        prefetch_level(&ledger->store, (struct stock_key){query->upcoming_sku, warehouse});
+        ledger_prefetch_stock(ledger, query->upcoming_sku, warehouse);
         ledger_read_stock(ledger, (struct stock_key){sku, warehouse}, &level);
         if (level.record.has_lots != 0 || level.record.quota_count != 0) {
             record_cache_clear(&ledger->cache); /* lots and quotas are loaded into it */

@@ -1,11 +1,13 @@
 /* query_gets.c - reads that look up records by key, and CheckStock. */
 #include <stdlib.h>
 
+#include "ledger/hints.h"
 #include "query_parts.h"
 #include "requests/reply.h"
 #include "requests/result_reply.h"
 
 enum { CHECK_ENDED_LIMITS_FIELD = 5 };
+enum { PREFETCH_DISTANCE = 4 }; /* in keys */
 
 /* Looks up one stock level and fills in *response. Returns false on a storage error. */
 static bool fill_stock(struct query_run *run, const char *sku, uint32_t warehouse,
@@ -46,7 +48,12 @@ bool query_run_batch_get_stock(struct query_run *run, const void *decoded)
     /* The results are encoded one at a time, which avoids an array of up to 10,000 pointers. The
      * other fields are appended afterwards, which is valid because protobuf allows fields in any
      * order. */
+    size_t hinted = 0;
     for (size_t i = 0; i < request->n_keys; i++) {
+        for (; hinted < request->n_keys && hinted <= i + PREFETCH_DISTANCE; hinted++) {
+            ledger_prefetch_stock(run->ledger, bytes_of_string(request->keys[hinted]->sku),
+                                  request->keys[hinted]->warehouse);
+        }
         Holdfast__V1__GetStockResponse one = HOLDFAST__V1__GET_STOCK_RESPONSE__INIT;
         if (!fill_stock(run, request->keys[i]->sku, request->keys[i]->warehouse, &one)) {
             return false;

@@ -6,7 +6,7 @@
 #include "query_parts.h"
 #include "requests/reply.h"
 
-enum { PREFETCH_DISTANCE = 2 }; /* in SKUs */
+enum { PREFETCH_DISTANCE = 4 }; /* in SKUs */
 
 /* Encodes one SKU's sum directly into the response, which avoids an array of all sums. */
 static bool add_sum(struct query_run *run, const char *sku, const struct pool_record *pool,
