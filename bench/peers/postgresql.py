@@ -70,7 +70,9 @@ class PostgreSQL(Peer):
     setup = "one server; fsync and synchronous_commit on, shared_buffers 2 GB, max_wal_size 4 GB"
     install = "apt-get install postgresql"
 
-    def __init__(self) -> None:
+    def __init__(self, standbys: int = 0) -> None:
+        """If there are standbys, one of them must sync each commit too."""
+        self._standbys = standbys
         # Debian keeps each version's programs in a directory of its own, and few of them on the PATH.
         versions = sorted(pathlib.Path("/usr/lib/postgresql").glob("*/bin"), key=lambda path: int(path.parent.name))
         self.programs = [str(versions[-1] / name) if versions else name for name in ("postgres", "initdb", "psql", "pgbench")]
@@ -95,6 +97,19 @@ class PostgreSQL(Peer):
         place.serve([self._postgres, "-D", data, *words], signal.SIGQUIT, privileges)
         place.wait_until(lambda: "ready to accept connections" in (place.directory / "server-1.log").read_text())
         self._sql = [self._psql, *self._server, "-X", "-v", "ON_ERROR_STOP=1", "-q", "-d", "postgres"]
+        self._privileges, self._settings = privileges, words
+
+    def _start_standbys(self) -> None:
+        place = self._place
+        for number in range(1, self._standbys + 1):
+            data = place.directory / f"standby-{number}"
+            place.run([pathlib.Path(self._psql).with_name("pg_basebackup"), *self._server, "-D", data, "--write-recovery-conf", "--checkpoint", "fast"])
+            if self._privileges:
+                place.run(["chown", "-R", "postgres:", data])
+            place.serve([self._postgres, "-D", data, *self._settings, "-c", f"port={place.port + number}"], signal.SIGQUIT, self._privileges)
+        self.query("alter system set synchronous_standby_names = 'any 1 (*)'; select pg_reload_conf();")
+        streaming = "select count(*) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum';"
+        place.wait_until(lambda: int(self.query(streaming)) == self._standbys)
 
     def open(self, place: Workplace, clients: int) -> None:
         self.start(place, clients)
@@ -141,11 +156,17 @@ class PostgreSQL(Peer):
         place.run([*self._sql, "-v", f"skus={load.skus}", "-f", CHECKOUT_SCHEMA])
         if load.retention_seconds:
             place.run([*self._sql, "-c", "create index on history (at)"])
+        if self._standbys:
+            self._start_standbys()
         place.serve([*self._sql, "-c", f"call sweep('{load.retention_seconds} s')"])
-        script = (STOCK_READ * load.reads + CHECKOUT).format(skus=load.skus, ttl_seconds=load.ttl_seconds)
+        self._checkout = (STOCK_READ * load.reads + CHECKOUT).format(skus=load.skus, ttl_seconds=load.ttl_seconds)
         connections = min(load.clients, POOLED)
-        self._run_script(script, 1, connections, load.warm_up_seconds)
+        self.continue_checkouts(connections, load.warm_up_seconds)
         place.run([*self._sql, "-c", "analyze orders, history"])  # as autovacuum would within a minute
-        figures = self._run_script(script, 1, connections, load.seconds)
-        place.check_running()
-        return {self.name: figures}
+        return {self.name: self.continue_checkouts(connections, load.seconds)}
+
+    def continue_checkouts(self, connections: int, seconds: int) -> Figures:
+        """Runs more checkouts on the servers that check_out has started."""
+        figures = self._run_script(self._checkout, 1, connections, seconds)
+        self._place.check_running()
+        return figures

@@ -3,6 +3,7 @@
 import argparse
 import contextlib
 import json
+import subprocess
 import tempfile
 import time
 import urllib.request
@@ -30,6 +31,19 @@ def expect(what: str, found: object, expected: object) -> None:
     """Ends the run if a result is wrong."""
     if found != expected:
         raise Failure(f"{what}: found {found}, expected {expected}")
+
+
+def build_go_load(build: Path) -> Path:
+    """Builds the load generator with the Go client of a build's own sources."""
+    sources = json.loads((build / "meson-info/meson-info.json").read_text())["directories"]["source"]
+    program = build / "bench/peers/go_load"
+    subprocess.run(["go", "build", "-o", program, "."], cwd=Path(sources) / "bench/peers/go_load", check=True)
+    return program
+
+
+def baseline_of(options: argparse.Namespace) -> argparse.Namespace:
+    """Returns the options with the nodes and clients of --baseline."""
+    return argparse.Namespace(**vars(options) | {"build": options.baseline, "go_load": options.baseline_go_load})
 
 
 class Nodes:
@@ -70,16 +84,20 @@ class Nodes:
         expect("failed checkouts", figures["errors"], 0)
         return figures | {"cpu_us": cpu_seconds * 1e6 / (figures["ops_per_s"] * figures["seconds"])}
 
-    def metrics(self) -> Figures:
-        """Returns each metric's highest value on any node."""
-        highest: Figures = {}
+    def node_metrics(self) -> Iterator[Figures]:
+        """Yields the metrics of each node."""
         opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
         for address in self.addresses:
             with opener.open(f"http://{address}/metrics", timeout=60) as response:
-                for line in response.read().decode().splitlines():
-                    if line.startswith("holdfast_"):
-                        name, value = line.rsplit(" ", 1)
-                        highest[name] = max(highest.get(name, 0), float(value))
+                lines = response.read().decode().splitlines()
+            samples = (line.rsplit(" ", 1) for line in lines if line.startswith(("holdfast_", "process_")))
+            yield {name: float(value) for name, value in samples}
+
+    def metrics(self) -> Figures:
+        """Returns each metric's highest value on any node."""
+        highest: Figures = {}
+        for node in self.node_metrics():
+            highest |= {name: max(highest.get(name, 0), value) for name, value in node.items()}
         return highest
 
     def settle(self) -> None:

@@ -8,7 +8,7 @@
 #include "state/state_options.h"
 #include "storage/state_db.h"
 
-enum { LARGE_BUFFER_BYTES = 128 << 20, EXTRA_LEVEL0_FILES = 16 };
+enum { SMALL_BUFFER_BYTES = 64 << 20, EXTRA_LEVEL0_FILES = 16 };
 
 __typeof__(state_db_open) open_default __asm__("__real_state_db_open");
 __typeof__(state_db_open) open_variant __asm__("__wrap_state_db_open");
@@ -26,8 +26,8 @@ static bool is_variant(const char *name)
 struct state_db *open_variant(const struct state_db_options *options, struct error *error)
 {
     struct state_db_options changed = *options;
-    if (is_variant("large-buffers")) {
-        changed.write_buffer_bytes = LARGE_BUFFER_BYTES;
+    if (is_variant("small-buffers")) {
+        changed.write_buffer_bytes = SMALL_BUFFER_BYTES;
     }
     return open_default(&changed, error);
 }
