@@ -85,6 +85,7 @@ node_sources = files(
   'requests/pending_call.c',
   'requests/proto_time.c',
   'requests/read_only.c',
+  'requests/read_prefetch.c',
   'requests/reply.c',
   'requests/reply_users.c',
   'requests/requests.c',

@@ -49,12 +49,12 @@
  * - the RPC server: LIMIT_POOL_JOBS
  * - the scrubber and Verify: one disk scan each
  * - ReadLog: one read
- * - prefetching: LIMIT_PREFETCH_PARTS
+ * - prefetching: LIMIT_PREFETCH_PARTS for entries, and as many for reads
  * - the console's uploads: TABLE_UPLOADS
  *
  * DNS lookups and the check for missing segments use whichever threads are idle.
  */
-#define POOL_THREADS "24"
+#define POOL_THREADS "28"
 
 static uint64_t monotonic_ms(void)
 {
@@ -312,6 +312,7 @@ static void on_iteration_end(uv_check_t *iteration_check)
         transport_flush(node->peers.transport);
     }
     node_must("replication", core_end_iteration(&node->core, &error), &error);
+    read_prefetch_poll(&node->requests.prefetch);
     cluster_changes_poll(&node->cluster.changes);
     watch_service_run(&node->watches);
     arm_replica_timer(node);
@@ -542,6 +543,7 @@ static void connect_parts(struct node *node)
         (struct access){.core = &node->core, .service = &node->service, .loop = node->loop};
     *requests =
         (struct requests){.core = &node->core, .peers = &node->peers, .access = &node->access};
+    requests->prefetch.core = &node->core;
     arena_init(&requests->arena, LIMIT_DECODE_BYTES);
     arena_init(&requests->replies, LIMIT_REPLY_ARENA_BYTES);
     requests->reports = report_reuse_new(&node->options->memory);

@@ -8,7 +8,7 @@
 static void run_part(struct pool_work *work)
 {
     const struct prefetch_part *part = (struct prefetch_part *)work;
-    state_db_prefetch_run(part->owner->db, (size_t)(part - part->owner->parts));
+    state_db_prefetch_run(part->owner->db, STATE_BATCH_ENTRY, (size_t)(part - part->owner->parts));
 }
 
 /* Runs on the event loop when a part has finished. The core calls stock_prefetch_delays again at
@@ -42,7 +42,7 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
     }
     if (prefetch->db != NULL) { /* the previous prefetch has just finished */
         prefetch->db = NULL;
-        state_db_prefetch_end(db);
+        state_db_prefetch_end(db, STATE_BATCH_ENTRY);
     }
     if (entry->index == prefetch->index || entry->type != ENTRY_COMMAND ||
         !state_db_should_prefetch(db)) {
@@ -50,13 +50,14 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
     }
     *prefetch = (struct stock_prefetch){.core = core, .db = db, .index = entry->index};
     ledger_visit_named_stock(core->applier.ledger, entry->data, add_key, db);
-    size_t parts = state_db_prefetch_begin(db);
+    size_t parts = state_db_prefetch_begin(db, STATE_BATCH_ENTRY);
     for (size_t i = 0; i < parts; i++) {
         prefetch->parts[i] = (struct prefetch_part){{run_part, part_done}, prefetch};
         if (core_work_start(core, &prefetch->parts[i].work, &error)) {
             prefetch->running++;
         } else {
-            state_db_prefetch_run(db, i); /* the pool refused the part, so run it here */
+            state_db_prefetch_run(db, STATE_BATCH_ENTRY,
+                                  i); /* the pool refused the part, so run it here */
         }
     }
     return parts > 0;

@@ -6,7 +6,7 @@
  * arrival, which is also the order of their rounds. The heap `due` holds reads that wait for an
  * index to be applied, ordered by index and then by arrival.
  *
- * Every accepted read is in exactly one of the two, and is included in `count` and `bytes`.
+ * Every accepted read is in one of the two or in `suspended`, and counts in `count` and `bytes`.
  */
 #include "reads.h"
 
@@ -19,11 +19,12 @@
 struct reads {
     struct reads_env env;
     TAILQ_HEAD(unconfirmed_reads, state_read) unconfirmed;
+    TAILQ_HEAD(, state_read) suspended;
     struct state_read **due; /* binary min-heap */
     size_t due_count;
     size_t due_capacity;
     uint64_t next_number;
-    size_t count; /* reads in `unconfirmed` and `due` together */
+    size_t count;
     size_t bytes;
 };
 
@@ -33,6 +34,7 @@ struct reads *reads_new(const struct reads_env *env)
     reads->env = *env;
     reads->env.max_bytes = env->max_bytes != 0 ? env->max_bytes : LIMIT_WAITING_READ_BYTES;
     TAILQ_INIT(&reads->unconfirmed);
+    TAILQ_INIT(&reads->suspended);
     return reads;
 }
 
@@ -193,6 +195,24 @@ bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, s
     return read->ops->answer(read, error);
 }
 
+void reads_suspend(struct reads *reads, struct state_read *read, uint64_t batch)
+{
+    read->round = batch;
+    read->until_ms = 0; /* its index has been reached */
+    reads->count++;
+    reads->bytes += read->bytes;
+    TAILQ_INSERT_TAIL(&reads->suspended, read, next);
+}
+
+void reads_resume(struct reads *reads, uint64_t batch)
+{
+    struct state_read *read;
+    while ((read = TAILQ_FIRST(&reads->suspended)) != NULL && read->round <= batch) {
+        TAILQ_REMOVE(&reads->suspended, read, next);
+        due_push(reads, read, read->index);
+    }
+}
+
 void reads_sweep(struct reads *reads, uint64_t now_ms)
 {
     struct unconfirmed_reads unconfirmed = TAILQ_HEAD_INITIALIZER(unconfirmed);
@@ -226,6 +246,7 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
 void reads_abandon(struct reads *reads)
 {
     reads_failed(reads, UINT64_MAX);
+    reads_resume(reads, UINT64_MAX);
     while (reads->due_count > 0) {
         end_failed(reads, due_pop(reads), READ_UNANSWERED);
     }

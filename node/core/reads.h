@@ -43,7 +43,7 @@ enum read_failure {
 struct state_read;
 
 /* Callbacks to the read's owner, which is the code that added the read. They must not call
- * functions of this module. */
+ * functions of this module, except reads_suspend. */
 struct state_read_ops {
     /* Answers the read from the current state, and ends it. Not called for a cancelled read.
      * Returns false if the state cannot be read. */
@@ -66,7 +66,7 @@ struct state_read {
 
     /* Private to reads.c. */
     TAILQ_ENTRY(state_read) next;
-    uint64_t round;  /* ReadIndex round that the read has joined */
+    uint64_t round;  /* ReadIndex round that the read has joined, or its batch while suspended */
     uint64_t index;  /* index that must be applied before the read is answered */
     uint64_t number; /* sequence number that orders reads with the same index */
 };
@@ -103,6 +103,11 @@ void reads_failed(struct reads *reads, uint64_t round);
  * Returns false if the state cannot be read. */
 bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, struct error *error);
 bool reads_has_ready(const struct reads *reads, uint64_t applied_index);
+
+/* `answer` may call reads_suspend instead of ending the read. It is called again after reads_resume
+ * for this batch or a later one. Batch numbers never decrease. */
+void reads_suspend(struct reads *reads, struct state_read *read, uint64_t batch);
+void reads_resume(struct reads *reads, uint64_t batch);
 
 /* Fails all cancelled reads, and all reads whose deadline has passed. Call it periodically, because
  * the index that a read waits for may never be applied. */

@@ -61,6 +61,12 @@ bool query_needs_view(const struct query *query)
     return query->needs_view;
 }
 
+bool query_allows_trial(const struct query *query)
+{
+    return query->run == query_run_get_stock || query->run == query_run_batch_get_stock ||
+           query->run == query_run_get_availability;
+}
+
 static void *decode(const struct query *query, struct arena *arena, struct bytes request)
 {
     return protobuf_c_message_unpack(query->request, &arena->allocator, request.len, request.data);

@@ -26,6 +26,9 @@ const struct query *query_of(const ProtobufCMessageDescriptor *request);
 /* Returns true if the read can be slow, and must therefore run in the thread pool on a read-only
  * view of the state (view_query.h). */
 bool query_needs_view(const struct query *query);
+/* Returns true if the read may run as a trial (read_prefetch.h): it looks up stock levels by key,
+ * accepts that any of them is absent, and leaves none of them in the ledger's memory. */
+bool query_allows_trial(const struct query *query);
 
 /* How fresh the state must be to answer a request. */
 struct query_freshness {

@@ -270,6 +270,8 @@ struct pending_read {
     struct rpc_call *call;
     const struct query *query;
     struct bounded_read bounded;
+    bool was_suspended;
+    uint32_t lookups;
     struct buffer request;
     struct buffer reply;
 };
@@ -329,13 +331,11 @@ static bool find_stale_age(const struct requests *requests, uint64_t *age_ms)
     return applied_ms != 0;
 }
 
-/* Returns false only if the state could not be read. */
-static bool answer_on_loop(struct pending_read *pending, const uint64_t *age_ms,
-                           const struct caller *scoped_caller, struct report_source *report,
-                           struct error *error)
+static enum query_outcome run_on_loop(struct pending_read *pending, const uint64_t *age_ms,
+                                      const struct caller *scoped_caller,
+                                      struct report_source *report, struct error *error)
 {
     struct requests *requests = pending->requests;
-    uint32_t lookups = 0;
     const struct query_state state = {
         .ledger = requests->core->applier.ledger,
         .applied_index = core_applied_index(requests->core),
@@ -343,12 +343,17 @@ static bool answer_on_loop(struct pending_read *pending, const uint64_t *age_ms,
         .age_ms = age_ms,
         .scoped_caller = scoped_caller,
         .report = report,
-        .lookups = &lookups,
+        .lookups = &pending->lookups,
     };
-    enum query_outcome outcome =
-        query_run(pending->query, &requests->arena, &requests->replies, &state,
-                  buffer_bytes(&pending->request), &pending->reply, error);
-    call_limits_charge_lookups(pending->call, lookups);
+    return query_run(pending->query, &requests->arena, &requests->replies, &state,
+                     buffer_bytes(&pending->request), &pending->reply, error);
+}
+
+/* Returns false only if the state could not be read. */
+static bool send_outcome(struct pending_read *pending, enum query_outcome outcome,
+                         const struct error *error)
+{
+    call_limits_charge_lookups(pending->call, pending->lookups);
     switch (outcome) {
     case QUERY_DONE:
         rpc_call_reply_take(pending->call, &pending->reply);
@@ -394,7 +399,8 @@ static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_m
                          scoped_caller, &use);
         return true;
     }
-    bool ok = answer_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error);
+    bool ok = send_outcome(
+        pending, run_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error), error);
     /* Refresh the cached summary in the background if that is due. At most LIMIT_VIEW_READS reads
      * can run in the pool, so leave at least one of those slots free for a client. */
     if (ok && core->view_read_count + 1 < LIMIT_VIEW_READS && report_use_begin_refresh(&use)) {
@@ -402,6 +408,30 @@ static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_m
     } else {
         report_use_end(&use, now.now_ms);
     }
+    return ok;
+}
+
+/* Answers and frees the read, unless it must first wait for stock levels from the disk. Returns
+ * false only if the state could not be read. */
+static bool answer_or_suspend(struct pending_read *pending, const uint64_t *age_ms,
+                              const struct caller *scoped_caller, struct error *error)
+{
+    struct read_prefetch *prefetch = &pending->requests->prefetch;
+    bool is_trial = !pending->was_suspended && query_allows_trial(pending->query);
+    read_prefetch_take_results(prefetch);
+    if (is_trial) {
+        read_prefetch_begin_trial(prefetch);
+    }
+    enum query_outcome outcome = run_on_loop(pending, age_ms, scoped_caller, NULL, error);
+    if (is_trial && !read_prefetch_end_trial(prefetch, &pending->read)) {
+        pending->was_suspended = true;
+        buffer_free(&pending->reply);
+        return outcome != QUERY_FAILED;
+    }
+    bounded_read_allow_caching(&pending->bounded, pending->requests, pending->call,
+                               age_ms != NULL ? *age_ms : 0);
+    bool ok = send_outcome(pending, outcome, error);
+    pending_read_free(pending);
     return ok;
 }
 
@@ -430,13 +460,10 @@ static bool read_answer(struct state_read *read, struct error *error)
         return true;
     }
     const uint64_t *age = stale || is_bounded ? &age_ms : NULL;
-    bool ok;
-    if (query_needs_view(pending->query)) {
-        ok = answer_slow_read(pending, age, scoped_caller, error);
-    } else {
-        bounded_read_allow_caching(&pending->bounded, requests, pending->call, age_ms);
-        ok = answer_on_loop(pending, age, scoped_caller, NULL, error);
+    if (!query_needs_view(pending->query)) {
+        return answer_or_suspend(pending, age, scoped_caller, error);
     }
+    bool ok = answer_slow_read(pending, age, scoped_caller, error);
     pending_read_free(pending);
     return ok;
 }

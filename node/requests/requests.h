@@ -10,12 +10,14 @@
 #include "access/access.h"
 #include "decode_arena.h"
 #include "peers.h"
+#include "read_prefetch.h"
 
 struct requests {
     struct core *core;
     const struct peers *peers;
     struct access *access;
     struct report_reuse *reports;
+    struct read_prefetch prefetch;
     struct arena arena;   /* memory for decoding the current request */
     struct arena replies; /* memory for building the current reply */
     bool is_stopping;     /* the node has received a stop signal */

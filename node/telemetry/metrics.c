@@ -231,7 +231,7 @@ static void write_state(const struct metrics *metrics, struct metrics_text *text
         db != NULL ? state_db_stock_misses(db) : 0);
     metric_counter(
         text, "holdfast_stock_prefetched_total",
-        "Stock levels that were not in memory and were read in batches, ahead of their commands.",
+        "Stock levels that were not in memory and were read in batches, for commands or reads.",
         db != NULL ? state_db_stock_prefetched(db) : 0);
     metric_gauge_ms(text, "holdfast_ledger_time_seconds", "Ledger time, as Unix time.",
                     facts->time_ms);

@@ -8,9 +8,6 @@
 
 #include "base/limits.h"
 
-/* A batch of fewer than MIN_KEYS keys is not prefetched, because handing a part to another
- * thread costs about as much as reading a few records. */
-#define MIN_KEYS      4
 #define KEYS_PER_PART 32
 
 struct prefetch {
@@ -21,6 +18,7 @@ struct prefetch {
     size_t running; /* number of unfinished parts; guarded by the mutex */
     size_t parts;
     size_t count;
+    bool is_invalid;
     struct buffer key_bytes; /* all keys, each preceded by its kind byte */
     const char *keys[LIMIT_PREFETCH_KEYS];
     size_t key_lens[LIMIT_PREFETCH_KEYS];
@@ -50,7 +48,7 @@ static void wait_for_parts(struct prefetch *prefetch)
 
 void prefetch_free(struct prefetch *prefetch)
 {
-    prefetch_take(prefetch, NULL);
+    prefetch_take(prefetch, NULL, NULL);
     pthread_cond_destroy(&prefetch->idle);
     pthread_mutex_destroy(&prefetch->mutex);
     rocksdb_readoptions_destroy(prefetch->options);
@@ -61,6 +59,9 @@ void prefetch_free(struct prefetch *prefetch)
 void prefetch_add(struct prefetch *prefetch, uint8_t kind, struct bytes key)
 {
     assert(prefetch->parts == 0);
+    if (prefetch->count == 0) {
+        prefetch->is_invalid = false;
+    }
     if (prefetch->count < LIMIT_PREFETCH_KEYS) {
         buffer_append(&prefetch->key_bytes, &kind, 1);
         buffer_append_bytes(&prefetch->key_bytes, key);
@@ -68,10 +69,10 @@ void prefetch_add(struct prefetch *prefetch, uint8_t kind, struct bytes key)
     }
 }
 
-size_t prefetch_begin(struct prefetch *prefetch)
+size_t prefetch_begin(struct prefetch *prefetch, size_t min_keys)
 {
-    if (prefetch->count < MIN_KEYS) {
-        prefetch_take(prefetch, NULL);
+    if (prefetch->count < min_keys) {
+        prefetch_take(prefetch, NULL, NULL);
         return 0;
     }
     const char *key = (const char *)prefetch->key_bytes.data;
@@ -101,22 +102,22 @@ void prefetch_run(struct prefetch *prefetch, size_t part)
     pthread_mutex_unlock(&prefetch->mutex);
 }
 
-size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot)
+void prefetch_invalidate(struct prefetch *prefetch)
 {
-    size_t found = 0;
+    prefetch->is_invalid = true;
+}
+
+void prefetch_take(struct prefetch *prefetch, overlay_visitor visit, void *context)
+{
     wait_for_parts(prefetch);
     /* A batch that was never begun has no parts, and thus no results to take or free. */
     for (size_t i = 0; prefetch->parts > 0 && i < prefetch->count; i++) {
         const uint8_t *bytes = (const uint8_t *)prefetch->keys[i];
         const struct overlay_key key =
             overlay_key_of(bytes[0], bytes_of(bytes + 1, prefetch->key_lens[i] - 1));
-        /* If there is neither a value nor an error, the record does not exist, and its absence is
-         * cached. After a read error, nothing is cached. */
-        if (hot != NULL && prefetch->values[i] != NULL) {
-            hot_records_put(hot, &key, bytes_of(prefetch->values[i], prefetch->value_lens[i]));
-            found++;
-        } else if (hot != NULL && prefetch->errors[i] == NULL) {
-            hot_records_put_absent(hot, &key);
+        if (visit != NULL && !prefetch->is_invalid && prefetch->errors[i] == NULL) {
+            visit(context, &key, bytes_of(prefetch->values[i], prefetch->value_lens[i]),
+                  prefetch->values[i] == NULL);
         }
         rocksdb_free(prefetch->values[i]);
         rocksdb_free(prefetch->errors[i]);
@@ -124,5 +125,4 @@ size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot)
     buffer_clear(&prefetch->key_bytes);
     prefetch->count = 0;
     prefetch->parts = 0;
-    return found;
 }

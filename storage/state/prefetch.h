@@ -5,7 +5,8 @@
  * Call prefetch_add for each key, then prefetch_begin, then prefetch_run once for each part, and
  * finally prefetch_take.
  *
- * Threads: any thread may call prefetch_run. Only the owner calls the other functions.
+ * Threads: any thread may call prefetch_run. prefetch_invalidate may run during prefetch_begin. All
+ * other calls must not overlap.
  *
  * Errors: a record that cannot be read is skipped. The error is reported later, by the ordinary
  * lookup of that record.
@@ -15,7 +16,7 @@
 
 #include <rocksdb/c.h>
 
-#include "hot_records.h"
+#include "overlay.h"
 
 struct prefetch;
 
@@ -25,12 +26,13 @@ void prefetch_free(struct prefetch *prefetch);
 
 /* Ignores keys beyond LIMIT_PREFETCH_KEYS. */
 void prefetch_add(struct prefetch *prefetch, uint8_t kind, struct bytes key);
-/* Returns the number of parts. If there are too few keys to be worth prefetching, drops them and
- * returns 0. */
-size_t prefetch_begin(struct prefetch *prefetch);
+/* Returns the number of parts. If there are fewer than `min_keys` keys, drops them and returns 0.
+ */
+size_t prefetch_begin(struct prefetch *prefetch, size_t min_keys);
 void prefetch_run(struct prefetch *prefetch, size_t part);
-/* Waits for all parts and ends the batch. Unless `hot` is NULL, moves the results into that cache.
- * Returns the number of existing records that were cached. */
-size_t prefetch_take(struct prefetch *prefetch, struct hot_records *hot);
+/* Makes prefetch_take discard the results of the current batch, if it has any keys. */
+void prefetch_invalidate(struct prefetch *prefetch);
+/* Waits for all parts, visits the results unless `visit` is NULL, and ends the batch. */
+void prefetch_take(struct prefetch *prefetch, overlay_visitor visit, void *context);
 
 #endif

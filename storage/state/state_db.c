@@ -41,6 +41,8 @@
 /* Prefetching is enabled while commits average more than one stock cache miss each. The average
  * covers roughly the last MISS_WINDOW commits. */
 #define MISS_WINDOW 256
+/* An entry delays all later ones, and waking a thread takes as long as reading a few records. */
+#define MIN_ENTRY_KEYS 4
 
 struct state_db {
     char *path;
@@ -54,9 +56,8 @@ struct state_db {
     struct id_filter *ids; /* also NULL if its thread could not be started */
     struct flusher *flusher;
     struct compaction *compaction;
-    struct prefetch *prefetch;
-    uint64_t prefetch_index; /* the applied index when the current prefetch began */
-    uint64_t recent_misses;  /* count of stock cache misses; decays with each commit */
+    struct prefetch *prefetch[STATE_BATCHES];
+    uint64_t recent_misses; /* count of stock cache misses; decays with each commit */
     /* This counter and the next may be read from any thread. */
     _Atomic uint64_t stock_misses;
     _Atomic uint64_t stock_prefetched;
@@ -151,7 +152,9 @@ static void free_db(struct state_db *db)
         id_filter_stop(db->ids);
     }
     if (db->memtables != NULL) {
-        prefetch_free(db->prefetch);
+        for (size_t i = 0; i < STATE_BATCHES; i++) {
+            prefetch_free(db->prefetch[i]);
+        }
         sequential_gets_free(db->reader.layers.sequential);
         read_ahead_free(db->reader.layers.ahead);
         memtables_free(db->memtables);
@@ -254,7 +257,9 @@ static bool start_memtables(struct state_db *db, size_t write_buffer_bytes,
     db->throttle.exempt_bytes = STATE_WRITE_BUFFERS * write_buffer_bytes;
     db->hot = hot_records_new(LEDGER_KIND_STOCK,
                               size_or(options->stock_cache_bytes, STATE_STOCK_CACHE_BYTES));
-    db->prefetch = prefetch_new(db->db);
+    for (size_t i = 0; i < STATE_BATCHES; i++) {
+        db->prefetch[i] = prefetch_new(db->db);
+    }
     db->reader.layers.ahead = read_ahead_new(db->db);
     db->reader.layers.sequential = sequential_gets_new(db->db, NULL);
     db->reader.layers.hot = db->hot;
@@ -507,6 +512,7 @@ static void count_misses(struct state_db *db)
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error)
 {
     assert(applied_index > db->applied_index); /* each entry is applied only once */
+    assert(db->reader.trial == NULL);
     if (db->failed) {
         return report_earlier_failure(db, error);
     }
@@ -515,6 +521,9 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
     if (memtables_has_dropped_table(db->memtables)) {
         sequential_gets_invalidate(db->reader.layers.sequential);
         read_ahead_invalidate(db->reader.layers.ahead);
+        for (size_t i = 0; i < STATE_BATCHES; i++) {
+            prefetch_invalidate(db->prefetch[i]);
+        }
     }
     hot_records_commit(db->hot, db->pending);
     if (db->ids != NULL) {
@@ -597,35 +606,55 @@ void state_db_prefetch_add(struct state_db *db, struct bytes key)
     }
     enum sequential_result result = state_reader_cache_stock(&db->reader, key);
     if (result == SEQUENTIAL_UNKNOWN) {
-        prefetch_add(db->prefetch, LEDGER_KIND_STOCK, key);
+        prefetch_add(db->prefetch[STATE_BATCH_ENTRY], LEDGER_KIND_STOCK, key);
     } else if (result == SEQUENTIAL_FOUND) {
         db->stock_prefetched++;
     }
 }
 
-size_t state_db_prefetch_begin(struct state_db *db)
+void state_db_begin_trial(struct state_db *db, enum state_batch batch)
 {
-    db->prefetch_index = db->applied_index;
-    return prefetch_begin(db->prefetch);
+    db->reader.trial = db->prefetch[batch];
+    db->reader.has_trial_missed = false;
 }
 
-void state_db_prefetch_run(struct state_db *db, size_t part)
+bool state_db_end_trial(struct state_db *db)
 {
-    prefetch_run(db->prefetch, part);
+    db->reader.trial = NULL;
+    return !db->reader.has_trial_missed;
 }
 
-/* Moves the prefetched records into the stock cache, unless there has been a commit since the
- * prefetch began. A commit may have changed the records. Without one, the values read from the
- * files are current, because only records with no copy in memory were prefetched. */
-void state_db_prefetch_end(struct state_db *db)
+size_t state_db_prefetch_begin(struct state_db *db, enum state_batch batch)
 {
-    size_t found =
-        prefetch_take(db->prefetch, db->prefetch_index == db->applied_index ? db->hot : NULL);
-    /* Count prefetched records as cache misses too. Prefetching is enabled only while there are
-     * many misses, and a successful prefetch prevents a miss. Without this line, prefetching would
-     * switch itself off. */
-    db->recent_misses += found;
-    db->stock_prefetched += found;
+    return prefetch_begin(db->prefetch[batch], batch == STATE_BATCH_ENTRY ? MIN_ENTRY_KEYS : 1);
+}
+
+void state_db_prefetch_run(struct state_db *db, enum state_batch batch, size_t part)
+{
+    prefetch_run(db->prefetch[batch], part);
+}
+
+/* No memtable has been dropped since the key was added, or the batch would be invalid. The value
+ * from the files is therefore current, unless a memtable has a change of it. */
+static void cache_prefetched(void *context, const struct overlay_key *key, struct bytes value,
+                             bool is_absent)
+{
+    struct state_db *db = context;
+    if (state_reader_has_in_memory(&db->reader, key->kind, key->key)) {
+        return;
+    }
+    if (is_absent) {
+        hot_records_put_absent(db->hot, key);
+        return;
+    }
+    hot_records_put(db->hot, key, value);
+    db->stock_prefetched++;
+    db->recent_misses++; /* otherwise prefetching would switch itself off by preventing misses */
+}
+
+void state_db_prefetch_end(struct state_db *db, enum state_batch batch)
+{
+    prefetch_take(db->prefetch[batch], cache_prefetched, db);
 }
 
 uint64_t state_db_stock_misses(const struct state_db *db)

@@ -169,6 +169,11 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
     if (reader->layers.ids != NULL && id_filter_is_absent(reader->layers.ids, &hashed)) {
         return STORE_ABSENT;
     }
+    if (reader->trial != NULL && kind == LEDGER_KIND_STOCK) {
+        prefetch_add(reader->trial, kind, key);
+        reader->has_trial_missed = true;
+        return STORE_ABSENT;
+    }
     /* Copy the key before releasing the last value, because the key may point into that value. */
     set_key(&reader->key, kind, key);
     state_reader_release(reader);

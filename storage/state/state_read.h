@@ -17,6 +17,7 @@
 #include "id_filter.h"
 #include "ledger/store.h"
 #include "memtables.h"
+#include "prefetch.h"
 #include "read_ahead.h"
 #include "sequential_gets.h"
 
@@ -40,6 +41,9 @@ struct state_reader {
     struct buffer key;               /* the key of a get, or the lower bound of a scan */
     struct buffer bound;             /* the upper bound of a scan */
     uint64_t stock_misses; /* stock levels that were read from the files; reset by the owner */
+    /* During a trial (state_db.h), the batch that collects the keys of missed stock levels. */
+    struct prefetch *trial;
+    bool has_trial_missed;
     /* The owner sets is_frozen if `options` has a RocksDB snapshot. Forward scans of the history
      * then share history_iterator. A new iterator for each scan would read and decompress each
      * file's current block again. */

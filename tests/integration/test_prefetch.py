@@ -57,6 +57,34 @@ class Prefetch(harness.TestCase):
         levels = list_all(ledger.ListStock, ledger_pb2.ListStockRequest(page_size=1000), "stocks")
         self.assertEqual({level.sku: level.reserved for level in levels if level.reserved}, granted)
 
+    def test_reading_from_a_cold_cache(self) -> None:
+        cluster = self.open_cluster(1)
+        stock = [set_stock(f"sku-{number}", number + 1) for number in range(LEVELS)]
+        cluster.leader().stubs.ledger.Execute(execute(*stock), timeout=seconds(30))
+        self.assertEqual(cluster.nodes[0].terminate(), 0)
+        cluster.start()
+        ledger = cluster.leader().stubs.ledger
+        misses = counter(cluster.nodes[0], "cache_misses")
+
+        def read(first: int) -> None:
+            skus = [f"sku-{number}" for number in range(first, first + ORDERS)]
+            one = ledger.GetStock(ledger_pb2.GetStockRequest(sku=skus[0]), timeout=seconds(30))
+            self.assertEqual(one.stock.available, first + 1)
+            keys = [{"sku": sku} for sku in skus[:10]]
+            batch = ledger.BatchGetStock(ledger_pb2.BatchGetStockRequest(keys=keys), timeout=seconds(30))
+            self.assertEqual([each.stock.available for each in batch.stocks], list(range(first + 1, first + 11)))
+            ledger.Execute(execute(reserve(f"order-{first}", (skus[0], 1))), timeout=seconds(30))
+            request = ledger_pb2.GetAvailabilityRequest(skus=[*skus, f"unknown-{first}"])
+            page = ledger.GetAvailability(request, timeout=seconds(30))
+            self.assertEqual(page.available, [first, *range(first + 2, first + ORDERS + 1), 0])
+            self.assertEqual(page.unknown_skus, [f"unknown-{first}"])
+
+        with ThreadPoolExecutor(8) as callers:
+            list(callers.map(read, range(0, LEVELS, ORDERS)))
+        ledger.Execute(execute(set_stock("last", 1)), timeout=seconds(30))  # a commit publishes the misses
+        self.assertEqual(counter(cluster.nodes[0], "cache_misses"), misses)
+        self.assertEqual(counter(cluster.nodes[0], "prefetched"), LEVELS)
+
 
 if __name__ == "__main__":
     harness.main()

@@ -94,21 +94,31 @@ void state_db_list_tables(const struct state_db *db, state_db_table_visit visit,
 uint64_t state_db_slowed_us(const struct state_db *db);
 
 /* Prefetching reads stock levels on other threads before they are needed. A batch takes four
- * steps: state_db_prefetch_add for each key, state_db_prefetch_begin, state_db_prefetch_run for
- * each part, and state_db_prefetch_end. A part is a share of the keys that one thread reads. The
- * store may be used during a batch, but a commit causes the results to be discarded. Closing the
- * database waits for the parts to finish. */
+ * steps: adding keys, state_db_prefetch_begin, state_db_prefetch_run for each part, and
+ * state_db_prefetch_end. A part is a share of the keys that one thread reads. The store may be used
+ * and committed during a batch. Closing the database waits for the parts to finish. */
+enum state_batch {
+    STATE_BATCH_ENTRY,
+    STATE_BATCH_EVEN_READS,
+    STATE_BATCH_ODD_READS,
+    STATE_BATCHES
+};
 /* Returns true if recent commits have missed the stock cache often enough to make prefetching
  * worthwhile. */
 bool state_db_should_prefetch(const struct state_db *db);
-/* Adds a stock level's key to the batch, unless that stock level is already in memory. */
+/* Adds a stock level's key to STATE_BATCH_ENTRY, unless that stock level is already in memory. */
 void state_db_prefetch_add(struct state_db *db, struct bytes key);
-/* Returns the number of parts, up to LIMIT_PREFETCH_PARTS. If it is 0, do not run or end the
- * batch. */
-size_t state_db_prefetch_begin(struct state_db *db);
-void state_db_prefetch_run(struct state_db *db, size_t part); /* from any thread */
-/* Moves the results, if there are any, into the cache. */
-void state_db_prefetch_end(struct state_db *db);
+/* During a trial, a get of a stock level that is not in memory adds its key to the batch, and
+ * reports it as absent. state_db_end_trial then returns false, and all results must be discarded.
+ */
+void state_db_begin_trial(struct state_db *db, enum state_batch batch);
+bool state_db_end_trial(struct state_db *db);
+/* Returns the number of parts, from 0 to LIMIT_PREFETCH_PARTS. Another thread may be committing. */
+size_t state_db_prefetch_begin(struct state_db *db, enum state_batch batch);
+/* May be called from any thread. */
+void state_db_prefetch_run(struct state_db *db, enum state_batch batch, size_t part);
+/* Moves the results that are still current into the cache. */
+void state_db_prefetch_end(struct state_db *db, enum state_batch batch);
 /* These count the stock levels read from the files since the database was opened. The first
  * counts those read by individual gets, and the second those read by prefetching. */
 uint64_t state_db_stock_misses(const struct state_db *db);

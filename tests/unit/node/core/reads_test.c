@@ -373,9 +373,45 @@ static void test_a_round_times_out_only_on_request(void **state)
     reads_free(reads);
 }
 
+static struct reads *suspending_queue;
+
+static bool suspend_once(struct state_read *read, struct error *error)
+{
+    (void)error;
+    read->ops = &ops;
+    reads_suspend(suspending_queue, read, read->min_index);
+    return true;
+}
+
+static void suspended_reads_count_and_end_once(void **state)
+{
+    (void)state;
+    static const struct state_read_ops suspending = {.answer = suspend_once, .failed = failed};
+    struct reads *reads = suspending_queue = setup();
+    struct call calls[3];
+    for (size_t i = 0; i < 3; i++) {
+        ask_with(reads, &calls[i], READ_STALE, i);
+        calls[i].read.ops = &suspending;
+        calls[i].read.until_ms = 100;
+    }
+    assert_int_equal(answer_all(reads, 10), 3);
+    assert_int_equal(reads_waiting(reads), 3);
+    calls[1].read.cancelled = true;
+    reads_resume(reads, 1);
+    reads_sweep(reads, 200);
+    answer_all(reads, 10);
+    assert_ended(&calls[0], ANSWERED);
+    assert_ended(&calls[1], READ_CANCELLED);
+    assert_waits(&calls[2]);
+    reads_abandon(reads);
+    assert_ended(&calls[2], READ_UNANSWERED);
+    reads_free(reads);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(suspended_reads_count_and_end_once),
         cmocka_unit_test(test_a_round_times_out_only_on_request),
         cmocka_unit_test(reads_are_answered_one_by_one_behind_their_index),
         cmocka_unit_test(a_round_answers_those_who_joined_it),

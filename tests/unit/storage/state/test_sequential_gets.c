@@ -135,7 +135,7 @@ static void test_a_sorted_prefetch_needs_no_threads(void **state)
     for (int i = 500; i < KEYS; i++) {
         state_db_prefetch_add(db, bytes_of_string(key_of(0, i)));
     }
-    assert_int_equal(state_db_prefetch_begin(db), 0);
+    assert_int_equal(state_db_prefetch_begin(db, STATE_BATCH_ENTRY), 0);
     expect_original(state_db_store(db), 500, KEYS, 1);
     must_commit(db, 3);
     assert_int_equal(state_db_stock_misses(db), misses);
