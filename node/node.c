@@ -284,6 +284,11 @@ static uint64_t thread_cpu_ns(void)
 static void record_iteration(struct node *node, uint64_t since, uint64_t now)
 {
     durations_add(&node->metrics.iterations, 1000 * (now - since));
+    /* Reading the CPU time is a system call, so do it at most once a millisecond. */
+    if (now == node->cpu_sampled_ms) {
+        return;
+    }
+    node->cpu_sampled_ms = now;
     uint64_t cpu_ns = thread_cpu_ns();
     uint64_t cpu_ms = (cpu_ns - node->metrics.loop_cpu_ns) / 1000000;
     node->metrics.loop_cpu_ns = cpu_ns;

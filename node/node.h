@@ -44,6 +44,7 @@ struct node {
     struct log_writer *log_writer;
     struct answer_first answer_first;
     struct stock_prefetch prefetch;
+    uint64_t cpu_sampled_ms; /* when metrics.loop_cpu_ns was last updated */
     struct scrubber scrubber;
     struct segment_watch segment_watch;
     struct standby_contact contact;
