@@ -213,8 +213,21 @@ void reads_resume(struct reads *reads, uint64_t batch)
     }
 }
 
+static void sweep_suspended(struct reads *reads)
+{
+    struct state_read *following;
+    for (struct state_read *read = TAILQ_FIRST(&reads->suspended); read != NULL; read = following) {
+        following = TAILQ_NEXT(read, next);
+        if (read->cancelled) {
+            TAILQ_REMOVE(&reads->suspended, read, next);
+            end_failed(reads, read, READ_CANCELLED);
+        }
+    }
+}
+
 void reads_sweep(struct reads *reads, uint64_t now_ms)
 {
+    sweep_suspended(reads);
     struct unconfirmed_reads unconfirmed = TAILQ_HEAD_INITIALIZER(unconfirmed);
     TAILQ_CONCAT(&unconfirmed, &reads->unconfirmed, next);
     for (struct state_read *read; (read = TAILQ_FIRST(&unconfirmed)) != NULL;) {

@@ -270,7 +270,7 @@ struct pending_read {
     struct rpc_call *call;
     const struct query *query;
     struct bounded_read bounded;
-    bool was_suspended;
+    unsigned failed_trials;
     uint32_t lookups;
     struct buffer request;
     struct buffer reply;
@@ -417,14 +417,15 @@ static bool answer_or_suspend(struct pending_read *pending, const uint64_t *age_
                               const struct caller *scoped_caller, struct error *error)
 {
     struct read_prefetch *prefetch = &pending->requests->prefetch;
-    bool is_trial = !pending->was_suspended && query_allows_trial(pending->query);
+    bool is_trial =
+        pending->failed_trials < READ_PREFETCH_TRIALS && query_allows_trial(pending->query);
     read_prefetch_take_results(prefetch);
     if (is_trial) {
         read_prefetch_begin_trial(prefetch);
     }
     enum query_outcome outcome = run_on_loop(pending, age_ms, scoped_caller, NULL, error);
     if (is_trial && !read_prefetch_end_trial(prefetch, &pending->read)) {
-        pending->was_suspended = true;
+        pending->failed_trials++;
         buffer_free(&pending->reply);
         return outcome != QUERY_FAILED;
     }

@@ -3,7 +3,7 @@
  *
  * When a batch finishes, another thread may be applying an entry, and thus using the stock cache.
  * The results therefore enter the cache only when the next read is answered. If the state has been
- * replaced by then, its batches are empty, and the suspended reads go to its files themselves.
+ * replaced by then, its batches are empty, and the suspended reads miss again.
  */
 #include "read_prefetch.h"
 

@@ -3,8 +3,8 @@
  *
  * A read first runs as a trial, in which a stock level that is not in memory appears absent, and
  * its key joins a batch. If that happened, the result is discarded and the read is suspended. Once
- * the batch is loaded, the read runs again without a trial, so it waits at most once. One batch
- * collects keys while the previous one is loaded.
+ * the batch is loaded, the read runs again. One batch collects keys while the previous one is
+ * loaded.
  *
  * Threads: event loop only.
  */
@@ -13,6 +13,10 @@
 
 #include "core/core.h"
 #include "storage/state_db.h"
+
+/* A read can miss again if its batch was full, or was invalidated by a flush. After this many
+ * trials, it reads the disk on the event loop, which guarantees progress. */
+#define READ_PREFETCH_TRIALS 4
 
 /* Zero-initialize, and set `core`. */
 struct read_prefetch {

@@ -397,7 +397,7 @@ static void suspended_reads_count_and_end_once(void **state)
     assert_int_equal(answer_all(reads, 10), 3);
     assert_int_equal(reads_waiting(reads), 3);
     calls[1].read.cancelled = true;
-    reads_resume(reads, 1);
+    reads_resume(reads, 0);
     reads_sweep(reads, 200);
     answer_all(reads, 10);
     assert_ended(&calls[0], ANSWERED);
