@@ -21,7 +21,9 @@
 #define MAX_RECORD_BYTES (SEGMENT_BYTES / 4)
 /* Records are padded to this size, which also leaves most of them room to grow. */
 #define UNIT_BYTES 16u
-/* The index gets this fraction of the memory, which suffices for records of 96 bytes or more. */
+/* The index gets 1/INDEX_DIVISOR of the memory. With records of at least MIN_RECORD_BYTES, the ring
+ * fills first. That matters because a full index evicts at random. */
+#define MIN_RECORD_BYTES 96u
 #define INDEX_DIVISOR    10u
 #define CACHE_LINE_BYTES ((size_t)64)
 /* A record is prefetched this many hints after its index slot, which must be read to locate it. */
@@ -224,6 +226,7 @@ static void store(void *context, const struct overlay_key *key, struct bytes val
         return;
     }
     if (record == NULL) {
+        size = size > MIN_RECORD_BYTES ? size : MIN_RECORD_BYTES;
         record = append(hot, key, (size + UNIT_BYTES - 1) / UNIT_BYTES * UNIT_BYTES);
     }
     record->is_absent = is_absent;

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "state/hot_index.h"
 #include "state/hot_records.h"
 
 enum { IDS = 500, CACHE_BYTES = 40 << 10 };
@@ -155,7 +156,6 @@ static void test_values_of_changing_size_are_never_stale(void **state)
         const struct overlay_key key = key_of(text, 'S', id);
         struct bytes value;
         if (step % 2 == 0) {
-            /* Small values fill the index first, and large ones the ring. */
             size_t limit = step / 50000 % 2 == 0 ? 30 : step % 200 == 0 ? 10000 : 200;
             stored[id] = bytes_of(pattern + step % 10000, next_random(&random) % limit);
             hot_records_put(hot, &key, stored[id]);
@@ -178,7 +178,11 @@ static void test_used_records_survive_a_scan(void **state)
     struct bytes value;
     for (uint64_t id = 0; id < SCANNED; id++) {
         struct overlay_key key = key_of(text, 'S', id);
-        hot_records_put(hot, &key, bytes_of(record, sizeof record));
+        if (id < POPULAR || id > SCANNED / 2) {
+            hot_records_put(hot, &key, bytes_of(record, sizeof record));
+        } else {
+            hot_records_put_absent(hot, &key);
+        }
         key = key_of(text, 'S', id % POPULAR);
         assert_int_equal(hot_records_find(hot, &key, &value), OVERLAY_PUT);
     }
@@ -191,12 +195,31 @@ static void test_used_records_survive_a_scan(void **state)
     hot_records_free(hot);
 }
 
+static void test_a_full_index_reports_what_it_evicts(void **state)
+{
+    (void)state;
+    enum { POSITIONS = 5000, SIZE = 8000 };
+    static bool is_evicted[POSITIONS];
+    struct hot_index *index = hot_index_new(SIZE);
+    char text[16];
+    for (uint64_t position = 1; position < POSITIONS; position++) {
+        is_evicted[hot_index_add(index, key_of(text, 'S', position).hash, position)] = true;
+    }
+    for (uint64_t position = 1; position < POSITIONS; position++) {
+        struct hot_search search = hot_index_search(index, key_of(text, 'S', position).hash);
+        assert_int_equal(hot_search_next(&search) != position, is_evicted[position]);
+    }
+    assert_int_equal(hot_index_bytes(index), SIZE);
+    hot_index_free(index);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_against_an_array),
         cmocka_unit_test(test_values_of_changing_size_are_never_stale),
         cmocka_unit_test(test_used_records_survive_a_scan),
+        cmocka_unit_test(test_a_full_index_reports_what_it_evicts),
         cmocka_unit_test(test_other_kinds_are_ignored),
         cmocka_unit_test(test_reads_alone_take_no_more_memory),
         cmocka_unit_test(test_a_large_cache_starts_small_and_stays_within_its_size),
