@@ -32,6 +32,8 @@ struct prefetch *prefetch_new(rocksdb_t *db)
     struct prefetch *prefetch = memory_zalloc(sizeof *prefetch);
     prefetch->db = db;
     prefetch->options = rocksdb_readoptions_create();
+    /* The stock cache keeps the results, and the rest of their blocks is rarely needed. */
+    rocksdb_readoptions_set_fill_cache(prefetch->options, 0);
     pthread_mutex_init(&prefetch->mutex, NULL);
     pthread_cond_init(&prefetch->idle, NULL);
     return prefetch;
@@ -60,7 +62,7 @@ void prefetch_add(struct prefetch *prefetch, uint8_t kind, struct bytes key)
 {
     assert(prefetch->parts == 0);
     if (prefetch->count == 0) {
-        prefetch->is_invalid = false;
+        prefetch->is_invalid = false; /* later keys must not undo an invalidation */
     }
     if (prefetch->count < LIMIT_PREFETCH_KEYS) {
         buffer_append(&prefetch->key_bytes, &kind, 1);
