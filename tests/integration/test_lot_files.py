@@ -311,6 +311,14 @@ class Recalls(LotCase):
         self.assertIn("resembles the recalled lot L1", self.holdfast(*receive, "--lot", "l-1").stderr)
         self.assertNotIn("resembles", self.holdfast(*receive, "--lot", "L-11").stderr)
 
+    def test_a_file_by_lot_warns_of_units_without_a_lot(self):
+        self.do("stock set MILK 10 --lot L1", "lot block MILK L1", "stock adjust MILK -10 --reason RECALL --lot L1")
+        self.assertIn("no recall or date blocks", self.load(HEADER + "MILK,L2,,5\nMILK,,,10\n", "--overwrite"))
+
+    def test_removed_marks_do_not_hide_that_units_become_sellable(self):
+        self.do("stock set MILK 5 --lot L1", "stock mark MILK 1 --as damaged --lot L1", "lot block MILK L1")
+        self.assertIn("and become sellable", self.load(HEADER + "MILK,L1,,0\nMILK,L2,,4\n", "--overwrite"))
+
     def test_an_approver_learns_of_a_recall(self):
         self.do("stock set MILK 10 --lot L1", "settings largest_adjustment=5 larger_adjustments_wait=yes")
         self.holdfast("stock", "set", "MILK", 10, "--lot", "L2", "--actor", "tom", status=REFUSED)

@@ -106,10 +106,12 @@ void note_kept_lots(struct noted_level level, const hf_v1_command_result *result
 void note_doubtful_lots(struct noted_level level, const hf_v1_command_result *result)
 {
     const hf_v1_stock *stock = result->stock;
-    /* Only the message shows these: LOT_NOTE_RELABELLED and LOT_NOTE_UNSOLD in
-     * ledger/commands/lots. */
+    /* Only the ledger's message shows these doubts. */
     if (strstr(result->message, "and become sellable") != NULL ||
-        strstr(result->message, "reported as sold") != NULL) {
+        strstr(result->message, "reported as sold") != NULL ||
+        strstr(result->message, "under another name") != NULL ||
+        (level.list->lots.columns.is_by_lot &&
+         strstr(result->message, "no recall or date blocks") != NULL)) {
         NOTE(level, "was set, but %s", result->message);
     }
     if (stock != NULL && stock->has_lots && stock->unassigned > 0 &&

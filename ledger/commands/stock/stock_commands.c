@@ -214,6 +214,9 @@ static void explain_observation(const struct stock_command *set)
     if (!observation->is_by_lot && observation->lot_changes.len != 0) {
         return; /* LOT_NOTE_UNSOLD is more important */
     }
+    if (observation->relabelled_units != 0 && ledger_has(ledger, FEATURE_SAFE_LOTS)) {
+        return; /* so is LOT_NOTE_RELABELLED */
+    }
     if (observation->change.on_hand != observation->difference) {
         snprintf(ledger->message, sizeof ledger->message,
                  "more units have left since the observation than it found, so on_hand is 0 "
