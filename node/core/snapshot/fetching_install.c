@@ -3,7 +3,7 @@
  * received from another node but is not in use yet.
  *
  * The steps are:
- * 1. Wait until nothing is reading the old state.
+ * 1. Wait until nothing is reading the old state, except prefetches, for which closing it waits.
  * 2. Notify the replica (the Raft module), which calls fetching_install if it still needs the
  *    snapshot.
  * 3. In the thread pool, record the new state in the manifest and reset the log.
