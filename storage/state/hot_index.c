@@ -46,7 +46,7 @@ struct hot_index *hot_index_new(size_t max_bytes)
     index->max_slots = (uint32_t)(max_bytes / count / sizeof(uint64_t));
     index->shard_count = count;
     for (size_t i = 0; i < count; i++) {
-        /* The shards fill at the same rate, so different sizes make them grow at different times. */
+        /* The shards fill at the same rate, so different sizes stagger their growth. */
         index->shards[i] = new_shard(MIN_SLOTS + (uint32_t)(i % MIN_SLOTS));
     }
     return index;
