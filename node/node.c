@@ -49,12 +49,13 @@
  * - the RPC server: LIMIT_POOL_JOBS
  * - the scrubber and Verify: one disk scan each
  * - ReadLog: one read
- * - prefetching: LIMIT_PREFETCH_PARTS for entries, and as many for reads
+ * - prefetching for entries: LIMIT_PREFETCH_PARTS
  * - the console's uploads: TABLE_UPLOADS
  *
- * DNS lookups and the check for missing segments use whichever threads are idle.
+ * DNS lookups, prefetching for reads and the check for missing segments use whichever threads are
+ * idle.
  */
-#define POOL_THREADS "28"
+#define POOL_THREADS "24"
 
 static uint64_t monotonic_ms(void)
 {
