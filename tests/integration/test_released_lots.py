@@ -56,15 +56,15 @@ class ReleasedLots(harness.TestCase):
         self.send("DeductNow", order_id="till", lines=[{"sku": "mug", "quantity": 1}], lots=lots(bad=1), force=True)
         self.clients.holdfast("stock", "set", "mug", 37)
         self.clients.sell()
-        self.assertEqual(self.mugs(), {"bad": 15, "good": 18}, "the 2 unassigned units left first")
+        self.assertEqual(self.mugs(), {"bad": 16, "good": 17}, "of the surplus of 2, the forced sale's unit is blocked")
         stock = self.clients.stock("mug")
-        self.assertEqual((stock["on_hand"], stock["available"]), (33, 18))
+        self.assertEqual((stock["on_hand"], stock["available"]), (33, 17))
         ops = {event.change.op for event in self.clients.check_feeds(self.clients.orders[-1])}
         self.assertLessEqual({api.HistoryRow.LOT, api.HistoryRow.BLOCKED_SALE}, ops)
         for line in READS:
             self.assertIn("mug", self.clients.holdfast(*line.split()), line)
         self.clients.holdfast("order", "cancel", "till")
-        self.assertEqual(self.mugs(), {"bad": 16, "good": 18})
+        self.assertEqual(self.mugs(), {"bad": 17, "good": 17})
         self.cluster.check_sound()
 
     def test_new_verdicts_are_refusals(self):
