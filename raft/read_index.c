@@ -14,10 +14,6 @@
  *   3. When a majority, including the leader, confirms the term, read_confirmed is called.
  *   4. The owner answers the round's reads once it has applied the recorded index.
  *
- * To save messages, a round first goes only to the majority that confirmed the previous one, and to
- * the other voters after FALLBACK_MS. Once in each heartbeat interval, a round goes to all voters
- * at once, which finds the fastest majority again.
- *
  * A follower sends READ_ASK to its leader instead. The request joins the leader's next round like a
  * local read, and the confirmed index comes back in READ_ANSWER. That index also tells the follower
  * what is committed.
@@ -54,8 +50,6 @@
 #include "base/planted.h"
 #include "configuration.h"
 #include "replica_internal.h"
-
-#define FALLBACK_MS 2
 
 void replica_reads_open(struct replica *replica, uint32_t seed)
 {
@@ -101,8 +95,7 @@ static bool voters_have_changed(const struct replica *replica)
            memcmp(voters, reads->voters, count * sizeof voters[0]) != 0;
 }
 
-/* `selected` is NULL for all voters. */
-static void request_confirmations(struct replica *replica, const bool *selected)
+static void request_confirmations(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
     const struct peer_message request = {
@@ -111,12 +104,8 @@ static void request_confirmations(struct replica *replica, const bool *selected)
         .read_index = {.round = reads->number},
     };
     reads->asked_ms = replica->now_ms;
-    reads->has_skipped_voters = selected != NULL;
-    if (selected == NULL) {
-        reads->ask_all_ms = replica->now_ms + replica->heartbeat_ms;
-    }
     for (size_t i = 0; i < reads->voter_count; i++) {
-        if (!reads->agreed[i] && (selected == NULL || selected[i])) {
+        if (!reads->agreed[i]) {
             replica_send_message(replica, reads->voters[i], &request);
         }
     }
@@ -162,16 +151,13 @@ static void complete_if_confirmed(struct replica *replica)
 static void send_round(struct replica *replica)
 {
     struct replica_reads *reads = &replica->reads;
-    bool asks_all = replica->now_ms >= reads->ask_all_ms || voters_have_changed(replica);
-    bool last_majority[LIMIT_NODES];
-    memcpy(last_majority, reads->agreed, sizeof last_majority);
     reads->number++;
     reads->index = replica->commit_index;
     reads->voter_count = replica_voters(replica, reads->voters);
     for (size_t i = 0; i < reads->voter_count; i++) {
         reads->agreed[i] = reads->voters[i] == replica->id;
     }
-    request_confirmations(replica, asks_all ? NULL : last_majority);
+    request_confirmations(replica);
     complete_if_confirmed(replica); /* a sole voter is a majority by itself */
 }
 
@@ -193,15 +179,9 @@ static void start_queued_reads(struct replica *replica)
     }
 }
 
-static uint64_t resend_ms(const struct replica *replica)
-{
-    const struct replica_reads *reads = &replica->reads;
-    return reads->asked_ms + (reads->has_skipped_voters ? FALLBACK_MS : replica->heartbeat_ms);
-}
-
 static bool is_resend_due(const struct replica *replica)
 {
-    return replica->now_ms >= resend_ms(replica);
+    return replica->now_ms >= replica->reads.asked_ms + replica->heartbeat_ms;
 }
 
 static void tick_as_leader(struct replica *replica)
@@ -218,7 +198,7 @@ static void tick_as_leader(struct replica *replica)
     } else if (voters_have_changed(replica)) {
         send_round(replica);
     } else if (is_resend_due(replica)) {
-        request_confirmations(replica, NULL);
+        request_confirmations(replica);
     }
 }
 
@@ -364,7 +344,7 @@ uint64_t replica_reads_next_ms(const struct replica *replica)
         return UINT64_MAX;
     }
     if (reads->in_progress) {
-        return resend_ms(replica);
+        return reads->asked_ms + replica->heartbeat_ms;
     }
     bool has_waiting_reads = leads ? has_queued_reads(replica) : reads->wanted;
     return has_waiting_reads ? replica->now_ms : UINT64_MAX;
@@ -378,8 +358,6 @@ void replica_reads_fail(struct replica *replica)
     uint64_t next_round = reads->wanted ? reads->next_round++ : 0;
     reads->in_progress = false;
     reads->wanted = false;
-    reads->has_skipped_voters = false;
-    reads->ask_all_ms = 0;
     for (size_t i = 0; i < LIMIT_PEERS_KNOWN; i++) {
         replica->peers[i].read_queued = 0;
         replica->peers[i].read_in_flight = 0;

@@ -81,8 +81,6 @@ struct replica_reads {
     uint64_t voters[LIMIT_NODES];
     bool agreed[LIMIT_NODES];
     size_t voter_count;
-    bool has_skipped_voters; /* the round has been sent to a majority only */
-    uint64_t ask_all_ms;     /* the first round from this time on is sent to all voters */
 };
 
 /* Records that at time `ms`, the leader of `term` had committed nothing beyond commit_index. */

@@ -136,7 +136,7 @@ static void a_read_joins_only_a_round_that_has_not_been_sent(void **state)
     /* A late yes is one to the question that it answers. */
     agree(fixture, 3, first_number);
     assert_int_equal(fixture->reads_ended_count, 1);
-    agree(fixture, 2, asked(fixture, 2));
+    agree(fixture, 3, asked(fixture, 3));
     assert_ended(fixture, 2, second, before + 1);
     fixture_free(fixture);
 }
@@ -380,11 +380,11 @@ static void followers_questions_join_the_next_round(void **state)
     assert_int_equal(fixture_sent_last(fixture, 3, PEER_READ_ANSWER)->read_answer.round, 90);
     assert_int_equal(fixture_sent_count(fixture, 2, PEER_READ_ANSWER), 1);
     turn(fixture);
-    assert_int_equal(questions(fixture, 3), 2); /* nobody waits: nothing is asked */
+    assert_int_equal(questions(fixture, 2), 2); /* nobody waits: nothing is asked */
     /* The answer was lost. */
     assert_true(fixture_receive(fixture, 3, fixture_read_ask(term, 90)));
     turn(fixture);
-    agree(fixture, 3, asked(fixture, 3));
+    agree(fixture, 2, asked(fixture, 2));
     assert_int_equal(fixture_sent_count(fixture, 3, PEER_READ_ANSWER), 2);
     fixture_free(fixture);
 }
@@ -642,43 +642,9 @@ static void each_life_asks_under_numbers_of_its_own(void **state)
     assert_int_equal(numbers[1] - numbers[0], UINT64_C(1) << 32);
 }
 
-static void a_round_goes_to_the_last_majority_first(void **state)
-{
-    (void)state;
-    struct fixture *fixture = fixture_new();
-    fixture_start_leader(fixture, 3, 1);
-    join(fixture);
-    turn(fixture);
-    agree(fixture, 3, asked(fixture, 3));
-
-    uint64_t round = join(fixture);
-    turn(fixture);
-    assert_int_equal(questions(fixture, 2), 1);
-    assert_int_equal(questions(fixture, 3), 2);
-    assert_int_equal(fixture->reads_ended_count, 1);
-
-    /* Node 3 is silent, so node 2 takes its place. */
-    assert_true(replica_next_ms(fixture->replica) <= fixture->now_ms + 2);
-    pass(fixture, 2);
-    agree(fixture, 2, asked(fixture, 2));
-    assert_ended(fixture, 2, round, commit_index(fixture));
-    size_t sent = questions(fixture, 3);
-    join(fixture);
-    turn(fixture);
-    agree(fixture, 2, asked(fixture, 2));
-    assert_int_equal(fixture->reads_ended_count, 3);
-    assert_int_equal(questions(fixture, 3), sent);
-
-    join(fixture);
-    pass(fixture, DEFAULT_ELECTION_TIMEOUT_MS / HEARTBEATS_PER_ELECTION_TIMEOUT);
-    assert_int_equal(asked(fixture, 3), asked(fixture, 2));
-    fixture_free(fixture);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_round_goes_to_the_last_majority_first),
         cmocka_unit_test(a_majority_confirms),
         cmocka_unit_test(a_lone_voter_confirms_at_once),
         cmocka_unit_test(a_read_joins_only_a_round_that_has_not_been_sent),
