@@ -92,7 +92,7 @@ export function troublesOf(status) {
     [
       'warn',
       status.ledgerVersionReady > status.ledgerVersion &&
-        `All members support ledger version ${status.ledgerVersionReady} (current: ${status.ledgerVersion}). To upgrade, run: holdfast cluster upgrade`,
+        `All members support ledger version ${status.ledgerVersionReady} (current: ${status.ledgerVersion}). Raising it cannot be undone. Upgrade the gateways, the archiver and the backup machine first, then run: holdfast cluster upgrade`,
     ],
   ];
   return /** @type {[string, string][]} */ (troubles.filter(([, words]) => words));

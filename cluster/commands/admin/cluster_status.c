@@ -231,7 +231,8 @@ static void suggest_upgrade(const struct nodes *nodes)
     if (leader != NULL && leader->ledger_version_ready > leader->ledger_version) {
         fprintf(stderr,
                 "all members support ledger version %" PRIu32 " (current: %" PRIu32
-                "); run: holdfast cluster upgrade\n",
+                "). Raising it cannot be undone. Upgrade the gateways, the archiver and the backup "
+                "machine first, then run: holdfast cluster upgrade\n",
                 leader->ledger_version_ready, leader->ledger_version);
     }
 }

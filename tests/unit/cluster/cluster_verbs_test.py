@@ -219,7 +219,10 @@ class Cluster(unittest.TestCase):
 
     def test_status_suggests_the_upgrade(self):
         """When the leader has heard from every member that it knows a newer version."""
-        word = b"all members support ledger version 2 (current: 1); run: holdfast cluster upgrade\n"
+        word = (
+            b"all members support ledger version 2 (current: 1). Raising it cannot be undone. "
+            b"Upgrade the gateways, the archiver and the backup machine first, then run: holdfast cluster upgrade\n"
+        )
         members = {"STAND_IN_MEMBERS": "1,3,17"}
         self.assertIn(word, self.run_on("status", 3, form="table", STAND_IN_LEADER="1", STAND_IN_READY="1", **members).stderr)
         self.assertNotIn(word, self.run_on("status", 3, form="table", STAND_IN_LEADER="1", **members).stderr)
