@@ -1,6 +1,7 @@
 """Hard cases for the payment code of the checkout and outbox guides. test_samples.py runs them after a guide's samples."""
 
 import datetime
+import itertools
 import time
 import types
 
@@ -73,11 +74,35 @@ def check_webhook(names):
 def check_outbox(names):
     guide = types.SimpleNamespace(**names)
 
+    def status(order_id):
+        return guide.db.execute("SELECT status FROM orders WHERE id = ?", [order_id]).fetchone()[0]
+
     def deliver(order_id, created):
         requested_at = datetime.datetime.fromtimestamp(created, datetime.UTC).isoformat()
         guide.db.execute("REPLACE INTO orders VALUES (?, 'paid')", [order_id])
-        guide.db.execute("INSERT INTO outbox VALUES (?, ?, ?)", [f"payment-{order_id}", requested_at, order_id])
+        row = [f"payment-{order_id}", requested_at, order_id]
+        guide.db.execute("INSERT INTO outbox VALUES (?, ?, ?, 'deduct')", row)
         guide.send_outbox()
-        return guide.db.execute("SELECT status FROM orders WHERE id = ?", [order_id]).fetchone()[0]
+        return status(order_id)
 
     check(guide.ledger, deliver)
+
+    guide.record_payment("missing")
+    assert status("missing") == "review"
+
+    guide.enqueue("", "deduct")  # invalid, and ahead of all later rows
+    steps = {
+        "pay": guide.record_payment,
+        "cancel": guide.cancel,
+        "send": lambda _: guide.send_outbox(),
+        "dispatch": lambda order_id: guide.change(order_id, "ship", "shipped"),
+    }
+    for sequence in itertools.permutations(steps):
+        name = "-".join(sequence)
+        guide.ledger.set_stock(sku=name, on_hand=1).raise_for_verdict()
+        guide.db.execute("INSERT INTO orders VALUES (?, 'new')", [name])
+        guide.ledger.reserve(order_id=name, lines=[{"sku": name, "quantity": 1}]).raise_for_verdict()
+        for step in (*sequence, "pay", "send"):
+            steps[step](name)
+        expected = ("shipped", 0) if name == "pay-send-dispatch-cancel" else ("refund", 1)
+        assert (status(name), guide.ledger.get_stock(sku=name).stock.available) == expected, name
