@@ -407,7 +407,7 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     struct hello hello;
     memset(&hello, 0xff, sizeof hello);
     hello.checks_hosts = hello.replaces_predecessor = hello.is_fenced = true;
-    hello.succeeds_caller = hello.keeps_marks = true;
+    hello.succeeds_caller = hello.keeps_marks = hello.compares_logs = true;
     memset(hello.client_address, 'a', LIMIT_ADDRESS_BYTES);
     hello.client_address[LIMIT_ADDRESS_BYTES] = '\0';
     memcpy(hello.peer_address, hello.client_address, sizeof hello.peer_address);
