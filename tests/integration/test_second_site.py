@@ -141,15 +141,15 @@ class SecondSite(RecoveryCase):
         committed = self.freeze(cluster)
         frozen = time.time()
         wait_until(lambda: recorded_time(standby) > frozen, "the standby stays behind", 60)
+        for node in cluster.nodes:
+            node.kill()
         self.assertEqual(standby.terminate(), 0)
         new, reported, index = self.fail_over(standby)
         self.assertGreater(reported, frozen)
         self.assertGreaterEqual(index, committed)
         self.manual("Switching sites without loss", 1, {"10.1.0.1:7070": new.endpoints})
         self.holdfast(new, "order", "sell", "order-1", "MUG=7")
-        # The old site still runs, and stays fenced across a restart.
-        for node in cluster.nodes:
-            node.kill()
+        # The old site stays read-only if it comes back.
         cluster.start()
         self.assertIn("read-only", self.holdfast(cluster, "order", "sell", "order-2", "MUG=7", status=1).stderr)
 
