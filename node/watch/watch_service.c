@@ -162,7 +162,7 @@ static bool refuse_if_unindexed(const struct watch *watch)
 /* Refuses the call and returns true if the ledger version is too low for the change feed. */
 static bool refuse_if_version_1(const struct requests *requests, struct rpc_call *call)
 {
-    if (requests->core->applier.facts.version >= 2) {
+    if (requests->core->applier.facts.version >= FEATURE_CHANGE_FEED) {
         return false;
     }
     if (core_can_serve(requests->core)) {
