@@ -30,7 +30,7 @@ const (
 )
 
 // A node's maximum request size, minus the bytes that `resent` needs.
-const mostRequestBytes = 4<<20 - 3
+const maxRequestBytes = 4<<20 - 3
 
 // connection presents the whole cluster to the generated client as one connection.
 type connection Client
@@ -42,7 +42,7 @@ type call struct {
 	isRead   bool
 	isSpread bool // any node will do
 	deadline time.Time
-	attempt  time.Duration // how long one may take
+	attempt  time.Duration // the timeout of one attempt
 
 	isBatchable bool
 	encoded     []byte // the request, as a batchable call sends it
@@ -51,13 +51,13 @@ type call struct {
 	until    time.Time // the deadline of the current attempt
 	attempts int
 	tried    map[*endpoint]bool // for chooseUntried
-	inDoubt  bool               // one of them may have been executed
-	told     time.Duration      // the last one's node wants a pause of so long
+	inDoubt  bool               // an attempt may have been executed
+	told     time.Duration      // the retry delay that the last node requested
 	where    string
 	cause    error
 }
 
-// Invoke gives a request to one node after the other, until there is an answer or the end.
+// Invoke tries the nodes in turn until it has a final result or the deadline passes.
 func (c *connection) Invoke(ctx context.Context, method string, request, reply any, options ...grpc.CallOption) error {
 	request = orEmpty(request.(proto.Message))
 	call := newCall(ctx, (*Client)(c), method, request.(proto.Message))
@@ -142,8 +142,8 @@ func (call *call) encode() (err error) {
 		call.request = identified(call.request)
 		call.encoded, err = proto.Marshal(call.request)
 	}
-	if err == nil && len(call.encoded) > mostRequestBytes {
-		return fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(call.encoded), mostRequestBytes)
+	if err == nil && len(call.encoded) > maxRequestBytes {
+		return fmt.Errorf("the request has %d bytes; the maximum is %d; split it into smaller requests", len(call.encoded), maxRequestBytes)
 	}
 	return err
 }

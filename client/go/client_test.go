@@ -106,7 +106,7 @@ func TestARequestThatIsTooLarge(t *testing.T) {
 	nodes := newCluster(t, "a:1")
 	client := nodes.open(t, "a:1", Options{})
 	large := order("one")
-	large.Remark = strings.Repeat("x", mostRequestBytes)
+	large.Remark = strings.Repeat("x", maxRequestBytes)
 	_, err := client.Reserve(context.Background(), large)
 	if failure := failed(t, err, ErrInvalid); failure.Attempts != 0 || !strings.Contains(err.Error(), "split it into smaller requests") {
 		t.Errorf("%v", err)
