@@ -164,6 +164,8 @@ class EachMethod(AccessCase):
             cls.set_user(f"{role}er", Grant(role=getattr(Grant, role.upper())))
             cls.tokens[role] = cls.add_token(f"{role}er")
         cls.ended = cls.add_token("adminer", ttl_ms=1)
+        for node in cls.cluster.followers():
+            cls.cluster.wait_caught_up(node)  # a node authorizes pages from its own state
 
     def outcomes(self, node, channel, path, token, body):
         """By gRPC and JSON; once more where the node has asked the leader about too many unknown callers in this second."""
@@ -418,8 +420,9 @@ class Changes(AccessCase):
             self.addCleanup(stubs.close)
             self.set_user("early", Grant(role=Grant.READ))
             index = admin.SetStock(set_stock("awaited", node.id), timeout=seconds(10)).log_index
+            self.cluster.wait_caught_up(node)  # a follower that lacks the role would forward the read
             request = ledger_pb2.GetStockRequest(sku="awaited", min_log_index=index)
-            stubs.ledger.GetStock(request, timeout=seconds(10))  # the node knows the role
+            stubs.ledger.GetStock(request, timeout=seconds(10))
             request.min_log_index = index + 20
             waiting = stubs.ledger.GetStock.future(request, timeout=seconds(30))
             wait_until(lambda: "\nholdfast_waiting_reads 1\n" in ask_http(node.client_address, "/metrics", self.admin)[2], "the read does not wait")
