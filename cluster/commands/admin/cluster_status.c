@@ -281,9 +281,11 @@ const struct subcommand cluster_status_subcommand = {
                "version. Warnings go to standard error: unreachable nodes, nodes that refuse "
                "commands, clock skew, diverged state and damaged files.\n\n"
                "LAG is the number of committed entries that a node has not applied yet. DISK "
-               "FREE is the free space on its file system. --wide adds LOG (entries in the "
-               "log), LOG SIZE (their size on disk), LAST CONTACT (time since the last contact "
-               "with the leader) and CLUSTER (the cluster id, which a new node needs to join).",
+               "FREE is the free space on its file system. --wide adds TERM, COMMIT and APPLIED "
+               "(the node's Raft term and indexes), LOG (entries in the log), LOG SIZE (their "
+               "size on disk), LAST CONTACT (time since the last contact with the leader), "
+               "VERSION (the node's release and the highest ledger version that it supports) and "
+               "CLUSTER (the cluster id, which a new node needs to join).",
     .examples = "holdfast cluster status --wide\n",
     .timeout_ms = STATUS_TIMEOUT_MS,
     .run = run_status,
