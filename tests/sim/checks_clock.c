@@ -70,6 +70,26 @@ static void keep_later_time(struct clock_view *clock, int64_t time_ms, uint64_t 
     }
 }
 
+/* The commands before these in the node's log. */
+static const struct known *stamped_before(const struct node_view *view, uint64_t index)
+{
+    const struct known *known = NULL;
+    while (index > 1 && (known == NULL || !known->is_stamped)) {
+        known = checks_log_at(&view->asked, --index);
+    }
+    return known != NULL && known->is_stamped ? known : NULL;
+}
+
+/* A node that counts from a leader's time may advance to the last stamp that it applied. */
+void checks_clock_applied(struct checks *checks, size_t node)
+{
+    struct node_view *view = &checks->nodes[node];
+    const struct known *applied = stamped_before(view, view->applied_index + 1);
+    if (view->clock.knows_time && applied != NULL) {
+        keep_later_time(&view->clock, applied->ledger_ms, checks->world->now_us);
+    }
+}
+
 void checks_told_time(struct checks *checks, size_t node, int64_t time_ms)
 {
     struct clock_view *clock = &checks->nodes[node].clock;
@@ -77,6 +97,7 @@ void checks_told_time(struct checks *checks, size_t node, int64_t time_ms)
     if (time_ms != 0) {
         clock->kept_ms = time_ms;
         clock->kept_us = checks->world->now_us;
+        checks_clock_applied(checks, node);
     }
 }
 
@@ -143,16 +164,6 @@ static int64_t borne_out_ms(const struct checks *checks, const struct node_view 
 }
 
 /* ---- stamps ---- */
-
-/* The commands before these in the node's log. */
-static const struct known *stamped_before(const struct node_view *view, uint64_t index)
-{
-    const struct known *known = NULL;
-    while (index > 1 && (known == NULL || !known->is_stamped)) {
-        known = checks_log_at(&view->asked, --index);
-    }
-    return known != NULL && known->is_stamped ? known : NULL;
-}
 
 /* From the entry before to this one. */
 struct passage {
@@ -248,7 +259,7 @@ static int64_t lag_ms(const struct clock_view *clock, const struct passage *pass
 
 /* Time that is ahead already goes on at its own rate; a new leader goes on from what it was told,
  * which the entry before may have overtaken. A leader may also make up the lag, but only as far as
- * the time that it has received or kept. */
+ * the time that it has received, applied or kept. */
 static void check_bound(struct checks *checks, size_t node, const struct entry *entry,
                         const struct passage *passage)
 {

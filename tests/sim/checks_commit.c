@@ -272,6 +272,7 @@ void checks_applied(struct checks *checks, size_t node, uint64_t index, struct l
         return;
     }
     view->applied_index = index;
+    checks_clock_applied(checks, node);
     view->applied_most = index > view->applied_most ? index : view->applied_most;
     struct committed *committed = checks_committed_at(checks, index);
     checks_version_at(checks, node, committed);

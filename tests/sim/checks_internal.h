@@ -71,7 +71,7 @@ struct clock_view {
     uint64_t heard_us;
     bool knows_time;   /* a leader has sent it a ledger time, in this life */
     int64_t kept_ms;   /* the ledger time from which it may be counting, or 0 */
-    uint64_t kept_us;  /* when it received or stamped that time */
+    uint64_t kept_us;  /* when it received, applied or stamped that time */
     bool owes_barrier; /* it leads and has not stamped an entry yet; else, when it did: */
     uint64_t begin_us;
     int64_t begin_ms;        /* its stamp then; */
@@ -291,6 +291,7 @@ void checks_raised_unasked(struct checks *checks, uint64_t index, unsigned versi
 
 /* ---- checks_clock.c ---- */
 
+void checks_clock_applied(struct checks *checks, size_t node);
 void checks_clock_role(struct checks *checks, size_t node, enum replica_state before,
                        enum replica_state state);
 

@@ -57,6 +57,8 @@ sim_runs = {
   # A leader continues from a delayed message or an old stamp, restarts, and then takes a peer's time.
   'delayed_time': ['--seed', '4629190147', '--seeds', '1'],
   'old_stamp': ['--seed', '1865542562', '--seeds', '1'],
+  # A leader counts from the stamp of an applied entry, which is ahead of the time that it received.
+  'applied_stamp': ['--seed', '2582451577', '--seeds', '1'],
   # The storm's commands still fill the queue when the quiet spell begins.
   'full_queue': ['--seed', '3621135431', '--seeds', '1'],
   'fresh': ['--seeds', sanitized ? '50' : '400'],
@@ -81,7 +83,7 @@ foreach name, arguments : sanitized ? {} : sim_runs
   foreach argument : arguments
     short += argument == '--complete' ? [] : argument
   endforeach
-  test('sim_' + name + '_short', sim, args: [short, '--seeds', {'seeds': '60', 'five_nodes': '4', 'repeats': '4', 'delayed_time': '1', 'old_stamp': '1', 'full_queue': '1'}.get(name, '15')],
+  test('sim_' + name + '_short', sim, args: [short, '--seeds', {'seeds': '60', 'five_nodes': '4', 'repeats': '4', 'delayed_time': '1', 'old_stamp': '1', 'applied_stamp': '1', 'full_queue': '1'}.get(name, '15')],
     suite: ['sim', 'seeds'], protocol: 'exitcode', timeout: 600, env: ['MALLOC_PERTURB_=0'])
 endforeach
 
