@@ -19,8 +19,9 @@
  * rows are not used. A read is skipped if a request on its stock level could be either before or
  * after it.
  *
- * No movement may be refused. An undo and its dry run must report the change of on_hand that the
- * undo makes. A read of an item must return a name that can be the latest one.
+ * No movement may be refused, except a transfer's receipt that precedes both its shipment and an
+ * observation of its destination. An undo and its dry run must report the change of on_hand that
+ * the undo makes. A read of an item must return a name that can be the latest one.
  *
  * The checker runs only on histories in which SetStock commands have times. The workload must
  * follow these rules:
@@ -96,6 +97,7 @@ struct shelves {
     int64_t reads;
     int64_t skipped_reads;
     int64_t stale_observations;
+    int64_t early_receipts;
     int64_t split_orders;
     int64_t net_observations;
     int64_t undos;
@@ -273,8 +275,9 @@ static void add_undo(struct shelves *shelves, const struct request_span *request
     shelves->dry_runs += command->dry_run;
 }
 
-/* Handles a refused request. Only two refusals are legitimate: a stale SetStock, which is checked
- * during the replay, and a command on a cart that has expired. */
+/* Handles a refused request. Only three refusals are legitimate: a stale SetStock, a receipt that
+ * precedes its shipment, and a command on a cart that has expired. The first two also need a newer
+ * observation, which is checked during the replay. */
 static void add_refusal(struct shelves *shelves, const struct request_span *request_span,
                         const struct operation *command)
 {
@@ -284,6 +287,14 @@ static void add_refusal(struct shelves *shelves, const struct request_span *requ
     if (command->function == FUNCTION_SET_STOCK && verdict == HF_COUNT_STALE) {
         add_step(shelves, request_span, operation_stock(shelves->history, command))->kind =
             STEP_STALE;
+        shelves->stale_observations++;
+    } else if (command->function == FUNCTION_RECEIVE_TRANSFER && verdict == HF_TIME_OUT_OF_RANGE &&
+               command->number < shelves->documents[command->order].departed_ms) {
+        struct step *step =
+            add_step(shelves, request_span, shelves->documents[command->order].destination);
+        step->kind = STEP_STALE;
+        step->at_ms--; /* an observation at the same time includes the receipt too */
+        shelves->early_receipts++;
     } else if (!is_cart || verdict != HF_ORDER_EXPIRED) {
         check_invalid(shelves->check, CHECK_NAMES(request_span->first_response),
                       "refused without a reason");
@@ -466,7 +477,7 @@ static void compare(struct shelves *shelves, const struct level *level, const st
     }
 }
 
-/* Checks a SetStock that was refused as stale. The refusal is justified if an observation with a
+/* Checks a request that was refused as stale. The refusal is justified if an observation with a
  * later time may have been in effect. Such an observation must meet two conditions: it may precede
  * the refusal in the log, and any undo of it may follow the refusal. */
 static void check_stale_refusal(struct shelves *shelves, const struct level *level,
@@ -479,7 +490,6 @@ static void check_stale_refusal(struct shelves *shelves, const struct level *lev
         has_newer = step->kind == STEP_OBSERVATION && step->at_ms > refused->at_ms &&
                     (step->undone_by == 0 || step->undone_by > refused->from);
     }
-    shelves->stale_observations++;
     if (!has_newer) {
         check_invalid(shelves->check, CHECK_NAMES(refused->operation),
                       "refused as stale, but there is no newer observation");
@@ -601,6 +611,7 @@ void check_shelf(struct check *check, const struct history *history,
     check_add_fact(check, "reads", shelves.reads);
     check_add_fact(check, "skipped-reads", shelves.skipped_reads);
     check_add_fact(check, "stale-observations", shelves.stale_observations);
+    check_add_fact(check, "early-receipts", shelves.early_receipts);
     check_add_fact(check, "split-orders", shelves.split_orders);
     check_add_fact(check, "net-observations", shelves.net_observations);
     check_add_fact(check, "undos", shelves.undos);

@@ -85,6 +85,21 @@ static void test_lost_goods(void **state)
     invalid("add up to 5", LOST A(4, ":on-hand 7"));
 }
 
+static void test_receipt_before_shipment(void **state)
+{
+    (void)state;
+#define RECEIPT_REFUSED(observed, at, verdict)                                                     \
+    TEN DONE("ship-transfer", 2, ":transfer 't', :lines [['A' 5]], :to 2, :at-ms 200")             \
+        DONE("set-stock", 3, ":stock ['A' 2], :on-hand 1, :at-ms " #observed)                      \
+            ASK("receive-transfer", 4, ":transfer 't', :lines [['A' 3]], :at-ms " #at)             \
+                REFUSED(1, "receive-transfer", verdict, 4, "") A2(4, ":on-hand 1, :incoming 5")
+    valid(RECEIPT_REFUSED(300, 150, "time-out-of-range"));
+    valid(RECEIPT_REFUSED(150, 150, "time-out-of-range"));
+    invalid("there is no newer observation", RECEIPT_REFUSED(149, 150, "time-out-of-range"));
+    invalid("refused without a reason", RECEIPT_REFUSED(300, 200, "time-out-of-range"));
+    invalid("refused without a reason", RECEIPT_REFUSED(300, 150, "below-reserved"));
+}
+
 /* A request of unknown outcome has taken place by the time that its retry is answered. */
 static void test_unknown_outcome(void **state)
 {
@@ -266,6 +281,7 @@ int main(void)
         cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_orders_and_returns),
         cmocka_unit_test(test_lost_goods),
+        cmocka_unit_test(test_receipt_before_shipment),
         cmocka_unit_test(test_unknown_outcome),
         cmocka_unit_test(test_split_lines),
         cmocka_unit_test(test_net_observations),

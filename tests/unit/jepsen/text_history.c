@@ -15,7 +15,7 @@ static void add_line(struct buffer *out, const char *line, size_t len, uint64_t 
     for (size_t i = begin; i < out->len; i++) {
         out->data[i] = out->data[i] == '\'' ? '"' : out->data[i];
     }
-    if (memmem(line, len, ":time", 5) == NULL && out->data[out->len - 1] == '}') {
+    if (memmem(line, len, ":time ", 6) == NULL && out->data[out->len - 1] == '}') {
         out->len--;
         buffer_printf(out, ", :time %" PRIu64 "}", number * 1000000);
     }
