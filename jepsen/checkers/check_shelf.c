@@ -276,8 +276,8 @@ static void add_undo(struct shelves *shelves, const struct request_span *request
 }
 
 /* Handles a refused request. Only three refusals are legitimate: a stale SetStock, a receipt that
- * precedes its shipment, and a command on a cart that has expired. The first two also need a newer
- * observation, which is checked during the replay. */
+ * precedes its shipment, and a command on a cart that has expired. The first two also need an
+ * observation that supersedes them, which is checked during the replay. */
 static void add_refusal(struct shelves *shelves, const struct request_span *request_span,
                         const struct operation *command)
 {
@@ -289,6 +289,7 @@ static void add_refusal(struct shelves *shelves, const struct request_span *requ
             STEP_STALE;
         shelves->stale_observations++;
     } else if (command->function == FUNCTION_RECEIVE_TRANSFER && verdict == HF_TIME_OUT_OF_RANGE &&
+               command->has_time && command->condition != CONDITION_DISCARDED &&
                command->number < shelves->documents[command->order].departed_ms) {
         struct step *step =
             add_step(shelves, request_span, shelves->documents[command->order].destination);
@@ -477,9 +478,9 @@ static void compare(struct shelves *shelves, const struct level *level, const st
     }
 }
 
-/* Checks a request that was refused as stale. The refusal is justified if an observation with a
- * later time may have been in effect. Such an observation must meet two conditions: it may precede
- * the refusal in the log, and any undo of it may follow the refusal. */
+/* Checks the refusal of a stale SetStock or an early receipt. The refusal is justified if an
+ * observation with a later time may have been in effect. Such an observation must meet two
+ * conditions: it may precede the refusal in the log, and any undo of it may follow the refusal. */
 static void check_stale_refusal(struct shelves *shelves, const struct level *level,
                                 const struct step *first, const struct step *refused,
                                 const struct step *end)
@@ -492,7 +493,7 @@ static void check_stale_refusal(struct shelves *shelves, const struct level *lev
     }
     if (!has_newer) {
         check_invalid(shelves->check, CHECK_NAMES(refused->operation),
-                      "refused as stale, but there is no newer observation");
+                      "refused for its time, but there is no newer observation");
     }
 }
 

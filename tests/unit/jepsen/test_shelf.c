@@ -88,16 +88,20 @@ static void test_lost_goods(void **state)
 static void test_receipt_before_shipment(void **state)
 {
     (void)state;
-#define RECEIPT_REFUSED(observed, at, verdict)                                                     \
+#define RECEIPT_REFUSED(observed, words, verdict)                                                  \
     TEN DONE("ship-transfer", 2, ":transfer 't', :lines [['A' 5]], :to 2, :at-ms 200")             \
         DONE("set-stock", 3, ":stock ['A' 2], :on-hand 1, :at-ms " #observed)                      \
-            ASK("receive-transfer", 4, ":transfer 't', :lines [['A' 3]], :at-ms " #at)             \
+            ASK("receive-transfer", 4, ":transfer 't', :lines [['A' 3]]" words)                    \
                 REFUSED(1, "receive-transfer", verdict, 4, "") A2(4, ":on-hand 1, :incoming 5")
-    valid(RECEIPT_REFUSED(300, 150, "time-out-of-range"));
-    valid(RECEIPT_REFUSED(150, 150, "time-out-of-range"));
-    invalid("there is no newer observation", RECEIPT_REFUSED(149, 150, "time-out-of-range"));
-    invalid("refused without a reason", RECEIPT_REFUSED(300, 200, "time-out-of-range"));
-    invalid("refused without a reason", RECEIPT_REFUSED(300, 150, "below-reserved"));
+    valid(RECEIPT_REFUSED(300, ", :at-ms 150", "time-out-of-range"));
+    valid(RECEIPT_REFUSED(150, ", :at-ms 150", "time-out-of-range"));
+    invalid("there is no newer observation",
+            RECEIPT_REFUSED(149, ", :at-ms 150", "time-out-of-range"));
+    invalid("refused without a reason", RECEIPT_REFUSED(300, ", :at-ms 200", "time-out-of-range"));
+    invalid("refused without a reason", RECEIPT_REFUSED(300, ", :at-ms 150", "below-reserved"));
+    invalid("refused without a reason", RECEIPT_REFUSED(300, "", "time-out-of-range"));
+    invalid("refused without a reason",
+            RECEIPT_REFUSED(300, ", :at-ms 150, :as :discarded", "time-out-of-range"));
 }
 
 /* A request of unknown outcome has taken place by the time that its retry is answered. */
