@@ -24,8 +24,9 @@ FIRST = "124d93f619a9c6a61b150c6b63a10801a26e4e10"
 SECOND = "71cdb369404d136074198e8d9f3e9444687abafe"
 THIRD = "5a1dc35398c9985f8ab18aff8017f55fa6e74c36"
 FOURTH = "4cd54ad3d4a4317b33b8bb6a71f1948ba7270356"
+FIFTH = "f2849fab7ba4831915b5629199459dbb04628f16"
 COMMITS = (FIRST, SECOND)
-LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4, FOURTH: 5}
+LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4, FOURTH: 5, FIFTH: 6}
 DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
 JOBS = len(os.sched_getaffinity(0))
@@ -209,7 +210,9 @@ if __name__ == "__main__":
         transcript_of(SECOND)
         transcript_of(THIRD)
         transcript_of(FOURTH)
+        transcript_of(FIFTH)
         find(FOURTH)
+        find(FIFTH)
         gateway_of(find(SECOND))
         gateway_of(find(THIRD))
     except unittest.SkipTest as missing:

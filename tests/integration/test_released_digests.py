@@ -90,5 +90,10 @@ class Release4cd54ad(Release5a1dc35):
     only_from_reads = frozenset()
 
 
+class ReleaseF2849fa(Release4cd54ad):
+    commit = released.FIFTH
+    versions = frozenset({1, 2, 3, 4, 5, 6})
+
+
 if __name__ == "__main__":
     sys.exit(harness.skips.run())  # harness.main() would require a built node

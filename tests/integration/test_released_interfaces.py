@@ -253,5 +253,10 @@ class LibraryOfFourth(Library):
     may_grow = MAY_GROW_SINCE_THIRD
 
 
+class LibraryOfFifth(Library):
+    commit = released.FIFTH
+    may_grow = MAY_GROW_SINCE_THIRD
+
+
 if __name__ == "__main__":
     harness.main()

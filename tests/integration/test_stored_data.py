@@ -28,6 +28,7 @@ CORRECTED = {
 }
 # From ledger version 5 on, an outage of over a minute postpones the expiry of a pending adjustment.
 POSTPONED = re.compile("^ends_at$")
+POSTPONING = ("4cd54ad", "f2849fa")
 
 
 class StoredData(harness.TestCase):
@@ -64,7 +65,7 @@ class StoredData(harness.TestCase):
         self.assertEqual(len(found), len(expected), run.stderr)
         for was, now in zip(expected, found, strict=True):
             stored = released.stored_parts(was)
-            varies = POSTPONED if fixture.name == "4cd54ad" and "asked_at" in stored else released.STORED_VARIES
+            varies = POSTPONED if fixture.name in POSTPONING and "asked_at" in stored else released.STORED_VARIES
             difference = released.difference(stored, json.loads(now), varies)
             self.assertIsNone(difference, f"\nwas: {was}\nnow: {now}")
 
@@ -121,6 +122,10 @@ class StoredData(harness.TestCase):
         fixture = FIXTURES / "4cd54ad"
         self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
 
+    def test_backup_of_f2849fa(self):
+        fixture = FIXTURES / "f2849fa"
+        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
+
     def continue_archive(self, archive, endpoints):
         """Returns the timelines. The archive's last point must be a new command's."""
         archiver = Archiver(endpoints, archive, "--interval", "20ms", "--keep", "30d")
@@ -160,6 +165,12 @@ class StoredData(harness.TestCase):
 
     def test_playground_of_4cd54ad_continues_its_archive(self):
         self.check_continued_timeline("4cd54ad")
+
+    def test_archive_of_f2849fa_is_restored_and_gets_a_second_timeline(self):
+        self.check_second_timeline("f2849fa")
+
+    def test_playground_of_f2849fa_continues_its_archive(self):
+        self.check_continued_timeline("f2849fa")
 
 
 if __name__ == "__main__":
