@@ -35,7 +35,7 @@ static void add_key(void *db, struct bytes key)
 bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
                            const struct entry *entry)
 {
-    struct state_db *db = core->applier.state.state; /* node.c always opens a state_db */
+    struct state_db *db = core->applier.state.state; /* node_env.c always opens a state_db */
     struct error error;
     if (prefetch->running > 0) {
         return true;

@@ -2,8 +2,8 @@
  * core.h - a complete node without an event loop, sockets or threads.
  *
  * The core connects the data directory, log, state, replica, ledger, proposer and clock.
- * node/node.c runs it on libuv, and tests/sim runs a cluster of cores with simulated time, network
- * and disks. Only the core decides what a node may send and what it must persist.
+ * node/node_env.c runs it on libuv, and tests/sim runs a cluster of cores with simulated time,
+ * network and disks. Only the core decides what a node may send and what it must persist.
  *
  * The core reaches the outside world through struct core_env (clocks, network, log writer and
  * thread pool), storage/file.h (files) and storage/state_store.h (the state database).

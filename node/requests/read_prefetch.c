@@ -9,7 +9,7 @@
 
 static struct state_db *current_db(const struct read_prefetch *prefetch)
 {
-    return prefetch->core->applier.state.state; /* node.c always opens a state_db */
+    return prefetch->core->applier.state.state; /* node_env.c always opens a state_db */
 }
 
 static enum state_batch batch_of(uint64_t number)

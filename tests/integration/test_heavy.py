@@ -9,7 +9,7 @@ from holdfast.v1.ledger_pb2 import Command, ExecuteRequest, ExtendRequest, Order
 LINES = 2000
 DEDUCTS = 200
 ORDERS = 10 if not harness.SANITIZED else 3  # they take some seconds
-ITERATION_MAX_CPU_MS = 50  # node/node.c
+ITERATION_MAX_CPU_MS = 50  # node/node_loop.c
 
 
 class Heavy(harness.TestCase):

@@ -10,7 +10,7 @@
  * point on nothing that the core still does has an effect.
  *
  * The loop: an event is a call into the core, and begins a turn unless one is open; a turn may take
- * several events; core_end_iteration ends it, as in node/node.c.
+ * several events; core_end_iteration ends it, as in node/node_loop.c.
  *
  * Threads: one. The core's env never calls back into it; what hears of an answer must not either.
  */
