@@ -11,6 +11,7 @@ import itertools
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import time
@@ -148,6 +149,12 @@ class Node:
     def pause(self):
         self.process.send_signal(signal.SIGSTOP)
         self.paused = True
+
+    def pause_and_copy(self, target):
+        """Copies the data directory once every thread has stopped, so that no file is renamed meanwhile."""
+        self.pause()
+        os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
+        shutil.copytree(self.data, target)
 
     def resume(self):
         self.process.send_signal(signal.SIGCONT)

@@ -1,8 +1,6 @@
 #!/usr/bin/python3
 """A copy of a running node is refused and reported. A copy of a silent node replaces it."""
 
-import shutil
-
 import harness  # first: it finds grpcio and the stubs
 
 # isort: split
@@ -19,8 +17,7 @@ def copy_of(cluster, node):
     copy = Node(cluster, node.id, harness.WORK.new("copy"))
     copy.told = ["--peer-address", copy.peer_address]
     cluster.others.append(copy)
-    node.pause()
-    shutil.copytree(node.data, copy.data)
+    node.pause_and_copy(copy.data)
     return copy
 
 
