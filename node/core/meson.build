@@ -20,6 +20,7 @@ node_core_sources = files(
   'membership/members.c',
   'membership/registrations.c',
   'membership/upgrade.c',
+  'repair/command_count.c',
   'repair/damage.c',
   'repair/log_tail.c',
   'repair/repair.c',

@@ -93,6 +93,67 @@ static void update_members(struct log_comparison *comparison, const struct core 
     }
 }
 
+/* Returns the entry from which `log`, which is the member's or this node's, must be counted.
+ * Returns 0 if it has no later entry than the common one, or if it is not known where the logs
+ * branch. */
+static uint64_t count_index(const struct log_report *own, const struct compared_log *other,
+                            const struct log_report *log)
+{
+    bool is_located = other->common_index != 0 && wanted_index(own, other) == 0;
+    return is_located && log->last_index > other->common_index ? other->common_index + 1 : 0;
+}
+
+/* Continues to count this node's client commands from first_index on, unless that is 0. Returns
+ * false while more steps are needed. */
+static bool count_commands(struct command_count *count, const struct core *core,
+                           uint64_t first_index, uint64_t last_index, uint64_t *commands)
+{
+    *commands = LOG_COMMANDS_UNKNOWN;
+    if (first_index == 0) {
+        return true;
+    }
+    if (count->first_index != first_index || count->last_index != last_index) {
+        *count = command_count_of(first_index, last_index);
+    }
+    command_count_step(count, core->log);
+    if (command_count_is_complete(count)) {
+        *commands = count->commands;
+    }
+    return command_count_is_complete(count) || count->has_failed;
+}
+
+/* Updates own_commands and their_commands. Returns false while either is still being counted. */
+static bool update_counts(struct compared_log *other, const struct log_report *own,
+                          const struct core *core)
+{
+    const struct log_report *theirs = &other->report;
+    bool is_counted = count_commands(&other->own_count, core, count_index(own, other, own),
+                                     own->last_index, &other->own_commands);
+    uint64_t asked_index = count_index(own, other, theirs);
+    bool is_answered = asked_index != 0 && theirs->counted_index == asked_index;
+    other->their_commands = is_answered ? theirs->commands : LOG_COMMANDS_UNKNOWN;
+    if (own->last_index == other->common_index) {
+        other->own_commands = 0;
+    }
+    if (theirs->last_index == other->common_index) {
+        other->their_commands = 0;
+    }
+    return is_counted && (is_answered || asked_index == 0 || !theirs->counts_commands);
+}
+
+static void conclude_counts(struct log_comparison *comparison, const struct core *core)
+{
+    struct log_report *own = &comparison->own.report;
+    own->has_all_commands = own->is_compared;
+    for (size_t i = 0; own->is_compared && i < comparison->other_count; i++) {
+        struct compared_log *other = &comparison->others[i];
+        if (other->is_reachable) {
+            own->awaits_counts |= !update_counts(other, own, core);
+            own->has_all_commands &= other->their_commands == 0;
+        }
+    }
+}
+
 static void conclude(struct log_comparison *comparison)
 {
     struct log_report *own = &comparison->own.report;
@@ -108,14 +169,41 @@ static void conclude(struct log_comparison *comparison)
     own->is_complete = own->is_compared && !lacks_entries;
 }
 
+static void send_report(const struct log_report *own, struct compared_log *other,
+                        const struct core *core, struct transport *transport)
+{
+    struct log_report report = *own;
+    if (own->is_leaderless) {
+        report.wanted_index = wanted_index(own, other);
+        report.wanted_count_index = count_index(own, other, &other->report);
+    }
+    report.sample_index = other->report.wanted_index;
+    report.fingerprint = fingerprint(core, report.sample_index);
+    if (count_commands(&other->wanted_count, core, other->report.wanted_count_index,
+                       own->last_index, &report.commands)) {
+        report.counted_index = other->report.wanted_count_index;
+    }
+    transport_send_log_report(transport, other->id, &report);
+}
+
+/* After a snapshot is installed, the log is empty and ends at the snapshot. */
+static uint64_t last_term(const struct core *core)
+{
+    struct replica_status status;
+    replica_status_get(core->replica, &status);
+    uint64_t term = log_store_end(core->log).term;
+    return term != 0 ? term : status.snapshot_term;
+}
+
 void log_comparison_upkeep(struct log_comparison *comparison, const struct core *core,
                            struct transport *transport)
 {
     struct log_report own = {
         .first_index = log_store_first_index(core->log),
         .last_index = log_store_last_index(core->log),
-        .last_term = log_store_end(core->log).term,
+        .last_term = last_term(core),
         .has_loss = damage_find(core, DAMAGE_LOG_TAIL) != NULL,
+        .counts_commands = true,
     };
     update_members(comparison, core, transport, !has_same_extent(&own, &comparison->own.report));
     bool needs_leader = !core_leads(core) && !core_has_leader_contact(core) && !core->is_fenced &&
@@ -130,14 +218,11 @@ void log_comparison_upkeep(struct log_comparison *comparison, const struct core 
         (comparison->other_count == 0 || core_now_ms(core) - comparison->led_ms >= LEADERLESS_MS);
     comparison->own.report = own;
     conclude(comparison);
+    conclude_counts(comparison, core);
     for (size_t i = 0; can_read && i < comparison->other_count; i++) {
-        const struct compared_log *other = &comparison->others[i];
+        struct compared_log *other = &comparison->others[i];
         if (own.is_leaderless || other->report.is_leaderless) {
-            struct log_report report = comparison->own.report;
-            report.wanted_index = own.is_leaderless ? wanted_index(&own, other) : 0;
-            report.sample_index = other->report.wanted_index;
-            report.fingerprint = fingerprint(core, report.sample_index);
-            transport_send_log_report(transport, other->id, &report);
+            send_report(&comparison->own.report, other, core, transport);
         }
     }
 }

@@ -5,6 +5,7 @@
  * Terms and indexes do not suffice: nodes that return from older copies can use both again for
  * different entries. The nodes therefore bisect their logs by the fingerprints of single entries.
  * All durable entries count, because after a crash a node does not know which are committed.
+ * The nodes then count the client commands after the last common entry.
  *
  * Threads: event loop only.
  */
@@ -12,6 +13,7 @@
 #define NODE_LOG_COMPARISON_H
 
 #include "core/core.h"
+#include "core/repair/command_count.h"
 #include "raft/transport.h"
 
 struct compared_log {
@@ -24,6 +26,12 @@ struct compared_log {
      * past the end of the other. */
     uint64_t common_index;
     uint64_t differing_index; /* the first entry that is known not to be in both */
+    /* The client commands after common_index, in that member's log and in this node's. Each is
+     * LOG_COMMANDS_UNKNOWN if it cannot be counted, or is not counted yet. */
+    uint64_t their_commands;
+    uint64_t own_commands;
+    struct command_count own_count;    /* the progress of own_commands */
+    struct command_count wanted_count; /* the count that the member has asked for */
 };
 
 /* A zero-initialized comparison is ready. */

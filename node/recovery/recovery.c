@@ -186,9 +186,10 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
      * gets the second error message. */
     if (survivor_state_is_intact(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
         return error_set(error,
-                         "nothing was created: the log in %s has lost acknowledged entries. Use "
-                         "another node's directory, or restore an archive. If none goes further, "
-                         "add --accept-damage on; the writes in those entries are then lost",
+                         "nothing was created: the log in %s has lost acknowledged entries. See "
+                         "\"Choosing a directory\" in docs/operating/disaster-recovery.md. To use "
+                         "this one, add --accept-damage on; the writes in those entries are then "
+                         "lost",
                          recovery->options->data);
     }
     return survivor_state_is_intact(&recovery->check) ||

@@ -5,16 +5,35 @@
 #include <stdio.h>
 
 struct survey {
-    const struct compared_log *best;
-    uint64_t silent_id; /* a reachable member that sends no reports, or 0 */
+    const struct compared_log *best; /* NULL if the logs cannot be ranked */
+    uint64_t silent_id;              /* a reachable member that sends no reports, or 0 */
     bool is_finished;
+    bool is_counted;
     bool has_majority;
     bool has_loss;
 };
 
+/* Returns true if `log` is known to have the client commands of all reachable logs. */
+static bool has_all_commands(const struct log_comparison *comparison,
+                             const struct compared_log *log)
+{
+    if (log->report.has_all_commands || log->report.is_complete) {
+        return true;
+    }
+    /* A standby or a node of release 0.3.0 may not know that of itself. It also follows if `log`
+     * has this node's commands, and this node has those of the rest. */
+    bool follows = log != &comparison->own && log->own_commands == 0;
+    for (size_t i = 0; i < comparison->other_count; i++) {
+        const struct compared_log *other = &comparison->others[i];
+        follows &= other == log || !other->is_reachable || other->their_commands == 0;
+    }
+    return follows;
+}
+
 /* A total order, so that all nodes name the same log. If no node has lost entries, the latest term
  * has every committed entry, and a longer branch is only a deposed leader's uncommitted tail.
- * Otherwise terms prove nothing, because older copies can elect a leader among themselves. */
+ * Otherwise terms prove nothing, because older copies can elect a leader among themselves. The
+ * order then only decides between logs with the same client commands. */
 static bool is_better(const struct compared_log *a, const struct compared_log *b, bool has_loss)
 {
     if (!has_loss && a->report.last_term != b->report.last_term) {
@@ -29,11 +48,25 @@ static bool is_better(const struct compared_log *a, const struct compared_log *b
     return a->report.has_loss != b->report.has_loss ? b->report.has_loss : a->id < b->id;
 }
 
+static const struct compared_log *best_log(const struct log_comparison *comparison, bool has_loss)
+{
+    const struct compared_log *best = NULL;
+    for (size_t i = 0; i <= comparison->other_count; i++) {
+        const struct compared_log *log = i == 0 ? &comparison->own : &comparison->others[i - 1];
+        if (log->is_reachable && (!has_loss || has_all_commands(comparison, log)) &&
+            (best == NULL || is_better(log, best, has_loss))) {
+            best = log;
+        }
+    }
+    return best;
+}
+
 static struct survey survey_of(const struct log_comparison *comparison)
 {
     const struct compared_log *own = &comparison->own;
-    struct survey survey = {
-        .best = own, .is_finished = own->report.is_compared, .has_loss = own->report.has_loss};
+    struct survey survey = {.is_finished = own->report.is_compared,
+                            .is_counted = !own->report.awaits_counts,
+                            .has_loss = own->report.has_loss};
     size_t voters = own->is_voter;
     size_t reachable = voters;
     for (size_t i = 0; i < comparison->other_count; i++) {
@@ -45,45 +78,49 @@ static struct survey survey_of(const struct log_comparison *comparison)
         reachable += other->is_voter;
         /* A standby does not notice that its leader has stepped down, so it may never compare. */
         survey.is_finished &= other->report.is_compared || !other->is_voter;
+        survey.is_counted &= !other->report.awaits_counts;
         survey.has_loss |= other->report.has_loss;
         if (other->reported_ms == 0) {
             survey.silent_id = other->id;
         }
     }
-    for (size_t i = 0; i < comparison->other_count; i++) {
-        const struct compared_log *other = &comparison->others[i];
-        if (other->is_reachable && other->reported_ms != 0 &&
-            is_better(other, survey.best, survey.has_loss)) {
-            survey.best = other;
-        }
-    }
+    survey.best = survey.is_finished ? best_log(comparison, survey.has_loss) : NULL;
     survey.has_majority = reachable * 2 > voters;
     return survey;
 }
 
 static void describe_surplus(struct buffer *text, const struct compared_log *log,
-                             const struct compared_log *other, uint64_t common_index)
+                             const struct compared_log *other, uint64_t common_index,
+                             uint64_t commands)
 {
-    if (log->report.last_index > common_index) {
-        buffer_printf(text,
-                      "Node %" PRIu64 " has entries %" PRIu64 " to %" PRIu64 ", which node %" PRIu64
-                      " %s. ",
-                      log->id, common_index + 1, log->report.last_index, other->id,
-                      common_index != 0 ? "lacks" : "may lack");
+    if (log->report.last_index <= common_index) {
+        return;
+    }
+    buffer_printf(text,
+                  "Node %" PRIu64 " has entries %" PRIu64 " to %" PRIu64 ", which node %" PRIu64
+                  " %s (last term: %" PRIu64 ", client commands: ",
+                  log->id, common_index + 1, log->report.last_index, other->id,
+                  common_index != 0 ? "lacks" : "may lack", log->report.last_term);
+    if (commands == LOG_COMMANDS_UNKNOWN) {
+        buffer_printf(text, "unknown). ");
+    } else {
+        buffer_printf(text, "%" PRIu64 "). ", commands);
     }
 }
 
 static void describe_members(struct buffer *text, const struct log_comparison *comparison)
 {
+    const struct compared_log *own = &comparison->own;
     for (size_t i = 0; i < comparison->other_count; i++) {
         const struct compared_log *other = &comparison->others[i];
         if (other->is_reachable) {
-            describe_surplus(text, other, &comparison->own, other->common_index);
-            describe_surplus(text, &comparison->own, other, other->common_index);
+            describe_surplus(text, other, own, other->common_index, other->their_commands);
+            describe_surplus(text, own, other, other->common_index, other->own_commands);
         } else {
             buffer_printf(text,
                           "Node %" PRIu64 " is unreachable and may have later writes: bring it "
-                          "back first, unless its data is lost. ",
+                          "back first, unless its data is lost. If it exits with a log conflict, "
+                          "keep its directory. ",
                           other->id);
         }
     }
@@ -103,14 +140,23 @@ static void advise_election(struct buffer *text, const struct compared_log *succ
     }
 }
 
-static void advise_new_cluster(struct buffer *text, const struct compared_log *best,
-                               bool is_accepted)
+static void advise_new_cluster(struct buffer *text, const struct survey *survey, bool is_accepted)
 {
+    const struct compared_log *best = survey->best;
+    buffer_printf(text, "%s", is_accepted ? "--accept-log-loss is refused. " : "");
+    if (best == NULL) {
+        buffer_printf(text,
+                      "No node is known to have all client commands, so the logs are not ranked. "
+                      "Stop all nodes and keep their directories. Before you run holdfastd "
+                      "--force-new-cluster, read \"Choosing a directory\" in "
+                      "docs/operating/disaster-recovery.md");
+        return;
+    }
     buffer_printf(text,
-                  "%sTo recover with the best reachable log, stop all nodes, keep their "
-                  "directories, and run holdfastd --force-new-cluster NEWDIR%s on node %" PRIu64
-                  "; writes that it lacks are then lost",
-                  is_accepted ? "--accept-log-loss is refused. " : "",
+                  "Node %" PRIu64 " has %s of the reachable nodes. To recover with its log, stop "
+                  "all nodes, keep their directories, and run holdfastd --force-new-cluster "
+                  "NEWDIR%s on node %" PRIu64 "; writes that it lacks are then lost",
+                  best->id, survey->has_loss ? "all client commands" : "the latest log",
                   best->report.has_loss ? " --accept-damage on" : "", best->id);
 }
 
@@ -129,15 +175,15 @@ void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term
                           ". If it hangs or runs an earlier release, restart it with this release",
                           survey.silent_id);
         }
-    } else if (survey.has_majority && best->is_voter && best->report.is_complete) {
+    } else if (survey.has_majority && best != NULL && best->is_voter && best->report.is_complete) {
         advice->successor = best;
-        if (lost_term != 0) {
+        if (lost_term != 0 && survey.is_counted) {
             describe_members(&text, comparison);
             advise_election(&text, best, lost_term, is_accepted);
         }
-    } else if (!survey.has_majority || survey.has_loss) {
+    } else if ((!survey.has_majority || survey.has_loss) && survey.is_counted) {
         describe_members(&text, comparison);
-        advise_new_cluster(&text, best, is_accepted);
+        advise_new_cluster(&text, &survey, is_accepted);
     }
     snprintf(advice->text, sizeof advice->text, "%.*s", (int)text.len,
              text.len > 0 ? (const char *)text.data : "");

@@ -1,14 +1,16 @@
 /*
  * recovery_advice.h - decides how a cluster without a leader can recover, from the comparison of
  * its logs. Neither the advice nor --accept-log-loss discards an entry of a reachable member
- * without naming it.
+ * without naming it. After a known loss, the advice names a log only if no other reachable log has
+ * a client command that it lacks.
  */
 #ifndef NODE_RECOVERY_ADVICE_H
 #define NODE_RECOVERY_ADVICE_H
 
 #include "log_comparison.h"
 
-#define RECOVERY_ADVICE_BYTES 2048
+/* Enough for two sentences about each member, and the conclusion. */
+#define RECOVERY_ADVICE_BYTES (LIMIT_NODES * 384 + 1024)
 
 struct recovery_advice {
     /* The voter whose log contains all others, if a majority is reachable to elect it. Otherwise

@@ -146,6 +146,12 @@ static struct log_report decode_log_report(const Holdfast__Peer__V1__LogReport *
         .wanted_index = proto->wanted_index,
         .sample_index = proto->sample_index,
         .fingerprint = proto->fingerprint,
+        .counts_commands = proto->counts_commands,
+        .awaits_counts = proto->awaits_counts,
+        .has_all_commands = proto->has_all_commands,
+        .wanted_count_index = proto->wanted_count_index,
+        .counted_index = proto->counted_index,
+        .commands = proto->commands,
     };
 }
 

@@ -169,6 +169,12 @@ struct frame *frame_of_log_report(const struct log_report *report)
     proto.wanted_index = report->wanted_index;
     proto.sample_index = report->sample_index;
     proto.fingerprint = report->fingerprint;
+    proto.counts_commands = report->counts_commands;
+    proto.awaits_counts = report->awaits_counts;
+    proto.has_all_commands = report->has_all_commands;
+    proto.wanted_count_index = report->wanted_count_index;
+    proto.counted_index = report->counted_index;
+    proto.commands = report->commands;
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_LOG_REPORT;
     header.log_report = &proto;

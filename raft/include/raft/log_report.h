@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#define LOG_COMMANDS_UNKNOWN UINT64_MAX
+
 struct log_report {
     uint64_t first_index;
     uint64_t last_index;
@@ -21,6 +23,16 @@ struct log_report {
      */
     uint64_t sample_index;
     uint64_t fingerprint;
+
+    /* Release 0.3.0 sends none of the following. */
+    bool counts_commands;  /* the sender answers wanted_count_index */
+    bool awaits_counts;    /* it is still counting, or waiting for a member's count */
+    bool has_all_commands; /* no member that it reaches has a client command that it lacks */
+    /* Asks for the number of client commands from this entry to the end of the log; 0 for none. */
+    uint64_t wanted_count_index;
+    /* The answer to the receiver's wanted_count_index. counted_index is 0 until it is ready. */
+    uint64_t counted_index;
+    uint64_t commands; /* may be LOG_COMMANDS_UNKNOWN */
 };
 
 #endif

@@ -25,6 +25,7 @@ endforeach
 foreach path : [
     'access/documents',
     'access/scope',
+    'core/command_count',
     'query/query',
     'watch/watch',
   ]

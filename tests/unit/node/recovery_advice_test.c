@@ -1,4 +1,5 @@
-/* recovery_advice_test.c - which of two branched logs a new cluster should start from. */
+/* recovery_advice_test.c - which of several branched logs, if any, a new cluster should start from.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,6 +8,8 @@
 #include <cmocka.h>
 
 #include "recovery/recovery_advice.h"
+
+#define UNRANKED "the logs are not ranked"
 
 static struct compared_log voter(uint64_t id, uint64_t last_index, uint64_t last_term)
 {
@@ -21,39 +24,112 @@ static struct compared_log voter(uint64_t id, uint64_t last_index, uint64_t last
 }
 
 /* Two of five voters survive. Node 1 has more entries, and node 2 a later term. */
-static void assert_advice(bool is_second_reverted, const char *expected)
+static struct log_comparison two_branches(uint64_t first_commands, uint64_t second_commands)
 {
     struct log_comparison comparison = {
         .own = voter(1, 30, 2),
         .others = {voter(2, 15, 3), voter(3, 0, 0), voter(4, 0, 0), voter(5, 0, 0)},
         .other_count = 4,
     };
+    comparison.others[0].own_commands = first_commands;
+    comparison.others[0].their_commands = second_commands;
+    comparison.own.report.has_all_commands = second_commands == 0;
+    comparison.others[0].report.has_all_commands = first_commands == 0;
+    comparison.others[0].report.has_loss = true;
+    return comparison;
+}
+
+static void assert_advice(const struct log_comparison *comparison, const char *expected)
+{
     struct recovery_advice advice;
-    comparison.others[0].report.has_loss = is_second_reverted;
-    recovery_advise(&comparison, 0, false, &advice);
+    recovery_advise(comparison, 0, false, &advice);
     assert_null(advice.successor);
-    assert_non_null(strstr(advice.text, "Node 1 has entries 11 to 30, which node 2 lacks"));
-    assert_non_null(strstr(advice.text, "Node 2 has entries 11 to 15, which node 1 lacks"));
-    assert_non_null(strstr(advice.text, expected));
+    if (strstr(advice.text, expected) == NULL) {
+        fail_msg("\"%s\" is not in: %s", expected, advice.text);
+    }
+    assert_int_equal(strstr(advice.text, "NEWDIR") == NULL, strstr(advice.text, UNRANKED) != NULL);
 }
 
-static void a_deposed_leaders_uncommitted_entries_do_not_win(void **state)
+static void without_a_loss_the_latest_term_wins(void **state)
 {
     (void)state;
-    assert_advice(false, "NEWDIR on node 2");
+    struct log_comparison comparison = two_branches(20, 0);
+    comparison.others[0].report.has_loss = false;
+    assert_advice(&comparison, "NEWDIR on node 2");
 }
 
-static void the_term_of_an_older_copy_does_not_win(void **state)
+static void the_only_branch_with_commands_wins_whatever_its_term_and_length(void **state)
 {
     (void)state;
-    assert_advice(true, "NEWDIR on node 1");
+    struct log_comparison comparison = two_branches(20, 0);
+    assert_advice(&comparison, "NEWDIR on node 1");
+    comparison = two_branches(0, 1);
+    assert_advice(&comparison, "NEWDIR --accept-damage on on node 2");
+}
+
+static void two_branches_with_commands_are_shown_but_not_ranked(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = two_branches(4, 1);
+    assert_advice(&comparison, UNRANKED);
+    assert_advice(&comparison, "11 to 30, which node 2 lacks (last term: 2, client commands: 4)");
+    assert_advice(&comparison, "11 to 15, which node 1 lacks (last term: 3, client commands: 1)");
+}
+
+static void an_unknown_count_is_not_zero(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = two_branches(4, LOG_COMMANDS_UNKNOWN);
+    assert_advice(&comparison, UNRANKED);
+    assert_advice(&comparison, "client commands: unknown");
+}
+
+static void a_member_that_does_not_count_can_be_named(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = two_branches(0, LOG_COMMANDS_UNKNOWN);
+    comparison.others[0].report.has_all_commands = false;
+    assert_advice(&comparison, "on node 2");
+    /* But not if a third branch has commands too. */
+    comparison.others[1] = voter(3, 12, 4);
+    comparison.others[1].their_commands = 1;
+    assert_advice(&comparison, UNRANKED);
+}
+
+static void there_is_no_advice_while_a_member_is_counting(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = two_branches(4, 1);
+    struct recovery_advice advice;
+    comparison.others[0].report.awaits_counts = true;
+    recovery_advise(&comparison, 0, false, &advice);
+    assert_string_equal(advice.text, "");
+}
+
+static void the_conclusion_fits_in_the_largest_cluster(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = {.own = voter(UINT32_MAX, UINT64_MAX, UINT64_MAX),
+                                        .other_count = LIMIT_NODES - 1};
+    comparison.own.report.has_loss = true;
+    for (size_t i = 0; i < comparison.other_count; i++) {
+        struct compared_log *other = &comparison.others[i];
+        *other = voter(UINT32_MAX - 1 - i, UINT64_MAX, UINT64_MAX);
+        other->common_index = other->own_commands = other->their_commands = UINT64_MAX / 2;
+    }
+    assert_advice(&comparison, "\"Choosing a directory\"");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_deposed_leaders_uncommitted_entries_do_not_win),
-        cmocka_unit_test(the_term_of_an_older_copy_does_not_win),
+        cmocka_unit_test(without_a_loss_the_latest_term_wins),
+        cmocka_unit_test(the_only_branch_with_commands_wins_whatever_its_term_and_length),
+        cmocka_unit_test(two_branches_with_commands_are_shown_but_not_ranked),
+        cmocka_unit_test(an_unknown_count_is_not_zero),
+        cmocka_unit_test(a_member_that_does_not_count_can_be_named),
+        cmocka_unit_test(there_is_no_advice_while_a_member_is_counting),
+        cmocka_unit_test(the_conclusion_fits_in_the_largest_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
