@@ -170,6 +170,18 @@ static void report_state(struct replica *replica)
     }
 }
 
+void replica_discard_durable(struct replica *replica, uint64_t first_index, uint64_t snapshot_term)
+{
+    if (replica->durable_index < first_index) {
+        return;
+    }
+    if (replica->env.discarding != NULL) {
+        replica->env.discarding(replica->env.context, first_index, replica->durable_index,
+                                snapshot_term);
+    }
+    replica->durable_index = first_index - 1;
+}
+
 static void truncate_from(struct replica *replica, uint64_t index)
 {
     /* Rule 4: the completions of earlier writes refer to truncated entries and must be ignored. */
@@ -180,9 +192,7 @@ static void truncate_from(struct replica *replica, uint64_t index)
         assert(entry != NULL);
         replica->unsynced_bytes -= entry->data.len;
     }
-    if (replica->durable_index >= index) {
-        replica->durable_index = index - 1;
-    }
+    replica_discard_durable(replica, index, 0);
     tail_truncate(&replica->tail, index);
     replica->last_index = index - 1;
     while (replica->change_count > 0 &&

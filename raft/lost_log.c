@@ -119,7 +119,8 @@ bool replica_note_reverted(struct replica *replica, uint64_t peer_id, uint64_t t
         return false;
     }
     replica->lost_term = term > replica->term ? term : replica->term;
-    bool noted = replica->env.log_lost(replica->env.context, replica->lost_term, 0, error) &&
+    bool noted = replica->env.log_lost(replica->env.context, replica->lost_term, 0,
+                                       replica->has_voted, error) &&
                  step_down(replica, peer_id, error);
     return replica_call_end(replica, noted, error);
 }
@@ -165,7 +166,8 @@ bool replica_check_repeated_append(struct replica *replica, const struct peer_me
         return true;
     }
     replica->lost_term = replica->term;
-    return replica->env.log_lost(replica->env.context, replica->term, prev_index, error) &&
+    /* This leader has the entries, however the replica has voted. */
+    return replica->env.log_lost(replica->env.context, replica->term, prev_index, false, error) &&
            (PLANTED(LOST_TAIL_KEEPS_TERM) || advance_term(replica, error));
 }
 

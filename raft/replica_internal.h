@@ -280,6 +280,8 @@ struct raft_entry *replica_raft_entries(struct replica *replica, struct entry *c
 void replica_write(struct replica *replica, struct entry *const *entries, size_t count);
 /* Advances the durable index to `index`. */
 void replica_became_durable(struct replica *replica, uint64_t index);
+/* Stops counting the entries from first_index on as durable, and reports them to the owner. */
+void replica_discard_durable(struct replica *replica, uint64_t first_index, uint64_t snapshot_term);
 
 /* send.c */
 bool replica_send(struct replica *replica, const struct raft_message *message, struct error *error);

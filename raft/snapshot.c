@@ -366,10 +366,7 @@ static void discard_log(struct replica *replica)
     replica->matched_term = 0;
     tail_free(&replica->tail);
     replica->unsynced_bytes = 0;
-    /* The uncommitted entries are discarded, so they no longer count as durable. */
-    if (replica->durable_index > replica->commit_index) {
-        replica->durable_index = replica->commit_index;
-    }
+    replica_discard_durable(replica, replica->commit_index + 1, replica->install.metadata.term);
     for (size_t i = 0; i < replica->change_count; i++) {
         entry_release(replica->changes[i]);
     }

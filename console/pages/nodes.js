@@ -84,6 +84,7 @@ export function troublesOf(status) {
     ['bad', Number(status.removedIndex) !== 0 && 'This node was removed from the cluster. Open the console of a current member.'],
     ['bad', status.leaderId === 0 && 'The cluster has no leader. Changes are unavailable until one is elected.'],
     ['bad', status.digestAlarm && `State digest mismatch: ${status.digestAlarm}`],
+    ['bad', status.possibleLoss && `Possible data loss: ${status.possibleLoss}`],
     ['bad', status.damage.map((each) => `Data corruption: ${each.message}`).join('. ')],
     ['bad', status.refuses && `This node is refusing commands: ${status.refuses}`],
     ['warn', status.clockWarning && `Clock warning: ${status.clockWarning}`],

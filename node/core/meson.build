@@ -22,6 +22,7 @@ node_core_sources = files(
   'membership/upgrade.c',
   'repair/command_count.c',
   'repair/damage.c',
+  'repair/discarded.c',
   'repair/log_tail.c',
   'repair/repair.c',
   'repair/repair_leader.c',

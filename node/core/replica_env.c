@@ -16,6 +16,7 @@
 
 #include "base/planted.h"
 #include "core/membership/members.h"
+#include "core/repair/discarded.h"
 #include "core/time/timekeeping.h"
 
 #define MAX_READ_RECORDS 1024
@@ -202,9 +203,16 @@ static void replica_install_snapshot(void *context, const struct replica_snapsho
     fetching_install(core->fetching);
 }
 
-static bool replica_log_lost(void *context, uint64_t term, uint64_t index, struct error *error)
+static bool replica_log_lost(void *context, uint64_t term, uint64_t index, bool has_voted,
+                             struct error *error)
 {
-    return log_tail_report(context, term, index, error);
+    return log_tail_report(context, term, index, has_voted, error);
+}
+
+static void replica_discarding(void *context, uint64_t first_index, uint64_t last_index,
+                               uint64_t snapshot_term)
+{
+    discarded_report(context, first_index, last_index, snapshot_term);
 }
 
 struct replica_env core_replica_env(struct core *core)
@@ -224,5 +232,6 @@ struct replica_env core_replica_env(struct core *core)
         .fetch_snapshot = replica_fetch_snapshot,
         .install_snapshot = replica_install_snapshot,
         .log_lost = replica_log_lost,
+        .discarding = replica_discarding,
     };
 }

@@ -128,6 +128,7 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     struct error read_only = {0};
     (void)read_only_is_on(peers->core, &read_only);
     response.read_only = read_only.text;
+    response.possible_loss = (char *)(uintptr_t)log_tail_possible_loss(peers->core);
     struct damage_description damage;
     describe_damage(peers->core, &damage, &response);
     /* The progress of another repair takes precedence, unless lost entries block it. */

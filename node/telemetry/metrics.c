@@ -303,6 +303,10 @@ static void write_damage(const struct metrics *metrics, struct metrics_text *tex
     metric_begin(text, METRIC_COUNTER, "holdfast_damage_repaired_total",
                  "Times damage was repaired.");
     write_by_damage_kind(core->damages.repaired, text);
+    metric_gauge(text, "holdfast_possible_loss",
+                 "1 if this node has voted on an older copy of its data directory, so that "
+                 "acknowledged writes may be lost.",
+                 core->log_tail.has_possible_loss);
     metric_counter(text, "holdfast_scrub_read_bytes_total", "Bytes that the scrubber has read.",
                    metrics->scrubber->read_bytes);
     metric_gauge_ms(text, "holdfast_scrub_interval_seconds",

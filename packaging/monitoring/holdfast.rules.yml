@@ -212,6 +212,16 @@ groups:
           summary: "{{ $labels.instance }} has repaired damage in its {{ $labels.kind }}"
           description: "The disk may be failing. The damage event in the node's log names the file."
 
+      # A restart resets the gauge, and must not hide the alert at once.
+      - alert: HoldfastOrdersMayBeLost
+        expr: max_over_time(holdfast_possible_loss[1h]) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "acknowledged orders may be lost: {{ $labels.instance }} has voted on an older copy of its directory"
+          description: >-
+            Look for them in the archive, and keep the directory of any node that exits with a log conflict. See
+            "Listing lost orders" in docs/operating/disks.md.
+
       - alert: HoldfastScrubOverdue
         expr: time() - (holdfast_scrub_timestamp_seconds > 0) > 3 * (holdfast_scrub_interval_seconds > 0)
         for: 10m

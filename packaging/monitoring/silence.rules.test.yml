@@ -51,6 +51,23 @@ tests:
           - {labels: '{alertname="HoldfastDiskSlow", instance="slow"}', value: 1}
           - {labels: '{alertname="HoldfastNodeRunsTwice", instance="witness"}', value: 1}
 
+  - name: a possible loss outlasts the node's restart by an hour
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_possible_loss{instance="running"}', values: "0 1x100"}
+      - {series: 'holdfast_possible_loss{instance="restarted"}', values: "0 1 0x100"}
+      - {series: 'holdfast_possible_loss{instance="sound"}', values: "0x100"}
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="HoldfastOrdersMayBeLost", instance="running"}', value: 1}
+          - {labels: '{alertname="HoldfastOrdersMayBeLost", instance="restarted"}', value: 1}
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="HoldfastOrdersMayBeLost", instance="running"}', value: 1}
+
   - name: the last backup must pass verification, from ledger version 6 on
     interval: 1m
     input_series:

@@ -145,6 +145,7 @@ class LogLoss(LogLossCase):
         victim.start()
         cluster.wait_ready(60)
         self.assertEqual(list(status_of(victim).damage), [])
+        self.assertEqual(metrics(victim)['holdfast_damage_repaired_total{kind="log-tail"}'], 0)
         self.assert_orders_exist(cluster, orders[:1] + self.sell(cluster, "coffee", 1))
 
     def test_a_forced_cluster_does_not_count_on_the_log(self):

@@ -221,6 +221,9 @@ static void warn(void *context, const char *what, const char *words)
         }
         return;
     }
+    if (strcmp(what, "discarded") == 0) {
+        return; /* a deposed leader's entries; the checks of the log decide whether they may go */
+    }
     if (strcmp(what, "clock") == 0) {
         world_count(node->world, STAT_CLOCK_WARNINGS);
         return;

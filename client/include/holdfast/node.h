@@ -138,6 +138,7 @@ typedef struct hf_status {
     uint64_t files_to_verify;   /* includes verified_files */
     const char *disk_stall;     /* describes a log write that is pending for seconds; "": none */
     const char *duplicate_node; /* describes a peer that has recently run twice; "": none */
+    const char *possible_loss;  /* why acknowledged writes may be lost; "": no known reason */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

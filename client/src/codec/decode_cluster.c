@@ -44,6 +44,7 @@ static void fill_status(hf_status *status, struct arena *arena,
     status->split_brain = decode_text(arena, reply->split_brain);
     status->disk_stall = decode_text(arena, reply->disk_stall);
     status->duplicate_node = decode_text(arena, reply->duplicate_node);
+    status->possible_loss = decode_text(arena, reply->possible_loss);
     status->fenced = reply->fenced;
     if (reply->verifying != NULL) {
         status->verified_records = reply->verifying->records_checked;

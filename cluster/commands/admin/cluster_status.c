@@ -179,6 +179,7 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
             warn(answer, "ALARM: ", "", answer->status->digest_alarm);
             warn(answer, "ALARM: ", "", answer->status->disk_stall);
             warn(answer, "ALARM: ", " reports", answer->status->duplicate_node);
+            warn(answer, "ALARM: ", "", answer->status->possible_loss);
             warn_of_damage(nodes, answer);
             if (answer->status->history_waits && answer->status->state == HF_SERVER_LEADER) {
                 warn(answer, "warning: ", "",

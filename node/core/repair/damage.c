@@ -145,10 +145,15 @@ void damage_report(struct core *core, enum damage_kind kind, enum damage_source 
 void damage_clear(struct core *core, enum damage_kind kind)
 {
     if (core->damages.is_present[kind] && !(kind == DAMAGE_STATE && core_is_halted(core))) {
-        core->damages.is_present[kind] = false;
         core->damages.repaired[kind]++;
-        save(core);
+        damage_forget(core, kind);
     }
+}
+
+void damage_forget(struct core *core, enum damage_kind kind)
+{
+    core->damages.is_present[kind] = false;
+    save(core);
 }
 
 /* Extracts the path of a state file from an error message. The path starts with `directory` and a

@@ -31,7 +31,9 @@ enum damage_kind {
 };
 enum damage_source {
     DAMAGE_BY_SCAN, /* found by the scrubber, a verify, a backup or a snapshot transfer */
-    DAMAGE_BY_USE,  /* a read or write that the node needed has failed */
+    /* A read or write that the node needed has failed. For DAMAGE_LOG_TAIL: the node has voted
+     * without the lost entries. */
+    DAMAGE_BY_USE,
 };
 
 struct damage {
@@ -70,6 +72,8 @@ bool damage_report_log_read(struct core *core, const struct error *error);
 /* Marks the damage of this kind as repaired. Does nothing if there is none. State damage is not
  * cleared while the core is halted. */
 void damage_clear(struct core *core, enum damage_kind kind);
+/* Removes the record of this kind without counting a repair. */
+void damage_forget(struct core *core, enum damage_kind kind);
 
 /* Returns the damage record of this kind, or NULL if there is none. */
 const struct damage *damage_find(const struct core *core, enum damage_kind kind);

@@ -17,20 +17,57 @@
 
 #include "core/core.h"
 
-static bool report_loss(struct core *core, uint64_t term, const struct error *finding,
-                        struct error *error)
+const char *log_tail_possible_loss(const struct core *core)
 {
-    damage_report(core, DAMAGE_LOG_TAIL, DAMAGE_BY_SCAN, term,
-                  data_directory_log_path(core->directory), finding->text);
+    return core->log_tail.has_possible_loss
+               ? "acknowledged orders may be lost: this node voted before it learned that it runs "
+                 "on an older copy of its data directory. Look for them in the archive, and in the "
+                 "directory of any node that exits with a log conflict. A node that has dropped "
+                 "them logs `discarded`. List them as the manual describes "
+                 "(docs/operating/disks.md, \"Listing lost orders\")"
+               : "";
+}
+
+static void raise_possible_loss(struct core *core)
+{
+    core->log_tail.has_possible_loss = true;
+    core->env.warn(core->env.context, "possible-loss", log_tail_possible_loss(core));
+}
+
+/* Returns true if the node has voted without the entries of its current loss. */
+static bool has_voted_without_entries(const struct core *core)
+{
+    const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
+    return damage != NULL && damage->source == DAMAGE_BY_USE;
+}
+
+static bool report_loss(struct core *core, uint64_t term, bool has_voted,
+                        const struct error *finding, struct error *error)
+{
+    /* The record of a later loss replaces that of an earlier one, and must keep its vote. */
+    enum damage_source source =
+        has_voted || has_voted_without_entries(core) ? DAMAGE_BY_USE : DAMAGE_BY_SCAN;
+    damage_report(core, DAMAGE_LOG_TAIL, source, term, data_directory_log_path(core->directory),
+                  finding->text);
+    if (has_voted) {
+        raise_possible_loss(core);
+    }
     return core_checked(core, true, error);
+}
+
+/* Returns true if the leader may have been elected without the lost entries. */
+static bool may_stay_lost(const struct core *core)
+{
+    return has_voted_without_entries(core) || log_tail_is_loss_accepted(core);
 }
 
 static void describe_repair(struct core *core)
 {
     if (core_has_leader_contact(core)) {
         error_set(&core->log_tail.status,
-                  "receiving the lost entries from node %" PRIu64
+                  "receiving %s from node %" PRIu64
                   "; this node does not vote until it has caught up",
+                  may_stay_lost(core) ? "a log that may lack the lost entries" : "the lost entries",
                   core->leader_id);
         return;
     }
@@ -40,7 +77,8 @@ static void describe_repair(struct core *core)
         "the other voters. If no leader is elected, holdfast cluster status shows what to do");
 }
 
-bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error)
+bool log_tail_report(struct core *core, uint64_t term, uint64_t index, bool has_voted,
+                     struct error *error)
 {
     struct error finding;
     /* An index of 0 means that the loss is only suspected, so no lost entry can be named. */
@@ -49,14 +87,14 @@ bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct er
                   "%s may have lost entries: a peer has seen this node with a later log mark; the "
                   "data directory was replaced by an older copy, or its file log-mark was lost",
                   data_directory_log_path(core->directory));
-        return report_loss(core, term, &finding, error);
+        return report_loss(core, term, has_voted, &finding, error);
     }
     error_set(&finding,
               "%s has lost entries: this node acknowledged entry %" PRIu64
               " to the leader, but no longer has it; the data directory may have been replaced by "
               "an older copy",
               data_directory_log_path(core->directory), index);
-    return report_loss(core, term, &finding, error);
+    return report_loss(core, term, has_voted, &finding, error);
 }
 
 bool log_tail_check_peer_mark(struct core *core, uint64_t peer_id, uint64_t sequence, uint64_t term,
@@ -94,7 +132,7 @@ static bool check_against_mark(struct core *core, struct log_end marked, struct 
 {
     struct error finding;
     return !shows_loss(core, marked, &finding) ||
-           report_loss(core, data_directory_term(core->directory), &finding, error);
+           report_loss(core, data_directory_term(core->directory), false, &finding, error);
 }
 
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error)
@@ -125,9 +163,9 @@ bool log_tail_is_loss_accepted(const struct core *core)
 void log_tail_apply_override(struct core *core)
 {
     if (log_tail_is_loss_accepted(core)) {
-        damage_clear(core, DAMAGE_LOG_TAIL);
+        damage_forget(core, DAMAGE_LOG_TAIL);
         replica_accept_loss(core->replica);
-        core->env.warn(core->env.context, "repair",
+        core->env.warn(core->env.context, "possible-loss",
                        "--accept-log-loss: this node votes again without its lost entries");
     }
 }
@@ -182,6 +220,9 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
     if (damage != NULL) {
         describe_repair(core);
         core->env.warn(core->env.context, "repair", watch->status.text);
+    }
+    if (has_voted_without_entries(core)) {
+        raise_possible_loss(core);
     }
     return core_checked(core, true, error);
 }
@@ -242,6 +283,13 @@ void log_tail_upkeep(struct core *core)
     replica_status_get(core->replica, &status);
     if (status.lost_term != 0) {
         describe_repair(core);
+        return;
+    }
+    if (may_stay_lost(core)) {
+        damage_forget(core, DAMAGE_LOG_TAIL);
+        core->env.warn(core->env.context, "possible-loss",
+                       "this node has caught up and votes again, but the leader may lack its lost "
+                       "entries");
         return;
     }
     damage_clear(core, DAMAGE_LOG_TAIL);

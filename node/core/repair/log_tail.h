@@ -7,6 +7,10 @@
  * elections until it has caught up (raft/lost_log.c). The damage record holds the term of the loss,
  * so the abstention survives a restart.
  *
+ * A node that learns of the loss only after it has voted may have elected a leader that lacks the
+ * entries. Catching up is then no repair, and the node reports a possible loss until it is
+ * restarted after catching up.
+ *
  * All functions run on the event loop. A failure to write the mark is fatal (core_fail).
  */
 #ifndef NODE_CORE_LOG_TAIL_H
@@ -38,6 +42,7 @@ struct log_tail_watch {
     bool ok; /* whether the last write of the mark succeeded */
     struct error error;
     struct error status; /* message that damage_repair_status returns */
+    bool has_possible_loss;
 };
 
 /* Compares the log with its mark before the replica starts. Sets *lost_term to the term of an
@@ -48,7 +53,10 @@ bool log_tail_start(struct core *core, uint64_t *lost_term, struct error *error)
  * cannot be read. */
 bool log_tail_inspect(const struct core *core, struct error *finding, struct error *error);
 /* Records the loss of acknowledged log entries as damage. Implements replica_env.log_lost. */
-bool log_tail_report(struct core *core, uint64_t term, uint64_t index, struct error *error);
+bool log_tail_report(struct core *core, uint64_t term, uint64_t index, bool has_voted,
+                     struct error *error);
+/* Returns the alarm that acknowledged writes may be lost, or "" if there is none. */
+const char *log_tail_possible_loss(const struct core *core);
 /* Checks whether the data directory was replaced by an older copy. Each node announces its marks to
  * its peers. `sequence` and `term` come from the last mark that this peer received before this node
  * restarted. If this node started with a lower value of either, it abstains from elections. Returns

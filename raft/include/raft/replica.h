@@ -149,8 +149,17 @@ struct replica_env {
     /* Called when the replica detects that its log has lost entries (rule 16). The replica had
      * acknowledged the entries up to `index` to the leader of `term`. `index` is 0 if it is
      * unknown. The owner must store and sync the term. The owner then passes the term as
-     * replica_disk.lost_term at each start, until replica_status.lost_term is 0 again. */
-    bool (*log_lost)(void *context, uint64_t term, uint64_t index, struct error *error);
+     * replica_disk.lost_term at each start, until replica_status.lost_term is 0 again.
+     * `has_voted` is true if the replica has voted or campaigned without the entries, so that the
+     * leader may lack them too. */
+    bool (*log_lost)(void *context, uint64_t term, uint64_t index, bool has_voted,
+                     struct error *error);
+
+    /* Called before durable entries that are not known to be committed are replaced by the leader's
+     * entries, if snapshot_term is 0, or else by its snapshot of that term. They can still be read
+     * during the call. May be NULL. */
+    void (*discarding)(void *context, uint64_t first_index, uint64_t last_index,
+                       uint64_t snapshot_term);
 };
 
 /* The limits of a replica. A field that is 0 takes its default from base/limits.h, which also

@@ -320,6 +320,7 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                           .clock_warning = "",
                           .split_brain = "",
                           .duplicate_node = "",
+                          .possible_loss = "",
                           .disk_stall = "",
                           .ledger_version = 1,
                           .ledger_version_known = 2,

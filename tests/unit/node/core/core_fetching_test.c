@@ -311,7 +311,10 @@ static void another_leader_goes_on_with_its_own(void **state)
     world_crash(world, leader, SIM_LOSE_ALL);
     WORLD_UNTIL(world, 20000, world_has_caught_up(world, behind));
     assert_int_not_equal(world_leader(world), leader);
-    assert_int_equal(world->nodes[behind].warning_count, 0);
+    /* The node cannot tell whether a snapshot of a later term has its old entries. The change of
+     * sender itself causes no warning. */
+    assert_int_equal(world->nodes[behind].warning_count, 1);
+    assert_non_null(strstr(world->nodes[behind].warnings[0].text, "may or may not contain"));
     WORLD_UNTIL(world, 1000, world_is_tidy(world, behind));
     world_free(world);
 }
