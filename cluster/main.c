@@ -8,6 +8,7 @@
 
 #include "cli/cli.h"
 #include "cli/help.h"
+#include "cli/leading_options.h"
 #include "cli/subcommand_table.h"
 #include "cli/suggest.h"
 #include "output/table.h"
@@ -70,8 +71,8 @@ static int fail_unknown_subcommand(int argc, char **argv)
         return EXIT_CODE_USAGE;
     }
     if (noun == NULL && unknown[0] == '-') {
-        fputs("holdfast: options must follow the command, as in: holdfast stock list --endpoints "
-              "HOST:PORT\n",
+        fputs("holdfast: only global options and their values may precede the command. To list "
+              "them, run: holdfast help options\n",
               stderr);
         return EXIT_CODE_USAGE;
     }
@@ -156,8 +157,14 @@ int main(int argc, char **argv)
     /* Ids are UTF-8 in every locale. The locale is used only for the display width of
      * characters. */
     setlocale(LC_CTYPE, "C.UTF-8");
+    argc--;
+    argv++;
+    int options = leading_options_count(argc, argv);
     int words; /* the number of arguments that make up the subcommand's name */
-    const struct subcommand *entry = subcommand_find(argc - 1, argv + 1, &words);
-    return entry != NULL ? (int)subcommand_run(entry, argc - 1 - words, argv + 1 + words, NULL)
-                         : run_without_subcommand(argc - 1, argv + 1);
+    const struct subcommand *entry = subcommand_find(argc - options, argv + options, &words);
+    if (entry == NULL) {
+        return run_without_subcommand(argc - options, argv + options);
+    }
+    leading_options_move(argv, options, words);
+    return (int)subcommand_run(entry, argc - words, argv + words, NULL);
 }

@@ -146,7 +146,7 @@ void help_subcommand(const struct command_syntax *syntax, struct buffer *out)
 
 void help_global_options(const struct command_syntax *syntax, struct buffer *out)
 {
-    buffer_printf(out, "Global options, which follow the command:\n");
+    buffer_printf(out, "Global options, before or after the command:\n");
     append_options(out, syntax->common);
     append_options(out, builtin_options);
 }

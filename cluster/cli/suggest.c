@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "cli.h"
+#include "leading_options.h"
 #include "subcommand_table.h"
 
 static void offer(const char *typed, const char *word, const char *description)
@@ -136,6 +137,9 @@ static void offer_arguments(void *user, const struct command_syntax *syntax)
 
 int suggest(int argc, char **argv)
 {
+    int options = leading_options_count(argc - 1, argv);
+    argc -= options;
+    argv += options;
     int words;
     bool is_help = argc > 1 && strcmp(argv[0], "help") == 0;
     if (is_help) { /* complete the subcommand's name that follows "help" */

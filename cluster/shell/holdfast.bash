@@ -1,10 +1,16 @@
 # bash completion for holdfast. The candidates come from `holdfast --complete`.
 
 _holdfast() {
-    local words=() word
-    # bash splits "--output=json" into three words; drop the "=" so that the value follows its option.
+    local words=() word previous=
+    # bash splits words at "=" and ":". Drop the "=" of "--output=json", so that the value follows its option, and join
+    # "HOST:PORT" again.
     for word in "${COMP_WORDS[@]:1:COMP_CWORD}"; do
-        [ "$word" = = ] || words+=("$word")
+        if [[ ${#words[@]} -gt 0 && ($word =~ ^:+$ || $previous =~ ^:+$) ]]; then
+            words[${#words[@]} - 1]+=$word
+        elif [ "$word" != = ]; then
+            words+=("$word")
+        fi
+        previous=$word
     done
     [ "${COMP_WORDS[COMP_CWORD]}" != = ] || words+=("")
     COMPREPLY=()

@@ -144,7 +144,8 @@ class Help(unittest.TestCase):
             self.assertRegex(result.stderr.decode(), rf'^holdfast: unknown command "[a-z ]+"; did you mean "{meant}"\?\n$')
         for words in ("cluster rm", "x", "stock frobnicate", "stock"):
             self.assertNotIn(b"did you mean", holdfast(*words.split()).stderr, words)
-        self.assertIn(b"options must follow the command", holdfast("--endpoints", "a:1", "stock", "list").stderr)
+        for words in ("--stale stock list", "--endpoints", "--endpointsx a:1 stock list"):
+            self.assertIn(b"only global options", holdfast(*words.split()).stderr, words)
         for option, meant in (("--endpoint", "endpoints"), ("--json", "output json"), ("--expect", "expected-version"), ("--acotr=x", "actor"), ("--hlep", "help")):
             self.assertIn(f"did you mean --{meant}?".encode(), holdfast("stock", "set", "a", "1", option).stderr)
         for option in ("--zzz", "-x"):
@@ -171,6 +172,23 @@ class ManualPage(unittest.TestCase):
             self.assertEqual(own - told, {"--endpoints", "--leader-hints", "--tls-ca", "--tls-cert", "--tls-key", "--token-file", "--request-id", "--output", "--wide", "--help", "--version"}, verb)
 
 
+class LeadingOptions(unittest.TestCase):
+    def test_global_options_mean_the_same_before_the_command(self):
+        for options, command, message in (
+            ("--timeout soon", "stock list", b"--timeout"),
+            ("--timeout=1s -o xml", "user token add ann", b"--output"),
+            ("-oxml", "stock get -- -A", b"--output"),
+        ):
+            name, separator, operands = command.partition(" -- ")
+            before = holdfast(*f"{options} {command}".split())
+            after = holdfast(*f"{name} {options}{separator}{operands}".split())
+            self.assertEqual((before.returncode, before.stderr), (2, after.stderr))
+            self.assertIn(message, before.stderr)
+
+    def test_help_ignores_them(self):
+        self.assertEqual(holdfast("--endpoints", "a:1", "help", "stock").stdout, holdfast("help", "stock").stdout)
+
+
 class Completion(unittest.TestCase):
     """What stands behind a tab: the verbs' own tables, through the scripts for bash and zsh."""
 
@@ -179,6 +197,7 @@ class Completion(unittest.TestCase):
         (["order", "release", "--un"], ["--unseen", "--unless-confirmed"]), (["bench", "--distribution", ""], ["uniform", "zipf", "hot"]),
         (["stock", "list", "-o", "j"], ["json"]), (["cluster", "verify", "--hel"], ["--help"]), (["stock", "get", ""], []), (["nonsense", ""], []),
         (["stock", "get", "--endpoints", ""], []), (["user", "t"], ["token"]), (["user", "token", ""], ["add", "remove"]),
+        (["--endpoints", "a:1", "sto"], ["stock"]), (["-o", "json", "--timeout=1s", "stock", "get", "--st"], ["--stale"]), (["--endpoints", ""], []),
     )  # fmt: skip
 
     def test_every_verb_and_option(self):
@@ -194,6 +213,7 @@ class Completion(unittest.TestCase):
     def test_bash(self):
         script = 'source "$1"; program=$2; shift 2; COMP_WORDS=(holdfast "$@"); COMP_CWORD=$#; _holdfast "$program"; printf "%s\\n" "${COMPREPLY[@]}"'
         cases = self.CASES + ((["stock", "list", "--output", "=", "j"], ["json"]), (["bench", "--distribution", "="], ["uniform", "zipf", "hot"]))
+        cases += ((["--endpoints", "a", ":", "1,b", ":", "2", "sto"], ["stock"]), (["--endpoints", "=", "[", "::", "1]", ":", "1", "sto"], ["stock"]))
         for words, offered in cases:
             result = subprocess.run(["bash", "-c", script, "bash", SHELL / "holdfast.bash", PROGRAM, *words], capture_output=True, text=True, timeout=60, check=False)
             self.assertEqual((result.stderr, result.stdout.split()), ("", offered), words)
