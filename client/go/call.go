@@ -40,7 +40,7 @@ type call struct {
 	method   string
 	request  proto.Message
 	isRead   bool
-	isSpread bool // any node will do
+	isSpread bool // any node may serve it, not only the leader
 	deadline time.Time
 	attempt  time.Duration // the timeout of one attempt
 
@@ -65,7 +65,7 @@ func (c *connection) Invoke(ctx context.Context, method string, request, reply a
 	call.cause = call.encode()
 	call.tellID(options)
 	if err := checkLines(request.(proto.Message)); err != nil {
-		call.request, call.identity = request.(proto.Message), nil // its copy has lost the mistake, and would be taken
+		call.request, call.identity = request.(proto.Message), nil // a copy has nil for the empty list, and so would be valid
 		call.cause = err
 	}
 	if call.cause != nil {
@@ -76,7 +76,7 @@ func (c *connection) Invoke(ctx context.Context, method string, request, reply a
 			return call.end(kind)
 		}
 		now := time.Now()
-		if !now.Before(call.deadline) { // nobody is asked in vain, and so blamed for it
+		if !now.Before(call.deadline) { // an attempt would time out at once, and mark its node as failed
 			return call.end(ErrNotExecuted)
 		}
 		if call.until = now.Add(call.attempt); call.until.After(call.deadline) {
@@ -110,7 +110,8 @@ func orEmpty(request proto.Message) proto.Message {
 	return request
 }
 
-// checkLines refuses an empty list where no lines mean all there is: a program that has found nothing to release would release the whole order.
+// checkLines refuses an empty, non-nil list in commands for which no lines means all lines. Otherwise a program that
+// found nothing to release would release the whole order.
 func checkLines(request proto.Message) error {
 	switch request := request.(type) {
 	case *holdfastv1.ReleaseRequest, *holdfastv1.DeductRequest, *holdfastv1.ReturnOrderRequest, *holdfastv1.ReceiveTransferRequest,
@@ -131,7 +132,8 @@ func checkLines(request proto.Message) error {
 	return nil
 }
 
-// encode also finds what can't be sent. gRPC would tell it only when an attempt has begun, as it tells of one that a node may be executing.
+// encode marshals the request and checks its size before the first attempt. If gRPC reported these errors, they could
+// not be distinguished from the failure of an attempt that a node may have executed.
 func (call *call) encode() (err error) {
 	switch {
 	case call.isRead:
@@ -183,7 +185,8 @@ func newCall(ctx context.Context, client *Client, method string, request proto.M
 	}
 }
 
-// doubt: from here on the request says that it may not be the first of its kind, and no later failure proves that nothing was done.
+// doubt records that the command may have been executed. Later attempts set `resent`, and if they all fail, the outcome
+// is unknown.
 func (call *call) doubt() {
 	if !call.isRead && !call.inDoubt {
 		call.inDoubt = true
@@ -209,7 +212,7 @@ func (call *call) end(kind Kind) error {
 	return failure
 }
 
-// outcome is the end of one attempt.
+// outcome describes how one attempt ended.
 type outcome struct {
 	result  result
 	refusal Kind          // with `refused`, the kind of error
@@ -220,7 +223,7 @@ type outcome struct {
 	roundTrip time.Duration
 }
 
-// try makes one attempt. With `refused` comes the kind of error that it is.
+// try makes one attempt. If the result is `refused`, it also returns the kind of error.
 func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption) (result, Kind) {
 	client := call.client
 	token, err := call.token(ctx)
@@ -247,7 +250,7 @@ func (call *call) try(ctx context.Context, reply any, options []grpc.CallOption)
 	return ended.result, ended.refusal
 }
 
-// token gives the token source until the attempt's deadline.
+// token gets a token from the token source, within the attempt's deadline.
 func (call *call) token(ctx context.Context) (string, error) {
 	if call.client.token == nil {
 		return "", nil
@@ -296,7 +299,8 @@ func (client *Client) invoke(ctx context.Context, node *endpoint, began time.Tim
 	return outcome{result: last, refusal: refusal, pause: toldPause(last, trailer), where: node.address, err: err, roundTrip: time.Since(began)}
 }
 
-// keepWords is for the error, should this attempt be the last. One that has only run out of time says less than the one before.
+// keepWords stores the attempt's error, which the call returns if no other attempt follows. A harmless timeout does not
+// replace an earlier error, which is more informative.
 func (call *call) keepWords(last result, where string, err error) {
 	ranOut := statusCode(err) == codes.DeadlineExceeded && (call.isRead || last == notExecuted)
 	if last != answered && !(ranOut && call.cause != nil) {
@@ -304,7 +308,7 @@ func (call *call) keepWords(last result, where string, err error) {
 	}
 }
 
-// An error that is no status is gRPC's way to say that an answer was none.
+// statusCode returns the gRPC code of err. It is Unknown for an error without a status, such as an invalid reply.
 func statusCode(err error) codes.Code {
 	if err == nil {
 		return codes.OK
@@ -312,7 +316,7 @@ func statusCode(err error) codes.Code {
 	return status.Code(err)
 }
 
-// words returns what a status says, without gRPC's frame.
+// words returns the message of a status, without gRPC's "rpc error" prefix.
 func words(err error) string {
 	if said, ok := status.FromError(err); ok && said.Message() != "" {
 		return said.Message()
@@ -320,14 +324,15 @@ func words(err error) string {
 	return err.Error()
 }
 
-// isNodesOwn: nodes mark their failures. Those of the first release do not, but have words that no proxy has.
+// isNodesOwn reports whether the error comes from a node and not from a proxy. Nodes mark their errors with a trailer,
+// except those of the first release, which are recognized by their message.
 func isNodesOwn(err error, trailer metadata.MD) bool {
 	return len(trailer[metadataNode]) > 0 || (err != nil && strings.Contains(words(err), "nothing was executed"))
 }
 
 var errNoReply = errors.New("invalid reply: it has no verdict")
 
-// checkReply: the ledger never leaves a verdict out, so an empty reply must not read as success.
+// checkReply rejects a reply without a verdict. The ledger always sets one, so an empty reply must not count as success.
 func checkReply(request proto.Message, reply any) error {
 	if batch, ok := request.(*holdfastv1.ExecuteRequest); ok {
 		return checkResults(reply, len(batch.Commands))
@@ -359,7 +364,7 @@ func checkEach[R interface{ GetVerdict() holdfastv1.Verdict }](results []R, coun
 	return nil
 }
 
-// ---- what calls have in common ----
+// ---- state that all calls share ----
 
 func (client *Client) pauseAfter(attempts int, told, left time.Duration) time.Duration {
 	client.lock.Lock()
@@ -367,7 +372,8 @@ func (client *Client) pauseAfter(attempts int, told, left time.Duration) time.Du
 	return pauseAfter(attempts, told, left, client.random.Float64())
 }
 
-// anyNode is for a stream, which is not among the node's calls. It also returns the context for the request.
+// anyNode chooses a node for a stream, and returns the context for the request. A stream does not count as one of the
+// node's calls in flight.
 func (client *Client) anyNode(ctx context.Context, now time.Time) (*endpoint, context.Context) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
@@ -394,7 +400,8 @@ func (client *Client) endStream(node *endpoint, began time.Time, told report, ha
 	}
 }
 
-// beginAttempt returns the node to ask, or nil if the client is closed, and the context for the request. choose runs under the lock.
+// beginAttempt returns the node to call, or nil if the client is closed, and the context for the request. choose runs
+// under the lock.
 func (client *Client) beginAttempt(ctx context.Context, choose func(*endpoints, time.Time) *endpoint, now time.Time) (*endpoint, context.Context) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
@@ -406,13 +413,13 @@ func (client *Client) beginAttempt(ctx context.Context, choose func(*endpoints, 
 	return node, guard(ctx, node.identity, client.endpoints.retired)
 }
 
-// endAttempt keeps what it tells about the node, and about the leader.
+// endAttempt records whether the node responded, and what it reported about the leader.
 func (client *Client) endAttempt(node *endpoint, last result, began time.Time, wasCancelled bool, told report) {
 	client.lock.Lock()
 	defer client.lock.Unlock()
 	defer client.endpoints.end(node)
 	hasFailed := last == notExecuted || last == inDoubt
-	if client.isClosed || (hasFailed && wasCancelled) { // by the caller, which says nothing about the node
+	if client.isClosed || (hasFailed && wasCancelled) { // a cancellation is not the node's fault
 		return
 	}
 	now := time.Now()

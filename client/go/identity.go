@@ -14,8 +14,8 @@ import (
 	"holdfast/client/go/holdfastv1"
 )
 
-// What tells the attempts at one command from another command: request_id and requested_at, the same in all of them, and `resent` in those
-// that may not be the first. ledger.proto has the rules.
+// This file makes commands idempotent. A command's identity is its request_id and requested_at, which stay the same in
+// every attempt. An attempt that may be a duplicate also sets `resent`. The rules are in ledger.proto.
 
 // The fields have the same numbers in every command.
 const (
@@ -23,7 +23,7 @@ const (
 	fieldRequestedAt = 12
 	fieldResent      = 17
 
-	maxIdentityBytes = 56 // what appendIdentity adds
+	maxIdentityBytes = 56 // the most that appendIdentity adds
 )
 
 type command interface {
@@ -68,7 +68,7 @@ func (call *call) tellID(options []grpc.CallOption) {
 	}
 }
 
-// Only commands can say that they are sent again: reads need not.
+// isCommand reports whether the request changes the ledger. Only commands have an identity.
 func isCommand(request proto.Message) bool {
 	_, ok := request.(command)
 	return ok

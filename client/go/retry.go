@@ -8,40 +8,43 @@ import (
 	"google.golang.org/grpc/metadata"
 )
 
-// The policy of a call, without clock and network: what an attempt tells of the request, and how long to wait before the next one.
+// This file has the retry policy: how to classify an attempt, and how long to wait before the next one. It uses neither
+// the clock nor the network.
 
 const (
 	defaultTimeout = 10 * time.Second
-	// An attempt may take a quarter of the call's time, so that a node that hangs does not take all of it, but at least this:
+	// The minimum timeout of an attempt. Otherwise an attempt gets a quarter of the call's timeout, so that a node that
+	// hangs cannot use all of it.
 	shortestAttempt = 500 * time.Millisecond
-	// What the last attempt is left with. One that has less rarely gets an answer, and one that gets none makes the outcome
-	// unknown where it was known before.
+	// The time reserved for the last attempt. A shorter attempt would probably time out, and so turn a known outcome
+	// into an unknown one.
 	lastAttempt   = 50 * time.Millisecond
 	shortestPause = 10 * time.Millisecond
 	longestPause  = 500 * time.Millisecond
-	// So many attempts outlast an election. A longer pause between them would add more to a failover than that takes.
+	// The first electionAttempts attempts outlast an election. They are at most electionPause apart, so that the backoff
+	// adds little to a failover.
 	electionAttempts = 10
 	electionPause    = 200 * time.Millisecond
 )
 
-// What one attempt tells about the request.
+// result classifies one attempt.
 type result int
 
 const (
-	answered    result = iota // the ledger's reply is here
-	notExecuted               // surely not; another node may
-	overloaded                // surely not; the cluster has too much to do
-	inDoubt                   // it may have been
-	refused                   // surely not, and another node would say the same
+	answered    result = iota // the ledger replied
+	notExecuted               // not executed; another node may succeed
+	overloaded                // not executed; the cluster is overloaded
+	inDoubt                   // possibly executed
+	refused                   // not executed; every node would refuse it
 )
 
-// What is known of an attempt that has failed, besides its status.
+// evidence is what is known about a failed attempt, besides its status.
 type evidence struct {
-	isMarked bool // a node itself says so, not a proxy or this side's library
-	isSent   bool // something may have left for the node
+	isMarked bool // the status comes from a node, not from a proxy or the local gRPC library
+	isSent   bool // the request may have been sent
 }
 
-// classify returns the kind of error with which a refusal ends the call; for the others it is empty.
+// classify returns the result of an attempt. For `refused` it also returns the kind of error that ends the call.
 func classify(code codes.Code, seen evidence) (result, Kind) {
 	switch code {
 	case codes.OK:
@@ -76,7 +79,7 @@ func attemptTimeout(timeout time.Duration) time.Duration {
 	return shortestAttempt
 }
 
-// toldPause returns for how long a node that has too much to do wants to be left alone. 0: it does not say.
+// toldPause returns the retry delay that an overloaded node requested, or 0 if there is none.
 func toldPause(last result, trailer metadata.MD) time.Duration {
 	if told := trailer[metadataPause]; last == overloaded && len(told) > 0 {
 		if ms, err := strconv.ParseUint(told[0], 10, 32); err == nil {
@@ -86,8 +89,9 @@ func toldPause(last result, trailer metadata.MD) time.Duration {
 	return 0
 }
 
-// pauseAfter returns how long to wait after so many attempts, at least one: twice as long each time, of which between half and all by
-// chance (0 to 1); no less than a node has told; and shorter where the last attempt would begin too late. 0: too little time is left for another one.
+// pauseAfter returns the delay before the next attempt, or 0 if too little time is left for one. The delay doubles with
+// each attempt, and the jitter `chance` (0 to 1) removes up to half of it. It is at least the delay `told` that a node
+// requested, unless the last attempt would then begin too late.
 func pauseAfter(attempts int, told, left time.Duration, chance float64) time.Duration {
 	if left <= lastAttempt {
 		return 0
@@ -100,7 +104,7 @@ func pauseAfter(attempts int, told, left time.Duration, chance float64) time.Dur
 		pause = longestPause
 	}
 	pause -= time.Duration(chance * float64(pause/2))
-	if pause < told { // and not all who were told so at once
+	if pause < told { // with jitter, so that clients do not all retry at once
 		pause = told + time.Duration(chance*float64(told/4))
 	}
 	if pause > left-lastAttempt {

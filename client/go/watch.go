@@ -14,31 +14,32 @@ import (
 	"holdfast/client/go/holdfastv1"
 )
 
-// The way of a Watch. Any node is asked, and sends for as long as it lives. When it ends, or says nothing for too long, another one is asked
-// for what follows the last event that was received.
+// This file implements Watch. Any node can serve the stream. If that node fails or is silent for too long, the stream
+// resumes on another node, after the last event that was received.
 
-// A node says something every 2 s: one that does not for so long is not heard.
+// A node sends an event or a heartbeat every 2 s. After this long without either, it is considered unreachable.
 const longestSilence = 10 * time.Second
 
-// watch is what the generated client takes for a stream of one node.
+// watch is a grpc.ClientStream that hides reconnections from the generated client.
 type watch struct {
 	client  *Client
 	ctx     context.Context
 	desc    *grpc.StreamDesc
 	options []grpc.CallOption
-	request *holdfastv1.WatchRequest // its position moves on with each event
-	ended   error                    // for good
+	request *holdfastv1.WatchRequest // its position advances with each event
+	ended   error                    // the error that ended the stream permanently
 	failed  int                      // attempts since the last event
-	resume  time.Time                // the next one begins no earlier
+	resume  time.Time                // the earliest time for the next attempt
 
-	// The present attempt; nil if there is none. A stream is not among the node's calls: if the node is dropped, another one goes on.
+	// The current attempt; events is nil if there is none. A stream does not count as a call in flight, so its node may
+	// be removed from the endpoints. The stream then resumes on another node.
 	events grpc.ClientStream
 	cancel context.CancelFunc
 	node   *endpoint
 	began  time.Time
 }
 
-// NewStream returns a stream that outlives its nodes.
+// NewStream returns a stream that survives the failure of a node.
 func (c *connection) NewStream(ctx context.Context, desc *grpc.StreamDesc, method string, options ...grpc.CallOption) (grpc.ClientStream, error) {
 	if method != holdfastv1.Ledger_Watch_FullMethodName {
 		return nil, &Error{Kind: ErrUnsupported, Method: desc.StreamName, cause: errors.New("the only supported streaming method is Watch")}
@@ -56,11 +57,11 @@ func (w *watch) Context() context.Context     { return w.ctx }
 func (w *watch) Header() (metadata.MD, error) { return nil, nil }
 func (w *watch) Trailer() metadata.MD         { return nil }
 
-// RecvMsg returns the next event. After ErrNotExecuted it may be called again: no node has served the stream for as long as a call may take, and it
-// goes on when one does. After any other error it has ended.
+// RecvMsg returns the next event. It returns ErrNotExecuted if no node has served the stream within the client's
+// timeout; call it again to keep trying. Any other error ends the stream.
 func (w *watch) RecvMsg(message any) error {
 	event := message.(*holdfastv1.WatchEvent)
-	var patience time.Time // from the first failure on: a node that falls silent has used none of it
+	var patience time.Time // the deadline for reconnecting, counted from the first failure
 	for w.ended == nil && !w.isInterrupted() {
 		if pause := time.Until(w.resume); pause > 0 {
 			w.client.wait(w.ctx, pause)
@@ -71,7 +72,7 @@ func (w *watch) RecvMsg(message any) error {
 			w.keep(event)
 			return nil
 		}
-		if w.isInterrupted() { // which says nothing about the node
+		if w.isInterrupted() { // an interruption is not the node's fault
 			break
 		}
 		if w.giveUp(err); w.ended != nil {
@@ -94,11 +95,11 @@ func (w *watch) failure(kind Kind, cause error) *Error {
 	return failure
 }
 
-// isInterrupted ends the stream with its context or its client.
+// isInterrupted ends the stream and returns true if its context is done or the client is closed.
 func (w *watch) isInterrupted() bool {
 	kind := w.client.interruption(w.ctx)
 	if kind == "" && w.ctx.Err() != nil {
-		kind = ErrCancelled // by its deadline
+		kind = ErrCancelled // the context's deadline has passed
 	}
 	if kind == "" {
 		return false
@@ -121,7 +122,7 @@ func (w *watch) receive(event *holdfastv1.WatchEvent) error {
 	if err := w.events.RecvMsg(event); err != nil {
 		return err
 	}
-	if event.Position == "" { // to go on from there would leave a gap
+	if event.Position == "" { // resuming without a position would skip events
 		return errors.New("invalid event: it has no position")
 	}
 	return nil
@@ -136,7 +137,7 @@ func (w *watch) keep(event *holdfastv1.WatchEvent) {
 	}
 }
 
-// begin asks a node.
+// begin opens the stream on a node.
 func (w *watch) begin() error {
 	w.began = time.Now()
 	ctx, cancel := context.WithCancel(w.ctx)
@@ -152,7 +153,7 @@ func (w *watch) begin() error {
 	}
 	w.events = events
 	if err := events.SendMsg(w.request); err != nil {
-		return events.RecvMsg(&holdfastv1.WatchEvent{}) // which knows why
+		return events.RecvMsg(&holdfastv1.WatchEvent{}) // gRPC reports the actual error through RecvMsg
 	}
 	return events.CloseSend()
 }
@@ -164,13 +165,13 @@ func (w *watch) leave() {
 	w.events = nil
 }
 
-// giveUp ends an attempt, and the stream, if other nodes would say the same.
+// giveUp ends the current attempt. It also ends the stream if every node would return the same error.
 func (w *watch) giveUp(err error) {
 	var header, trailer metadata.MD
 	if w.events != nil {
 		header, _ = w.events.Header() // a stream that failed early has none
 	}
-	if _, isStatus := status.FromError(err); isStatus && w.events != nil { // else the stream has not ended, and has none yet
+	if _, isStatus := status.FromError(err); isStatus && w.events != nil { // only an ended stream has a trailer
 		trailer = w.events.Trailer()
 	}
 	w.leave()
@@ -180,6 +181,6 @@ func (w *watch) giveUp(err error) {
 	if last == refused {
 		w.ended = w.failure(refusal, err)
 	}
-	// A reader that was too slow, or one too many, says nothing about the node.
+	// A node that drops a slow consumer, or that has too many consumers, has not failed.
 	w.client.endStream(w.node, w.began, reportOf(header, trailer), last != refused && last != overloaded)
 }
