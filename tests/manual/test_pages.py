@@ -55,6 +55,15 @@ class Links(unittest.TestCase):
         self.assertEqual([figure for figure in figures if figure.removesuffix(" orders/s") not in measured], [])
 
 
+class Length(unittest.TestCase):
+    def test_the_manual_stays_short(self):
+        """Counts as `wc -w` does, code samples and tables included."""
+        folders = [SOURCES / "docs" / name for name in ("concepts", "guides", "operating")]
+        words = sum(len(page.read_text().split()) for folder in folders for page in folder.rglob("*.md"))
+        print(f"concepts, guides and operating pages: {words:,} words")
+        self.assertLessEqual(words, 41_000, "shorten a page, or move details to docs/reference")
+
+
 class Blocks(unittest.TestCase):
     maxDiff = None
 
