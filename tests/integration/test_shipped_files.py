@@ -79,6 +79,18 @@ class Image(harness.TestCase):
         done = run(BUILD / "gateway/holdfast-gateway", "--check-config", environment=image_environment())
         self.assertRegex(done.stdout, r"(?m)^address = 0\.0\.0\.0:7060\b", done)
 
+    def test_it_takes_only_the_tarball_of_its_architecture(self):
+        (command,) = re.findall(r"^RUN (mv .*)$", CONTAINERFILE.replace("\\\n", ""), re.MULTILINE)
+        own, other = f"holdfast-0.4.0-linux-{os.uname().machine}", "holdfast-0.4.0-linux-riscv64"
+        older = own.replace("0.4.0", "0.3.0")
+        for names, taken in (([own, other], [own]), ([other], []), ([own, older], [])):
+            directory = WORK.new("unpacked")
+            for name in names:
+                (directory / name / name).mkdir(parents=True)
+            done = subprocess.run(["sh", "-c", command], cwd=directory, capture_output=True, text=True, check=False)
+            self.assertEqual([path.name for path in directory.glob("holdfast/*")], taken)
+            self.assertEqual((done.returncode, "exactly one" in done.stderr), (0, False) if taken else (1, True))
+
     def test_it_has_ca_certificates(self):
         self.assertRegex(CONTAINERFILE.rpartition("\nFROM ")[2], r"apt-get install .*\bca-certificates\b")
 
