@@ -15,7 +15,7 @@ from holdfast.v1.ledger_pb2 import (
     HistoryRow, ListHistoryRequest, ListOrdersRequest, ListPastStockRequest, Order, StockKey, SumHistoryRequest, WatchRequest,
 )  # fmt: skip
 
-NOT_SUMMED = (HistoryRow.POLICY, HistoryRow.RETIRE, HistoryRow.REVIVE, HistoryRow.CREATE)
+NOT_SUMMED = (HistoryRow.POLICY, HistoryRow.RETIRE, HistoryRow.REVIVE, HistoryRow.CREATE, HistoryRow.QUOTA, HistoryRow.LOT)
 
 
 def place(row):

@@ -2,7 +2,9 @@
 """A cluster of each release becomes one of today's, node by node and under load; until the ledger's version is raised it can go back, and after it
 every listing has what was written before. The clients of the second release work throughout, also when the events of version 4 flow."""
 
+import itertools
 import json
+import subprocess
 import time
 
 import harness  # first: it finds grpcio and the stubs
@@ -268,6 +270,68 @@ class FromFourthRelease(Upgrade, harness.TestCase):
         self.do("order deduct pinned")
         self.assertEqual(self.lots(), {"bad": 10, "good": good - 2, "": 9})
         return ["milk"], [*self.sales, "pinned", "raised"]
+
+
+class FromFifthRelease(Upgrade, harness.TestCase):
+    """This release has today's ledger version, so every feature works while the cluster is mixed and after a rollback."""
+
+    commit = released.FIFTH
+
+    def do(self, line, verdict=None):
+        """The released command line and today's take turns, and so do the nodes that they call."""
+        program, node = next(self.programs), next(self.nodes)
+        command = [program, *line.split(), "-o", "json", "--timeout", "2m", "--endpoints", node.client_address]
+        run = subprocess.run(command, env={}, capture_output=True, text=True, timeout=seconds(60), check=False)
+        self.assertEqual(run.returncode, 0 if verdict is None else 1, run)
+        rows = [json.loads(row) for row in run.stdout.splitlines()]
+        if verdict is not None:
+            self.assertEqual(rows[0]["verdict"], verdict, run)
+        return rows
+
+    def before_the_upgrade(self, cluster):
+        self.cluster = cluster
+        self.programs = itertools.cycle([released.find(self.commit).holdfast, harness.HOLDFAST])
+        self.nodes = itertools.cycle(cluster.nodes)
+        self.skus = []
+        self.seen = set()  # whether today's release leads, and how many nodes run it
+        self.do("settings reserve_failed_events=yes")
+        self.begin_sku()
+
+    def begin_sku(self):
+        sku = f"milk-{len(self.skus)}"
+        self.skus.append(sku)
+        self.do(f"stock set {sku} 50 --lot bad=10 --lot good=40")
+        self.do(f"lot block {sku} bad")
+        self.do(f"quota put {sku} app --quantity 5 --cap")
+        self.do(f"order reserve {sku}-held {sku}=3 --channel app --ttl 1h")
+        self.do(f"order reserve {sku}-over {sku}=3 --channel app --request-id {sku}-over", "INSUFFICIENT_STOCK")
+        self.do(f"order sell {sku}-large {sku}=38", "INSUFFICIENT_STOCK")
+        self.do(f"order sell {sku}-recalled {sku}=1 --lot bad", "LOT_BLOCKED")
+
+    def finish_sku(self):
+        """Continues what was begun before the last node changed its release."""
+        sku = self.skus[-1]
+        self.do(f"order deduct {sku}-held")
+        self.do(f"order sell {sku}-rest {sku}=2 --channel app")
+        self.do(f"order sell {sku}-more {sku}=1 --channel app", "INSUFFICIENT_STOCK")
+        self.do(f"quota put {sku} app --quantity 20 --cap")
+        (retry,) = self.do(f"order reserve {sku}-over {sku}=3 --channel app --request-id {sku}-over", "INSUFFICIENT_STOCK")
+        self.assertTrue(retry["replayed"])
+        self.assertEqual({row["lot"]: row["quantity"] for row in self.do(f"lot list {sku}")}, {"bad": 10, "good": 35})
+
+    def after_a_node(self):
+        self.finish_sku()
+        self.begin_sku()
+        result = self.do("cluster verify")[-1]
+        self.assertEqual((result["verdict"], result["nodes"]), ("EQUAL", 3))
+        self.seen.add((self.cluster.leader().program is HOLDFASTD, sum(node.program is HOLDFASTD for node in self.cluster.nodes)))
+
+    def after_the_raise(self):
+        """The raise changes nothing here."""
+        self.finish_sku()
+        self.assertEqual({count for _, count in self.seen}, {0, 1, 2, 3})
+        self.assertEqual({leads for leads, count in self.seen if count in (1, 2)}, {False, True}, "each release led a mixed cluster")
+        return self.skus, [f"{sku}-{order}" for sku in self.skus for order in ("held", "rest")]
 
 
 if __name__ == "__main__":
