@@ -14,41 +14,7 @@
 #include "commands/lines.h"
 #include "ledger/allocation.h"
 #include "ledger/lot.h"
-
-/* Returns why the text is invalid, or NULL if it is valid. */
-static const char *text_fault(struct bytes text)
-{
-    if (text.len > LIMIT_TEXT_BYTES) {
-        return "is longer than 255 bytes";
-    }
-    if (bytes_is_text(text)) {
-        return NULL;
-    }
-    return memchr(text.data, 0, text.len) != NULL ? "contains a NUL" : "is not UTF-8";
-}
-
-_Static_assert(LIMIT_ID_BYTES == 255 && LIMIT_TEXT_BYTES == 255,
-               "ids and texts must have the same limit, because one function checks both");
-
-static const char *id_fault(struct bytes id)
-{
-    return id.len == 0 ? "is empty" : text_fault(id);
-}
-
-bool ledger_id_check(const char *field, struct bytes id, struct error *error)
-{
-    const char *fault = id_fault(id);
-    return fault == NULL ||
-           error_set(error, "%s %s: it must be 1 to 255 bytes of UTF-8 without NUL", field, fault);
-}
-
-bool ledger_text_check(const char *field, struct bytes text, struct error *error)
-{
-    const char *fault = text_fault(text);
-    return fault == NULL ||
-           error_set(error, "%s %s: it must be at most 255 bytes of UTF-8 without NUL", field,
-                     fault);
-}
+#include "text_check.h"
 
 /* Lots and channels have a lower limit than other ids. Their commands enforce it. */
 static bool refuse_id(unsigned number, struct bytes id, struct error *error)

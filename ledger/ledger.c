@@ -25,17 +25,14 @@
 #include "commands/admin/warehouse.h"
 #include "commands/allocation/quotas.h"
 #include "commands/batch.h"
-#include "commands/command.h"
+#include "commands/dispatch.h"
 #include "commands/guard.h"
 #include "commands/idempotency.h"
 #include "commands/lots/lot_sweep.h"
-#include "commands/lots/named_lots.h"
 #include "commands/orders/cover.h"
 #include "commands/orders/due.h"
 #include "commands/orders/refusal.h"
 #include "commands/shared_ids.h"
-#include "commands/stock/limits.h"
-#include "commands/stock/observation.h"
 #include "ledger/read_only.h"
 #include "prefetch.h"
 #include "queries/changes.h"
@@ -198,122 +195,6 @@ const struct ledger_moves *ledger_last_moves(const struct ledger *ledger)
     return &ledger->state.moves;
 }
 
-/* ---- one command ---- */
-
-void ledger_execute_kind(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result)
-{
-    /* Prepare to match the command's lots to its lines. SetStock is excluded because it has no
-     * lines. */
-    if (command->lots.len != 0 && command->kind != LEDGER_SET_STOCK) {
-        ledger_begin_named_lots(ledger, command);
-    }
-    switch (command->kind) {
-#define X(number, NAME, name, ...)                                                                 \
-    case LEDGER_##NAME:                                                                            \
-        ledger_execute_##name(ledger, command, result);                                            \
-        return;
-        LEDGER_COMMANDS(X)
-#undef X
-    }
-    assert(false && "ledger_command_check must reject unknown command kinds");
-}
-
-static void dispatch(struct ledger *ledger, const struct ledger_command *command,
-                     struct ledger_result *result)
-{
-    if ((command->as_of_ms | command->occurred_at_ms) != 0 &&
-        ledger_has_future_time(ledger, command, result)) {
-        result->verdict = LEDGER_TIME_OUT_OF_RANGE;
-        return;
-    }
-    ledger->result = result;
-    /* Some rules can be checked only after the command has made its changes. The guard rolls the
-     * changes back if the command broke such a rule. */
-    if (ledger_may_exceed_limits(ledger, command) || command->expires_after.len != 0) {
-        ledger_begin_guard(ledger);
-    }
-    ledger_execute_kind(ledger, command, result);
-    if (ledger->guard.is_active) {
-        ledger_end_guard(ledger, command, result);
-    }
-    ledger->result = NULL;
-}
-
-/* Executes a valid command. If the nodes' clocks differ from ledger time (wall_offset_ms), first
- * converts any times that the client gave to ledger time. */
-static void execute(struct ledger *ledger, const struct ledger_command *command,
-                    struct ledger_result *result)
-{
-    if (ledger->wall_offset_ms == 0 || (command->as_of_ms | command->occurred_at_ms |
-                                        command->counted_at_ms | command->orders_until_ms) == 0) {
-        dispatch(ledger, command, result);
-        return;
-    }
-    struct ledger_command converted = *command;
-    ledger_convert_command_times(ledger, &converted);
-    ledger->sent = command;
-    dispatch(ledger, &converted, result);
-    ledger->sent = NULL;
-}
-
-/* Validates the command and checks that the ledger version supports it. Returns the refusal, or
- * LEDGER_VERDICT_UNSPECIFIED if the command is valid. The refusal need not be stored for retries:
- * an invalid command fails the same way every time, and nodes refuse a command of a later version
- * before it enters the log. */
-static enum ledger_verdict validate_command(const struct ledger *ledger,
-                                            const struct ledger_command *command)
-{
-    struct error why;
-    struct ledger_command_form form;
-    ledger_command_check(command, &form, &why);
-    if (form.verdict == LEDGER_MALFORMED_COMMAND || form.since > ledger_version(ledger)) {
-        return LEDGER_MALFORMED_COMMAND;
-    }
-    /* Only ledger version 1 compares the TTL with the longest_ttl setting here. Later versions do
-     * so after duplicate detection, because the setting may change between a request and its
-     * retry. */
-    if (command->has_ttl && command->ttl_ms > ledger->state.settings.longest_ttl &&
-        !ledger_has(ledger, FEATURE_SETTINGS)) {
-        return LEDGER_LIMIT_EXCEEDED;
-    }
-    return form.verdict == LEDGER_OK ? LEDGER_VERDICT_UNSPECIFIED : form.verdict;
-}
-
-void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
-                    struct ledger_result *result)
-{
-    result->verdict = validate_command(ledger, command);
-    if (result->verdict == LEDGER_VERDICT_UNSPECIFIED) {
-        execute(ledger, command, result);
-    }
-}
-
-/* Executes the command, unless it is a retry of a request whose result is stored. */
-static void execute_once(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result)
-{
-    result->verdict = validate_command(ledger, command);
-    if (result->verdict != LEDGER_VERDICT_UNSPECIFIED) {
-        return;
-    }
-    if (command->request_id.len == 0) {
-        execute(ledger, command, result);
-        return;
-    }
-    if (ledger_replay_request(ledger, command, result)) {
-        return;
-    }
-    if (ledger_command_needs_request_id(command) && !ledger_request_is_timely(ledger, command)) {
-        result->verdict = LEDGER_REQUEST_EXPIRED;
-    } else {
-        execute(ledger, command, result);
-    }
-    if (ledger_should_store_request(ledger, command, result)) {
-        ledger_store_request(ledger, command, result);
-    }
-}
-
 /* ---- one entry ---- */
 
 static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *reader,
@@ -337,7 +218,7 @@ static bool apply_commands(struct ledger *ledger, struct ledger_entry_reader *re
         ledger_touch(ledger, 1 + command.line_count);
         record_cache_clear(&ledger->cache);
         ledger_renew_lot_budget(ledger);
-        execute_once(ledger, &command, &result);
+        ledger_execute_once(ledger, &command, &result);
         if (result.failed_line_count != 0) {
             ledger_record_order_refusal(ledger, &command, &result);
         }
@@ -394,18 +275,6 @@ static void sweep(struct ledger *ledger, const struct ledger_entry_reader *reade
         entry_bytes = entry_bytes < max_bytes ? entry_bytes : max_bytes;
     }
     ledger_sweep(ledger, command_count, entry_bytes);
-}
-
-/* Charges work to the current entry. The unit is the work of processing one order line. Fails the
- * entry if the total exceeds the limit that was passed to ledger_try. */
-void ledger_touch(struct ledger *ledger, uint32_t lines)
-{
-    ledger->touched += lines;
-    if (ledger->max_touched != 0 && ledger->touched > ledger->max_touched &&
-        !ledger_failed(ledger)) {
-        ledger->gave_up = true;
-        error_set(&ledger->error, "the entry affects too many lines to be applied on this thread");
-    }
 }
 
 bool ledger_apply(struct ledger *ledger, uint64_t index, struct bytes entry,

@@ -17,34 +17,10 @@
 #include <inttypes.h>
 
 #include "base/planted.h"
+#include "commands/batch_member.h"
 #include "commands/command.h"
+#include "commands/dispatch.h"
 #include "records/store_access.h"
-
-/* Gives a command the request id and request time of its batch. */
-static void inherit_request_id(const struct ledger_command *batch, struct ledger_command *command)
-{
-    assert(batch->kind == LEDGER_BATCH);
-    command->request_id = batch->request_id;
-    command->requested_at_ms = batch->requested_at_ms;
-}
-
-struct ledger_command ledger_command_of_result(struct ledger *ledger,
-                                               const struct ledger_command *command,
-                                               const struct ledger_result *result)
-{
-    struct ledger_command subject = *command;
-    if (command->kind == LEDGER_BATCH && result->refused != 0) {
-        struct ledger_entry_reader reader = ledger_batch_open(&command->commands);
-        struct error decode_error;
-        /* `refused` counts from 1, so the last command decoded into `subject` is the refused
-         * one. */
-        while (reader.read < result->refused &&
-               ledger_entry_next(&reader, &subject, &ledger->command_lines, &decode_error)) {
-        }
-        inherit_request_id(command, &subject);
-    }
-    return subject;
-}
 
 /* Refuses the next command and returns true if the batch has reached its work limit. A log entry
  * that reaches its work limit leaves its remaining commands to a later entry. A batch cannot be
@@ -72,7 +48,7 @@ static void execute_all(struct ledger *ledger, const struct ledger_command *batc
     while (result->verdict == LEDGER_OK &&
            ledger_entry_next(&reader, &command, &ledger->command_lines, &decode_error)) {
         struct ledger_result command_result = {0};
-        inherit_request_id(batch, &command);
+        ledger_inherit_request_id(batch, &command);
         if (!refuse_if_over_limit(ledger, touched_before, &command_result)) {
             ledger_touch(ledger, 1 + command.line_count);
             record_cache_clear(&ledger->cache);

@@ -13,11 +13,4 @@ uint32_t ledger_visit_batch(struct ledger *ledger, const struct ledger_command *
                             const struct ledger_result *batch_result, uint32_t position,
                             ledger_result_visit visit, void *context);
 
-/* Returns the command that `result` refers to, which is normally `command` itself. If `command` is
- * a batch and one of its commands was refused, returns the refused command, with the batch's
- * request id and time. The refused command's lines are decoded into ledger->command_lines. */
-struct ledger_command ledger_command_of_result(struct ledger *ledger,
-                                               const struct ledger_command *command,
-                                               const struct ledger_result *result);
-
 #endif

@@ -35,11 +35,4 @@ static inline bool ledger_should_apply(const struct ledger *ledger,
     return result->verdict == LEDGER_OK && !result->replayed && !ledger_failed(ledger);
 }
 
-/* Calls the ledger_execute_NAME of a valid command. */
-void ledger_execute_kind(struct ledger *ledger, const struct ledger_command *command,
-                         struct ledger_result *result);
-/* Validates a command and executes it. The caller has handled retries. */
-void ledger_execute(struct ledger *ledger, const struct ledger_command *command,
-                    struct ledger_result *result);
-
 #endif

@@ -48,7 +48,7 @@
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/admin/warehouse.h"
-#include "commands/batch.h"
+#include "commands/batch_member.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
 #include "commands/orders/order.h"
@@ -441,8 +441,8 @@ void ledger_store_order_request(struct ledger *ledger, const struct ledger_comma
                                 const struct ledger_result *result)
 {
     const struct ledger_command *sent = ledger_as_sent(ledger, command);
-    /* If ledger_should_store_request is true, ledger.c stores the result after the command has run,
-     * so it must not be stored here too. */
+    /* If ledger_should_store_request is true, dispatch.c stores the result after the command has
+     * run, so it must not be stored here too. */
     if (!ledger_should_store_request(ledger, sent, result)) {
         ledger_store_request(ledger, sent, result);
     }

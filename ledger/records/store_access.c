@@ -13,16 +13,6 @@
 
 #include "base/planted.h"
 
-bool ledger_take_error(struct ledger *ledger, struct error *error)
-{
-    if (!ledger_failed(ledger)) {
-        return true;
-    }
-    *error = ledger->error;
-    ledger->error = (struct error){0};
-    return false;
-}
-
 /* ---- reading ---- */
 
 bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct bytes *value)

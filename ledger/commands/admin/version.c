@@ -80,8 +80,3 @@ void ledger_execute_raise_version(struct ledger *ledger, const struct ledger_com
         apply(ledger, command->version);
     }
 }
-
-unsigned ledger_version(const struct ledger *ledger)
-{
-    return ledger->clock.ledger_version != 0 ? ledger->clock.ledger_version : LEDGER_VERSION_FIRST;
-}

@@ -10,7 +10,7 @@
  */
 #include "commands/orders/refusal.h"
 
-#include "commands/batch.h"
+#include "commands/batch_member.h"
 #include "commands/stock/posting.h"
 
 /* Returns the failed line to record in the history, or NULL if there is none. */

@@ -16,6 +16,7 @@
 #include <assert.h>
 
 #include "commands/command.h"
+#include "commands/dispatch.h"
 #include "commands/stock/adjustments.h"
 
 static enum ledger_verdict check_is_pending(const struct adjustment_slot *slot,
