@@ -2,7 +2,8 @@
  * history_sums.c - sums the changes in a time range, by stock level and kind of change.
  *
  * For a stock level that has not changed since the start of the range, only its record is read. For
- * the others, all history rows in the range are read.
+ * the others, all history rows in the range are read. They are read for a batch of levels in one
+ * scan, because a seek for each level costs more than its rows, and grows with the number of files.
  *
  * The query fails on a storage error, on an invalid cursor, or if the `yield_hook` callback cancels
  * it.
@@ -11,7 +12,20 @@
 
 #include <assert.h>
 
-enum { SUMS_CURSOR = 'm', ROWS_BETWEEN_YIELDS = 1024 };
+#include "commands/lines.h"
+
+enum {
+    SUMS_CURSOR = 'm',
+    ROWS_BETWEEN_YIELDS = 1024,
+    BATCH_LEVELS = 32,
+    ROWS_BEFORE_SEEK = 10, /* consecutive unneeded rows; a seek costs about as much as 40 */
+};
+
+struct batch_level {
+    struct ledger_key cursor; /* SUMS_CURSOR in place of the kind, then the stock key */
+    struct stock_key level;   /* points into `cursor` */
+    uint64_t levels_read;     /* sum_query.levels_read, up to this level */
+};
 
 struct sum_query {
     struct stock_walk walk; /* its context points to this struct */
@@ -21,11 +35,16 @@ struct sum_query {
     ledger_sums_visit visit;
     void *context;
     struct buffer *next_cursor;
-    struct ledger_kind_sum kinds[HISTORY_KINDS]; /* sums for the current stock level */
-    /* True if a row of the current stock level has been added to `kinds`. */
-    bool has_rows;
-    /* The work done so far: the number of history rows and stock levels read. */
-    uint64_t records_read;
+    struct batch_level levels[BATCH_LEVELS]; /* those that can have rows in the range */
+    uint32_t count;
+    uint32_t at;                                 /* the level whose history is being read */
+    uint32_t skipped;                            /* consecutive rows that were not needed */
+    struct ledger_kind_sum kinds[HISTORY_KINDS]; /* sums for levels[at] */
+    bool has_rows;                               /* a row has been added to `kinds` */
+    /* The work done so far. */
+    uint64_t levels_read;
+    uint64_t rows_read;
+    bool is_page_full;
     bool failed;
 };
 
@@ -52,12 +71,13 @@ static void add_row(struct ledger_kind_sum *sum, const struct history_record *ro
     add_saturating(&sum->reserved_change, row->reserved_after - row->reserved_before);
 }
 
-/* Counts one history row or stock level as work done, and periodically calls the `yield_hook`
- * callback. Returns false if the query was cancelled. */
-static bool record_progress(struct sum_query *sums)
+/* Increments levels_read or rows_read, and periodically calls the `yield_hook` callback. Returns
+ * false if the query was cancelled. */
+static bool record_progress(struct sum_query *sums, uint64_t *counter)
 {
-    sums->records_read++;
-    if (sums->yield_hook == NULL || sums->records_read % ROWS_BETWEEN_YIELDS != 0 ||
+    ++*counter;
+    if (sums->yield_hook == NULL ||
+        (sums->levels_read + sums->rows_read) % ROWS_BETWEEN_YIELDS != 0 ||
         sums->yield_hook->call(sums->yield_hook->context)) {
         return true;
     }
@@ -65,71 +85,116 @@ static bool record_progress(struct sum_query *sums)
     return error_set(sums->walk.error, "the history summary was cancelled");
 }
 
+static bool is_batch_open(const struct sum_query *sums)
+{
+    return sums->at < sums->count && !sums->is_page_full && !sums->failed;
+}
+
+/* Passes the sums of levels[at] to the visitor, and moves to the next level. The page is full if
+ * the visitor stops, or if the work limit is reached. */
+static void end_level(struct sum_query *sums)
+{
+    const struct batch_level *ended = &sums->levels[sums->at++];
+    const struct stock_key level = ended->level;
+    const struct bytes cursor =
+        bytes_of(ended->cursor.data, sums->filter->sku.len == 0 ? ended->cursor.len : 0);
+    if (sums->has_rows) {
+        sums->is_page_full =
+            !sums->visit(sums->context, level.sku, level.warehouse, sums->kinds, cursor);
+        memset(sums->kinds, 0, sizeof sums->kinds);
+        sums->has_rows = false;
+    }
+    if (!sums->is_page_full && ended->levels_read + sums->rows_read >= LIMIT_SUMMED_ROWS) {
+        buffer_append_bytes(sums->next_cursor, cursor);
+        sums->is_page_full = true;
+    }
+}
+
 static bool sum_row(void *context, struct bytes key, struct bytes value)
 {
     struct sum_query *sums = context;
+    struct stock_key level;
+    uint64_t index;
+    uint32_t sub;
     struct history_record row;
-    (void)key;
-    if (!record_progress(sums)) {
+    if (!ledger_key_read_history(key, &level, &index, &sub)) {
+        sums->failed = true;
+        return ledger_contradiction(sums->walk.error, "invalid history key");
+    }
+    /* Finish the levels that sort before this row. */
+    int order = 0;
+    while (is_batch_open(sums) &&
+           (order = stock_compare(sums->levels[sums->at].level, level)) < 0) {
+        end_level(sums);
+    }
+    if (!is_batch_open(sums) || !record_progress(sums, &sums->rows_read)) {
         return false;
     }
+    if (order > 0 || index <= sums->bounds.before) {
+        return ++sums->skipped < ROWS_BEFORE_SEEK;
+    }
+    sums->skipped = 0;
     if (!stored_history_decode(&sums->walk.ledger->times, value, &row, sums->walk.error)) {
         sums->failed = true;
-        return false;
-    }
-    if (row.time_ms >= sums->filter->until_ms) {
-        return false;
-    }
-    if (row.time_ms >= sums->filter->since_ms && !history_op_is_edit(row.op) &&
-        ledger_history_matches(sums->filter, &row)) {
+    } else if (row.time_ms >= sums->filter->until_ms) {
+        end_level(sums);
+    } else if (row.time_ms >= sums->filter->since_ms && !history_op_is_edit(row.op) &&
+               ledger_history_matches(sums->filter, &row)) {
         assert(row.op < HISTORY_KINDS);
         add_row(&sums->kinds[row.op], &row);
         sums->has_rows = true;
     }
-    return true;
+    return is_batch_open(sums);
 }
 
-/* Sums the changes of one stock level. Returns false on error, if the visitor stops, or if the work
- * limit for one page is reached. */
-static bool sum_stock(void *context, struct bytes sku, uint32_t warehouse,
+/* Sums the changes of the batch, and empties it. Returns false on error, or if the page is full. */
+static bool sum_batch(struct sum_query *sums)
+{
+    const struct ledger_store *store = &sums->walk.ledger->store;
+    for (sums->at = 0; is_batch_open(sums);) {
+        struct ledger_key from;
+        struct ledger_key end;
+        ledger_key_history(&from, sums->levels[sums->at].level, sums->bounds.before + 1, 0);
+        ledger_key_history_end(&end, sums->levels[sums->count - 1].level);
+        sums->skipped = 0;
+        if (!store->ops->scan(store->store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),
+                              ledger_key_bytes(&end), sum_row, sums, sums->walk.error)) {
+            sums->failed = true;
+        }
+        /* Unless the scan stopped in order to seek, the remaining levels have no more rows. */
+        while (sums->skipped < ROWS_BEFORE_SEEK && is_batch_open(sums)) {
+            end_level(sums);
+        }
+    }
+    sums->count = 0;
+    return !sums->failed && !sums->is_page_full;
+}
+
+/* Adds the level to the batch if it can have rows in the range, and is in the wanted warehouse.
+ * Returns false on error, or if the page is full. */
+static bool add_level(void *context, struct bytes sku, uint32_t warehouse,
                       const struct stock_record *stock, struct bytes cursor)
 {
     struct sum_query *sums = context;
     const struct ledger_history_filter *filter = sums->filter;
-    struct ledger *ledger = sums->walk.ledger;
-    if (!record_progress(sums)) {
+    if (!record_progress(sums, &sums->levels_read)) {
         return false;
     }
-    /* Read the history only if the level can have rows in the range, and is in the wanted
-     * warehouse. */
     if (stock->updated_ms >= filter->since_ms && stock->created_ms < filter->until_ms &&
         (filter->warehouse == 0 || filter->warehouse == warehouse)) {
-        memset(sums->kinds, 0, sizeof sums->kinds);
-        sums->has_rows = false;
-        if (filter->sku.len != 0 &&
-            !ledger_narrow_by_stock(ledger, (struct stock_key){sku, warehouse}, &sums->bounds,
-                                    sums->walk.error)) {
-            sums->failed = true;
-            return false;
-        }
-        struct ledger_key from;
-        ledger_key_history(&from, (struct stock_key){sku, warehouse}, sums->bounds.before + 1, 0);
-        struct ledger_key end;
-        ledger_key_history_end(&end, (struct stock_key){sku, warehouse});
-        if (!ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,
-                                     ledger_key_bytes(&from), ledger_key_bytes(&end), sum_row, sums,
-                                     sums->walk.error)) {
-            sums->failed = true;
-        }
-        if (sums->failed ||
-            (sums->has_rows && !sums->visit(sums->context, sku, warehouse, sums->kinds, cursor))) {
-            return false;
-        }
+        struct batch_level *added = &sums->levels[sums->count++];
+        ledger_key_stock(&added->cursor, (struct stock_key){sku, warehouse});
+        added->cursor.data[0] = SUMS_CURSOR;
+        added->level = (struct stock_key){bytes_of(added->cursor.data + 1, sku.len), warehouse};
+        added->levels_read = sums->levels_read;
     }
-    if (sums->records_read >= LIMIT_SUMMED_ROWS) {
+    if (sums->levels_read + sums->rows_read < LIMIT_SUMMED_ROWS) {
+        return sums->count < BATCH_LEVELS || sum_batch(sums);
+    }
+    if (sum_batch(sums)) {
         buffer_append_bytes(sums->next_cursor, cursor);
     }
-    return sums->next_cursor->len == 0;
+    return false;
 }
 
 bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
@@ -139,7 +204,7 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
 {
     struct ledger_history_filter effective = *filter;
     struct sum_query sums = {
-        .walk = {.ledger = ledger, .visit = sum_stock, .context = &sums, .error = error},
+        .walk = {.ledger = ledger, .visit = add_level, .context = &sums, .error = error},
         .filter = &effective,
         .yield_hook = yield_hook,
         .bounds = ledger_time_bounds(ledger, filter->since_ms),
@@ -153,15 +218,24 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
     buffer_clear(next_cursor);
     if (filter->sku.len == 0) {
         /* Find the start of the range once, instead of searching each level's history for it. */
-        return ledger_narrow_by_changes(ledger, &sums.bounds, error) &&
-               ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor) && !sums.failed;
+        if (!ledger_narrow_by_changes(ledger, &sums.bounds, error) ||
+            !ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor)) {
+            return false;
+        }
+        sum_batch(&sums);
+        return !sums.failed;
     }
     effective.warehouse = ledger_warehouse(filter->warehouse);
     if (!ledger_get_stock(ledger, filter->sku, effective.warehouse, &stock, &found, error)) {
         return false;
     }
     if (found) {
-        sum_stock(&sums, filter->sku, effective.warehouse, &stock, bytes_of(NULL, 0));
+        const struct stock_key level = {filter->sku, effective.warehouse};
+        if (!ledger_narrow_by_stock(ledger, level, &sums.bounds, error)) {
+            return false;
+        }
+        add_level(&sums, level.sku, level.warehouse, &stock, bytes_of(NULL, 0));
+        sum_batch(&sums);
     }
     return !sums.failed;
 }

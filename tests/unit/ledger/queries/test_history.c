@@ -547,6 +547,63 @@ static void huge_sums_stay_at_their_end(void **state)
     fixture_close(&fixture);
 }
 
+static bool check_adjustment(void *context, struct bytes sku, uint32_t warehouse,
+                             const struct ledger_kind_sum kinds[HISTORY_KINDS], struct bytes cursor)
+{
+    uint32_t *last = context;
+    (void)sku;
+    (void)cursor;
+    *last += *last % 5 == 4 ? 2 : 1;
+    assert_int_equal(warehouse, *last);
+    assert_int_equal(kinds[HISTORY_ADJUST].count, 1);
+    assert_int_equal(kinds[HISTORY_ADJUST].units, warehouse);
+    assert_int_equal(kinds[HISTORY_SET].count, 0);
+    return true;
+}
+
+static void change_level(struct fixture *fixture, const char *verb, int warehouse, int units)
+{
+    char step[100];
+    struct ledger_result result;
+    snprintf(step, sizeof step, "%s A@%d +%d", verb, warehouse, units);
+    fixture_take(fixture, step, &result);
+    assert_int_equal(result.verdict, LEDGER_OK);
+}
+
+/* Every fifth level has no change in the range, and a few have long histories on both sides. */
+static void sums_seek_only_past_long_runs_of_rows(void **state)
+{
+    enum { LEVELS = 299, LONG_EVERY = 49, LONG_ROWS = 30 };
+    struct fixture fixture;
+    struct buffer stopped = {0};
+    struct error error;
+    uint32_t last = 0;
+    (void)state;
+    fixture_open(&fixture);
+    for (int phase = 0; phase < 3; phase++) {
+        for (int warehouse = 1; warehouse <= LEVELS; warehouse++) {
+            if (phase == 0) {
+                change_level(&fixture, "set", warehouse, 1);
+            } else if (phase == 1 && warehouse % 5 != 0) {
+                change_level(&fixture, "adjust", warehouse, warehouse);
+            }
+            for (int i = 0; phase != 1 && warehouse % LONG_EVERY == 0 && i < LONG_ROWS; i++) {
+                change_level(&fixture, "adjust", warehouse, 1);
+            }
+        }
+        fixture.time_ms += HOUR_MS;
+    }
+    const struct ledger_history_filter filter = {.since_ms = FIXTURE_START_MS + HOUR_MS,
+                                                 .until_ms = FIXTURE_START_MS + 2 * HOUR_MS};
+    uint64_t calls = memory_store_calls(fixture.store);
+    assert_true(ledger_sum_changes(fixture.ledger, &filter, TEXT(""), NULL, check_adjustment, &last,
+                                   &stopped, &error));
+    assert_int_equal(last, LEVELS);
+    assert_int_equal(stopped.len, 0);
+    assert_in_range(memory_store_calls(fixture.store) - calls, 1, LEVELS / 4);
+    fixture_close(&fixture);
+}
+
 /* ---- stocks of a past time ---- */
 
 static void assert_past(struct fixture *fixture, int64_t at_ms, const char *expected,
@@ -684,6 +741,7 @@ int main(void)
         cmocka_unit_test(sums_by_stock_and_kind),
         cmocka_unit_test(sums_of_what_orders_wait_for),
         cmocka_unit_test(huge_sums_stay_at_their_end),
+        cmocka_unit_test(sums_seek_only_past_long_runs_of_rows),
         cmocka_unit_test(stocks_of_a_past_time),
         cmocka_unit_test(refused_orders),
         cmocka_unit_test(an_entry_tells_what_it_has_moved),
