@@ -193,8 +193,11 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 /* ---- scans ---- */
 
 /* Changes are fetched in batches. The first batch is small, because many scans need few records. */
-#define FIRST_FETCH 8u
-#define MAX_FETCH   64u
+#define FIRST_FETCH  8u
+#define SECOND_FETCH 64u
+/* Each fetch searches every sorted run of a memtable, so a long scan of a view takes more at once.
+ */
+#define MAX_FETCH 256u
 /* History scans may share one iterator. It is recreated after this many scans, because an open
  * iterator keeps RocksDB from deleting files that compaction has made obsolete. */
 #define SCANS_PER_ITERATOR 64u
@@ -262,7 +265,8 @@ static const struct overlay_record *peek_change(struct walk *walk, size_t index)
             source->range.from = last;
         }
         source->range.after_from = !walk->back;
-        fetch(walk, index, source, MAX_FETCH);
+        bool is_long = walk->layers->pending == NULL && source->requested > FIRST_FETCH;
+        fetch(walk, index, source, is_long ? MAX_FETCH : SECOND_FETCH);
     }
     return source->at < source->count ? &source->records[source->at] : NULL;
 }
@@ -294,8 +298,9 @@ static void advance_change(struct walk *walk)
     walk->change = *best;
     for (size_t i = 0; i < walk->source_count; i++) {
         struct source *source = &walk->sources[i];
+        const struct overlay_record *next = &source->records[source->at];
         if (source->at < source->count &&
-            bytes_equal(source->records[source->at].kind_and_key, walk->change.kind_and_key)) {
+            (next == best || bytes_equal(next->kind_and_key, walk->change.kind_and_key))) {
             source->at++;
         }
     }
@@ -323,18 +328,26 @@ static void begin_changes(struct walk *walk, const struct memory_layers *layers,
     advance_change(walk);
 }
 
+/* Copies the iterator's position into walk->cursor, so that each record costs one call for its
+ * validity and one for its key. */
+static void read_iterator(struct walk *walk)
+{
+    struct read_ahead_cursor *cursor = &walk->cursor;
+    cursor->is_valid = rocksdb_iter_valid(walk->iterator);
+    if (cursor->is_valid) {
+        cursor->key.data = (const uint8_t *)rocksdb_iter_key(walk->iterator, &cursor->key.len);
+    }
+}
+
 static bool has_file_record(const struct walk *walk)
 {
-    return walk->iterator != NULL ? rocksdb_iter_valid(walk->iterator) : walk->cursor.is_valid;
+    return walk->cursor.is_valid;
 }
 
 /* Returns the key of the current record from the files, without its kind byte. */
 static struct bytes file_key(const struct walk *walk)
 {
     struct bytes key = walk->cursor.key;
-    if (walk->iterator != NULL) {
-        key.data = (const uint8_t *)rocksdb_iter_key(walk->iterator, &key.len);
-    }
     assert(key.len > 0);
     return bytes_of(key.data + 1, key.len - 1);
 }
@@ -352,11 +365,14 @@ static void advance_file_record(struct walk *walk)
 {
     if (walk->iterator == NULL) {
         read_ahead_next(&walk->cursor);
-    } else if (walk->back) {
+        return;
+    }
+    if (walk->back) {
         rocksdb_iter_prev(walk->iterator);
     } else {
         rocksdb_iter_next(walk->iterator);
     }
+    read_iterator(walk);
 }
 
 /* Compares the next change with the next record from the files. The result is negative if the
@@ -422,6 +438,7 @@ static char *merge_with_iterator(struct state_reader *reader, struct walk *walk,
     } else {
         rocksdb_iter_seek(walk->iterator, (char *)reader->key.data, reader->key.len);
     }
+    read_iterator(walk);
     merge(walk, visit, context);
     char *message = NULL;
     rocksdb_iter_get_error(walk->iterator, &message);

@@ -60,8 +60,35 @@ static void test_scans_reuse_blocks_and_keep_their_bounds(void **state)
     must_close(db);
 }
 
+/* The bounds lie around the ends of the batches in which a scan fetches from a memtable. */
+static void test_long_scans_merge_files_and_memtables(void **state)
+{
+    (void)state;
+    struct state_db *db = must_open();
+    for (int row = 0; row < ROWS; row += 2) {
+        put(state_db_store(db), LEDGER_KIND_HISTORY, name_of(row).text, row % 4 ? "value" : "old");
+    }
+    must_commit(db, 1);
+    must_close(db);
+    db = must_open();
+    for (int row = 0; row < ROWS; row++) {
+        if (row % 4 != 2) {
+            put(state_db_store(db), LEDGER_KIND_HISTORY, name_of(row).text, "value");
+        }
+    }
+    must_commit(db, 2);
+    struct state_db_view *view = state_db_view_open(db);
+    for (int end = 430; end < 445; end++) {
+        expect_rows(view, 0, end, ROWS);
+    }
+    expect_rows(view, 0, ROWS, ROWS);
+    state_db_view_close(view);
+    must_close(db);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {ON_DISK(test_scans_reuse_blocks_and_keep_their_bounds)};
+    const struct CMUnitTest tests[] = {ON_DISK(test_scans_reuse_blocks_and_keep_their_bounds),
+                                       ON_DISK(test_long_scans_merge_files_and_memtables)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
