@@ -14,7 +14,7 @@
 enum { FIGURE_WORDS = sizeof(struct report_figures) / sizeof(uint64_t), MAX_VARINT_BYTES = 10 };
 _Static_assert(FIGURE_WORDS <= 32, "each figure needs a bit in packed_row.nonzero");
 
-/* Each row needs a pointer in the sorted array, and another in qsort's copy of that array. */
+/* Each row needs a pointer in the sorted array, and another in the sort's copy of that array. */
 enum { SORT_BYTES = 2 * sizeof(void *) };
 
 struct __attribute__((packed)) packed_row {
@@ -44,14 +44,19 @@ static inline struct sort_key key_of(const struct report_key *key)
     return (struct sort_key){key->rank, report_key_id(key), key->warehouse};
 }
 
+static inline int compare_ids(struct sort_key a, struct sort_key b)
+{
+    int order = bytes_compare(a.id, b.id);
+    return order != 0 ? order : (a.warehouse > b.warehouse) - (a.warehouse < b.warehouse);
+}
+
 /* Orders by descending rank, then by id, then by warehouse. */
 static inline int compare_keys(struct sort_key a, struct sort_key b)
 {
     if (a.rank > b.rank || a.rank < b.rank) {
         return a.rank > b.rank ? -1 : 1;
     }
-    int order = bytes_compare(a.id, b.id);
-    return order != 0 ? order : (a.warehouse > b.warehouse) - (a.warehouse < b.warehouse);
+    return compare_ids(a, b);
 }
 
 /* Returns whether `key` sorts after `bound`. A key with an empty id stands for the start of the
@@ -67,6 +72,47 @@ static int compare_rows(const void *a, const void *b)
                         key_of_row(*(const struct packed_row *const *)b));
 }
 
+/* Returns a number that is lower for a higher rank, and equal for 0 and -0. */
+static inline uint64_t rank_code(const struct packed_row *row)
+{
+    double rank = row->rank + 0.0;
+    uint64_t bits;
+    memcpy(&bits, &rank, sizeof bits);
+    return rank < 0 ? bits : bits ^ (UINT64_MAX >> 1);
+}
+
+/* A stable radix sort by rank. It skips the bytes in which all ranks agree, which are most bytes if
+ * the ranks are small integers. Frees `rows`, or returns it. */
+static const struct packed_row **sort_by_rank(const struct packed_row **rows, uint32_t count)
+{
+    const struct packed_row **spare =
+        (const struct packed_row **)memory_alloc(count * sizeof(void *));
+    uint64_t differing = 0;
+    for (uint32_t i = 1; i < count; i++) {
+        differing |= rank_code(rows[i]) ^ rank_code(rows[0]);
+    }
+    for (unsigned shift = 0; shift < 64; shift += 8) {
+        if ((uint8_t)(differing >> shift) == 0) {
+            continue;
+        }
+        uint32_t starts[UINT8_MAX + 2] = {0};
+        for (uint32_t i = 0; i < count; i++) {
+            starts[(uint8_t)(rank_code(rows[i]) >> shift) + 1]++;
+        }
+        for (unsigned byte = 1; byte <= UINT8_MAX; byte++) {
+            starts[byte] += starts[byte - 1];
+        }
+        for (uint32_t i = 0; i < count; i++) {
+            spare[starts[(uint8_t)(rank_code(rows[i]) >> shift)]++] = rows[i];
+        }
+        const struct packed_row **sorted = spare;
+        spare = rows;
+        rows = sorted;
+    }
+    free((void *)spare);
+    return rows;
+}
+
 /* Returns pointers to the rows, in order. The caller frees the array. */
 static const struct packed_row **sort_rows(const struct ranking *ranking)
 {
@@ -77,6 +123,10 @@ static const struct packed_row **sort_rows(const struct ranking *ranking)
     for (uint32_t i = 0; i < ranking->count; i++) {
         rows[i] = (const struct packed_row *)next;
         next += rows[i]->size;
+    }
+    /* The scan of the stock levels offers its rows in order of id, so ties need no comparison. */
+    if (!ranking->is_shuffled) {
+        return sort_by_rank(rows, ranking->count);
     }
     qsort((void *)rows, ranking->count, sizeof(void *), compare_rows);
     return rows;
@@ -157,6 +207,7 @@ void ranking_filter(struct ranking *ranking, ranking_test *keep, const void *con
         }
         if (is_kept) {
             memmove(packed->data + kept, row, size);
+            ranking->newest_at = kept;
             kept += size;
         } else {
             ranking->count--;
@@ -192,6 +243,11 @@ void ranking_offer(struct ranking *ranking, double rank, struct bytes id, uint32
     if (!is_wanted(ranking, key)) {
         return;
     }
+    if (ranking->count > 0) {
+        const struct packed_row *newest = (const void *)(ranking->packed.data + ranking->newest_at);
+        ranking->is_shuffled |= compare_ids(key_of_row(newest), key) > 0;
+    }
+    ranking->newest_at = ranking->packed.len;
     pack(&ranking->packed, key, figures);
     ranking->count++;
     /* drop_last_rows sorts all rows and keeps at least min_rows of them, even if those exceed
@@ -262,4 +318,5 @@ void ranking_clear(struct ranking *ranking)
     ranking->sorted = NULL;
     ranking->count = 0;
     ranking->is_truncated = false;
+    ranking->is_shuffled = false;
 }

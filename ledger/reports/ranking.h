@@ -20,6 +20,8 @@ struct ranking {
     bool is_truncated; /* the rows after `last` were dropped */
     struct report_key last;
     struct buffer packed;             /* the rows, in the order in which they were offered */
+    size_t newest_at;                 /* where the last row in `packed` begins */
+    bool is_shuffled;                 /* `packed` is not in order of id and warehouse */
     const struct packed_row **sorted; /* set by ranking_finish */
 };
 
