@@ -13,8 +13,9 @@
  *
  * From ledger version 4 on, every row is written in format 4.
  */
+#include "history_record.h"
+
 #include "ledger/lot.h"
-#include "ledger/record.h"
 #include "record_parts.h"
 #include "sparse.h"
 
@@ -184,7 +185,7 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
     out->data[mask_at + 1] = (uint8_t)(mask >> 8);
 }
 
-static void read_sparse(struct reader *in, struct history_record *row)
+static inline void read_op_and_flags(struct reader *in, struct history_record *row)
 {
     row->has_available = true;
     row->op = (enum history_op)read_enum(in, HISTORY_SET, HISTORY_KINDS - 1);
@@ -194,6 +195,11 @@ static void read_sparse(struct reader *in, struct history_record *row)
     row->crossed_zero = (flags & ROW_CROSSED_ZERO) != 0;
     row->forced = (flags & ROW_FORCED) != 0;
     row->had_only_quota_units = (flags & ROW_ONLY_QUOTA_UNITS) != 0;
+}
+
+static void read_sparse(struct reader *in, struct history_record *row)
+{
+    read_op_and_flags(in, row);
     sparse_read(in, row, numbers, SPARSE_COUNT(numbers));
     unsigned mask = read_u16(in);
     in->failed = in->failed || mask >> SPARSE_COUNT(texts) != 0;
@@ -204,6 +210,41 @@ static void read_sparse(struct reader *in, struct history_record *row)
         in->failed = in->failed || text->len == 0;
     }
     in->failed = in->failed || (row->lots.len != 0 && !lot_list_is_valid(row->lots));
+}
+
+/* Like sparse_read, but takes each varint from one load of eight bytes. Returns false if a number
+ * is invalid, longer than that, or too near the end of the row. */
+static inline bool read_numbers_by_words(struct reader *in, struct history_record *row)
+{
+    const uint64_t high_bits = UINT64_C(0x8080808080808080);
+    uint64_t mask = read_u32(in);
+    if (in->failed || mask >> SPARSE_COUNT(numbers) != 0) {
+        return false;
+    }
+    for (const uint8_t *next = in->next; mask != 0; mask &= mask - 1) {
+        uint64_t word;
+        if (in->end - next < (ptrdiff_t)sizeof word) {
+            return false;
+        }
+        memcpy(&word, next, sizeof word);
+        word = le64toh(word);
+        uint64_t last_bytes = ~word & high_bits;
+        if (last_bytes == 0) {
+            return false;
+        }
+        next += __builtin_ctzll(last_bytes) / 8 + 1;
+        word &= last_bytes ^ (last_bytes - 1); /* drops the bytes after the varint */
+        /* Join the groups of 7 bits into groups of 14, 28 and 56. */
+        word = (word & 0x007f007f007f007f) | (word & 0x7f007f007f007f00) >> 1;
+        word = (word & 0x00003fff00003fff) | (word & 0x3fff00003fff0000) >> 2;
+        word = (word & 0x000000000fffffff) | (word & 0x0fffffff00000000) >> 4;
+        const struct sparse_number *number = &numbers[__builtin_ctzll(mask)];
+        if ((int64_t)word > number->maximum) {
+            return false;
+        }
+        memcpy((char *)row + number->offset, &word, sizeof word);
+    }
+    return true;
 }
 
 /* ---- any format ---- */
@@ -233,4 +274,18 @@ bool history_record_decode(struct bytes value, struct history_record *row, struc
         read_fixed(&in, format, row);
     }
     return read_end(&in, "history", error);
+}
+
+bool history_record_decode_numbers(struct bytes value, struct history_record *row,
+                                   struct error *error)
+{
+    struct reader in = reader_of(value);
+    if (read_u8(&in) == SPARSE_FORMAT) {
+        *row = (struct history_record){0};
+        read_op_and_flags(&in, row);
+        if (read_numbers_by_words(&in, row)) {
+            return true;
+        }
+    }
+    return history_record_decode(value, row, error); /* the rare cases, and every error */
 }

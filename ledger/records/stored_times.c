@@ -10,6 +10,8 @@
 
 #include <stdlib.h>
 
+#include "records/history_record.h"
+
 /* Either time_from_stored or time_to_stored. */
 typedef int64_t (*conversion)(const struct time_record *times, int64_t ms);
 
@@ -85,6 +87,16 @@ bool stored_history_decode(const struct time_record *times, struct bytes value,
                            struct history_record *record, struct error *error)
 {
     bool decoded = history_record_decode(value, record, error);
+    if (decoded && times->rewind_count != 0) {
+        convert_history(times, time_from_stored, record);
+    }
+    return decoded;
+}
+
+bool stored_history_decode_numbers(const struct time_record *times, struct bytes value,
+                                   struct history_record *record, struct error *error)
+{
+    bool decoded = history_record_decode_numbers(value, record, error);
     if (decoded && times->rewind_count != 0) {
         convert_history(times, time_from_stored, record);
     }

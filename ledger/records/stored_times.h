@@ -23,6 +23,9 @@ void stored_stock_encode(const struct time_record *times, struct buffer *out,
                          const struct stock_record *record);
 bool stored_history_decode(const struct time_record *times, struct bytes value,
                            struct history_record *record, struct error *error);
+/* See history_record_decode_numbers. */
+bool stored_history_decode_numbers(const struct time_record *times, struct bytes value,
+                                   struct history_record *record, struct error *error);
 void stored_history_encode(const struct time_record *times, struct buffer *out,
                            const struct history_record *record);
 bool stored_order_decode(const struct time_record *times, struct bytes value,

@@ -94,7 +94,9 @@ static void begin_level(struct level_scan *walk)
                                      .lots = buffer_bytes(&level->lots),
                                      .incoming_due = level->incoming_due};
     set_level_start(walk, level->stock.created_ms);
-    occurrence_begin(&walk->occurrence, &level->stock);
+    if (walk->scan->by_occurred) {
+        occurrence_begin(&walk->occurrence, &level->stock);
+    }
     if (walk->scan->demand != NULL) {
         demand_begin(walk->scan->demand, walk->occurrence.max_changes);
     }
@@ -140,6 +142,10 @@ static void add_row(struct level_scan *walk, const struct history_record *row, i
 {
     const struct report_scan *scan = walk->scan;
     struct report_figures *figures = &walk->current.figures;
+    if (row->op != HISTORY_DEDUCT && row->op != HISTORY_RETURN && row->op != HISTORY_RELEASE &&
+        row->op != HISTORY_EXPIRE) {
+        return;
+    }
     int64_t units = history_units(row);
     const struct report_day change = {.sold = row->op == HISTORY_DEDUCT ? units : 0,
                                       .returned = row->op == HISTORY_RETURN ? units : 0,
@@ -147,7 +153,7 @@ static void add_row(struct level_scan *walk, const struct history_record *row, i
     report_add(&figures->sold, change.sold);
     report_add(&figures->returned, change.returned);
     report_add(&figures->expired_units, change.expired_units);
-    if (row->op == HISTORY_DEDUCT || row->op == HISTORY_RELEASE || row->op == HISTORY_EXPIRE) {
+    if (row->op != HISTORY_RETURN) {
         report_add(&figures->ended_hold_units, row->reserved_before - row->reserved_after +
                                                    row->backordered_before -
                                                    row->backordered_after);
@@ -267,18 +273,22 @@ static uint32_t rows_before_seek(const struct batch_level *level)
     return is_long_run ? SEEK_COST_ROWS / 4 : SEEK_COST_ROWS * 3 / 2;
 }
 
+static bool refuse_history_key(struct report_scan *scan)
+{
+    return report_scan_check(scan, ledger_contradiction(scan->error, "invalid history key"));
+}
+
 static bool visit_row(void *context, struct bytes key, struct bytes value)
 {
     struct level_scan *walk = context;
     struct report_scan *scan = walk->scan;
     struct history_record row;
-    struct stock_key level;
-    uint64_t index;
-    uint32_t sub;
-    if (!ledger_key_read_history(key, &level, &index, &sub)) {
-        return report_scan_check(scan, ledger_contradiction(scan->error, "invalid history key"));
+    if (key.len < HISTORY_KEY_SUFFIX) {
+        return refuse_history_key(scan);
     }
-    struct bytes level_key = bytes_of(key.data, key.len - HISTORY_KEY_SUFFIX);
+    const struct bytes level_key = bytes_of(key.data, key.len - HISTORY_KEY_SUFFIX);
+    struct reader suffix = reader_of(bytes_of(key.data + level_key.len, HISTORY_KEY_SUFFIX));
+    uint64_t index = read_u64_be(&suffix);
     /* Finish the levels that sort before this row. Afterwards `order` is 0 if the row belongs to
      * the current level, and positive if it belongs to an earlier level that is not needed. */
     int order = 0;
@@ -288,6 +298,11 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
             break;
         }
         end_level_without_later_rows(walk);
+    }
+    /* A key that equals a level's key is valid, so only the others need to be parsed. */
+    struct stock_key level;
+    if (order != 0 && !ledger_key_read_stock(level_key, &level)) {
+        return refuse_history_key(scan);
     }
     if (walk->at == walk->count || walk->wants_seek || !report_scan_step(scan)) {
         return false;
@@ -299,8 +314,12 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
         return !walk->wants_seek;
     }
     walk->skipped = 0;
+    /* Only the demand needs a text, the order id. */
+    const struct time_record *times = &scan->ledger->times;
     if (!report_scan_check(scan,
-                           stored_history_decode(&scan->ledger->times, value, &row, scan->error))) {
+                           scan->demand != NULL
+                               ? stored_history_decode(times, value, &row, scan->error)
+                               : stored_history_decode_numbers(times, value, &row, scan->error))) {
         return false;
     }
     if (row.time_ms >= walk->first_ms) {
@@ -430,7 +449,9 @@ static void scan_batch(struct level_scan *walk)
         }
     }
     for (uint32_t i = 0; i < walk->count; i++) {
-        buffer_free(&walk->levels[i].lots);
+        if (walk->levels[i].lots.data != NULL) {
+            buffer_free(&walk->levels[i].lots);
+        }
     }
 }
 

@@ -9,6 +9,7 @@
 #include "ledger/command.h"
 #include "ledger/lot.h"
 #include "ledger/record.h"
+#include "records/history_record.h"
 #include "records/key.h"
 #include "text.h"
 
@@ -646,6 +647,44 @@ static void rows_of_version_4_store_only_what_they_use(void **state)
     check_every_damage(&value, 4, take_history);
 }
 
+/* Numbers of every length, with and without enough text after them for a load of eight bytes. */
+static void the_partial_history_decoder_reads_the_same_numbers(void **state)
+{
+    (void)state;
+    struct buffer value = {0};
+    struct buffer again = {0};
+    struct history_record back;
+    struct error error;
+    for (int i = 0; i < 2 * 63; i++) {
+        int64_t number = INT64_C(0x5a3c96e17b2d48f3) >> (i / 2);
+        const struct history_record written = {.has_available = true,
+                                               .op = HISTORY_DEDUCT,
+                                               .forced = true,
+                                               .time_ms = 1000,
+                                               .on_hand_before = number & LIMIT_QUANTITY,
+                                               .requested = i % 10 == 0 ? -1 : 0,
+                                               .previous_dated = {number, 1},
+                                               .order_id = i % 2 ? TEXT("an order") : TEXT("")};
+        buffer_clear(&value);
+        buffer_clear(&again);
+        history_record_encode(&value, &written);
+        assert_true(history_record_decode_numbers(buffer_bytes(&value), &back, &error));
+        back.order_id = written.order_id;
+        history_record_encode(&again, &back);
+        assert_same(buffer_bytes(&again), buffer_bytes(&value));
+    }
+    assert_false(history_record_decode_numbers(bytes_of(value.data, 9), &back, &error));
+    buffer_clear(&value);
+    history_record_encode(&value, &(struct history_record){.has_available = true,
+                                                           .op = HISTORY_SET,
+                                                           .on_hand_after = LIMIT_QUANTITY + 1,
+                                                           .order_id = TEXT("an order")});
+    assert_false(history_record_decode_numbers(buffer_bytes(&value), &back, &error));
+    assert_non_null(strstr(error.text, "damaged history record"));
+    buffer_free(&value);
+    buffer_free(&again);
+}
+
 static void settings_are_written_in_the_oldest_format(void **state)
 {
     (void)state;
@@ -1011,6 +1050,7 @@ int main(void)
         cmocka_unit_test(stocks_are_written_in_the_oldest_format),
         cmocka_unit_test(stocks_of_version_4_store_only_what_they_use),
         cmocka_unit_test(rows_of_version_4_store_only_what_they_use),
+        cmocka_unit_test(the_partial_history_decoder_reads_the_same_numbers),
         cmocka_unit_test(settings_are_written_in_the_oldest_format),
         cmocka_unit_test(the_outcome_is_what_was_sold),
         cmocka_unit_test(stocks_and_history_come_back),
