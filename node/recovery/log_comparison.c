@@ -158,10 +158,12 @@ static void conclude(struct log_comparison *comparison)
 {
     struct log_report *own = &comparison->own.report;
     bool lacks_entries = false;
+    size_t reached = 0;
     own->is_compared = own->is_leaderless;
     for (size_t i = 0; i < comparison->other_count; i++) {
         const struct compared_log *other = &comparison->others[i];
         if (other->is_reachable) {
+            own->reached_ids[reached++] = other->id;
             own->is_compared &= other->reported_ms != 0 && wanted_index(own, other) == 0;
             lacks_entries |= other->report.last_index > other->common_index;
         }
@@ -202,7 +204,7 @@ void log_comparison_upkeep(struct log_comparison *comparison, const struct core 
         .first_index = log_store_first_index(core->log),
         .last_index = log_store_last_index(core->log),
         .last_term = last_term(core),
-        .has_loss = damage_find(core, DAMAGE_LOG_TAIL) != NULL,
+        .has_loss = damage_find(core, DAMAGE_LOG_TAIL) != NULL || core->log_tail.has_possible_loss,
         .counts_commands = true,
     };
     update_members(comparison, core, transport, !has_same_extent(&own, &comparison->own.report));

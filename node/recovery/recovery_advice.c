@@ -13,11 +13,34 @@ struct survey {
     bool has_loss;
 };
 
+static bool reaches(const struct compared_log *log, uint64_t id)
+{
+    for (size_t i = 0; i < LIMIT_NODES; i++) {
+        if (log->report.reached_ids[i] == id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if the conclusions in the report of `log` hold for every member that this node
+ * reaches. They hold for this node's log, and so for any log that it contains. */
+static bool covers_all(const struct log_comparison *comparison, const struct compared_log *log)
+{
+    bool covers = true;
+    for (size_t i = 0; log != &comparison->own && i < comparison->other_count; i++) {
+        const struct compared_log *other = &comparison->others[i];
+        covers &= other == log || !other->is_reachable || reaches(log, other->id) ||
+                  other->report.last_index <= other->common_index;
+    }
+    return covers;
+}
+
 /* Returns true if `log` is known to have the client commands of all reachable logs. */
 static bool has_all_commands(const struct log_comparison *comparison,
                              const struct compared_log *log)
 {
-    if (log->report.has_all_commands || log->report.is_complete) {
+    if ((log->report.has_all_commands || log->report.is_complete) && covers_all(comparison, log)) {
         return true;
     }
     /* A standby or a node of release 0.3.0 may not know that of itself. It also follows if `log`
@@ -147,7 +170,8 @@ static void advise_new_cluster(struct buffer *text, const struct survey *survey,
     if (best == NULL) {
         buffer_printf(text,
                       "No node is known to have all client commands, so the logs are not ranked. "
-                      "Stop all nodes and keep their directories. Before you run holdfastd "
+                      "If running nodes cannot reach each other, fix that first. Otherwise stop "
+                      "all nodes and keep their directories. Before you run holdfastd "
                       "--force-new-cluster, read \"Choosing a directory\" in "
                       "docs/operating/disaster-recovery.md");
         return;
@@ -175,7 +199,8 @@ void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term
                           ". If it hangs or runs an earlier release, restart it with this release",
                           survey.silent_id);
         }
-    } else if (survey.has_majority && best != NULL && best->is_voter && best->report.is_complete) {
+    } else if (survey.has_majority && best != NULL && best->is_voter && best->report.is_complete &&
+               covers_all(comparison, best)) {
         advice->successor = best;
         if (lost_term != 0 && survey.is_counted) {
             describe_members(&text, comparison);

@@ -135,7 +135,7 @@ static bool has_only_known_fields(const ProtobufCMessage *message)
 
 static struct log_report decode_log_report(const Holdfast__Peer__V1__LogReport *proto)
 {
-    return (struct log_report){
+    struct log_report report = {
         .first_index = proto->first_index,
         .last_index = proto->last_index,
         .last_term = proto->last_term,
@@ -153,6 +153,10 @@ static struct log_report decode_log_report(const Holdfast__Peer__V1__LogReport *
         .counted_index = proto->counted_index,
         .commands = proto->commands,
     };
+    for (size_t i = 0; i < proto->n_reached_ids && i < LIMIT_NODES; i++) {
+        report.reached_ids[i] = proto->reached_ids[i];
+    }
+    return report;
 }
 
 static bool decode_clock(const Clock *proto, struct peer_clock *clock, struct error *error)

@@ -175,6 +175,10 @@ struct frame *frame_of_log_report(const struct log_report *report)
     proto.wanted_count_index = report->wanted_count_index;
     proto.counted_index = report->counted_index;
     proto.commands = report->commands;
+    proto.reached_ids = (uint64_t *)(uintptr_t)report->reached_ids;
+    while (proto.n_reached_ids < LIMIT_NODES && report->reached_ids[proto.n_reached_ids] != 0) {
+        proto.n_reached_ids++;
+    }
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
     header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_LOG_REPORT;
     header.log_report = &proto;

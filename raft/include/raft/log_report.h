@@ -8,6 +8,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/limits.h"
+
 #define LOG_COMMANDS_UNKNOWN UINT64_MAX
 
 struct log_report {
@@ -15,7 +17,7 @@ struct log_report {
     uint64_t last_index;
     uint64_t last_term;
     bool is_leaderless;    /* the sender has had no leader for seconds, and asks for reports */
-    bool has_loss;         /* it has lost acknowledged entries */
+    bool has_loss;         /* it has lost acknowledged entries, or reports a possible loss */
     bool is_compared;      /* it has compared its log with those of all members that it reaches */
     bool is_complete;      /* and none of them has an entry that it lacks */
     uint64_t wanted_index; /* asks for the fingerprint of this entry; 0 for none */
@@ -33,6 +35,8 @@ struct log_report {
     /* The answer to the receiver's wanted_count_index. counted_index is 0 until it is ready. */
     uint64_t counted_index;
     uint64_t commands; /* may be LOG_COMMANDS_UNKNOWN */
+    /* The other members that it reaches, followed by zeros. Its conclusions cover only these. */
+    uint64_t reached_ids[LIMIT_NODES];
 };
 
 #endif

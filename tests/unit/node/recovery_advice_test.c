@@ -96,6 +96,48 @@ static void a_member_that_does_not_count_can_be_named(void **state)
     assert_advice(&comparison, UNRANKED);
 }
 
+/* This node and node 2 have the same long branch without commands. Node 1 has 21 commands. */
+static void a_conclusion_covers_only_the_members_that_its_sender_reaches(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = {
+        .own = voter(3, 80, 3), .others = {voter(1, 30, 2), voter(2, 80, 3)}, .other_count = 2};
+    struct log_report *first = &comparison.others[0].report;
+    struct log_report *second = &comparison.others[1].report;
+    comparison.own.report.has_loss = true;
+    comparison.others[0].their_commands = 21;
+    comparison.others[1].common_index = 80;
+    first->has_all_commands = second->has_all_commands = second->is_complete = true;
+    first->reached_ids[0] = second->reached_ids[0] = 3;
+    assert_advice(&comparison, "NEWDIR on node 1");
+
+    /* Both continue this node's log, and each may have commands that the other lacks. */
+    comparison.own.report.last_index = comparison.others[1].common_index = 10;
+    comparison.others[1].their_commands = 21;
+    first->is_complete = true;
+    assert_advice(&comparison, UNRANKED);
+
+    /* Once they reach each other, they find that node 2 has everything. */
+    struct recovery_advice advice;
+    first->reached_ids[1] = 2;
+    second->reached_ids[1] = 1;
+    first->is_complete = false;
+    recovery_advise(&comparison, 0, false, &advice);
+    assert_ptr_equal(advice.successor, &comparison.others[1]);
+}
+
+/* Node 2 has this node's commands, and node 1 has only further entries without commands. */
+static void a_log_is_elected_only_if_it_was_compared_with_all_longer_ones(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = {
+        .own = voter(3, 10, 2), .others = {voter(1, 20, 3), voter(2, 30, 2)}, .other_count = 2};
+    comparison.own.report.has_loss = true;
+    comparison.others[1].report.is_complete = true;
+    comparison.others[1].report.reached_ids[0] = 3;
+    assert_advice(&comparison, "NEWDIR on node 2");
+}
+
 static void there_is_no_advice_while_a_member_is_counting(void **state)
 {
     (void)state;
@@ -128,6 +170,8 @@ int main(void)
         cmocka_unit_test(two_branches_with_commands_are_shown_but_not_ranked),
         cmocka_unit_test(an_unknown_count_is_not_zero),
         cmocka_unit_test(a_member_that_does_not_count_can_be_named),
+        cmocka_unit_test(a_conclusion_covers_only_the_members_that_its_sender_reaches),
+        cmocka_unit_test(a_log_is_elected_only_if_it_was_compared_with_all_longer_ones),
         cmocka_unit_test(there_is_no_advice_while_a_member_is_counting),
         cmocka_unit_test(the_conclusion_fits_in_the_largest_cluster),
     };

@@ -424,6 +424,19 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     assert_true(content.removed_index == UINT64_MAX);
 }
 
+static void a_log_report_keeps_its_reached_members(void **state)
+{
+    (void)state;
+    struct log_report report = {0};
+    struct frame_content content;
+    for (size_t i = 0; i < LIMIT_NODES; i++) {
+        report.reached_ids[i] = i + 1;
+        frame_must_decode(frame_flatten(frame_of_log_report(&report)), &content);
+        assert_memory_equal(content.log_report.reached_ids, report.reached_ids,
+                            sizeof report.reached_ids);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -442,6 +455,7 @@ int main(void)
         cmocka_unit_test(append_entries_come_back),
         cmocka_unit_test(the_largest_entry_fits),
         cmocka_unit_test(entries_are_referenced_not_copied),
+        cmocka_unit_test(a_log_report_keeps_its_reached_members),
         cmocka_unit_test(hello_and_answer_come_back),
         cmocka_unit_test(the_longest_hello_and_refusal_fit_a_strangers_frame),
     };
