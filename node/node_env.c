@@ -1,9 +1,11 @@
 /* node_env.c - opens the core, with callbacks that run it on libuv (struct core_env). */
 #include <stdlib.h>
+#include <string.h>
 #include <sys/random.h>
 
 #include "build.h"
 #include "core/membership/upgrade.h"
+#include "core/repair/discarded.h"
 #include "fatal.h"
 #include "node_internal.h"
 #include "storage/state_db.h"
@@ -124,7 +126,11 @@ static bool env_check_state(void *context, const char *path, struct error *error
 static void env_warn(void *context, const char *what, const char *message_text)
 {
     (void)context;
-    log_warning(what, LOG_TEXT("message", message_text));
+    if (strcmp(what, EVENT_SUPERSEDED) == 0) {
+        log_info(what, LOG_TEXT("message", message_text));
+    } else {
+        log_warning(what, LOG_TEXT("message", message_text));
+    }
 }
 
 struct pool_request {

@@ -209,8 +209,11 @@ groups:
         expr: increase(holdfast_damage_repaired_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has repaired damage in its {{ $labels.kind }}"
-          description: "The disk may be failing. The damage event in the node's log names the file."
+          summary: "{{ $labels.instance }} no longer reports damage in its {{ $labels.kind }}"
+          description: >-
+            The disk may be failing. The damage event in the node's log names the file. For log-tail, the node has
+            caught up with the leader. Writes may still be lost if another node has run with --accept-log-loss or on an
+            older copy of its directory.
 
       # A restart resets the gauge, and must not hide the alert at once.
       - alert: HoldfastOrdersMayBeLost

@@ -211,7 +211,7 @@ static void warn(void *context, const char *what, const char *words)
         return;
     }
     if (strcmp(what, "damage") == 0 || strcmp(what, "repair") == 0 ||
-        strcmp(what, "repaired") == 0) {
+        strcmp(what, "repaired") == 0 || strcmp(what, "possible-loss") == 0) {
         if (damage_find(&node->core, DAMAGE_LOG_TAIL) != NULL) {
             checks_tail_reported(node->checks, node->number);
         }
@@ -221,7 +221,7 @@ static void warn(void *context, const char *what, const char *words)
         }
         return;
     }
-    if (strcmp(what, "discarded") == 0) {
+    if (strcmp(what, "discarded") == 0 || strcmp(what, "superseded") == 0) {
         return; /* a deposed leader's entries; the checks of the log decide whether they may go */
     }
     if (strcmp(what, "clock") == 0) {

@@ -9,9 +9,14 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* The event for entries that a snapshot replaces. It is no warning, because the snapshot normally
+ * contains them. */
+#define EVENT_SUPERSEDED "superseded"
+
 struct core;
 
-/* Implements replica_env.discarding. Logs nothing if the entries have no client commands. */
+/* Implements replica_env.discarding. Logs nothing if the entries are known to have no client
+ * commands. */
 void discarded_report(struct core *core, uint64_t first_index, uint64_t last_index,
                       uint64_t snapshot_term);
 

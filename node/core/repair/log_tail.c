@@ -14,8 +14,14 @@
 #include "log_tail.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "core/core.h"
+
+/* The damage record has no field for the last lost entry, so it is read back from the message. */
+#define REACHED_ENTRY ", but had reached entry "
+#define OF_TERM       " of term "
 
 const char *log_tail_possible_loss(const struct core *core)
 {
@@ -23,7 +29,7 @@ const char *log_tail_possible_loss(const struct core *core)
                ? "acknowledged orders may be lost: this node voted before it learned that it runs "
                  "on an older copy of its data directory. Look for them in the archive, and in the "
                  "directory of any node that exits with a log conflict. A node that has dropped "
-                 "them logs `discarded`. List them as the manual describes "
+                 "them logs `discarded` or `superseded`. List them as the manual describes "
                  "(docs/operating/disks.md, \"Listing lost orders\")"
                : "";
 }
@@ -65,15 +71,14 @@ static void describe_repair(struct core *core)
 {
     if (core_has_leader_contact(core)) {
         error_set(&core->log_tail.status,
-                  "receiving %s from node %" PRIu64
-                  "; this node does not vote until it has caught up",
-                  may_stay_lost(core) ? "a log that may lack the lost entries" : "the lost entries",
-                  core->leader_id);
+                  "receiving the log from node %" PRIu64
+                  "%s; this node does not vote until it has caught up",
+                  core->leader_id, may_stay_lost(core) ? ", which may lack the lost entries" : "");
         return;
     }
     error_set(
         &core->log_tail.status,
-        "this node does not vote or campaign until a leader has sent the lost entries. Start "
+        "this node does not vote or campaign until it has caught up with a leader. Start "
         "the other voters. If no leader is elected, holdfast cluster status shows what to do");
 }
 
@@ -121,8 +126,8 @@ static bool shows_loss(const struct core *core, struct log_end marked, struct er
         return false;
     }
     error_set(finding,
-              "%s has lost entries: it ends at entry %" PRIu64 " of term %" PRIu64
-              ", but had reached entry %" PRIu64 " of term %" PRIu64 "; check the disk",
+              "%s has lost entries: it ends at entry %" PRIu64 " of term %" PRIu64 REACHED_ENTRY
+              "%" PRIu64 OF_TERM "%" PRIu64 "; check the disk",
               data_directory_log_path(core->directory), end.index, end.term, marked.index,
               marked.term);
     return true;
@@ -272,6 +277,30 @@ static void update_mark(struct core *core)
     }
 }
 
+/* Returns true if the log is known to lack the last lost entry. That cannot be known if the damage
+ * record names no entry, or if a snapshot has replaced it. */
+static bool lacks_lost_entry(const struct core *core, const struct damage *damage)
+{
+    const char *reached = strstr(damage->message, REACHED_ENTRY);
+    if (reached == NULL) {
+        return false;
+    }
+    char *rest;
+    uint64_t index = strtoull(reached + strlen(REACHED_ENTRY), &rest, 10);
+    if (strncmp(rest, OF_TERM, strlen(OF_TERM)) != 0) {
+        return false;
+    }
+    uint64_t term = strtoull(rest + strlen(OF_TERM), NULL, 10);
+    struct log_record record;
+    struct buffer memory = {0};
+    struct error unreadable;
+    bool lacks = index > log_store_last_index(core->log) ||
+                 (log_store_read(core->log, index, 1, 1, &record, &memory, &unreadable) == 1 &&
+                  record.term != term);
+    buffer_free(&memory);
+    return lacks;
+}
+
 void log_tail_upkeep(struct core *core)
 {
     const struct damage *damage = damage_find(core, DAMAGE_LOG_TAIL);
@@ -281,11 +310,12 @@ void log_tail_upkeep(struct core *core)
         return;
     }
     replica_status_get(core->replica, &status);
-    if (status.lost_term != 0) {
+    /* Reading a stalled disk could block the event loop. */
+    if (status.lost_term != 0 || replica_stalled_ms(core->replica) != 0) {
         describe_repair(core);
         return;
     }
-    if (may_stay_lost(core)) {
+    if (may_stay_lost(core) || lacks_lost_entry(core, damage)) {
         damage_forget(core, DAMAGE_LOG_TAIL);
         core->env.warn(core->env.context, "possible-loss",
                        "this node has caught up and votes again, but the leader may lack its lost "
@@ -294,7 +324,9 @@ void log_tail_upkeep(struct core *core)
     }
     damage_clear(core, DAMAGE_LOG_TAIL);
     core->env.warn(core->env.context, "repaired",
-                   "the leader has sent the lost log entries; this node votes again");
+                   "this node has caught up with the leader and votes again. Acknowledged writes "
+                   "may still be lost if another node has run with --accept-log-loss or on an "
+                   "older copy of its directory");
 }
 
 bool log_tail_close(struct core *core, struct error *error)

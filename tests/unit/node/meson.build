@@ -71,6 +71,12 @@ test('node-core-members',
     dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),
   suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 120)
 
+report_wraps = ['-Wl,--wrap=replica_stalled_ms', '-Wl,--wrap=transport_is_connected', '-Wl,--wrap=transport_has_incoming']
+test('node-log-reports',
+  executable('node-log-reports-test', 'log_reports_test.c', link_with: core_world, link_args: report_wraps,
+    dependencies: [in_memory_dep, node_dep, cmocka], include_directories: test_support),
+  suite: 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
+
 verify_wraps = []
 foreach name : ['disk_scan_begin', 'disk_scan_step', 'requests_decode', 'requests_reply', 'rpc_call_fail', 'rpc_call_set_cancelled']
   verify_wraps += '-Wl,--wrap=' + name

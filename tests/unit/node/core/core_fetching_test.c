@@ -314,7 +314,7 @@ static void another_leader_goes_on_with_its_own(void **state)
     /* The node cannot tell whether a snapshot of a later term has its old entries. The change of
      * sender itself causes no warning. */
     assert_int_equal(world->nodes[behind].warning_count, 1);
-    assert_non_null(strstr(world->nodes[behind].warnings[0].text, "may or may not contain"));
+    assert_non_null(strstr(world->nodes[behind].warnings[0].text, "superseded: replacing"));
     WORLD_UNTIL(world, 1000, world_is_tidy(world, behind));
     world_free(world);
 }

@@ -207,6 +207,37 @@ static void a_lone_voter_needs_the_override_for_its_loss(void **state)
     world_free(world);
 }
 
+static void catching_up_with_a_leader_that_lacks_the_entries_is_no_repair(void **state)
+{
+    (void)state;
+    struct world *world = world_started(3);
+    uint64_t accepting = world_leader(world);
+    uint64_t bystander = accepting % 3 + 1;
+    uint64_t behind = bystander % 3 + 1;
+    world_stop(world, behind);
+    world->nodes[accepting].accepted_loss_term = world_status(world, accepting).term;
+    struct place place = place_of(world, accepting);
+    crash_and_zero(world, bystander, write_tail(world, bystander));
+    crash_and_zero(world, accepting, place);
+    assert_true(world_start(world, accepting));
+    assert_true(world_start(world, behind));
+    log_tail_apply_override(&world->nodes[accepting].core);
+    WORLD_UNTIL(world, ELECTIONS_MS, world_leader(world) != 0);
+    /* Reuse the indexes of the lost entries. */
+    for (int i = 0; i < 5; i++) {
+        world_write(world, 1);
+    }
+
+    const struct world_node *node = &world->nodes[bystander];
+    assert_true(world_start(world, bystander));
+    assert_non_null(loss_of(world, bystander));
+    wait_repaired(world, bystander);
+    assert_true(world_node_warned(node, "possible-loss: "));
+    assert_false(world_node_warned(node, "repaired: "));
+    assert_int_equal(node->core.damages.repaired[DAMAGE_LOG_TAIL], 0);
+    world_free(world);
+}
+
 static void an_older_copy_of_the_directory_is_found_out(void **state)
 {
     (void)state;
@@ -457,6 +488,7 @@ int main(void)
         cmocka_unit_test(a_running_leader_sends_the_entries_again),
         cmocka_unit_test(a_snapshot_also_ends_the_abstention),
         cmocka_unit_test(a_lone_voter_needs_the_override_for_its_loss),
+        cmocka_unit_test(catching_up_with_a_leader_that_lacks_the_entries_is_no_repair),
         cmocka_unit_test(an_older_copy_of_the_directory_is_found_out),
         cmocka_unit_test(a_lone_voters_own_terms_do_not_hide_an_older_copy),
         cmocka_unit_test(only_a_leader_elected_without_the_node_makes_up_for_an_older_copy),
