@@ -150,14 +150,14 @@ static void describe(const struct recovery *recovery)
     printf(
         "\n"
         "If you FORCE A NEW CLUSTER from this node:\n"
-        "  - writes that other nodes acknowledged after that entry ARE LOST, and cannot be "
-        "identified\n"
+        "  - writes that other nodes acknowledged after that entry ARE LOST. To list them from\n"
+        "    another directory or the archive, see \"Listing lost orders\" in "
+        "docs/operating/disks.md\n"
         "  - entries in this log that were never acknowledged ARE COMMITTED\n"
         "  - the other nodes cannot rejoin: each needs a new id and an empty directory\n"
         "To choose a directory, start all surviving nodes and run holdfast cluster status, which\n"
-        "compares their logs. If they cannot connect and none is an older copy, use the last "
-        "entry\n"
-        "with the highest term, then the highest index.\n"
+        "compares their logs. If they cannot connect, and none has run on an older copy or with\n"
+        "--accept-log-loss, use the last entry with the highest term, then the highest index.\n"
         "Before you confirm, make sure that no other node is running or restarts with its "
         "old data.\n\n");
     fflush(stdout); /* keep this report ahead of any error on stderr */

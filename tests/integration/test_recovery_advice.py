@@ -252,15 +252,19 @@ class AdviceCase(LogLossCase):
             self.assertIn(example, script)
             script = script.replace(example, str(value))
         work = harness.WORK.new("listing")
+        end_jobs = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT"
+        # The scratch cluster must ignore the settings for a secured one. This test's cluster must not get them.
+        secured = "export HOLDFAST_TLS_CA=absent.crt HOLDFAST_TOKEN_FILE=absent.token"
+        self.assertTrue(script.startswith("(\n"), script)
+        script = script.replace("(", f"({end_jobs}; {secured}", 1)
         environment = {
             **os.environ,
             "PATH": f"{harness.HOLDFAST.parent}:{harness.HOLDFASTD.parent}:{os.environ['PATH']}",
             "HOLDFAST_ENDPOINTS": self.endpoints(),
             "HOLDFAST_MEMORY": "1GiB",
         }
-        end_jobs = "trap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n"
         done = subprocess.run(
-            ["bash", "-e", "-c", end_jobs + script],
+            ["bash", "-e", "-c", script],
             cwd=work,
             env=environment,
             capture_output=True,
@@ -364,8 +368,9 @@ class LostTail(AdviceCase):
         deposed.start()
         cluster.wait_settled(60)
         cluster.check_sound()
-        (discarded,) = deposed.log_events("discarded")
-        self.assertIn("which the leader's snapshot may or may not contain", discarded["message"])
+        (superseded,) = deposed.log_events("superseded")
+        self.assertIn("snapshot, which may or may not contain them", superseded["message"])
+        self.assertEqual((superseded["level"], deposed.log_events("discarded")), ("info", []))
 
 
 class Drill(AdviceCase):
