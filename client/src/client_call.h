@@ -45,6 +45,7 @@ struct program_callback {
     hf_results_callback on_results;
     hf_stock_callback on_stocks;
     hf_identity_callback on_identity;
+    hf_health_callback on_health;
     void *user;
 };
 

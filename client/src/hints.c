@@ -18,7 +18,6 @@
 #include "guest.h"
 #include "holdfast/v1/cluster.pb-c.h"
 
-#define HEALTH_CHECK     "/grpc.health.v1.Health/Check"
 #define PROBE_TIMEOUT_MS 3000 /* for each RPC of a probe */
 
 struct probe {

@@ -186,6 +186,23 @@ typedef void (*hf_identity_callback)(void *user, hf_identity *identity);
 HF_API HF_MUST_CHECK int hf_submit_identify(hf_client *client, const hf_call_options *options,
                                             hf_identity_callback callback, void *user);
 
+/* ---- health ---- */
+
+typedef struct hf_health {
+    /* HF_OK if the check passes, HF_REFUSED if it fails, or another negative verdict if no node has
+     * answered. */
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+} hf_health;
+
+typedef void (*hf_health_callback)(void *user, hf_health *health);
+
+/* Asynchronously runs the health check `commands` on the node to which the client would send a
+ * command. Returns 0, or a negative verdict, in which case the callback is not called. */
+HF_API HF_MUST_CHECK int hf_submit_check_commands(hf_client *client, const hf_call_options *options,
+                                                  hf_health_callback callback, void *user);
+
 #ifdef __cplusplus
 }
 #endif

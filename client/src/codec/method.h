@@ -7,6 +7,7 @@
 /* Returns the path of the method that takes this request, such as "/holdfast.v1.Ledger/GetStock".
  * The string is static. Asserts that the method exists. */
 const char *method_path(const ProtobufCMessageDescriptor *request);
+#define HEALTH_CHECK "/grpc.health.v1.Health/Check"
 /* Like method_path, but takes the request's C name, as in METHOD_PATH(get_stock). */
 #define METHOD_PATH(name) method_path(&holdfast__v1__##name##_request__descriptor)
 /* Returns the name of the method that takes this request, such as "GetStock". */
