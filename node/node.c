@@ -63,6 +63,7 @@ static void connect_parts(struct node *node)
     arena_init(&requests->arena, LIMIT_DECODE_BYTES);
     arena_init(&requests->replies, LIMIT_REPLY_ARENA_BYTES);
     requests->reports = report_reuse_new(&node->options->memory);
+    requests->hot_reads = hot_skus_new();
     watches_open(&node->watches, requests);
     node->cluster = (struct cluster_service){.guard = &node->guard,
                                              .peers = &node->peers,

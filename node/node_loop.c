@@ -152,6 +152,7 @@ static void on_upkeep(uv_timer_t *timer)
     report_reuse_upkeep(node->requests.reports, core_now_ms(&node->core));
     table_service_upkeep(&node->tables);
     hot_skus_upkeep(admission_hot_skus(node->ledger.admission), node_now_ms());
+    hot_skus_upkeep(node->requests.hot_reads, node_now_ms());
     certificates_poll(&node->certificates, node_now_ms());
     access_upkeep(&node->access, node_now_ms());
 }

@@ -34,6 +34,7 @@ void node_part_closed(void *context)
     reflection_close(node->reflection);
     watches_close(&node->watches);
     report_reuse_free(node->requests.reports);
+    hot_skus_free(node->requests.hot_reads);
     arena_free(&node->requests.arena);
     arena_free(&node->requests.replies);
     certificates_close(&node->certificates);

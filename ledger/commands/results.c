@@ -89,6 +89,9 @@ void results_add(void *context, uint32_t position, const struct ledger_result *r
     if (result->ended_limits.len != 0) {
         buffer_append_bytes(&results->texts, result->ended_limits);
     }
+    if (result->setting_changes.len != 0) {
+        buffer_append_bytes(&results->texts, result->setting_changes);
+    }
     for (uint32_t i = 0; i < lines; i++) {
         results->lines[results->line_count++] = result->failed_lines[i];
         buffer_append_bytes(&results->texts, result->failed_lines[i].sku);
@@ -131,6 +134,8 @@ void results_settle(struct results *results)
         text += item->lots.len;
         item->ended_limits.data = text;
         text += item->ended_limits.len;
+        item->setting_changes.data = text;
+        text += item->setting_changes.len;
         item->failed_lines = line;
         for (uint32_t k = 0; k < item->failed_line_count; k++, line++) {
             line->sku.data = text;

@@ -8,9 +8,11 @@
 #include "access.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <time.h>
 
+#include "base/amount.h"
 #include "config/options.h"
 #include "core/core.h"
 #include "daemon/exposure.h"
@@ -508,17 +510,59 @@ void access_refuse(struct access *access, struct rpc_call *call, enum rpc_status
 
 /* ---- auditing admin actions ---- */
 
+static struct audit_event event_of(const struct rpc_call *call, const char *what,
+                                   const char *outcome)
+{
+    const struct caller *caller = rpc_call_caller(call);
+    return (struct audit_event){.who = caller != NULL ? caller->name : "",
+                                .from = rpc_call_origin(call),
+                                .behalf = original_client_address(call),
+                                .via = intermediary_address(call),
+                                .what = what,
+                                .outcome = outcome};
+}
+
 static void audit_action(struct access *access, const struct rpc_call *call, const char *what,
                          const char *outcome)
 {
-    const struct caller *caller = rpc_call_caller(call);
-    audit_log_admin_action(&access->audit,
-                           &(struct audit_event){.who = caller->name,
-                                                 .from = rpc_call_origin(call),
-                                                 .behalf = original_client_address(call),
-                                                 .via = intermediary_address(call),
-                                                 .what = what,
-                                                 .outcome = outcome});
+    const struct audit_event event = event_of(call, what, outcome);
+    audit_log_admin_action(&access->audit, &event);
+}
+
+#define SETTING_TEXT_BYTES 32
+
+/* Formats a value as `holdfast settings` accepts it. */
+static const char *setting_text(const struct ledger_setting *setting, int64_t value,
+                                char text[SETTING_TEXT_BYTES])
+{
+    if (value == 0 && setting->zero != NULL) {
+        return setting->zero;
+    }
+    if (setting->kind == SETTING_SWITCH) {
+        return "yes";
+    }
+    if (setting->kind == SETTING_DURATION) {
+        amount_print((uint64_t)value, amount_ms, text, SETTING_TEXT_BYTES);
+    } else {
+        snprintf(text, SETTING_TEXT_BYTES, "%" PRId64, value);
+    }
+    return text;
+}
+
+void access_audit_settings(struct access *access, const struct rpc_call *call, struct bytes changes)
+{
+    struct audit_event event = event_of(call, rpc_call_path(call), ledger_verdict_name(LEDGER_OK));
+    struct ledger_setting_change change;
+    for (size_t at = 0; at < changes.len; at += sizeof change) {
+        char old_text[SETTING_TEXT_BYTES];
+        char new_text[SETTING_TEXT_BYTES];
+        memcpy(&change, changes.data + at, sizeof change);
+        const struct ledger_setting *setting = &ledger_setting_table[change.number];
+        event.setting = setting->name;
+        event.old_value = setting_text(setting, change.old_value, old_text);
+        event.new_value = setting_text(setting, change.new_value, new_text);
+        audit_log_setting(&access->audit, &event);
+    }
 }
 
 void access_audit_batch(struct access *access, const struct rpc_call *call)

@@ -134,6 +134,10 @@ void access_audit_outcome(struct access *access, const struct rpc_call_outcome *
                           enum ledger_verdict verdict);
 /* Records in the audit log that an Execute batch contains admin commands. */
 void access_audit_batch(struct access *access, const struct rpc_call *call);
+/* Records the old and new value of each setting in a result's setting_changes, even if access
+ * control is off. */
+void access_audit_settings(struct access *access, const struct rpc_call *call,
+                           struct bytes changes);
 
 /* ---- users.c ---- */
 

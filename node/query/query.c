@@ -151,6 +151,7 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
         .scoped_caller = state->scoped_caller,
         .report = state->report,
         .lookups = state->lookups,
+        .hot_reads = state->hot_reads,
         .response = response,
         .error = error,
     };

@@ -18,6 +18,7 @@
 #include "core/reads.h"
 #include "ledger/ledger.h"
 #include "requests/decode_arena.h"
+#include "telemetry/hot_skus.h"
 
 /* One read method of ledger.proto. */
 struct query;
@@ -59,6 +60,7 @@ struct query_state {
     const struct caller *scoped_caller;
     struct report_source *report; /* for GetReport (query_report.h); may be NULL */
     uint32_t *lookups; /* set by a read whose lookups count against rate limits; may be NULL */
+    struct hot_skus *hot_reads; /* counts the existing SKUs that are read by key; may be NULL */
 };
 
 enum query_outcome {

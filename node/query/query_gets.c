@@ -23,6 +23,7 @@ static bool fill_stock(struct query_run *run, const char *sku, uint32_t warehous
     response->log_index = run->applied_index;
     if (found) {
         response->stock = reply_stock(run->arena, key, ledger_warehouse(warehouse), &stock);
+        query_count_read(run, sku);
     }
     return true;
 }

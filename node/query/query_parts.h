@@ -24,6 +24,7 @@ struct query_run {
     const struct caller *scoped_caller;     /* limits the rows; NULL if all are visible */
     struct report_source *report;           /* may be NULL */
     uint32_t *lookups;                      /* see struct query_state */
+    struct hot_skus *hot_reads;             /* see struct query_state */
     struct buffer *response;
     struct error *error;
 };
@@ -34,6 +35,13 @@ static inline bool query_shows(const struct query_run *run, struct bytes sku, ui
 {
     return run->scoped_caller == NULL ||
            caller_may_touch(run->scoped_caller, NEED_READ, sku, warehouse);
+}
+
+static inline void query_count_read(const struct query_run *run, const char *sku)
+{
+    if (run->hot_reads != NULL) {
+        hot_skus_add(run->hot_reads, bytes_of_string(sku));
+    }
 }
 
 /* Each of these functions answers a validated request. If one fails with ERROR_ARGUMENT, the

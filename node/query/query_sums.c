@@ -112,6 +112,8 @@ bool query_run_get_availability(struct query_run *run, const void *decoded)
         }
         if (!is_known) {
             unknown[response.n_unknown_skus++] = request->skus[i];
+        } else {
+            query_count_read(run, request->skus[i]);
         }
     }
     response.n_available = request->n_skus;

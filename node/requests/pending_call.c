@@ -81,6 +81,9 @@ static void command_result(struct proposal *proposal, const struct ledger_result
     struct pending_command *pending = (struct pending_command *)proposal;
     struct arena *arena = &pending->requests->replies;
     struct buffer *reply = &pending->reply;
+    if (result->setting_changes.len != 0) {
+        access_audit_settings(pending->requests->access, pending->call, result->setting_changes);
+    }
     arena_reset(arena);
     if (pending->shape == PENDING_SINGLE) {
         result_reply_pack(reply, arena, result);
@@ -344,6 +347,7 @@ static enum query_outcome run_on_loop(struct pending_read *pending, const uint64
         .scoped_caller = scoped_caller,
         .report = report,
         .lookups = &pending->lookups,
+        .hot_reads = hot_skus_sample(requests->hot_reads) ? requests->hot_reads : NULL,
     };
     return query_run(pending->query, &requests->arena, &requests->replies, &state,
                      buffer_bytes(&pending->request), &pending->reply, error);

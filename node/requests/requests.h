@@ -17,6 +17,7 @@ struct requests {
     const struct peers *peers;
     struct access *access;
     struct report_reuse *reports;
+    struct hot_skus *hot_reads;
     struct read_prefetch prefetch;
     struct arena arena;   /* memory for decoding the current request */
     struct arena replies; /* memory for building the current reply */

@@ -23,6 +23,7 @@ struct hot_skus {
     uint64_t window_start_ms;
     struct hot_sku hottest[HOT_SKUS]; /* the result of the last full window */
     size_t count;
+    uint64_t random; /* the state of a linear congruential generator */
 };
 
 struct hot_skus *hot_skus_new(void)
@@ -33,6 +34,12 @@ struct hot_skus *hot_skus_new(void)
 void hot_skus_free(struct hot_skus *hot)
 {
     free(hot);
+}
+
+bool hot_skus_sample(struct hot_skus *hot)
+{
+    hot->random = hot->random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+    return hot->random < UINT64_MAX / HOT_SKUS_SAMPLING;
 }
 
 void hot_skus_add(struct hot_skus *hot, struct bytes sku)

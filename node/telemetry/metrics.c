@@ -374,6 +374,13 @@ static void write_stock_and_orders(const struct metrics *metrics, struct metrics
         metric_label(text, "sku", hot[i].sku);
         metric_number(text, hot[i].orders);
     }
+    hot_count = hot_skus_get(metrics->ledger->requests->hot_reads, &hot);
+    metric_begin(text, METRIC_GAUGE, "holdfast_hot_sku_reads",
+                 "Reads of the SKU on this node in the last minute, estimated from a sample.");
+    for (size_t i = 0; i < hot_count; i++) {
+        metric_label(text, "sku", hot[i].sku);
+        metric_number(text, hot[i].orders * HOT_SKUS_SAMPLING);
+    }
 }
 
 /* ---- queues ---- */

@@ -85,6 +85,9 @@ static bool write_file(struct audit_log *log, const char *name, const struct aud
     append_field(&line, "via", event->via);
     append_field(&line, "what", event->what);
     append_field(&line, "outcome", event->outcome);
+    append_field(&line, "setting", event->setting);
+    append_field(&line, "old", event->old_value);
+    append_field(&line, "new", event->new_value);
     buffer_append(&line, "}\n", 2);
     ssize_t written = write(log->fd, line.data, line.len);
     if (written != (ssize_t)line.len) {
@@ -100,22 +103,33 @@ static void write_line(struct audit_log *log, enum log_level level, const char *
     if (log->fd >= 0 && write_file(log, name, event)) {
         return;
     }
-    /* The last field, "via", is omitted if it is not set: the count is then 5 instead of 6. */
-    log_write(level, name,
-              (const struct log_field[]){
-                  LOG_TEXT("who", event->who),
-                  LOG_TEXT("from", event->from),
-                  LOG_TEXT("for", event->behalf != NULL ? event->behalf : ""),
-                  LOG_TEXT("what", event->what),
-                  LOG_TEXT("outcome", event->outcome),
-                  LOG_TEXT("via", event->via != NULL ? event->via : ""),
-              },
-              event->via != NULL ? 6 : 5);
+    struct log_field fields[9] = {
+        LOG_TEXT("who", event->who),
+        LOG_TEXT("from", event->from),
+        LOG_TEXT("for", event->behalf != NULL ? event->behalf : ""),
+        LOG_TEXT("what", event->what),
+        LOG_TEXT("outcome", event->outcome),
+    };
+    int count = 5;
+    if (event->via != NULL) {
+        fields[count++] = LOG_TEXT("via", event->via);
+    }
+    if (event->setting != NULL) {
+        fields[count++] = LOG_TEXT("setting", event->setting);
+        fields[count++] = LOG_TEXT("old", event->old_value);
+        fields[count++] = LOG_TEXT("new", event->new_value);
+    }
+    log_write(level, name, fields, count);
 }
 
 void audit_log_admin_action(struct audit_log *log, const struct audit_event *event)
 {
     write_line(log, LOG_INFO, "admin", event);
+}
+
+void audit_log_setting(struct audit_log *log, const struct audit_event *event)
+{
+    write_line(log, LOG_INFO, "setting", event);
 }
 
 static uint64_t this_second(void)

@@ -287,6 +287,29 @@ class EachMethod(AccessCase):
 
         wait_until(told, lambda: self.audit.read_text()[-2000:])
 
+    def test_the_audit_log_has_the_old_and_new_value_of_a_setting(self):
+        def change(**values):
+            return ledger_pb2.ChangeSettingsRequest(request_id=new_id(), **values)
+
+        ledger = self.cluster.followers()[0].stubs.ledger
+        single = change(default_ttl={"seconds": 900}, unusual_units=5000, most_lines=10_000)
+        for request in (single, single, change(default_ttl={"seconds": 30 * 86400})):  # a retry, and a refusal
+            ledger.ChangeSettings(request)
+        batch = [change(unusual_units=7), change(unusual_units=0, default_ttl={"seconds": 1800})]
+        ledger.Execute(ledger_pb2.ExecuteRequest(commands=[{"change_settings": each} for each in batch]))
+        records = [each for each in map(json.loads, self.audit.read_text().splitlines()) if each["event"] == "setting"]
+        self.assertEqual({each["who"] for each in records}, {"admin"})
+        self.assertEqual(
+            [(each["setting"], each["old"], each["new"]) for each in records[-5:]],
+            [
+                ("default_ttl", "30m", "15m"),
+                ("unusual_units", "none", "5000"),
+                ("unusual_units", "5000", "7"),
+                ("default_ttl", "15m", "30m"),
+                ("unusual_units", "7", "none"),
+            ],
+        )
+
     def await_refusal_by_way_of_a_follower(self, token, body, guest, **fields):
         """Its line in the audit log. Refused as often as it takes: after many others one may be counted only."""
         address = self.cluster.followers()[0].client_address

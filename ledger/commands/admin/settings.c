@@ -322,6 +322,20 @@ static void apply(struct ledger *ledger, const struct ledger_command *command,
     ledger->history_due_ms = 0; /* recheck what to purge; the history retention may have changed */
 }
 
+static struct bytes list_changes(struct ledger *ledger, struct ledger_settings *wanted)
+{
+    struct ledger_setting_change changes[LEDGER_SETTING_COUNT];
+    size_t count = 0;
+    for (unsigned number = 0; number < LEDGER_SETTING_COUNT; number++) {
+        int64_t old_value = *ledger_setting_value(&ledger->state.settings, number);
+        int64_t new_value = *ledger_setting_value(wanted, number);
+        if (old_value != new_value) {
+            changes[count++] = (struct ledger_setting_change){number, old_value, new_value};
+        }
+    }
+    return record_cache_copy(&ledger->cache, bytes_of(changes, count * sizeof *changes));
+}
+
 void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_command *command,
                                     struct ledger_result *result)
 {
@@ -330,6 +344,7 @@ void ledger_execute_change_settings(struct ledger *ledger, const struct ledger_c
     result->message = changes ? find_contradiction(ledger, &wanted) : NULL;
     result->verdict = result->message != NULL ? LEDGER_LIMIT_EXCEEDED : LEDGER_OK;
     if (changes && ledger_should_apply(ledger, result)) {
+        result->setting_changes = list_changes(ledger, &wanted);
         apply(ledger, command, &wanted);
     }
 }

@@ -87,6 +87,9 @@ struct ledger_result {
     struct bytes lots; /* the lots that were moved, corrected or pinned (lot.h) */
     /* The command's purchase limits that cover a line but have ended (allocation.h). */
     struct bytes ended_limits;
+    /* ChangeSettings: a struct ledger_setting_change for each setting that got another value. The
+     * array need not be aligned. */
+    struct bytes setting_changes;
 };
 
 /* Receives the result of each command, in order, and the command's position in the entry. A batch

@@ -98,6 +98,13 @@ struct ledger_setting {
     const char *about;
 };
 extern const struct ledger_setting ledger_setting_table[LEDGER_SETTING_COUNT];
+
+struct ledger_setting_change {
+    int64_t number; /* an enum ledger_setting_number */
+    int64_t old_value;
+    int64_t new_value;
+};
+
 /* Returns a pointer to the value of the setting with this number. */
 int64_t *ledger_setting_value(struct ledger_settings *settings, unsigned number);
 /* Returns true if the value is in the setting's range. Otherwise sets an error that names the

@@ -42,6 +42,10 @@ struct audit_event {
     const char *via;
     const char *what;    /* the request's path */
     const char *outcome; /* a status or verdict, and a message */
+    /* For audit_log_setting: the setting's name and values. NULL otherwise. */
+    const char *setting;
+    const char *old_value;
+    const char *new_value;
 };
 
 bool audit_log_open(struct audit_log *log, const char *path, uint64_t node_id, struct error *error);
@@ -49,6 +53,7 @@ void audit_log_close(struct audit_log *log);
 
 void audit_log_refusal(struct audit_log *log, const struct audit_event *event);
 void audit_log_admin_action(struct audit_log *log, const struct audit_event *event);
+void audit_log_setting(struct audit_log *log, const struct audit_event *event);
 /* Logs the count of suppressed refusals, and reopens the file if it was moved or has failed. Call
  * it periodically. */
 void audit_log_tick(struct audit_log *log);

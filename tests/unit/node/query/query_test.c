@@ -247,6 +247,35 @@ static void test_a_list_of_low_stocks_looks_at_so_many_for_a_page(void **state)
     asking_end(&asking);
 }
 
+static void test_a_sample_of_the_reads_of_existing_skus_is_counted(void **state)
+{
+    (void)state;
+    enum { READS = 64000 };
+    /* BatchGetStock with the keys "x" and "none" */
+    const struct bytes request = BYTES_LITERAL("\012\003\012\001x\012\006\012\004none");
+    const struct query *query = query_of(&holdfast__v1__batch_get_stock_request__descriptor);
+    struct hot_skus *hot = hot_skus_new();
+    struct asking asking;
+    struct error error = {0};
+    asking_begin(&asking);
+    set_stock(asking.ledger, 1, BYTES_LITERAL("x"), 0);
+    for (int i = 0; i < READS; i++) {
+        const struct query_state now = {.ledger = asking.ledger,
+                                        .hot_reads = hot_skus_sample(hot) ? hot : NULL};
+        buffer_clear(&asking.response);
+        assert_int_equal(query_run(query, &asking.arena, &asking.replies, &now, request,
+                                   &asking.response, &error),
+                         QUERY_DONE);
+    }
+    const struct hot_sku *skus;
+    hot_skus_upkeep(hot, HOT_SKUS_WINDOW_MS);
+    assert_int_equal(hot_skus_get(hot, &skus), 1);
+    assert_string_equal(skus[0].sku, "x");
+    assert_in_range(skus[0].orders * HOT_SKUS_SAMPLING, READS * 9 / 10, READS * 11 / 10);
+    hot_skus_free(hot);
+    asking_end(&asking);
+}
+
 /* ---- sums ---- */
 
 /* One unit of the SKU in each warehouse from `first` on. */
@@ -540,6 +569,7 @@ int main(void)
         cmocka_unit_test(a_read_is_refused_below_its_ledger_version),
         cmocka_unit_test(test_a_request_that_takes_all_its_memory_is_answered),
         cmocka_unit_test(test_a_list_of_low_stocks_looks_at_so_many_for_a_page),
+        cmocka_unit_test(test_a_sample_of_the_reads_of_existing_skus_is_counted),
         cmocka_unit_test(test_a_sum_of_too_much_is_refused),
         cmocka_unit_test(test_a_list_of_stocks_that_begin_alike_or_lie_in_one_warehouse),
         cmocka_unit_test(test_a_page_of_users_is_bounded_and_shows_no_hash),
