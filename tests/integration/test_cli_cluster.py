@@ -41,7 +41,11 @@ class Cluster(ClusterCase):
         self.holdfast("stock", "set", "cli-set", "10")
         told = self.holdfast("settings", "default-ttl=1h", "longest_ttl=2h", "--actor", "anna").stdout
         try:
-            self.assertRegex(told, r"^OK, .*\ndefault_ttl: 30m -> 1h\nlongest_ttl: 7d -> 2h\n$")
+            self.assertRegex(told, r"^OK, .*\ndefault_ttl: 30m -> 1h\nlongest_ttl: 7d -> 2h\nto revert: .*\n$")
+            self.assertIn("to revert: holdfast settings default_ttl=30m longest_ttl=7d\n", told)
+            changed = self.holdfast("settings", "most_lines=5", "largest_adjustment=2000", "keep_missing_marks=yes")
+            reverted = self.holdfast(*changed.stdout.split("to revert: holdfast ")[1].split(), "--actor", "anna").stdout
+            self.assertIn("most_lines: 5 -> 10,000\nlargest_adjustment: 2,000 -> any\nkeep_missing_marks: yes -> no", reverted)
             self.assertIn("\ndefault_ttl: 1h (unchanged)\n", self.holdfast("settings", "default-ttl=60m").stdout)
             self.assertEqual(value("default_ttl"), 3_600_000)
             self.assertRegex(self.holdfast("settings").stdout, r"default_ttl +1h +30m(.*\n)+last changed .* by anna\n$")

@@ -5,11 +5,13 @@
  * new values, and to report mistakes before it sends any change.
  */
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "base/amount.h"
 #include "cli/change.h"
+#include "cli/hint.h"
 #include "cli/spelling.h"
 #include "cli/subcommand.h"
 #include "output/json.h"
@@ -203,13 +205,27 @@ static bool check_history_kept(struct cli *cli, const hf_settings *settings,
     return true;
 }
 
+/* Appends the operand that restores the setting's value. Its text needs no quoting in a shell. */
+static void append_operand(struct buffer *operands, const hf_setting *setting)
+{
+    char text[READABLE_BYTES];
+    if (setting->kind == HF_SETTING_NUMBER && setting->value != 0) {
+        snprintf(text, sizeof text, "%" PRId64, setting->value); /* without separators */
+    } else {
+        value_text(setting, setting->value, text);
+    }
+    buffer_printf(operands, "%s%s=%s", operands->len > 0 ? " " : "", setting->name, text);
+}
+
 /* Reads the settings again and prints the old and new value of each changed one, so that the user
- * notices a mistake at once. This output is optional: if the read fails, nothing is printed. */
+ * notices a mistake at once, and then the command that reverts the change. This output is optional:
+ * if the read fails, nothing is printed. */
 static void print_changes(struct cli *cli, const hf_settings *before,
                           const hf_setting_value *changes, size_t count)
 {
     hf_settings *after;
     struct buffer line = {0};
+    struct buffer operands = {0};
     hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &after));
     for (size_t i = 0; verdict == HF_OK && i < count; i++) {
         char old_text[READABLE_BYTES];
@@ -222,11 +238,19 @@ static void print_changes(struct cli *cli, const hf_settings *before,
         buffer_printf(&line, "%s: ", new->name);
         if (old->value != new->value) {
             buffer_printf(&line, "%s -> ", value_text(old, old->value, old_text));
+            append_operand(&operands, old);
         }
         buffer_printf(&line, "%s%s", value_text(new, new->value, new_text),
                       old->value == new->value ? " (unchanged)" : "");
         cli_print_line(&line);
     }
+    if (operands.len > 0) {
+        buffer_printf(&line, "to revert: %s",
+                      hint_command("settings", HINT_OPERANDS(NULL), "%.*s", (int)operands.len,
+                                   (const char *)operands.data));
+        cli_print_line(&line);
+    }
+    buffer_free(&operands);
     buffer_free(&line);
     hf_free(after);
 }
