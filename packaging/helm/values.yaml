@@ -47,7 +47,9 @@ access:
 
 gateway:
   enabled: false
-  replicas: 2
+  replicas: 2 # with autoscaling, the minimum
+  # A HorizontalPodAutoscaler. It needs the metrics server. The target is a percentage of the CPU request.
+  autoscaling: {enabled: false, maxReplicas: 6, targetCPUUtilization: 70}
   tokenSecret: "" # key `token`: of a user with the roles sell and stock. Required with access control.
   tlsSecret: "" # tls.crt and tls.key. Setting it makes the gateway require TLS from its clients.
   options: {} # of holdfast-gateway(8)

@@ -25,7 +25,7 @@ import tools
 ZONES = "aaaaaabc"
 CONTROLLERS = (
     "statefulset,deployment,replicaset,job,serviceaccount,persistentvolume-binder,pvc-protection,garbagecollector,"
-    "disruption"
+    "disruption,horizontalpodautoscaling"
 )
 
 
@@ -265,10 +265,31 @@ class ControlPlane(harness.TestCase):
         self.wait_for_pods("holdfast", 3)
         upgrade = ("upgrade", "holdfast", chart.CHART, "--reuse-values")
         self.assertEqual(self.with_hook("Succeeded", *upgrade), "")
+        scaled = "--set=gateway.enabled=true,gateway.autoscaling.enabled=true"
+        self.assertEqual(self.with_hook("Succeeded", *upgrade, scaled), "")
+        self.assertEqual(self.get("hpa", "holdfast-gateway")[0]["spec"]["maxReplicas"], 6)
         self.run_manual("kubectl patch statefulset")
         for strategy in ("OnDelete", "RollingUpdate"):
             self.assertEqual(self.with_hook("Succeeded", *upgrade, f"--set=updateStrategy.type={strategy}"), "")
             self.assertEqual(self.get("statefulset", "holdfast")[0]["spec"]["updateStrategy"]["type"], strategy)
+
+    def test_the_autoscaler_owns_the_number_of_gateways(self):
+        """There is no metrics server, so the autoscaler only enforces its bounds."""
+
+        def wait_for_replicas(count):
+            wait_until(lambda: self.get("deployment", "holdfast-gateway")[0]["spec"]["replicas"] == count, count, 60, 1)
+
+        gateway = {"enabled": True, "replicas": 3}
+        self.helm("install", {"gateway": gateway})
+        values = {"gateway": gateway | {"autoscaling": {"enabled": True, "maxReplicas": 5}}}
+        rendered = self.do("helm", "template", "other", chart.CHART, "--values", "-", input=json.dumps(values))
+        self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", "-", input=rendered)
+        self.helm("upgrade", values)
+        wait_for_replicas(3)
+        self.do("kubectl", "scale", "deployment", "holdfast-gateway", "--replicas=7")
+        wait_for_replicas(5)
+        self.helm("upgrade", values | {"options": {"log-level": "debug"}})
+        self.assertEqual(self.get("deployment", "holdfast-gateway")[0]["spec"]["replicas"], 5)
 
     def test_the_volumes_grow_as_the_manual_says(self):
         self.helm("install", {})

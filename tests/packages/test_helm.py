@@ -51,6 +51,11 @@ class Rendering(harness.TestCase):
             ({"gateway": GATEWAY | {"options": {"adress": ""}}}, 'holdfast-gateway has no option "adress"'),
             ({"options": {"client-certs": "require"}}, "probe has no certificate"),
             ({"gateway": GATEWAY | {"options": {"client-ca": "ca.crt"}}}, "probe has no certificate"),
+            ({"gateway": GATEWAY | {"autoscaling": {"enabled": True, "maxReplicas": 1}}}, "below gateway.replicas"),
+            (
+                {"gateway": GATEWAY | {"autoscaling": {"enabled": True}, "resources": {"requests": None}}},
+                "requests.cpu",
+            ),
             ({"tls": {"enabled": True}}, "enabled"),
             (SECURED | {"gateway": {"enabled": True}}, "gateway.tokenSecret is not set"),
             (SECURED | {"archive": ARCHIVE | {"tokenSecret": ""}}, "archive.tokenSecret is not set"),
@@ -60,6 +65,12 @@ class Rendering(harness.TestCase):
         ):
             with self.subTest(values), self.assertRaisesRegex(ValueError, message):
                 chart.render("holdfast", values)
+
+    def test_either_the_chart_or_the_autoscaler_sets_the_number_of_gateways(self):
+        for enabled in (False, True):
+            objects = chart.render("holdfast", {"gateway": GATEWAY | {"autoscaling": {"enabled": enabled}}})
+            self.assertEqual(("HorizontalPodAutoscaler", "holdfast-gateway") in objects, enabled)
+            self.assertEqual("replicas" in objects["Deployment", "holdfast-gateway"]["spec"], not enabled)
 
     def test_pods_behind_a_service_keep_serving_until_it_drops_them(self):
         objects = chart.render("holdfast", EVERYTHING)

@@ -1,6 +1,14 @@
 {{- if .Values.gateway.enabled }}
 {{- $name := printf "%s-gateway" .Release.Name }}
 {{- $gateway := .Values.gateway }}
+{{- /* With --reuse-values, the values of an earlier chart have no autoscaling. */}}
+{{- $scaling := merge (dict) ($gateway.autoscaling | default dict) (dict "maxReplicas" 6 "targetCPUUtilization" 70) }}
+{{- if and $scaling.enabled (lt (int $scaling.maxReplicas) (int $gateway.replicas)) }}
+{{- fail "gateway.autoscaling.maxReplicas is below gateway.replicas, which is the minimum. Raise it." }}
+{{- end }}
+{{- if and $scaling.enabled (not (dig "resources" "requests" "cpu" "" $gateway)) }}
+{{- fail "gateway.autoscaling needs gateway.resources.requests.cpu, because its target is a percentage of that request." }}
+{{- end }}
 {{- include "holdfast.checkOptions" (list . "holdfast-gateway" $gateway.options) }}
 {{- if and $gateway.tlsSecret (get $gateway.options "client-ca") (ne (get $gateway.options "client-certs" | toString) "none") }}
 {{- fail "gateway.options.client-ca needs client-certs: none, because the readiness probe has no certificate." }}
@@ -23,6 +31,23 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app: {{ $name }}}
+{{- if $scaling.enabled }}
+---
+apiVersion: autoscaling/v2
+kind: HorizontalPodAutoscaler
+metadata:
+  name: {{ $name }}
+  labels: {app: {{ $name }}}
+spec:
+  scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, name: {{ $name }}}
+  minReplicas: {{ $gateway.replicas }}
+  maxReplicas: {{ $scaling.maxReplicas }}
+  metrics:
+    - type: Resource
+      resource:
+        name: cpu
+        target: {type: Utilization, averageUtilization: {{ $scaling.targetCPUUtilization }}}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -30,7 +55,9 @@ metadata:
   name: {{ $name }}
   labels: {app: {{ $name }}}
 spec:
+  {{- if not $scaling.enabled }}
   replicas: {{ $gateway.replicas }}
+  {{- end }}
   selector:
     matchLabels: {app: {{ $name }}}
   template:
