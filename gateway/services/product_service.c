@@ -231,6 +231,7 @@ static void get_inventory_history(struct job *job, const void *input)
     out.history = job_alloc(job, history.count * sizeof(InventoryHistoryEntry *));
     for (size_t i = 0; i < history.count; i++) {
         fill_entry(job, history.rows[i], &rows[i].entry, &rows[i].created_at);
+        rows[i].entry.metadata = job_text(job, "%s", history.messages[i]->metadata);
         out.history[i] = &rows[i].entry;
     }
     job_reply(job, &out);

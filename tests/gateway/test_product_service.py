@@ -209,6 +209,12 @@ class Products(paths.TestCase):
         self.assertDone(self.call("GET", f"{API}/{product}/history?page=3"), history=[], total=3)
         self.assertFailed(self.call("GET", f"{API}/nothing/history"), 404, "not_found")
 
+    def test_the_history_has_the_metadata_that_the_ledger_stores(self):
+        product = self.new_stock(10)
+        self.ledger.SetStock(cluster.set_stock(str(product), 7, self.order, metadata='{"ticket":12}'))
+        history = self.call("GET", f"{API}/{product}/history")[1]["history"]
+        self.assertEqual([each["metadata"] for each in history], ['{"ticket":12}', ""])
+
     def test_by_grpc(self):
         product = self.new_stock(10)
         stub = self.service
