@@ -66,6 +66,8 @@ struct kafka {
     struct buffer pending_offsets; /* array of struct pending_offset, in order of receipt */
     rd_kafka_topic_partition_list_t *expected; /* for kafka_measure_gap; NULL until an assignment */
     uint64_t received_count;
+    uint64_t acknowledged;    /* the highest number that was acknowledged */
+    bool is_assigned;         /* false during a rebalance, when no offset may be committed */
     size_t unconfirmed;       /* published messages that have no delivery report yet */
     uint64_t wait_started_ms; /* start of the current wait for a delivery report, or 0 */
     bool is_exclusive;        /* the queue must have only one consumer */
@@ -155,6 +157,23 @@ static void seek_past_received(const struct kafka *kafka, rd_kafka_topic_partiti
     }
 }
 
+/* Forgets the pending offsets of all partitions but those in `kept`, which may be NULL. Kafka
+ * accepts a member's commit for any partition, so it would move the new owner's offset back. */
+static void forget_lost_partitions(struct kafka *kafka, rd_kafka_topic_partition_list_t *kept)
+{
+    struct pending_offset *pending_offsets =
+        (struct pending_offset *)(void *)kafka->pending_offsets.data;
+    size_t count = 0;
+    for (size_t i = 0; i < kafka->pending_offsets.len / sizeof *pending_offsets; i++) {
+        const char *topic = kafka->topics->elems[pending_offsets[i].topic].topic;
+        if (kept != NULL &&
+            rd_kafka_topic_partition_list_find(kept, topic, pending_offsets[i].partition) != NULL) {
+            pending_offsets[count++] = pending_offsets[i];
+        }
+    }
+    kafka->pending_offsets.len = count * sizeof *pending_offsets;
+}
+
 /* Handles a rebalance. Whenever a member joins or leaves the group, all partitions are revoked and
  * then reassigned. */
 static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
@@ -166,6 +185,10 @@ static void on_rebalance(rd_kafka_t *consumer, rd_kafka_resp_err_t what,
      * involuntarily. */
     bool is_assignment_lost =
         is_assignment ? partitions->cnt == 0 : rd_kafka_assignment_lost(consumer) != 0;
+    kafka->is_assigned = is_assignment;
+    if (is_assignment || is_assignment_lost) {
+        forget_lost_partitions(kafka, is_assignment ? partitions : NULL);
+    }
     if (is_assignment) {
         seek_past_received(kafka, partitions);
         if (kafka->expected != NULL) {
@@ -292,7 +315,7 @@ static bool is_harmless(rd_kafka_resp_err_t status)
            status == RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED;
 }
 
-static bool acknowledge(struct broker *broker, uint64_t number, struct error *error);
+static bool commit_acknowledged(struct kafka *kafka, struct error *error);
 
 /* Reports the deleted messages before a message or the end of a partition. A gap at the end is
  * committed, so that the next consumer does not report it. */
@@ -312,9 +335,8 @@ static bool check_gap(struct kafka *kafka, const rd_kafka_message_t *message, st
     if (gap.offsets == 0 || message->err == 0) {
         return true;
     }
-    bool has_unacknowledged = kafka->pending_offsets.len > 0;
     add_pending_offset(kafka, message, message->offset - 1);
-    return has_unacknowledged || acknowledge(&kafka->broker, kafka->received_count, error);
+    return commit_acknowledged(kafka, error);
 }
 
 /* Sets *out to the next message or consumer error, or to NULL. */
@@ -342,7 +364,8 @@ static enum broker_outcome receive(struct broker *broker, int timeout_ms,
     struct kafka *kafka = (struct kafka *)broker;
     enum broker_outcome outcome = BROKER_TIMED_OUT;
     rd_kafka_message_t *message;
-    if (!poll_consumer(kafka, timeout_ms, &message, error)) {
+    /* Commit what was acknowledged during a rebalance. */
+    if (!commit_acknowledged(kafka, error) || !poll_consumer(kafka, timeout_ms, &message, error)) {
         return BROKER_LOST;
     }
     if (kafka->producer != NULL) {
@@ -380,12 +403,15 @@ static bool is_reassigned(rd_kafka_resp_err_t status)
            status == RD_KAFKA_RESP_ERR__NO_OFFSET;
 }
 
-static bool acknowledge(struct broker *broker, uint64_t number, struct error *error)
+static bool commit_acknowledged(struct kafka *kafka, struct error *error)
 {
-    struct kafka *kafka = (struct kafka *)broker;
+    const uint64_t number = kafka->acknowledged;
     const struct pending_offset *pending_offsets =
         (const struct pending_offset *)(const void *)kafka->pending_offsets.data;
     const size_t count = kafka->pending_offsets.len / sizeof *pending_offsets;
+    if (!kafka->is_assigned || count == 0 || pending_offsets[0].number > number) {
+        return true;
+    }
     size_t done = 0;
     rd_kafka_topic_partition_list_t *commit_offsets = rd_kafka_topic_partition_list_new(8);
     for (; done < count && pending_offsets[done].number <= number; done++) {
@@ -400,12 +426,19 @@ static bool acknowledge(struct broker *broker, uint64_t number, struct error *er
         /* A committed offset is the offset of the next message to read. */
         found->offset = pending_offset->offset + 1;
     }
-    rd_kafka_resp_err_t status = done > 0 ? kafka_commit(kafka->consumer, commit_offsets) : 0;
+    rd_kafka_resp_err_t status = kafka_commit(kafka->consumer, commit_offsets);
     rd_kafka_topic_partition_list_destroy(commit_offsets);
     kafka->pending_offsets.len = (count - done) * sizeof *pending_offsets;
     memmove(kafka->pending_offsets.data, &pending_offsets[done], kafka->pending_offsets.len);
     return status == 0 || is_reassigned(status) ||
            error_set(error, "cannot acknowledge messages: %s", rd_kafka_err2str(status));
+}
+
+static bool acknowledge(struct broker *broker, uint64_t number, struct error *error)
+{
+    struct kafka *kafka = (struct kafka *)broker;
+    kafka->acknowledged = number > kafka->acknowledged ? number : kafka->acknowledged;
+    return commit_acknowledged(kafka, error);
 }
 
 /* ---- publishing ---- */

@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """A gateway and Kafka 4: the cases of every broker, and what only this one has."""
 
+import json
+
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 import harness
 import kafka
@@ -53,6 +55,46 @@ class Faults(queue_cases.Faults):
 class Overtaking(overtaking_cases.Overtaking):
     def send_receipt(self, shop, source, data):
         shop.send("GoodsReceived", data, headers={"ce_id": "1", "ce_source": source})
+
+    def test_nothing_is_committed_on_a_lost_partition(self):
+        """A waiting event delays the commits of all partitions, while a second consumer takes some of them."""
+
+        def send(partition, name, order):
+            body = json.dumps({"event": name, "order_id": order, "sku": self.product, "quantity": 1})
+            shop.producer.produce(self.place.events, body, partition=partition)
+            self.assertEqual(shop.producer.flush(harness.seconds(20)), 0)
+
+        def at(*position):
+            return kafka.confluent_kafka.TopicPartition(self.place.events, *position)
+
+        def committed(partition):
+            (found,) = other.committed([at(partition)], timeout=harness.seconds(20))
+            return found.offset
+
+        def joined():
+            other.poll(0.1)
+            return {each.partition for each in other.assignment()}
+
+        shop = self.start()
+        # Partitions are assigned in the order of the client ids, so the gateway keeps partition 0.
+        settings = {"group.id": f"{self.place.own}.events", "client.id": "z", "enable.auto.commit": False}
+        other = kafka.confluent_kafka.Consumer(self.place.settings | settings | {"partition.assignment.strategy": "range"})
+        self.addCleanup(other.close)
+        kept_offset, lost_offset = max(committed(0), 0), max(committed(2), 0)
+        send(0, "OrderPaid", self.order)
+        self.wait_for_metrics(self.gateway, waiting_events=1)
+        for number in range(3):
+            send(2, "OrderClosed", f"before-{number}")
+        self.wait_for_metrics(self.gateway, events_total=3)
+
+        other.subscribe([self.place.events])
+        self.assertEqual(wait_until(joined, "the second consumer gets no partition", 60), {2})
+        for number in range(5):
+            send(2, "OrderClosed", f"after-{number}")
+        other.commit(offsets=[at(2, lost_offset + 8)], asynchronous=False)
+        send(0, "inventory_lock", self.order)
+        wait_until(lambda: committed(0) == kept_offset + 2, "the gateway does not commit", 60, pause=0.2)
+        self.assertEqual((committed(2), self.stock_of(self.product)), (lost_offset + 8, (99, 0)))
 
     def test_deleted_events_are_reported_once(self):
         shop = self.start()
