@@ -29,9 +29,11 @@
 #include "expiry/checker.h"
 #include "gateway_tls.h"
 #include "health/circuit_breaker.h"
+#include "health/commands_probe.h"
 #include "health/read_probe.h"
 #include "jobs.h"
 #include "json_needs.h"
+#include "late_payment.h"
 #include "methods.h"
 #include "rpc/call_times.h"
 #include "services.h"
@@ -53,6 +55,7 @@ struct gateway {
     struct queues *queues; /* NULL if there is no broker, or its threads have exited */
     struct order_service *order_service;   /* NULL if holds are not checked */
     struct expiry_checker *expiry_checker; /* NULL without order_service, or once it has stopped */
+    struct late_orders *late_orders;       /* NULL without order_service */
     struct job_method *methods;
     struct rpc_page pages[1 + API_PAGE_COUNT];
     struct call_times *call_times;
@@ -67,6 +70,8 @@ struct gateway {
     enum cluster_state logged_state; /* the state that was last logged */
     struct circuit_breaker breaker;
     struct read_probe read_probe;
+    struct commands_probe commands_probe;
+    struct leader_watch leader;
     /* Shutdown */
     enum gateway_state state;
     bool server_closed;
@@ -119,8 +124,11 @@ static void on_refused(void *context, const struct rpc_call *call, enum rpc_stat
 
 /* ---- health ---- */
 
-static void set_serving(struct gateway *gateway, bool serving)
+static void publish_health(struct gateway *gateway)
 {
+    bool serving = gateway->is_reachable || gateway->read_probe.has_succeeded;
+    rpc_server_set_serving(gateway->server, "commands",
+                           gateway->is_reachable && gateway->commands_probe.has_succeeded);
     rpc_server_set_serving(gateway->server, "", serving);
     for (size_t i = 0; i < service_count; i++) {
         rpc_server_set_serving(gateway->server, services[i]->descriptor->name, serving);
@@ -133,6 +141,11 @@ static void on_probe_result(void *user, hf_stock_list *list)
     struct gateway *gateway = user;
     gateway->is_reachable = list->verdict == HF_OK;
     gateway->probe_verdict = list->verdict;
+    if (list->verdict == HF_UNREACHABLE) {
+        gateway->leader.has_probe_failed = true;
+    } else {
+        leader_watch_answered(&gateway->leader, uv_hrtime() / 1000000);
+    }
     error_set(&gateway->probe_error, "%s", list->message);
     hf_free(list);
     uv_async_send(&gateway->probed);
@@ -162,7 +175,7 @@ static void on_probed(uv_async_t *probed)
     struct gateway *gateway = probed->data;
     gateway->is_probing = false;
     if (gateway->state == GATEWAY_RUNNING) {
-        set_serving(gateway, gateway->is_reachable || gateway->read_probe.has_succeeded);
+        publish_health(gateway);
         log_cluster_state(gateway);
         circuit_breaker_update(&gateway->breaker, gateway->probe_verdict, uv_now(gateway->loop));
     }
@@ -184,6 +197,7 @@ static void on_tick(uv_timer_t *timer)
     }
     read_probe_start(&gateway->read_probe, gateway->client,
                      gateway->jobs.owner.options.read_max_age_ms);
+    commands_probe_start(&gateway->commands_probe, gateway->client);
     if (!gateway->is_probing) {
         gateway->is_probing =
             hf_submit_get_stocks(gateway->client, &key, 1, &options, on_probe_result, gateway) == 0;
@@ -246,6 +260,7 @@ static void make_metrics(void *context, struct buffer *out)
     tracer_write_metrics(gateway->tracer, &text);
     rpc_server_write_metrics(gateway->server, &text);
     gateway_tls_write_metrics(gateway->tls, &text);
+    late_payment_write_metrics(&text);
     if (gateway->queues != NULL) {
         queues_write_metrics(gateway->queues, &text);
     }
@@ -269,6 +284,7 @@ static void free_gateway(struct gateway *gateway)
         tracer_free(gateway->tracer);
     }
     order_service_free(gateway->order_service);
+    late_orders_free(gateway->late_orders);
     tls_context_free(gateway->tls);
     free(gateway->methods);
     free(gateway);
@@ -458,12 +474,27 @@ static bool open_order_service(const struct gateway_options *options,
 
 static void start_expiry_checker(struct gateway *gateway, const struct gateway_options *options)
 {
+    gateway->late_orders = late_orders_new(&options->expiry);
     gateway->expiry_checker = expiry_checker_start(&(struct expiry_checker_config){
         .loop = gateway->loop,
         .options = &options->expiry,
         .service = gateway->order_service,
+        .late_orders = gateway->late_orders,
         .client = gateway->client,
         .stopped = on_expiry_checker_stopped,
+        .context = gateway,
+    });
+}
+
+static void start_queues(struct gateway *gateway, const struct gateway_options *options)
+{
+    gateway->queues = queues_start(&(struct queues_config){
+        .loop = gateway->loop,
+        .options = &options->queues,
+        .client = gateway->client,
+        .late_orders = gateway->late_orders,
+        .leader = &gateway->leader,
+        .stopped = on_queues_stopped,
         .context = gateway,
     });
 }
@@ -524,12 +555,14 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
         const struct authenticator_config authenticator = authenticator_config_of(gateway, options);
         gateway->authenticator = authenticator_open(&authenticator);
     }
+    gateway->leader.answered_ms = uv_hrtime() / 1000000;
     gateway->breaker.client = gateway->client;
     gateway->breaker.open_after_ms = options->fail_fast_after_ms;
     gateway->tracer = tracer_open(loop, "holdfast-gateway", options->address);
     gateway_apply_options(gateway, options);
     jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = loop,
                                                    .options = options->services,
+                                                   .leader = &gateway->leader,
                                                    .changed = finish_stop_if_idle,
                                                    .refused = on_refused,
                                                    .context = gateway});
@@ -541,19 +574,18 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     assert(status == 0);
     (void)status;
     /* Report NOT_SERVING until the first probe of the cluster succeeds. */
-    set_serving(gateway, false);
+    publish_health(gateway);
     for (size_t i = 0; i < service_count; i++) {
         if (services[i]->advice != NULL) {
             log_warning("service", LOG_TEXT("name", services[i]->descriptor->name),
                         LOG_TEXT("message", services[i]->advice));
         }
     }
-    if (options->queues.broker != NULL) {
-        gateway->queues =
-            queues_start(loop, &options->queues, gateway->client, on_queues_stopped, gateway);
-    }
     if (gateway->order_service != NULL) {
         start_expiry_checker(gateway, options);
+    }
+    if (options->queues.broker != NULL) {
+        start_queues(gateway, options);
     }
     return gateway;
 }

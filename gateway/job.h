@@ -31,7 +31,7 @@ struct service_method {
     void (*handler)(struct job *job, const void *input);
     bool is_blocking;  /* the handler makes blocking calls, so it runs in the thread pool */
     bool reads;        /* the method is read-only */
-    bool may_be_stale; /* it reads only stock levels, so --read-max-age applies */
+    bool may_be_stale; /* it reads only stock levels, so it may be answered without a quorum */
     /* It uses shop_read_available. For a caller with only the role `availability`, it is then a
      * blocking handler. */
     bool checks_availability;

@@ -24,11 +24,15 @@
 #include "event_time.h"
 #include "failure_log.h"
 #include "message_strings.h"
+#include "operation_log.h"
 #include "order_repeats.h"
 #include "traces.h"
 
 /* A node answers a read with max_age from its own state. After this long, try another node. */
 #define STALE_ATTEMPT_MS 1000
+/* How often a read that may fall back is started again. Each attempt but the last ends after
+ * LEADER_SILENCE_MS. */
+#define READ_RESTARTS (GATEWAY_CALL_TIMEOUT_MS / LEADER_SILENCE_MS)
 
 /* One allocation of job_alloc. All of them are freed with the job. */
 struct memory {
@@ -53,12 +57,15 @@ struct job {
     hf_results *results;                       /* its results */
     job_answer next_step;                      /* the callback that was passed to job_continue */
     bool is_blocking;                          /* the job runs in the thread pool */
+    unsigned restarts;
+    bool may_restart; /* this attempt is linearizable, and the next may fall back */
     uv_work_t blocking;
     /* The outcome */
     bool is_answered;
     enum rpc_status status;
     int http_status; /* 0 for the default */
     struct buffer reply;
+    const ProtobufCMessageDescriptor *reply_type; /* NULL for an empty reply */
     struct error failure;
 };
 
@@ -135,6 +142,9 @@ const hf_call_options *job_options(struct job *job)
     /* After the deadline, use 1 ms, because 0 would select the default timeout. */
     job->options.timeout_ms =
         job->deadline_at_ms > now_ms ? (uint32_t)(job->deadline_at_ms - now_ms) : 1;
+    if (job->may_restart && job->options.timeout_ms > LEADER_SILENCE_MS) {
+        job->options.timeout_ms = LEADER_SILENCE_MS;
+    }
     return &job->options;
 }
 
@@ -175,11 +185,42 @@ void job_set_request_id(struct job *job, hf_command *command, const char *operat
 
 /* ---- completing jobs ---- */
 
+static void run_handler(struct job *job);
+
+static void log_operation(const struct job *job)
+{
+    const struct cached_caller *caller = rpc_call_caller(job->call);
+    operation_log_call(&(struct logged_call){
+        .method = job->method->method->name,
+        .user = caller != NULL ? caller->name : "",
+        .key = rpc_call_metadata(job->call, "idempotency-key"),
+        .request = job->input,
+        .status = job->status,
+        .failure = job->failure.text,
+        .reply_type = job->reply_type,
+        .reply = buffer_bytes(&job->reply),
+    });
+}
+
 /* Passes the job's reply or error to the RPC server, and frees the job. Runs on the event loop. */
 static void deliver(struct job *job)
 {
     struct jobs *jobs = job->jobs;
+    if (job->may_restart && job->status == RPC_UNAVAILABLE && clock_ms() < job->deadline_at_ms) {
+        job->restarts++;
+        job->next = NULL;
+        job->is_answered = false;
+        job->status = RPC_OK;
+        run_handler(job);
+        return;
+    }
+    if (jobs->owner.options.log_operations && !job->method->method->reads) {
+        log_operation(job);
+    }
     if (job->status == RPC_OK) {
+        if (job->options.consistency == HF_LINEARIZABLE) {
+            leader_watch_answered(jobs->owner.leader, clock_ms());
+        }
         if (job->http_status != 0) {
             rpc_call_set_http_status(job->call, job->http_status);
         }
@@ -267,6 +308,7 @@ void job_reply(struct job *job, const void *message)
     size_t size = protobuf_c_message_get_packed_size(message);
     protobuf_c_message_pack(message, buffer_reserve(&job->reply, size));
     job->reply.len = size;
+    job->reply_type = ((const ProtobufCMessage *)message)->descriptor;
     finish(job);
 }
 
@@ -468,6 +510,34 @@ bool jobs_use_max_age(const struct jobs *jobs, const struct job_method *method)
     return method->method->may_be_stale && jobs->owner.options.read_max_age_ms != 0;
 }
 
+static void choose_consistency(struct job *job)
+{
+    const struct jobs_owner *owner = &job->jobs->owner;
+    job->options = (hf_call_options){0};
+    job->may_restart = false;
+    if (!jobs_use_max_age(job->jobs, job->method)) {
+        return;
+    }
+    if (!owner->options.is_max_age_fallback ||
+        leader_watch_is_leaderless(owner->leader, clock_ms())) {
+        job->options.consistency = hf_max_age((int64_t)owner->options.read_max_age_ms);
+        job->options.attempt_timeout_ms = STALE_ATTEMPT_MS;
+    } else {
+        job->may_restart = job->restarts < READ_RESTARTS;
+        job->options.attempt_timeout_ms = LEADER_SILENCE_MS / 2;
+    }
+}
+
+static void run_handler(struct job *job)
+{
+    choose_consistency(job);
+    if (job->is_blocking) {
+        begin_blocking(job);
+    } else {
+        job->method->method->handler(job, job->input);
+    }
+}
+
 void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_method *method,
                 hf_client *client, struct bytes message)
 {
@@ -502,16 +572,9 @@ void jobs_begin(struct jobs *jobs, struct rpc_call *call, const struct job_metho
     job->method = method;
     job->input = input;
     job->deadline_at_ms = deadline_of(call);
-    if (jobs_use_max_age(jobs, method)) {
-        job->options.consistency = hf_max_age((int64_t)jobs->owner.options.read_max_age_ms);
-        job->options.attempt_timeout_ms = STALE_ATTEMPT_MS;
-    }
+    job->is_blocking = is_blocking;
     jobs->count++;
-    if (is_blocking) {
-        begin_blocking(job);
-    } else {
-        method->method->handler(job, input);
-    }
+    run_handler(job);
 }
 
 void jobs_open(struct jobs *jobs, const struct jobs_owner *owner)

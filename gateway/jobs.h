@@ -14,11 +14,13 @@
 #include "base/limits.h"
 
 #include "job.h"
+#include "leader_watch.h"
 #include "rpc/server.h"
 
 struct jobs_owner {
     uv_loop_t *loop;
     struct service_options options;
+    struct leader_watch *leader;
     void (*changed)(void *context); /* called after a job has ended */
     /* Called when the cluster has denied access to the caller, just before the call fails. */
     void (*refused)(void *context, const struct rpc_call *call, enum rpc_status status,

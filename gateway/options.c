@@ -39,6 +39,7 @@ enum option_name {
     OPTION_LEADER_HINTS,
     OPTION_FAIL_FAST_AFTER,
     OPTION_READ_MAX_AGE,
+    OPTION_READ_FALLBACK_AGE,
     OPTION_TLS_CA,
     OPTION_TLS_CERT,
     OPTION_TLS_KEY,
@@ -63,9 +64,11 @@ enum option_name {
     OPTION_EXPIRY_TIMEOUT,
     OPTION_EXPIRY_EXTENSION,
     OPTION_EXPIRY_EXTENSIONS,
+    OPTION_EXPIRY_WINDOW,
     OPTION_EXPIRY_CONCURRENCY,
     OPTION_LOG_LEVEL,
     OPTION_LOG_FILE,
+    OPTION_LOG_OPERATIONS,
     OPTION_TRACE_TO,
     OPTION_TRACE_SAMPLE,
     OPTION_CONFIG,
@@ -150,6 +153,16 @@ static const struct option_row rows[OPTION_COUNT] = {
          .default_text = "0",
          .help = "let any node answer stock reads and checks from a state that is at most this "
                  "old, even without a quorum. With 0, they are linearizable"},
+    [OPTION_READ_FALLBACK_AGE] =
+        {.name = "read-fallback-age",
+         .value = "TIME",
+         .kind = OPTION_MS,
+         .or_zero = true,
+         .low = 1,
+         .high = MINUTE_MS * 60 * 24,
+         .default_text = "0",
+         .help = "like --read-max-age, but only while the cluster has no leader. At other times, "
+                 "stock reads and checks are linearizable"},
     [OPTION_TLS_CA] = {.name = "tls-ca",
                        .value = "FILE",
                        .kind = OPTION_PATH,
@@ -218,16 +231,17 @@ static const struct option_row rows[OPTION_COUNT] = {
                             .value = "NAME",
                             .default_text = "amq.topic; on Kafka, one topic per event",
                             .help = "exchange or topic to which the shop publishes its events"},
-    [OPTION_EVENTS_WAIT] = {.name = "events-wait",
-                            .value = "TIME",
-                            .kind = OPTION_MS,
-                            .or_zero = true,
-                            .low = SECOND_MS,
-                            .high = 10 * MINUTE_MS,
-                            .initial = MINUTE_MS,
-                            .default_text = "1m",
-                            .help = "how long a payment, release or return waits for an order that "
-                                    "the ledger does not know yet"},
+    [OPTION_EVENTS_WAIT] =
+        {.name = "events-wait",
+         .value = "TIME",
+         .kind = OPTION_MS,
+         .or_zero = true,
+         .low = SECOND_MS,
+         .high = 10 * MINUTE_MS,
+         .initial = MINUTE_MS,
+         .default_text = "1m",
+         .help = "how long a payment, release or return waits for an order, or a line of it, that "
+                 "the ledger does not know yet"},
     [OPTION_PUBLISH_TO] = {.name = "publish-to",
                            .value = "NAME",
                            .default_text = DEFAULT_EXCHANGE,
@@ -290,6 +304,18 @@ static const struct option_row rows[OPTION_COUNT] = {
          .high = 10,
          .initial = 3,
          .help = "how many times one order is extended for lack of a valid answer"},
+    [OPTION_EXPIRY_WINDOW] =
+        {.name = "expiry-check-window",
+         .value = "TIME",
+         .kind = OPTION_MS,
+         .or_zero = true,
+         .low = SECOND_MS,
+         .high =
+             MINUTE_MS * 60 * 24 * 7,
+         .initial = 60 * MINUTE_MS,
+         .default_text = "1h",
+         .help = "also ask about holds that expired unchecked up to this long ago, and reacquire "
+                 "the units of those that were paid. With 0, never ask about an expired hold"},
     [OPTION_EXPIRY_CONCURRENCY] = {.name = "expiry-check-concurrency",
                                    .value = "N",
                                    .kind = OPTION_NUMBER,
@@ -299,6 +325,11 @@ static const struct option_row rows[OPTION_COUNT] = {
                                    .help = "maximum number of questions in flight"},
     [OPTION_LOG_LEVEL] = LOG_LEVEL_OPTION_ROW,
     [OPTION_LOG_FILE] = LOG_FILE_OPTION_ROW,
+    [OPTION_LOG_OPERATIONS] = {.name = "log-operations",
+                               .value = "off|on",
+                               .default_text = "off",
+                               .help = "log each call and event that can change stock, with its "
+                                       "parameters and its result"},
     [OPTION_TRACE_TO] = TRACE_TO_OPTION_ROW,
     [OPTION_TRACE_SAMPLE] = TRACE_SAMPLE_OPTION_ROW,
     [OPTION_CONFIG] = CONFIG_OPTION_ROW,
@@ -553,6 +584,7 @@ static bool parse_expiry_options(struct expiry_options *expiry, struct raw_optio
            parse_number(raw_options, OPTION_EXPIRY_TIMEOUT, &expiry->timeout_ms, error) &&
            parse_number(raw_options, OPTION_EXPIRY_EXTENSION, &expiry->extension_ms, error) &&
            parse_number(raw_options, OPTION_EXPIRY_EXTENSIONS, &expiry->extensions, error) &&
+           parse_number(raw_options, OPTION_EXPIRY_WINDOW, &expiry->window_ms, error) &&
            parse_number(raw_options, OPTION_EXPIRY_CONCURRENCY, &expiry->concurrency, error) &&
            check_extensions(expiry, error);
 }
@@ -569,16 +601,41 @@ static bool learns_of_payments(const struct gateway_options *options)
     return options->expiry.url != NULL;
 }
 
+static bool parse_read_age(struct service_options *services, struct raw_options *raw_options,
+                           struct error *error)
+{
+    uint64_t fallback_ms;
+    if (!parse_number(raw_options, OPTION_READ_MAX_AGE, &services->read_max_age_ms, error) ||
+        !parse_number(raw_options, OPTION_READ_FALLBACK_AGE, &fallback_ms, error)) {
+        return false;
+    }
+    if (fallback_ms == 0) {
+        return true;
+    }
+    if (services->read_max_age_ms != 0) {
+        return error_set(error,
+                         "%s cannot be combined with --read-max-age. For current reads while the "
+                         "cluster has a leader, remove --read-max-age",
+                         raw_options->where[OPTION_READ_FALLBACK_AGE]);
+    }
+    services->read_max_age_ms = fallback_ms;
+    services->is_max_age_fallback = true;
+    return true;
+}
+
 static bool parse_service_options(struct gateway_options *options, struct raw_options *raw_options,
                                   struct error *error)
 {
     struct service_options *services = &options->services;
-    if (!parse_number(raw_options, OPTION_READ_MAX_AGE, &services->read_max_age_ms, error) ||
+    if (!parse_read_age(services, raw_options, error) ||
+        !parse_choice(raw_options, OPTION_LOG_OPERATIONS, "on", "off", &services->log_operations,
+                      error) ||
         !parse_choice(raw_options, OPTION_API_DEFAULTS, "original", "gateway",
                       &services->original_defaults, error) ||
         !parse_choice(raw_options, OPTION_SELL_HOLDS, "on", "off", &services->sell_holds, error)) {
         return false;
     }
+    options->queues.log_operations = services->log_operations;
     return !services->sell_holds || learns_of_payments(options) ||
            error_set(error,
                      "%s: the holds of paid orders would expire, because Inventory has no payment "

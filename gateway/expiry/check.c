@@ -23,9 +23,6 @@
 
 #include "base/hash.h"
 #include "daemon/log.h"
-#include "expiry/messages.h"
-
-#define REASON "EXPIRY_CHECK" /* the reason that the history records */
 
 static const hf_call_options call_options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
 
@@ -155,6 +152,20 @@ static enum expiry_outcome extend_automatically(struct check *check)
 
 /* ---- the question and its answer ---- */
 
+bool expiry_ask(const struct expiry_worker *worker, const hf_order *order, bool is_late,
+                int64_t timeout_ms, struct expiry_answer *answer, struct error *error)
+{
+    struct buffer question = {0};
+    struct buffer body = {0};
+    expiry_question_write(&question, order, is_late);
+    bool ok =
+        order_service_ask(worker->connection, buffer_bytes(&question), timeout_ms, &body, error) &&
+        expiry_answer_parse(buffer_bytes(&body), order->order_id, answer, error);
+    buffer_free(&question);
+    buffer_free(&body);
+    return ok;
+}
+
 static bool ask(struct check *check, struct expiry_answer *answer)
 {
     const struct expiry_worker *worker = check->worker;
@@ -165,16 +176,7 @@ static bool ask(struct check *check, struct expiry_answer *answer)
     if (timeout_ms > (int64_t)worker->options->timeout_ms) {
         timeout_ms = (int64_t)worker->options->timeout_ms;
     }
-    struct buffer question = {0};
-    struct buffer body = {0};
-    expiry_question_write(&question, check->order);
-    bool ok =
-        order_service_ask(worker->connection, buffer_bytes(&question), timeout_ms, &body,
-                          &check->problem) &&
-        expiry_answer_parse(buffer_bytes(&body), check->order->order_id, answer, &check->problem);
-    buffer_free(&question);
-    buffer_free(&body);
-    return ok;
+    return expiry_ask(worker, check->order, false, timeout_ms, answer, &check->problem);
 }
 
 /* Returns the TTL for an "extend" answer. `requested_ms` is 0 if the answer has no TTL. Holds are
@@ -197,7 +199,7 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
     }
     hf_request request = HF_REQUEST(actions[answer->action].kind);
     request.command.order_id = check->order->order_id;
-    request.command.reason = REASON;
+    request.command.reason = EXPIRY_REASON;
     request.unless_confirmed = answer->action == EXPIRY_RELEASE;
     if (answer->action == EXPIRY_EXTEND) {
         request.command.ttl_ms = extension_ttl_ms(check->worker->options, answer->ttl_ms);

@@ -7,11 +7,13 @@
 
 #include <holdfast/holdfast.h>
 
+#include "expiry/messages.h"
 #include "expiry/order_service.h"
 #include "expiry/schedule.h"
 
 /* Timeout of each call to the cluster. It is long enough to outlast a leader failover. */
 #define EXPIRY_LEDGER_TIMEOUT_MS 5000
+#define EXPIRY_REASON            "EXPIRY_CHECK" /* the reason that the history records */
 
 enum expiry_outcome {
     /* The answer was applied. */
@@ -44,6 +46,10 @@ struct expiry_worker {
 
 /* Returns the wall clock as Unix time. Expiry times are compared with it. */
 int64_t expiry_now_ms(void);
+
+/* Asks the order service about the order. Returns false and sets `error` without a valid answer. */
+bool expiry_ask(const struct expiry_worker *worker, const hf_order *order, bool is_late,
+                int64_t timeout_ms, struct expiry_answer *answer, struct error *error);
 
 /* Checks the order's hold, unless its expiry time is no longer `expires_at_ms`. Blocks until the
  * check has finished. Logs a warning if the outcome needs attention. */

@@ -5,14 +5,20 @@
  * expiry. It hands each hold that is due for a check to a worker thread, and waits if all workers
  * are busy. Once a scan has waited for SCAN_INTERVAL_MS in total, it starts again from the first
  * hold, so the most urgent holds always come first.
+ *
+ * Late checks come second. The scanner searches the history only after a complete scan, and at most
+ * half of the workers run late checks.
  */
 #include "expiry/checker.h"
 
 #include <jansson.h>
+#include <stdatomic.h>
 #include <stdlib.h>
 
 #include "daemon/log.h"
+#include "expiry/catch_up.h"
 #include "expiry/check.h"
+#include "expiry/late_check.h"
 
 #define SCAN_INTERVAL_MS 1000
 #define SCAN_PAGE_SIZE   1000
@@ -43,6 +49,11 @@ struct due_hold {
 struct expiry_checker {
     struct expiry_checker_config config;
     struct expiry_schedule schedule;
+    struct catch_up catch_up; /* for the scanner only */
+    _Atomic bool has_search_failed;
+    _Atomic int64_t window_ms;
+    _Atomic bool is_behind;        /* a copy of catch_up_is_behind */
+    _Atomic bool has_dropped_hold; /* the queue of late orders was full */
     uv_thread_t scanner;
     uv_async_t done; /* signaled when the scanner has joined all workers */
     uv_mutex_t lock; /* protects all following members */
@@ -56,6 +67,8 @@ struct expiry_checker {
     json_t *checked;
     bool has_scan_failed;
     uint64_t outcomes[OUTCOME_COUNT];
+    uint64_t late_workers; /* the number of late checks in progress */
+    uint64_t abandoned;    /* late checks that had no result within the window */
 };
 
 static uint64_t monotonic_ms(void)
@@ -103,27 +116,56 @@ static void purge_checked(struct expiry_checker *checker)
 
 /* ---- workers ---- */
 
-/* Waits for a hold. Returns false if the checker is stopping. */
-static bool take_hold(struct expiry_checker *checker, struct due_hold *hold)
+enum work { WORK_NONE, WORK_HOLD, WORK_LATE_ORDER };
+
+/* Waits for a hold or a late order. Returns WORK_NONE if the checker is stopping. */
+static enum work take_work(struct expiry_checker *checker, struct due_hold *hold,
+                           struct late_order *late)
 {
+    const uint64_t max_late_workers = (checker->config.options->concurrency + 1) / 2;
+    enum work work = WORK_NONE;
     uv_mutex_lock(&checker->lock);
-    while (!checker->is_stopping && checker->offered.order_id == NULL) {
-        uv_cond_wait(&checker->wake_worker, &checker->lock);
-    }
-    bool has_hold = !checker->is_stopping;
-    if (has_hold) {
-        *hold = checker->offered;
-        checker->offered.order_id = NULL;
-        uv_cond_signal(&checker->wake_scanner);
+    while (!checker->is_stopping && work == WORK_NONE) {
+        if (checker->offered.order_id != NULL) {
+            *hold = checker->offered;
+            checker->offered.order_id = NULL;
+            uv_cond_signal(&checker->wake_scanner);
+            work = WORK_HOLD;
+        } else if (checker->late_workers < max_late_workers &&
+                   late_orders_take(checker->config.late_orders, late)) {
+            checker->late_workers++;
+            work = WORK_LATE_ORDER;
+        } else {
+            uv_cond_wait(&checker->wake_worker, &checker->lock);
+        }
     }
     uv_mutex_unlock(&checker->lock);
-    return has_hold;
+    return work;
+}
+
+static void check_late_order(struct expiry_checker *checker, const struct expiry_worker *worker,
+                             struct late_order *late)
+{
+    bool is_abandoned;
+    int64_t again_ms = late_check(worker, late, checker->window_ms, &is_abandoned);
+    uv_mutex_lock(&checker->lock);
+    checker->late_workers--;
+    checker->abandoned += is_abandoned;
+    late_orders_finish(checker->config.late_orders, late, again_ms);
+    uv_mutex_unlock(&checker->lock);
 }
 
 static void finish_hold(struct expiry_checker *checker, struct due_hold *hold,
                         enum expiry_outcome outcome)
 {
     bool will_expire = outcome == OUTCOME_LEFT_TO_EXPIRE || outcome == OUTCOME_GIVEN_UP;
+    bool is_unanswered =
+        outcome == OUTCOME_GIVEN_UP || outcome == OUTCOME_MISSED || outcome == OUTCOME_INTERRUPTED;
+    struct late_orders *late_orders = checker->config.late_orders;
+    if (is_unanswered && late_orders_covers(late_orders, hold->order_id) &&
+        !late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, expiry_now_ms())) {
+        checker->has_dropped_hold = true;
+    }
     uv_mutex_lock(&checker->lock);
     checker->outcomes[outcome]++;
     if (will_expire && json_object_size(checker->checked) <= MAX_CHECKED) {
@@ -146,8 +188,13 @@ static void run_worker(void *context)
         .connection = order_service_connection_new(checker->config.service),
     };
     struct due_hold hold;
-    while (take_hold(checker, &hold)) {
-        finish_hold(checker, &hold, expiry_check(&worker, hold.order_id, hold.expires_at_ms));
+    struct late_order late;
+    for (enum work work; (work = take_work(checker, &hold, &late)) != WORK_NONE;) {
+        if (work == WORK_HOLD) {
+            finish_hold(checker, &hold, expiry_check(&worker, hold.order_id, hold.expires_at_ms));
+        } else {
+            check_late_order(checker, &worker, &late);
+        }
     }
     order_service_connection_free(worker.connection);
 }
@@ -197,12 +244,15 @@ static void report_listing(struct expiry_checker *checker, const hf_order_list *
     }
 }
 
-static void scan(struct expiry_checker *checker)
+/* Returns true if every hold that is due was offered. */
+static bool scan(struct expiry_checker *checker)
 {
+    const int64_t began_ms = expiry_now_ms();
+    uint64_t log_index = 0;
     const hf_call_options options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
     hf_order_filter filter = HF_ORDER_FILTER;
     filter.state = HF_STATE_ACTIVE;
-    filter.expires_before_ms = expiry_now_ms() + checker->schedule.ahead_ms;
+    filter.expires_before_ms = began_ms + checker->schedule.ahead_ms;
     hf_order_list *page = NULL;
     uint64_t waited_ms = 0;
     bool has_more = true;
@@ -214,6 +264,7 @@ static void scan(struct expiry_checker *checker)
             hf_list_orders(checker->config.client, &filter, SCAN_PAGE_SIZE, token, &options, &page);
         hf_free(previous);
         report_listing(checker, page);
+        log_index = log_index != 0 ? log_index : page->log_index;
         has_more = verdict == HF_OK && page->next_page_token[0] != '\0';
         for (size_t i = 0; i < page->count && waited_ms < SCAN_INTERVAL_MS; i++) {
             if (should_check(checker, &page->items[i])) {
@@ -221,7 +272,39 @@ static void scan(struct expiry_checker *checker)
             }
         }
     }
+    bool is_complete = !has_more && page->verdict == HF_OK && waited_ms < SCAN_INTERVAL_MS;
     hf_free(page);
+    if (is_complete) {
+        catch_up_record_scan(&checker->catch_up, began_ms, expiry_now_ms(), log_index);
+    }
+    return is_complete;
+}
+
+/* Searches the history for expired holds: at least one page, and more until the next scan is
+ * due. */
+static void search_history(struct expiry_checker *checker, uint64_t due_ms)
+{
+    struct catch_up *catch_up = &checker->catch_up;
+    struct error error;
+    enum catch_up_step step;
+    if (atomic_exchange(&checker->has_dropped_hold, false)) {
+        catch_up_reset(catch_up);
+    }
+    checker->is_behind = catch_up_is_behind(catch_up);
+    do {
+        step = catch_up_continue(catch_up, &error);
+    } while (step == CATCH_UP_MORE && monotonic_ms() < due_ms &&
+             !order_service_is_cancelled(checker->config.service));
+    if (step == CATCH_UP_FAILED && !checker->has_search_failed) {
+        log_warning("expiry_scan",
+                    LOG_TEXT("message", "cannot search the history for expired holds"),
+                    LOG_TEXT("reason", error.text));
+    }
+    checker->has_search_failed = step == CATCH_UP_FAILED;
+    checker->is_behind = catch_up_is_behind(catch_up);
+    if (catch_up->window_ms != 0) {
+        checker->window_ms = catch_up->window_ms;
+    }
 }
 
 /* Sleeps until the next scan is due. Returns false if the checker is stopping. */
@@ -229,6 +312,9 @@ static bool wait_for_scan(struct expiry_checker *checker, uint64_t due_ms)
 {
     uv_mutex_lock(&checker->lock);
     purge_checked(checker);
+    if (late_orders_advance(checker->config.late_orders, expiry_now_ms())) {
+        uv_cond_broadcast(&checker->wake_worker);
+    }
     for (uint64_t now = monotonic_ms(); !checker->is_stopping && now < due_ms;
          now = monotonic_ms()) {
         (void)uv_cond_timedwait(&checker->wake_scanner, &checker->lock, (due_ms - now) * 1000000);
@@ -250,7 +336,9 @@ static void run_scanner(void *context)
     while (wait_for_scan(checker, due_ms)) {
         due_ms = monotonic_ms() + SCAN_INTERVAL_MS;
         order_service_refresh_token(checker->config.service, monotonic_ms());
-        scan(checker);
+        if (scan(checker)) {
+            search_history(checker, due_ms);
+        }
     }
     for (size_t i = 0; i < worker_count; i++) {
         uv_thread_join(&workers[i]);
@@ -267,6 +355,7 @@ static void on_closed(uv_handle_t *done)
     struct expiry_checker_config config = checker->config;
     free(checker->offered.order_id);
     json_decref(checker->checked);
+    catch_up_free(&checker->catch_up);
     uv_cond_destroy(&checker->wake_worker);
     uv_cond_destroy(&checker->wake_scanner);
     uv_mutex_destroy(&checker->lock);
@@ -288,6 +377,10 @@ struct expiry_checker *expiry_checker_start(const struct expiry_checker_config *
     checker->schedule.ahead_ms = (int64_t)config->options->ahead_ms;
     checker->schedule.seed = uv_hrtime();
     checker->checked = memory_require(json_object(), 1);
+    checker->catch_up = (struct catch_up){
+        .options = config->options, .client = config->client, .orders = config->late_orders};
+    checker->window_ms = (int64_t)config->options->window_ms;
+    checker->is_behind = catch_up_is_behind(&checker->catch_up);
     checker->done.data = checker;
     if (uv_mutex_init(&checker->lock) != 0 || uv_cond_init(&checker->wake_scanner) != 0 ||
         uv_cond_init(&checker->wake_worker) != 0 ||
@@ -305,9 +398,18 @@ struct expiry_checker *expiry_checker_start(const struct expiry_checker_config *
 void expiry_checker_write_metrics(struct expiry_checker *checker, struct metrics_text *text)
 {
     uv_mutex_lock(&checker->lock);
-    metric_gauge(text, "holdfast_gateway_expiry_scan_failing",
-                 "1 if this gateway cannot list the holds that are about to expire.",
-                 checker->has_scan_failed);
+    metric_gauge(
+        text, "holdfast_gateway_expiry_scan_failing",
+        "1 if this gateway cannot list the holds that are about to expire or have expired.",
+        checker->has_scan_failed || checker->has_search_failed);
+    /* Read in this order, so that the sum is not 0 while the search fills the queue. */
+    bool is_behind = checker->is_behind;
+    metric_gauge(text, "holdfast_gateway_expiry_pending_late_checks",
+                 "Holds that await a late check, plus 1 while the history is searched for more.",
+                 late_orders_count(checker->config.late_orders) + is_behind);
+    metric_counter(text, "holdfast_gateway_expiry_abandoned_late_checks_total",
+                   "Expired holds about which the order service did not answer within the window.",
+                   checker->abandoned);
     metric_begin(text, METRIC_COUNTER, "holdfast_gateway_expiry_checks_total",
                  "Checks of holds that were about to expire, by outcome.");
     for (size_t i = 0; i < OUTCOME_SKIPPED; i++) {

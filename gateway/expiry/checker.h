@@ -2,8 +2,8 @@
  * checker.h - asks the shop's order service about each hold before it expires.
  *
  * One thread scans the ledger for holds that are due (schedule.h), and a fixed number of threads
- * check them (check.h). The ledger is the only durable state, so gateways need no coordination, and
- * a restart or a failover loses nothing.
+ * check them (check.h). Holds that expired without an answer get a late check (late_check.h). The
+ * ledger is the only durable state, so gateways need no coordination.
  */
 #ifndef GATEWAY_EXPIRY_CHECKER_H
 #define GATEWAY_EXPIRY_CHECKER_H
@@ -13,6 +13,7 @@
 
 #include "base/metrics_text.h"
 #include "expiry/order_service.h"
+#include "late_orders.h"
 
 /* File descriptors that one checking thread may need: for its connection and for name lookups. */
 #define EXPIRY_DESCRIPTORS_PER_THREAD 8
@@ -21,9 +22,10 @@ struct expiry_checker;
 
 struct expiry_checker_config {
     uv_loop_t *loop;
-    /* `options`, `service` and `client` must outlive the checker. */
+    /* `options`, `service`, `late_orders` and `client` must outlive the checker. */
     const struct expiry_options *options;
     struct order_service *service;
+    struct late_orders *late_orders;
     hf_client *client;
     void (*stopped)(void *context);
     void *context;

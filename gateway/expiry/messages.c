@@ -29,21 +29,22 @@ static void write_time(struct buffer *out, const char *name, int64_t ms)
                   (int)(ms % 1000));
 }
 
-void expiry_question_write(struct buffer *out, const hf_order *order)
+void expiry_question_write(struct buffer *out, const hf_order *order, bool is_late)
 {
     buffer_printf(out, "{\"order_id\":");
     json_append_text(out, bytes_of_string(order->order_id));
     write_time(out, "created_at", order->created_at_ms);
     write_time(out, "expires_at", order->expires_at_ms);
-    buffer_printf(out, ",\"lines\":[");
+    buffer_printf(out, "%s,\"lines\":[", is_late ? ",\"expired\":true" : "");
     const char *separator = "";
     for (size_t i = 0; i < order->line_count; i++) {
         const hf_order_line *line = &order->lines[i];
-        if (line->open > 0) {
+        int64_t quantity = is_late ? line->reserved - line->released : line->open;
+        if (quantity > 0) {
             buffer_printf(out, "%s{\"sku\":", separator);
             json_append_text(out, bytes_of_string(line->sku));
             buffer_printf(out, ",\"warehouse\":%" PRIu32 ",\"quantity\":%" PRId64 "}",
-                          line->warehouse, line->open);
+                          line->warehouse, quantity);
             separator = ",";
         }
     }

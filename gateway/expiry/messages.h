@@ -23,8 +23,8 @@ struct expiry_answer {
     int64_t ttl_ms; /* with EXPIRY_EXTEND; 0 if the answer has none */
 };
 
-/* Appends the question about this order. */
-void expiry_question_write(struct buffer *out, const hf_order *order);
+/* Appends the question about this order. `is_late` says that its hold has expired. */
+void expiry_question_write(struct buffer *out, const hf_order *order, bool is_late);
 /* Parses the answer about `order_id`. Returns false and sets `error` if it is invalid. */
 bool expiry_answer_parse(struct bytes body, const char *order_id, struct expiry_answer *answer,
                          struct error *error);

@@ -19,6 +19,8 @@ struct expiry_options {
     /* The TTL of an extended hold, unless the order service specifies one. */
     uint64_t extension_ms;
     uint64_t extensions; /* maximum automatic extensions of one order */
+    /* How long after its expiry a hold still gets a late check; 0 for no late checks. */
+    uint64_t window_ms;
     /* The number of worker threads. */
     uint64_t concurrency;
 };

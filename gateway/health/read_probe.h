@@ -1,6 +1,6 @@
 /*
- * read_probe.h - finds out whether reads with --read-max-age work. They can outlast the quorum, and
- * the gateway stays ready while they do.
+ * read_probe.h - finds out whether reads with --read-max-age or --read-fallback-age work. They can
+ * outlast the quorum, and the gateway stays ready while they do.
  */
 #ifndef GATEWAY_HEALTH_READ_PROBE_H
 #define GATEWAY_HEALTH_READ_PROBE_H

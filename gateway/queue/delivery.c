@@ -41,6 +41,7 @@ void deliveries_clear(struct deliveries *queue)
         broker_message_free(delivery->message);
         event_free(&delivery->event);
         outgoing_free(&delivery->result);
+        free(delivery->missing.lines);
         free(delivery->dead_letter_reason);
         free(delivery);
     }

@@ -4,15 +4,22 @@
 
 #include "outgoing.h"
 
-enum delivery_wait { WAIT_NOT_BEGUN, WAIT_FOUND_ORDER, WAIT_TIMED_OUT };
+/* Selects the request id of an event. See executor.h. */
+enum delivery_stage { STAGE_FIRST, STAGE_ORDER_FOUND, STAGE_REACQUIRED };
 
 struct delivery {
     struct delivery *next;
     struct broker_message *message;
     struct event event;
-    enum delivery_wait wait;
-    bool missed_order;  /* the ledger has answered the event's request id with ORDER_NOT_FOUND */
-    char second_id[40]; /* the request id after that, or "" */
+    enum delivery_stage stage;
+    char stage_id[48]; /* the request id after STAGE_FIRST */
+    bool missed_order; /* the ledger has refused the first id for lack of the order or a line */
+    bool has_waited;
+    bool is_wait_over;      /* the event no longer waits for its order or for lines */
+    bool awaits_late_check; /* it waits for that, and not for its order or for lines */
+    bool had_late_check;
+    uint64_t wait_ends_ms;           /* on the executor's clock; set with has_waited */
+    struct line_differences missing; /* see struct event_outcome */
 
     /* The outcome. At most one of these is set. */
     struct outgoing result; /* set if it has a type */

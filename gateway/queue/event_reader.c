@@ -257,6 +257,45 @@ static bool parse_lines(struct event *event, const json_t *data, struct error *e
     return true;
 }
 
+static int compare_skus(const void *a, const void *b)
+{
+    return strcmp(((const hf_line *)a)->sku, ((const hf_line *)b)->sku);
+}
+
+/* Fills event->listed. The action does not need these lines, so an entry without a SKU, such as a
+ * fee, is skipped and does not make the event unreadable. */
+static void read_listed_lines(struct event *event)
+{
+    const json_t *list = find_field(event, event->data, EVENT_LINES);
+    size_t entries = json_is_array(list) ? json_array_size(list) : 1;
+    hf_line *lines = memory_zalloc((entries + 1) * sizeof *lines);
+    size_t count = 0;
+    for (size_t i = 0; i < entries; i++) {
+        const json_t *entry = json_is_array(list) ? json_array_get(list, i) : event->data;
+        hf_line line = {.sku = id_text(event, find_field(event, entry, EVENT_SKU))};
+        if (!event_json_integer(find_field(event, entry, EVENT_QUANTITY), &line.quantity) ||
+            line.quantity < 0 || line.quantity > LIMIT_QUANTITY) {
+            line.quantity = 0;
+        }
+        /* Many serializers write "" or 0 for a field that is not set. */
+        if (*line.sku != '\0' && (line.quantity > 0 || strcmp(line.sku, "0") != 0)) {
+            lines[count++] = line;
+        }
+    }
+    qsort(lines, count, sizeof *lines, compare_skus);
+    event->listed = lines;
+    for (size_t i = 0; i < count; i++) {
+        hf_line *last = event->listed_count > 0 ? &lines[event->listed_count - 1] : NULL;
+        if (last == NULL || compare_skus(last, &lines[i]) != 0) {
+            lines[event->listed_count++] = lines[i];
+        } else if (last->quantity == 0 || lines[i].quantity == 0) {
+            last->quantity = 0;
+        } else if (last->quantity <= LIMIT_QUANTITY) { /* a larger sum could overflow */
+            last->quantity += lines[i].quantity;
+        }
+    }
+}
+
 /* ---- lots ---- */
 
 /* Reads the lot and its date. Leaves named->lot empty if the object has no lot. */
@@ -576,6 +615,9 @@ static bool parse_subject(struct event *event, const json_t *data, struct error 
     if (*event->subject == '\0') {
         return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
     }
+    if (action->kind == HF_CANCEL || event->row->wait_for_lines) {
+        read_listed_lines(event);
+    }
     return !action->has_lines || parse_lines(event, data, error);
 }
 
@@ -605,7 +647,8 @@ static bool parse_identity(struct event *event, const struct event_source *sourc
         }
         *id = id_text(event, event->lifted[EVENT_ID]);
     }
-    if (**id == '\0' || event->row->fields[EVENT_SOURCE] == NULL) {
+    if (**id == '\0' || event->row->fields[EVENT_SOURCE] == NULL ||
+        !event->row->action->may_repeat) {
         return true;
     }
     /* The envelope and the header come first, because the data may use the key for something else.
@@ -704,6 +747,7 @@ void event_free(struct event *event)
 {
     json_decref(event->owned_json);
     free(event->lines);
+    free(event->listed);
     free(event->lots);
     free(event->request_id);
     *event = (struct event){0};

@@ -29,6 +29,11 @@ struct event {
     const json_t *data;                 /* the event within its envelope, or `root` */
     const json_t *lifted[EVENT_FIELDS]; /* fields of the event that were found in its lines */
     hf_line *lines;
+    /* The lines of a cancellation, or of a payment with wait-for-lines=. They are not part of the
+     * request, but are compared with the order (listed_lines.h). Each SKU occurs once, in sorted
+     * order. A quantity is 0 if the event does not state it. */
+    hf_line *listed;
+    size_t listed_count;
     hf_named_lot *lots;
     char *request_id;
 };

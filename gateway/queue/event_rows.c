@@ -237,6 +237,16 @@ static bool parse_unless_paid(struct event_row *row, const char *value, struct e
                      "unless-paid applies only to the action give-back, and takes yes or no");
 }
 
+static bool parse_payment_option(const struct event_row *row, const char *name, const char *value,
+                                 bool *flag, struct error *error)
+{
+    *flag = strcmp(value, "yes") == 0;
+    return (event_action_is_payment(row->action) && (*flag || strcmp(value, "no") == 0)) ||
+           error_set(error,
+                     "%s applies only to the actions deduct and confirm, and takes yes or no",
+                     name);
+}
+
 /* Checks the options for a stock feed, which is a series of `set` events that report quantities
  * on hand. Only the action `set` takes orders-until=, damaged= and inspection=. Only the action
  * `complete` takes feed= and sku-prefix=. */
@@ -314,9 +324,6 @@ static bool check_options(const struct event_row *row, struct error *error)
         unused = "from";
     } else if (row->fields[EVENT_DESTINATION] != NULL && !is_return) {
         unused = "destination";
-    } else if (row->fields[EVENT_SOURCE] != NULL &&
-               !(row->action->may_repeat && row->action->has_lines)) {
-        unused = "source";
     }
     if (unused != NULL) {
         return error_set(error, "the action %s does not take %s=", row->action->name, unused);
@@ -370,13 +377,19 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
         if (strcmp(word, "unless-paid") == 0) {
             return parse_unless_paid(row, value, error);
         }
+        if (strcmp(word, "reacquire") == 0) {
+            return parse_payment_option(row, word, value, &row->reacquire, error);
+        }
+        if (strcmp(word, "wait-for-lines") == 0) {
+            return parse_payment_option(row, word, value, &row->wait_for_lines, error);
+        }
         option_slot = find_option_slot(row, word);
     }
     if (option_slot == NULL || *value == '\0' || strlen(value) > LIMIT_ID_BYTES) {
         return error_set(
             error,
             "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, "
-            "force=, unless-paid=, "
+            "force=, unless-paid=, reacquire=, wait-for-lines=, "
             "actor=, feed=, sku-prefix=, or a field mapping: order=, lines=, sku=, quantity=, "
             "warehouse=, id=, source=, time=, condition=, from=, destination=, orders-until=, "
             "damaged=, "

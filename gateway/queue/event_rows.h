@@ -29,6 +29,11 @@ struct event_action {
     bool confirms;    /* the command also confirms the hold that it creates */
 };
 
+static inline bool event_action_is_payment(const struct event_action *action)
+{
+    return action->kind == HF_DEDUCT || action->kind == HF_CONFIRM;
+}
+
 /* The values that are read from an event. A row can map each field to a JSON key, as in
  * `order=reference`. An unmapped field is looked up under its default JSON keys. */
 enum event_field {
@@ -42,7 +47,9 @@ enum event_field {
     EVENT_CONDITION,
     EVENT_FROM,
     EVENT_DESTINATION,
-    EVENT_SOURCE, /* has no default key; if it is mapped, an event with an id must contain it */
+    /* Has no default key. If it is mapped, an event that is identified by its id must contain it.
+     */
+    EVENT_SOURCE,
     /* These three have no default keys, and are optional in an event, because not every SKU has
      * lots. */
     EVENT_LOT,
@@ -70,6 +77,9 @@ struct event_row {
     char *sku_prefix; /* action `complete`: prefix of the imported SKUs, or NULL */
     bool force;
     bool unless_paid; /* action `give-back`: leave a confirmed order alone */
+    /* Actions `deduct` and `confirm` */
+    bool reacquire;      /* take the units of an expired hold, if no order service decides */
+    bool wait_for_lines; /* wait until the order has every SKU that the event lists */
     /* Action `set`: the kinds of units that the event's quantity does not include */
     bool net_of_confirmed;
     bool net_of_backordered;

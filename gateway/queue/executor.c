@@ -3,17 +3,22 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "base/hash.h"
 #include "batch_failure.h"
 #include "daemon/log.h"
 #include "failure_log.h"
+#include "late_payment.h"
+#include "operation_log.h"
 #include "order_repeats.h"
 
 /* A longer time between two runs is an outage, in which the missing event could not arrive. */
 #define MAX_CLOCK_STEP_MS 1000
 /* The maximum number of waiting orders that are looked up in one pass, before their last chance. */
 #define LOOKUPS_PER_POLL 100
+/* The expiry checker looks for new late orders once a second. */
+#define LATE_CHECK_BEGINS_MS 2000
 /* An order that does not exist, and is therefore within every scope. */
 #define PROBE_ORDER "holdfast-gateway-probe"
 
@@ -48,13 +53,66 @@ static bool needs_order(const struct delivery *delivery)
 static hf_request request_of(struct delivery *delivery)
 {
     hf_request request = delivery->event.request;
-    if (delivery->missed_order && delivery->wait == WAIT_FOUND_ORDER) {
+    if (delivery->stage != STAGE_FIRST) {
         struct hash128 hash = hash128_of(bytes_of_string(request.command.request_id));
-        snprintf(delivery->second_id, sizeof delivery->second_id,
-                 "waited:%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
-        request.command.request_id = delivery->second_id;
+        snprintf(delivery->stage_id, sizeof delivery->stage_id, "%s:%016" PRIx64 "%016" PRIx64,
+                 delivery->stage == STAGE_ORDER_FOUND ? "waited" : "late", hash.high, hash.low);
+        request.command.request_id = delivery->stage_id;
     }
     return request;
+}
+
+static void begin_wait(struct executor *executor, struct delivery *delivery)
+{
+    if (!delivery->has_waited) {
+        delivery->has_waited = true;
+        delivery->wait_ends_ms = executor->clock_ms + executor->worker->options->wait_ms;
+    }
+    waiting_add(&executor->waiting, delivery, executor->clock_ms);
+}
+
+/* ---- reading orders ---- */
+
+static hf_verdict try_reading(const struct executor *executor, const char *order_id)
+{
+    hf_order *order;
+    hf_verdict verdict = hf_get_order(executor->worker->client, order_id, &call_options, &order);
+    hf_free(order);
+    return verdict;
+}
+
+/* After a denial, tells an order that is partly outside the token's scope from a token that does
+ * not work. The order is read again, because the token may have been renewed meanwhile. */
+static bool is_out_of_scope(const struct executor *executor, const char *order_id)
+{
+    return try_reading(executor, PROBE_ORDER) > 0 && try_reading(executor, order_id) == HF_DENIED;
+}
+
+/* Reads an order, and retries until the cluster answers. The verdict is HF_OK, HF_ORDER_NOT_FOUND,
+ * HF_DENIED for an order outside the token's scope, or HF_INVALID_ARGUMENT for an invalid id.
+ * Returns NULL if it was interrupted. */
+static hf_order *read_order(struct executor *executor, const char *order_id)
+{
+    bool ok = true;
+    while (ok && executor->keep_alive(executor->context)) {
+        hf_order *order;
+        hf_verdict verdict =
+            hf_get_order(executor->worker->client, order_id, &call_options, &order);
+        if (verdict > 0 || verdict == HF_INVALID_ARGUMENT ||
+            (verdict == HF_DENIED && is_out_of_scope(executor, order_id))) {
+            return order;
+        }
+        ok = wait_for_cluster(executor, order->message);
+        hf_free(order);
+    }
+    return NULL;
+}
+
+/* Returns false if the event would fail, or do too little, only because it came early. */
+static bool is_ready_for(const struct event *event, const hf_order *order)
+{
+    return order->verdict == HF_OK ? !listed_lines_may_follow(event, order)
+                                   : order->verdict != HF_ORDER_NOT_FOUND;
 }
 
 /* ---- results ---- */
@@ -66,6 +124,36 @@ static struct delivery *take(struct executor *executor, size_t at)
     struct delivery *delivery = executor->batch[at];
     executor->batch[at] = NULL;
     return delivery;
+}
+
+static void report_mismatch(struct executor *executor, const struct event *event,
+                            const hf_failed_line *first, const char *message)
+{
+    worker_count(executor->worker, (struct worker_counts){.mismatched = 1});
+    log_warning("lines differ", LOG_TEXT("cause", event->row->name),
+                LOG_TEXT("order", event->subject), LOG_TEXT("message", message),
+                LOG_NUMBER("listed", first->requested), LOG_NUMBER("in_order", first->available),
+                LOG_TEXT("sku", first->sku));
+}
+
+/* Takes ownership of the delivery. */
+static void finish(struct executor *executor, struct delivery *delivery,
+                   struct event_outcome outcome)
+{
+    const struct queue_options *options = executor->worker->options;
+    const struct event *event = &delivery->event;
+    outcome.missing = delivery->missing;
+    if (outcome.result.verdict == HF_OK && outcome.missing.count > 0) {
+        report_mismatch(executor, event, outcome.missing.lines,
+                        "the payment lists units that the order does not have");
+    }
+    failure_log(event->row->name, &event->request.command, &outcome.result);
+    if (options->log_operations) {
+        operation_log_event(event->row->name, &event->request.command, &outcome.result);
+    }
+    delivery->is_silent_refusal =
+        !outgoing_from_result(&delivery->result, event, &outcome, options->cloud_events);
+    deliveries_push(&executor->finished, delivery);
 }
 
 static bool resolve_repeat(struct executor *executor, const hf_command *command, hf_result *result)
@@ -83,35 +171,149 @@ static bool resolve_repeat(struct executor *executor, const hf_command *command,
     return false;
 }
 
+/* Returns true if the ledger lacked the order, or may have lacked a line of a release. */
+static bool came_early(const struct delivery *delivery, const hf_result *result)
+{
+    bool lacks_line = false;
+    for (size_t i = 0; i < result->failed_line_count; i++) {
+        lacks_line = lacks_line || result->failed_lines[i].available == 0;
+    }
+    return result->verdict == HF_ORDER_NOT_FOUND ||
+           (result->verdict == HF_QUANTITY_EXCEEDS_OPEN && lacks_line &&
+            delivery->event.request.command.kind == HF_RELEASE);
+}
+
+static bool handle_early_event(struct executor *executor, size_t at, hf_result result)
+{
+    struct delivery *delivery = executor->batch[at];
+    delivery->missed_order = true;
+    if (!delivery->has_waited) {
+        begin_wait(executor, take(executor, at));
+        return true;
+    }
+    hf_order *order = read_order(executor, delivery->event.subject);
+    if (order == NULL) {
+        return false;
+    }
+    bool is_ready = is_ready_for(&delivery->event, order);
+    bool exists = order->verdict == HF_OK;
+    hf_free(order);
+    if (is_ready) {
+        delivery->stage = STAGE_ORDER_FOUND;
+        return execute_range(executor, at, 1);
+    }
+    if (!delivery->is_wait_over) {
+        begin_wait(executor, take(executor, at));
+        return true;
+    }
+    if (exists && event_action_is_payment(delivery->event.row->action)) {
+        delivery->stage = STAGE_ORDER_FOUND; /* it takes what is held */
+        return execute_range(executor, at, 1);
+    }
+    if (exists && result.verdict == HF_ORDER_NOT_FOUND) { /* the stored refusal is out of date */
+        result.verdict = HF_QUANTITY_EXCEEDS_OPEN;
+        result.message = "the order has no line for a product that the event lists";
+    }
+    finish(executor, take(executor, at),
+           (struct event_outcome){.result = result, .is_provisional = true});
+    return true;
+}
+
+/* Reacquires the units of an expired order. Returns the order as it is afterwards, or NULL if it
+ * was interrupted. Frees `order`. */
+static hf_order *reacquire(struct executor *executor, hf_order *order, struct error *why)
+{
+    bool ok = true;
+    while (ok && late_payment_reacquire(executor->worker->client, &call_options, order, why) < 0) {
+        ok = wait_for_cluster(executor, why->text) && executor->keep_alive(executor->context);
+    }
+    hf_order *afterwards = ok ? read_order(executor, order->order_id) : NULL;
+    hf_free(order);
+    return afterwards;
+}
+
+static void await_late_check(struct executor *executor, struct delivery *delivery)
+{
+    const struct worker *worker = executor->worker;
+    /* Even without --events-wait, the check needs time to begin and to get its answers. */
+    uint64_t wait_ms = late_orders_answer_ms(worker->late_orders) + LATE_CHECK_BEGINS_MS;
+    wait_ms = wait_ms > worker->options->wait_ms ? wait_ms : worker->options->wait_ms;
+    late_orders_add_payment(worker->late_orders, delivery->event.subject);
+    delivery->awaits_late_check = true;
+    delivery->had_late_check = true;
+    delivery->has_waited = true;
+    delivery->wait_ends_ms = executor->clock_ms + wait_ms;
+    begin_wait(executor, delivery);
+}
+
+static bool handle_late_payment(struct executor *executor, size_t at, hf_result result)
+{
+    struct delivery *delivery = executor->batch[at];
+    const struct event *event = &delivery->event;
+    bool has_order_service = late_orders_covers(executor->worker->late_orders, event->subject);
+    if (has_order_service && !delivery->had_late_check) {
+        await_late_check(executor, take(executor, at));
+        return true;
+    }
+    struct error why;
+    error_set(&why, "%s came after the expiry, and %s", event->row->name,
+              has_order_service ? "the late check did not restore the order"
+                                : "there is neither an order service nor reacquire=yes");
+    hf_order *order = read_order(executor, event->subject);
+    if (order != NULL && !has_order_service && event->row->reacquire &&
+        late_payment_is_expired(order)) {
+        order = reacquire(executor, order, &why);
+    }
+    if (order == NULL) {
+        return false;
+    }
+    bool has_moved_on = order->verdict == HF_OK && !late_payment_is_expired(order);
+    hf_free(order);
+    if (has_moved_on && delivery->stage != STAGE_REACQUIRED) {
+        delivery->stage = STAGE_REACQUIRED;
+        return execute_range(executor, at, 1);
+    }
+    late_payment_report_loss(event->subject, why.text);
+    finish(executor, take(executor, at),
+           (struct event_outcome){.result = result, .is_provisional = true});
+    return true;
+}
+
+/* Lets the events that wait for this order resume, after a pause in which holds for its other
+ * products may follow. */
+static void note_new_lines(struct executor *executor, const char *order_id)
+{
+    struct waiting_order *order = waiting_find(&executor->waiting, order_id);
+    if (order == NULL || order->deliveries.first->awaits_late_check) {
+        return;
+    }
+    const struct event *event = &order->deliveries.first->event;
+    order->is_ready = event->request.command.kind != HF_RELEASE && event->listed_count == 0;
+    order->since_ms = executor->clock_ms;
+    order->checked_ms = executor->clock_ms;
+}
+
 static bool handle_result(struct executor *executor, size_t at, hf_result result,
                           const hf_v1_command_result *details)
 {
     struct delivery *delivery = executor->batch[at];
     const struct event *event = &delivery->event;
-    if (result.verdict == HF_ORDER_NOT_FOUND && !delivery->missed_order) {
-        delivery->missed_order = true;
-        if (delivery->wait == WAIT_NOT_BEGUN) {
-            waiting_add(&executor->waiting, take(executor, at), executor->clock_ms);
-            return true;
-        }
-        if (delivery->wait == WAIT_FOUND_ORDER) {
-            return execute_range(executor, at, 1);
-        }
+    if (delivery->stage == STAGE_FIRST && came_early(delivery, &result)) {
+        return handle_early_event(executor, at, result);
     }
-    struct waiting_order *order =
-        creates_order(delivery) ? waiting_find(&executor->waiting, event->subject) : NULL;
-    if (order != NULL && result.verdict == HF_OK) {
-        /* Its events resume after a pause, because holds for its other products may follow. */
-        order->exists = true;
-        order->checked_ms = executor->clock_ms;
+    if (creates_order(delivery) && result.verdict == HF_OK) {
+        note_new_lines(executor, event->subject);
     }
     if (!resolve_repeat(executor, &event->request.command, &result)) {
         return false;
     }
-    failure_log(event->row->name, &event->request.command, &result);
-    delivery->is_silent_refusal = !outgoing_from_result(&delivery->result, event, &result, details,
-                                                        executor->worker->options->cloud_events);
-    deliveries_push(&executor->finished, take(executor, at));
+    if (result.verdict == HF_ORDER_EXPIRED && event_action_is_payment(event->row->action)) {
+        return handle_late_payment(executor, at, result);
+    }
+    finish(executor, take(executor, at),
+           (struct event_outcome){.result = result,
+                                  .details = details,
+                                  .is_provisional = result.verdict == HF_AWAITS_APPROVAL});
     return true;
 }
 
@@ -121,6 +323,7 @@ static bool handle_results(struct executor *executor, size_t first, const hf_res
         log_info("the cluster takes events again", LOG_NUMBER("events", results->count));
     }
     executor->logged_outage = false;
+    leader_watch_answered(executor->worker->leader, worker_now_ms());
     for (size_t i = 0; i < results->count; i++) {
         if (!handle_result(executor, first + i, results->items[i],
                            hf_result_message_at(results, i))) {
@@ -205,35 +408,93 @@ static bool execute_batch(struct executor *executor)
     return true;
 }
 
-/* Returns true if the batch has an event of this order that may turn out to have to wait. */
-static bool batch_may_miss(const struct executor *executor, const char *order_id)
+/* Returns true if the batch must be executed before this event is considered: it has an event of
+ * the same order that may turn out to have to wait, or that may change the lines to compare. */
+static bool depends_on_batch(const struct executor *executor, const struct event *event)
 {
     for (size_t i = 0; i < executor->batch_size; i++) {
-        if (needs_order(executor->batch[i]) &&
-            strcmp(executor->batch[i]->event.subject, order_id) == 0) {
+        const struct delivery *earlier = executor->batch[i];
+        if ((needs_order(earlier) || event->listed_count > 0) &&
+            strcmp(earlier->event.subject, event->subject) == 0) {
             return true;
         }
     }
     return false;
 }
 
+/* Returns false if the cancellation is refused. */
+static bool check_cancellation(struct executor *executor, struct delivery *delivery,
+                               const hf_order *order)
+{
+    struct line_differences omitted = listed_lines_omitted(&delivery->event, order);
+    if (omitted.count > 0) {
+        const hf_result refusal = {
+            .verdict = HF_ORDER_CONFLICT,
+            .message = "the cancellation lists only a part of the order, so nothing was cancelled. "
+                       "List all units or none, or use the action release or return",
+            .failed_lines = omitted.lines,
+            .failed_line_count = omitted.count};
+        report_mismatch(executor, &delivery->event, omitted.lines, refusal.message);
+        finish(executor, delivery,
+               (struct event_outcome){.result = refusal, .is_provisional = true});
+    }
+    free(omitted.lines);
+    return omitted.count == 0;
+}
+
+/* Returns false if the payment waits. */
+static bool check_payment(struct executor *executor, struct delivery *delivery,
+                          const hf_order *order)
+{
+    if (!is_ready_for(&delivery->event, order) && !delivery->is_wait_over) {
+        begin_wait(executor, delivery);
+        return false;
+    }
+    if (order->verdict == HF_OK) {
+        free(delivery->missing.lines);
+        delivery->missing = listed_lines_missing(&delivery->event, order);
+    }
+    return true;
+}
+
+/* Moves the first received event to the batch, unless its lines make it wait or fail. */
+static bool compare_and_admit(struct executor *executor)
+{
+    hf_order *order = read_order(executor, executor->received.first->event.subject);
+    if (order == NULL) {
+        return false;
+    }
+    struct delivery *delivery = deliveries_pop(&executor->received);
+    bool is_admitted = event_action_is_payment(delivery->event.row->action)
+                           ? check_payment(executor, delivery, order)
+                           : check_cancellation(executor, delivery, order);
+    if (is_admitted) {
+        executor->batch[executor->batch_size++] = delivery;
+    }
+    hf_free(order);
+    return true;
+}
+
 static bool execute_received(struct executor *executor)
 {
-    while (executor->received.first != NULL) {
-        const hf_command *command = &executor->received.first->event.request.command;
-        bool keeps_its_turn = command->order_id != NULL && !creates_order(executor->received.first);
+    struct deliveries *received = &executor->received;
+    while (received->first != NULL) {
+        const struct event *event = &received->first->event;
+        const hf_command *command = &event->request.command;
+        bool keeps_its_turn = command->order_id != NULL && !creates_order(received->first);
         bool ends_batch = executor->batch_size == EVENT_BATCH ||
-                          (keeps_its_turn && batch_may_miss(executor, command->order_id));
+                          (keeps_its_turn && depends_on_batch(executor, event));
         if (ends_batch && !execute_batch(executor)) {
             return false;
         }
-        struct delivery *delivery = deliveries_pop(&executor->received);
         if (command->kind == 0) { /* the event is unreadable, or its action is "ignore" */
-            deliveries_push(&executor->finished, delivery);
+            deliveries_push(&executor->finished, deliveries_pop(received));
         } else if (keeps_its_turn && waiting_find(&executor->waiting, command->order_id) != NULL) {
-            waiting_add(&executor->waiting, delivery, executor->clock_ms);
-        } else {
-            executor->batch[executor->batch_size++] = delivery;
+            begin_wait(executor, deliveries_pop(received));
+        } else if (event->listed_count == 0) {
+            executor->batch[executor->batch_size++] = deliveries_pop(received);
+        } else if (!compare_and_admit(executor)) {
+            return false;
         }
     }
     return execute_batch(executor);
@@ -241,38 +502,30 @@ static bool execute_received(struct executor *executor)
 
 /* ---- waiting orders ---- */
 
-static hf_verdict read_order(const struct executor *executor, const char *order_id)
-{
-    hf_order *order;
-    hf_verdict verdict = hf_get_order(executor->worker->client, order_id, &call_options, &order);
-    hf_free(order);
-    return verdict;
-}
-
-/* After a denial, tells an order that is partly outside the token's scope from a token that does
- * not work. The order is read again, because the token may have been renewed meanwhile. */
-static bool is_out_of_scope(const struct executor *executor, const char *order_id)
-{
-    return read_order(executor, PROBE_ORDER) > 0 && read_order(executor, order_id) == HF_DENIED;
-}
-
-/* Asks the ledger for the order, which a call or another gateway may have created. */
+/* Asks the ledger for the order, which a call or another gateway may have created or extended. */
 static bool look_up(struct executor *executor, struct waiting_order *order)
 {
-    bool is_known = false;
-    bool ok = true;
-    while (!is_known && ok && executor->keep_alive(executor->context)) {
-        hf_order *found;
-        hf_verdict verdict =
-            hf_get_order(executor->worker->client, order->id, &call_options, &found);
-        order->exists =
-            verdict == HF_OK || (verdict == HF_DENIED && is_out_of_scope(executor, order->id));
-        order->checked_ms = executor->clock_ms;
-        is_known = order->exists || verdict == HF_ORDER_NOT_FOUND;
-        ok = is_known || wait_for_cluster(executor, found->message);
-        hf_free(found);
+    hf_order *found = read_order(executor, order->id);
+    if (found == NULL) {
+        return false;
     }
-    return is_known;
+    order->is_ready = is_ready_for(&order->deliveries.first->event, found);
+    order->checked_ms = executor->clock_ms;
+    hf_free(found);
+    return true;
+}
+
+static void end_wait(struct executor *executor, struct waiting_order *order)
+{
+    struct delivery *first = order->deliveries.first;
+    if (order->is_ready && first->missed_order && first->stage == STAGE_FIRST) {
+        first->stage = STAGE_ORDER_FOUND;
+    }
+    first->awaits_late_check = false;
+    for (struct delivery *each = first; !order->is_ready && each != NULL; each = each->next) {
+        each->is_wait_over = true;
+    }
+    waiting_end(&executor->waiting, order, &executor->received);
 }
 
 /* Moves the deliveries whose wait is over back to `received`. */
@@ -288,22 +541,25 @@ static bool end_waits(struct executor *executor)
     struct waiting_order *newer;
     for (struct waiting_order *order = waiting->oldest; order != NULL; order = newer) {
         newer = order->newer;
+        const struct delivery *first = order->deliveries.first;
         uint64_t age_ms = now_ms - order->since_ms;
         uint64_t pause_ms = now_ms - order->checked_ms;
-        bool must_end =
-            age_ms >= executor->worker->options->wait_ms || waiting_is_over_limit(waiting);
+        bool must_end = now_ms >= first->wait_ends_ms || waiting_is_over_limit(waiting);
         if (!must_end && pause_ms < BROKER_POLL_MS) {
             continue;
         }
         /* The pauses between lookups grow with the age. */
-        bool is_due =
-            !order->exists && (must_end || (pause_ms >= age_ms / 4 && lookups < LOOKUPS_PER_POLL));
-        lookups += is_due;
-        if (is_due && !look_up(executor, order)) {
-            return false;
+        bool is_due = must_end || (pause_ms >= age_ms / 4 && lookups < LOOKUPS_PER_POLL);
+        if (first->awaits_late_check) {
+            order->is_ready = !late_orders_contains(executor->worker->late_orders, order->id);
+        } else if (is_due && !order->is_ready) {
+            lookups++;
+            if (!look_up(executor, order)) {
+                return false;
+            }
         }
-        if (must_end || order->exists) {
-            waiting_end(waiting, order, &executor->received);
+        if (must_end || order->is_ready) {
+            end_wait(executor, order);
         }
     }
     return true;

@@ -2,13 +2,16 @@
  * executor.h - executes the shop's events in the ledger, and prepares their results. It does not
  * use the broker.
  *
- * Events are executed in the order of their receipt, with one exception. If the ledger does not
- * know an event's order, the event waits for up to --events-wait. The order's later events wait
- * behind it, except those that can create the order.
+ * Events are executed in the order of their receipt, except that an event may wait:
+ * - for its order, if the ledger does not know it;
+ * - for a line that the order lacks, if it is a release or a payment with wait-for-lines=;
+ * - for a late check (expiry/late_check.h), if it is a payment and the hold has expired.
+ * The order's later events wait behind it, except those that can create the order or a line.
  *
- * The ledger stores ORDER_NOT_FOUND under the event's request id. Once the order exists, the event
- * is therefore executed under a second id, which is derived from the first. A duplicate takes the
- * same two steps, so the event takes effect once.
+ * The ledger stores a refusal under the event's request id. Once the order and its lines exist, the
+ * event is therefore executed under a second id, and once an expired order is reacquired, under a
+ * third. Both are derived from the first. A duplicate takes the same steps, so the event takes
+ * effect once.
  */
 #ifndef GATEWAY_QUEUE_EXECUTOR_H
 #define GATEWAY_QUEUE_EXECUTOR_H

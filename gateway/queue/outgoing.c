@@ -4,9 +4,13 @@
  */
 #include "outgoing.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
+
+#include "base/hash.h"
+#include "base/limits.h"
 
 /* ---- the envelope ---- */
 
@@ -93,11 +97,11 @@ static json_t *requested_lines(const hf_command *command)
     return lines;
 }
 
-static json_t *failed_lines(const hf_result *result)
+static json_t *failed_lines(const hf_failed_line *failed, size_t count)
 {
     json_t *lines = json_array();
-    for (size_t i = 0; i < result->failed_line_count; i++) {
-        const hf_failed_line *line = &result->failed_lines[i];
+    for (size_t i = 0; i < count; i++) {
+        const hf_failed_line *line = &failed[i];
         json_array_append_new(lines, json_pack("{s:s, s:I, s:I, s:I, s:s}", "sku", line->sku,
                                                "warehouse", (json_int_t)line->warehouse, "quantity",
                                                (json_int_t)line->requested, "available",
@@ -128,10 +132,30 @@ static json_t *subject_fields(const struct event *event)
     return data;
 }
 
-bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
-                          const hf_result *result, const hf_v1_command_result *details,
-                          bool cloud_events)
+static void set_result_id(struct outgoing *outgoing, const char *request_id,
+                          const struct event_outcome *outcome)
 {
+    if (!outcome->is_provisional) {
+        set_text(&outgoing->id, request_id);
+        return;
+    }
+    const char *reason = hf_verdict_name(outcome->result.verdict);
+    buffer_clear(&outgoing->id);
+    if (strlen(request_id) + 1 + strlen(reason) <= LIMIT_ID_BYTES) {
+        buffer_printf(&outgoing->id, "%s:%s", request_id, reason);
+    } else { /* AMQP would cut off the reason */
+        struct hash128 hash = hash128_of(bytes_of_string(request_id));
+        buffer_printf(&outgoing->id, "event:%016" PRIx64 "%016" PRIx64 ":%s", hash.high, hash.low,
+                      reason);
+    }
+    buffer_append(&outgoing->id, "", 1);
+}
+
+bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
+                          const struct event_outcome *outcome, bool cloud_events)
+{
+    const hf_result *result = &outcome->result;
+    const hf_v1_command_result *details = outcome->details;
     const struct event_action *action = event->row->action;
     const hf_command *command = &event->request.command;
     bool succeeded = result->verdict == HF_OK;
@@ -146,10 +170,17 @@ bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
     }
     if (command->line_count > 0 || !succeeded) {
         json_object_set_new(data, "lines",
-                            succeeded ? requested_lines(command) : failed_lines(result));
+                            succeeded
+                                ? requested_lines(command)
+                                : failed_lines(result->failed_lines, result->failed_line_count));
     }
     if (succeeded && result->failed_line_count > 0) {
-        json_object_set_new(data, "warnings", failed_lines(result));
+        json_object_set_new(data, "warnings",
+                            failed_lines(result->failed_lines, result->failed_line_count));
+    }
+    if (succeeded && outcome->missing.count > 0) {
+        json_object_set_new(data, "missing",
+                            failed_lines(outcome->missing.lines, outcome->missing.count));
     }
     if (details != NULL && details->adjustment != 0) {
         json_object_set_new(data, "adjustment", json_integer((json_int_t)details->adjustment));
@@ -159,7 +190,7 @@ bool outgoing_from_result(struct outgoing *outgoing, const struct event *event,
     }
     outgoing->stream = BROKER_ANSWERS;
     set_text(&outgoing->key, outgoing->type);
-    set_text(&outgoing->id, command->request_id);
+    set_result_id(outgoing, command->request_id, outcome);
     write_body(outgoing, event->subject, 0, data, cloud_events);
     return true;
 }

@@ -101,6 +101,7 @@ void worker_count(struct worker *worker, struct worker_counts more)
     worker->counts.unreadable += more.unreadable;
     worker->counts.ignored += more.ignored;
     worker->counts.deleted += more.deleted;
+    worker->counts.mismatched += more.mismatched;
     uv_mutex_unlock(&worker->queues->lock);
 }
 
@@ -214,22 +215,25 @@ static void on_done(uv_async_t *done)
     uv_close((uv_handle_t *)done, on_closed);
 }
 
-struct queues *queues_start(uv_loop_t *loop, const struct queue_options *options, hf_client *client,
-                            void (*stopped)(void *context), void *context)
+struct queues *queues_start(const struct queues_config *config)
 {
     static bool (*const serve_functions[WORKER_COUNT])(struct worker *, struct error *) = {
         [INTAKE] = intake_serve, [FEED] = feed_serve};
     struct queues *queues = memory_zalloc(sizeof *queues);
-    queues->stopped = stopped;
-    queues->context = context;
+    queues->stopped = config->stopped;
+    queues->context = config->context;
     queues->running = WORKER_COUNT;
     queues->done.data = queues;
     int status = uv_mutex_init(&queues->lock) + uv_cond_init(&queues->stop_requested) +
-                 uv_async_init(loop, &queues->done, on_done);
+                 uv_async_init(config->loop, &queues->done, on_done);
     for (int i = 0; i < WORKER_COUNT; i++) {
         struct worker *worker = &queues->workers[i];
-        *worker = (struct worker){
-            .options = options, .client = client, .queues = queues, .serve = serve_functions[i]};
+        *worker = (struct worker){.options = config->options,
+                                  .client = config->client,
+                                  .late_orders = config->late_orders,
+                                  .leader = config->leader,
+                                  .queues = queues,
+                                  .serve = serve_functions[i]};
         status += uv_thread_create(&worker->thread, run, worker);
     }
     assert(status == 0);
@@ -271,8 +275,11 @@ void queues_write_metrics(struct queues *queues, struct metrics_text *text)
     metric_counter(text, "holdfast_gateway_deleted_events_total",
                    "Number of events that the broker deleted before a gateway read them.",
                    events.deleted);
+    metric_counter(text, "holdfast_gateway_mismatched_events_total",
+                   "Number of cancellations and payments whose lines differ from their order.",
+                   events.mismatched);
     metric_gauge(text, "holdfast_gateway_waiting_events",
-                 "Number of events that wait for an unknown order.",
+                 "Number of events that wait for their order, its lines or a late check.",
                  queues->workers[INTAKE].waiting_events);
     metric_counter(text, "holdfast_gateway_published_changes_total",
                    "Number of ledger changes published.", changes.done);

@@ -12,6 +12,8 @@
 #include "base/metrics_text.h"
 #include "broker.h"
 #include "event_rows.h"
+#include "late_orders.h"
+#include "leader_watch.h"
 
 struct queue_options {
     struct broker_address *broker; /* NULL if no broker is configured */
@@ -23,15 +25,25 @@ struct queue_options {
     char *position_queue;    /* stores how far the ledger's changes have been published */
     struct event_rows events;
     bool cloud_events;
+    bool log_operations;
     uint64_t wait_ms; /* how long an event waits for an unknown order */
 };
 
 struct queues;
 
-/* Starts both threads. `options` and `client` must outlive them. The broker need not be reachable
- * yet. */
-struct queues *queues_start(uv_loop_t *loop, const struct queue_options *options, hf_client *client,
-                            void (*stopped)(void *context), void *context);
+/* Everything that these members point to must outlive the threads. */
+struct queues_config {
+    uv_loop_t *loop;
+    const struct queue_options *options;
+    hf_client *client;
+    struct late_orders *late_orders; /* NULL if there is no order service */
+    struct leader_watch *leader;
+    void (*stopped)(void *context);
+    void *context;
+};
+
+/* Starts both threads. The broker need not be reachable yet. */
+struct queues *queues_start(const struct queues_config *config);
 /* Writes the Prometheus metrics of both threads. */
 void queues_write_metrics(struct queues *queues, struct metrics_text *text);
 /* Asks the threads to finish their current work and exit. Once they have, `queues` is freed and the

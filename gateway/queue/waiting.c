@@ -18,20 +18,37 @@ struct waiting_order *waiting_find(const struct waiting *waiting, const char *or
     return found != NULL ? *found : NULL;
 }
 
+static uint64_t first_number(const struct waiting_order *order)
+{
+    return order->deliveries.first->message->number;
+}
+
+/* Returns the oldest order whose first message came after this one, or NULL. There is one only if
+ * an event waits for a second time, or has overtaken the batch. */
+static struct waiting_order *find_newer(const struct waiting *waiting, uint64_t number)
+{
+    struct waiting_order *newer = NULL;
+    for (struct waiting_order *order = waiting->newest;
+         order != NULL && first_number(order) > number; order = order->older) {
+        newer = order;
+    }
+    return newer;
+}
+
 void waiting_add(struct waiting *waiting, struct delivery *delivery, uint64_t now_ms)
 {
     struct waiting_order *order = waiting_find(waiting, delivery->event.subject);
+    assert(order == NULL || first_number(order) < delivery->message->number);
     if (order == NULL) {
-        /* The intake relies on the oldest order having the oldest message. */
-        assert(waiting->newest == NULL ||
-               waiting->newest->deliveries.first->message->number < delivery->message->number);
+        struct waiting_order *newer = find_newer(waiting, delivery->message->number);
         order = memory_alloc(sizeof *order);
         *order = (struct waiting_order){.id = delivery->event.subject,
-                                        .older = waiting->newest,
+                                        .older = newer != NULL ? newer->older : waiting->newest,
+                                        .newer = newer,
                                         .since_ms = now_ms,
                                         .checked_ms = now_ms};
         *(order->older != NULL ? &order->older->newer : &waiting->oldest) = order;
-        waiting->newest = order;
+        *(newer != NULL ? &newer->older : &waiting->newest) = order;
         (void)memory_require(tsearch(order, &waiting->by_id, compare_orders), sizeof *order);
     }
     deliveries_push(&order->deliveries, delivery);
@@ -47,7 +64,6 @@ void waiting_end(struct waiting *waiting, struct waiting_order *order, struct de
     for (struct delivery *delivery; (delivery = deliveries_pop(&order->deliveries)) != NULL;) {
         waiting->events--;
         waiting->bytes -= delivery->message->body.len;
-        delivery->wait = order->exists ? WAIT_FOUND_ORDER : WAIT_TIMED_OUT;
         deliveries_push(out, delivery);
     }
     free(order);

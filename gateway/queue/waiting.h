@@ -1,5 +1,7 @@
 /*
- * waiting.h - the events that have overtaken the event that creates their order, grouped by order.
+ * waiting.h - the events that cannot be executed yet, grouped by order. The first event of an order
+ * waits for something (executor.h), and the others wait behind it.
+ *
  * They are only in memory. They survive a crash because they are not acknowledged.
  */
 #ifndef GATEWAY_QUEUE_WAITING_H
@@ -19,12 +21,12 @@ struct waiting_order {
     struct deliveries deliveries;
     uint64_t since_ms;
     uint64_t checked_ms; /* when the order was last looked up or created */
-    bool exists;
+    bool is_ready;       /* the first event can be executed */
 };
 
 /* Must be zero-initialized. */
 struct waiting {
-    struct waiting_order *oldest;
+    struct waiting_order *oldest; /* the list is sorted by the number of the first message */
     struct waiting_order *newest;
     void *by_id; /* a tree of <search.h> */
     size_t events;
@@ -34,7 +36,7 @@ struct waiting {
 struct waiting_order *waiting_find(const struct waiting *waiting, const char *order_id);
 /* Takes ownership of the delivery, and queues it behind the others of its order. */
 void waiting_add(struct waiting *waiting, struct delivery *delivery, uint64_t now_ms);
-/* Frees the order, and moves its deliveries to `out` with the outcome of their wait. */
+/* Frees the order, and moves its deliveries to `out`. */
 void waiting_end(struct waiting *waiting, struct waiting_order *order, struct deliveries *out);
 bool waiting_is_over_limit(const struct waiting *waiting);
 

@@ -15,11 +15,14 @@ struct worker_counts {
     uint64_t unreadable; /* events that were dead-lettered; included in `done` */
     uint64_t ignored;    /* refused events that have no result to publish; included in `done` */
     uint64_t deleted;    /* events that the broker deleted before they were consumed */
+    uint64_t mismatched; /* events whose lines differ from their order */
 };
 
 struct worker {
     const struct queue_options *options;
     hf_client *client;
+    struct late_orders *late_orders; /* NULL if there is no order service */
+    struct leader_watch *leader;
     _Atomic size_t waiting_events; /* for the metrics */
 
     /* Private to queues.c */

@@ -80,6 +80,9 @@ tests:
       - {series: 'holdfast_gateway_deleted_events_total{job="holdfast-gateway", instance="g"}', values: "30x360"}
       - {series: 'holdfast_gateway_last_gap_timestamp_seconds{job="holdfast-gateway", instance="standby"}', values: "0x360"}
       - {series: 'holdfast_gateway_unreadable_events_total{job="holdfast-gateway", instance="g"}', values: "3x360"}
+      - {series: 'holdfast_gateway_lost_orders_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
+      - {series: 'holdfast_gateway_expiry_abandoned_late_checks_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
+      - {series: 'holdfast_gateway_mismatched_events_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
     promql_expr_test:
       - expr: 'count(ALERTS) or vector(0)'
         eval_time: 6h
@@ -215,6 +218,10 @@ tests:
       - {series: 'holdfast_gateway_deleted_events_total{job="holdfast-gateway", instance="new"}', values: "_x100 30x20"}
       - {series: 'process_start_time_seconds{job="holdfast-gateway", instance="new"}', values: "_x100 6000x20"}
       - {series: 'holdfast_gateway_unreadable_events_total{job="holdfast-gateway", instance="g"}', values: "0+1x120"}
+      - {series: 'holdfast_gateway_lost_orders_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
+      - {series: 'holdfast_gateway_expiry_abandoned_late_checks_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
+      - {series: 'holdfast_gateway_mismatched_events_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
+      - {series: 'holdfast_gateway_lost_orders_total{job="holdfast-gateway", instance="new"}', values: "_x100 2x20"}
     promql_expr_test:
       - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
         eval_time: 2h
@@ -250,4 +257,8 @@ tests:
           - {labels: '{alertname="HoldfastChangeFeedGap", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastEventsDeleted", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastEventsDeleted", instance="new"}', value: 1}
+          - {labels: '{alertname="HoldfastPaidOrderLost", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastPaidOrderLost", instance="new"}', value: 1}
+          - {labels: '{alertname="HoldfastLateChecksAbandoned", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastEventLinesDiffer", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastUnreadableEvents"}', value: 1}

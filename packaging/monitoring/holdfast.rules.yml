@@ -444,6 +444,32 @@ groups:
           summary: "holds are about to expire without an answer from the order service"
           description: "Paid orders may lose their stock. The log events expiry_check and expiry_scan have the cause."
 
+      # A gateway usually finds these at its start, before its first scrape.
+      - alert: HoldfastPaidOrderLost
+        expr: >-
+          increase(holdfast_gateway_lost_orders_total[1h]) > 0
+          or (holdfast_gateway_lost_orders_total > 0 and time() - process_start_time_seconds < 3600)
+        labels: {severity: critical}
+        annotations:
+          summary: "gateway {{ $labels.instance }} found a paid order whose hold has expired, and which has no units"
+          description: "Refund it, or find stock for it. The log event `paid order lost` has the order."
+
+      - alert: HoldfastLateChecksAbandoned
+        expr: increase(holdfast_gateway_expiry_abandoned_late_checks_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "gateway {{ $labels.instance }} could not find out whether expired holds were paid"
+          description: "The log event late_check has the orders and the cause."
+
+      - alert: HoldfastEventLinesDiffer
+        expr: >-
+          increase(holdfast_gateway_mismatched_events_total[1h]) > 0
+          or (holdfast_gateway_mismatched_events_total > 0 and time() - process_start_time_seconds < 3600)
+        labels: {severity: warning}
+        annotations:
+          summary: "gateway {{ $labels.instance }} received a cancellation or payment whose lines differ from its order"
+          description: "The log event `lines differ` has the order."
+
       # ---- backups and the archive ----
       - alert: HoldfastArchiverDown
         expr: up{job="holdfast-archive"} == 0

@@ -20,7 +20,7 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
-  'interleavings', 'order_events', 'reads', 'stories', 'warehouse_events']
+  'interleavings', 'late_payments', 'order_events', 'reads', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -37,6 +37,7 @@ foreach each : [
     ['queues', 240],
     ['kafka', 300],
     ['kills', 60],
+    ['late_payments', 600],
     ['leader_hints', 60],
     ['moving_in', 60],
     ['no_cluster', 60],

@@ -2,10 +2,12 @@
 
 import harness
 import queue_cases
+from holdfast.v1 import ledger_pb2
 
-from cluster import set_stock
+from cluster import get_order, reserve, set_stock
 
 EVENTS = "OrderPaid = deduct\nGoodsReceived = adjust source=source\n"
+EVENTS += "PaidInFull = deduct wait-for-lines=yes\nPaidLate = deduct reacquire=yes\nReturned = return source=source\n"
 
 
 class Overtaking(queue_cases.QueueCase):
@@ -14,7 +16,8 @@ class Overtaking(queue_cases.QueueCase):
         events.write_text(EVENTS)
         self.product = self.new_stock(100)
         self.ledger.SetStock(set_stock(str(self.product), 100, f"{self.order}-2", warehouse=2))
-        self.gateway = self.start_gateway("--events", events, "--events-wait", "10m")
+        self.options = ("--events", events, "--events-wait", "10m")
+        self.gateway = self.start_gateway(*self.options)
         self.orders = [{"order_id": f"{self.order}-{n}", "sku": self.product, "quantity": 1} for n in range(20)]
         return self.open_shop("*")
 
@@ -47,6 +50,43 @@ class Overtaking(queue_cases.QueueCase):
         for source, quantity, warehouse in [("/dock/a", 12, 1), ("/dock/b", 12, 1), ("/site/2", 7, 2)] * 2:
             self.send_receipt(shop, source, {"sku": self.product, "quantity": quantity, "warehouse": warehouse})
         self.assertEqual(({key for key, _ in shop.hear(6)}, self.levels()), ({"StockAdjusted"}, [124, 107]))
+
+    def line(self, product, quantity=2):
+        return {"order_id": self.order, "sku": product, "quantity": quantity}
+
+    def test_a_payment_that_waited_in_the_broker_takes_the_free_units(self):
+        shop = self.start()
+        self.gateway.stop()
+        self.ledger.Reserve(reserve(self.order, (str(self.product), 2), ttl={"seconds": 1}))
+        shop.send("PaidLate", {"order_id": self.order})
+        harness.wait_until(
+            lambda: self.ledger.GetOrder(get_order(self.order)).order.state == ledger_pb2.Order.EXPIRED, "expiry", 30
+        )
+        self.start_gateway(*self.options)
+        self.assertEqual((shop.hear()[0][0], self.stock_of(self.product)), ("StockDeducted", (98, 0)))
+
+    def test_a_payment_waits_for_the_lines_that_it_lists(self):
+        shop = self.start()
+        a, b = self.line(self.product), self.line(self.new_stock(100))
+        shop.send("inventory_lock", a)
+        shop.send("PaidInFull", {"order_id": self.order, "items": [a, b]})
+        self.wait_for_metrics(self.gateway, waiting_events=1)
+        shop.send("inventory_lock", b)
+        heard = shop.hear(3)
+        self.assertEqual([key for key, _ in heard], ["StockReserved", "StockReserved", "StockDeducted"])
+        self.assertNotIn("missing", heard[2][1]["data"])
+        self.assertEqual([self.stock_of(line["sku"]) for line in (a, b)], [(98, 0)] * 2)
+
+    def test_a_release_waits_for_its_line(self):
+        shop = self.start()
+        a, b = self.line(self.product), self.line(self.new_stock(100))
+        shop.send("inventory_lock", a)
+        shop.send("inventory_release", b)
+        self.wait_for_metrics(self.gateway, waiting_events=1)
+        for name, line in (("inventory_lock", b), ("inventory_release", a), ("inventory_release", b)):
+            shop.send(name, line)
+        self.assertEqual([key for key, _ in shop.hear(5)], ["StockReserved"] * 2 + ["StockReleased"] * 3)
+        self.assertEqual([self.stock_of(line["sku"]) for line in (a, b)], [(100, 0)] * 2)
 
     def test_killed_while_payments_wait(self):
         shop = self.start()

@@ -1,9 +1,11 @@
 """A shop around a gateway: its callers, its broker (a stand-in) and its order service. Import it after gateways.py."""
 
 import collections
+import contextlib
 import http.client
 import itertools
 import json
+import signal
 
 import expiry_checks
 import gateways
@@ -27,6 +29,26 @@ def new_order(prefix="order-"):
     return f"{prefix}{next(numbers)}"
 
 
+@contextlib.contextmanager
+def outage(kind, *affected):
+    """The gateways are "down" or "frozen" during the block."""
+    for gateway in affected:
+        if kind == "down":
+            gateway.kill()
+        else:
+            gateway.process.send_signal(signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        for gateway in affected:
+            if kind == "down":
+                gateway.start()
+            else:
+                gateway.process.send_signal(signal.SIGCONT)
+    for gateway in affected:
+        gateway.wait_ready()
+
+
 class Shop:
     def __init__(self, case, *options, events=EVENTS):
         self.cluster = case.cluster
@@ -39,24 +61,33 @@ class Shop:
         self.broker = names.brokers[0]
         self.broker.make(TOPIC)
         self._results = collections.defaultdict(list)
+        self.messages = collections.defaultdict(list)  # by order: the results that `results` has seen, in full
         self._read = collections.Counter()
-        self._answers = {}
-        service = expiry_checks.OrderService(
-            lambda request: request.act(self._answers.get(request.question["order_id"], "expire"))
-        )
-        case.addCleanup(service.stop)
+        self.answers = {}  # by order: an action, or a function that answers the request
+        self.service = expiry_checks.OrderService(self._answer)
+        case.addCleanup(self.service.stop)
         path = harness.WORK.new("events") / "events.conf"
         path.write_text(events)
         options += ("--events", path, "--events-from", TOPIC, *expiry_checks.TIMES)
-        options += ("--expiry-check-url", service.url, "--expiry-check-prefix", CHECKED, "--expiry-check-timeout", "1m")
-        self.gateway = gateways.listening(self.cluster.endpoints, f"rocketmq://{names.address}", *options)
-        clock = Clock()
-        clock.set(expiry_checks.DUE_S)
-        self.gateway.command[1:1] = [f"{name}={value}" for name, value in clock.env.items()]
-        case.addCleanup(self.gateway.stop)
-        self.gateway.start()
-        self.logged("ready for events")
-        self.gateway.wait_ready()
+        options += ("--expiry-check-url", self.service.url, "--expiry-check-prefix", CHECKED)
+        options += () if "--expiry-check-timeout" in options else ("--expiry-check-timeout", "1m")
+        self._options = (f"rocketmq://{names.address}", *options)
+        self.gateway = self.add_gateway(case)
+
+    def _answer(self, request):
+        answer = self.answers.get(request.question["order_id"], "expire")
+        return answer(request) if callable(answer) else request.act(answer)
+
+    def add_gateway(self, case):
+        gateway = gateways.listening(self.cluster.endpoints, *self._options)
+        gateway.clock = Clock()
+        gateway.clock.set(expiry_checks.DUE_S)
+        gateway.command[1:1] = [f"{name}={value}" for name, value in gateway.clock.env.items()]
+        case.addCleanup(gateway.stop)
+        gateway.start()
+        wait_until(lambda: gateway.log_events("ready for events"), f"no broker; see {gateway.log_path}", 60)
+        gateway.wait_ready()
+        return gateway
 
     def logged(self, event, **fields):
         def lines():
@@ -78,6 +109,24 @@ class Shop:
     def stock(self, product, warehouse=1):
         stock = self.ledger.GetStock(cluster.get_stock(str(product), warehouse)).stock
         return stock.on_hand, stock.reserved
+
+    def hold(self, order, product, quantity, seconds):
+        """Holds units without a gateway."""
+        result = self.ledger.Reserve(cluster.reserve(order, (str(product), quantity), ttl={"seconds": seconds}))
+        assert result.verdict == ledger_pb2.OK, result
+
+    def state(self, order):
+        found = self.ledger.GetOrder(cluster.get_order(order)).order
+        is_confirmed = found.state == ledger_pb2.Order.ACTIVE and found.HasField("confirmed_at")
+        return "CONFIRMED" if is_confirmed else ledger_pb2.Order.State.Name(found.state)
+
+    def wait_for_state(self, state, *orders):
+        def states():
+            return {self.state(order) for order in orders}
+
+        wait_until(
+            lambda: states() == {state}, lambda: f"{states()}, not {state}; see {self.gateway.log_path}", 60, 0.1
+        )
 
     def http(self, verb, path, body=None, headers=()):
         """Returns the status and the JSON body."""
@@ -106,6 +155,7 @@ class Shop:
                         for result in (json.loads(each.body) for each in messages[self._read[queue] :]):
                             data = result["data"]
                             self._results[data.get("order_id")].append(data.get("reason", result["event"]))
+                            self.messages[data.get("order_id")].append(result)
                         self._read[queue] = len(messages)
                 return len(self._results[order]) >= count
 
@@ -126,7 +176,7 @@ class Shop:
             return found.state != ledger_pb2.Order.ACTIVE or found.HasField("confirmed_at")
 
         if not is_settled():
-            self._answers[order] = action
+            self.answers[order] = action
             # The gateway asks again about a hold whose expiry has moved.
             self.ledger.Extend(ledger_pb2.ExtendRequest(order_id=order, ttl={"seconds": TTL_S + 1}, request_id=order))
             wait_until(is_settled, f"{order} was not checked; see {self.gateway.log_path}", 60, pause=0.1)

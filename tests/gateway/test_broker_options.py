@@ -26,6 +26,9 @@ class Options(harness.TestCase):
         self.assertEqual(run.returncode, 2, run.stderr)
         return run.stderr
 
+    def test_the_two_read_ages_exclude_each_other(self):
+        self.assertIn("cannot be combined", self.refused("--read-max-age", "2s", "--read-fallback-age", "5m"))
+
     def test_wrong(self):
         for url in ("http://ann:secret@host", "amqp://ann:secret@host:port", "ann:secret@host"):
             words = self.refused("--broker-url", url)

@@ -27,6 +27,12 @@ class RealClock(Checks, harness.TestCase):
         self.assertGreaterEqual(order.closed_at.seconds - order.created_at.seconds, 8 + 20)
         self.assertEqual(outcomes(gateway), {"auto_extended": 1, "given_up": 1})
 
+    def test_a_hold_that_expired_without_an_answer_is_checked_late(self):
+        service = self.open_service(lambda request: request.act("deduct" if "expired" in request.question else ""))
+        gateway = self.open_checker(service.url, "--expiry-check-extensions", 0, ahead=0, times=())
+        self.hold("1", ttl=12)
+        wait_until(lambda: self.state("1") in ("CONFIRMED", "DEDUCTED"), f"not sold; see {gateway.log_path}", 60, 0.2)
+
     def test_no_hold_of_a_backlog_expires_while_the_service_hangs(self):
         ended = threading.Event()
         self.addCleanup(ended.set)

@@ -2,6 +2,7 @@
 """In any order of its calls, messages and expiry checks, an order is sold once or returned once, and each reply says which.
 
 Each API plays every pair of steps, random longer sequences, and steps that race. Every order has its own product.
+`Outages` also draws two gateways, and outages that outlast a hold.
 """
 
 import collections
@@ -14,7 +15,12 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 # isort: split
 import harness
 import test_mode
-from shops import CHECKED, TTL_S, Shop, new_order
+from harness import wait_until
+from holdfast.v1 import ledger_pb2
+from queue_cases import read_metrics
+from shops import CHECKED, TTL_S, Shop, new_order, outage
+
+from cluster import history_of, reserve
 
 ON_HAND, UNITS = 10, 2
 STOCK = {"held": (ON_HAND, UNITS), "paid": (ON_HAND, UNITS), "sold": (ON_HAND - UNITS, 0)}  # otherwise untouched
@@ -204,6 +210,105 @@ class Interleavings(harness.TestCase):
             Step("cancel", "/inventory.StockService/RollbackStock", "items"),
             *ENDINGS,
         )
+
+
+class LateOrder:
+    """An order whose hold expires during an outage. Its steps are drawn at once, so that a seed repeats them."""
+
+    HOLD_S = 4  # longer than the gap that a frozen gateway notices
+
+    def __init__(self, shop, chance):
+        self.shop = shop
+        self.id = new_order(CHECKED)
+        self.product = shop.new_product(UNITS)
+        self.paid = chance.choice(["deduct", "deduct", "confirm", None])  # the order service's answer
+        self.is_cancelled = self.is_resold = False
+        # The phases: before the expiry, after it, and while the gateways recover.
+        self.phases = [[], [], []]
+        payments = chance.choices(["OrderPaid", "OrderConfirmed"], k=chance.randrange(3)) if self.paid else []
+        endings = chance.choices([[], ["cancel by event"], ["cancel by call"]], [3, 1, 1])[0]
+        for step in (*payments, *endings, *chance.choice([[], [], ["resell"]])):
+            self.phases[chance.randrange(3)].append(step)
+
+    def place(self):
+        self.shop.answers[self.id] = self.paid or "expire"
+        self.shop.hold(self.id, self.product, UNITS, self.HOLD_S)
+
+    def play(self, phase):
+        for step in self.phases[phase]:
+            if step == "resell":
+                request = reserve(new_order("resale-"), (str(self.product), UNITS), ttl={"seconds": 3600})
+                self.is_resold = self.shop.ledger.Reserve(request).verdict == ledger_pb2.OK
+            elif step.startswith("cancel"):
+                self.is_cancelled = True
+                self.shop.answers[self.id] = "release"
+                if step == "cancel by event":
+                    self.shop.publish("OrderCanceled", order_id=self.id)
+                else:
+                    self.shop.ledger.Cancel(ledger_pb2.CancelRequest(order_id=self.id, request_id=self.id))
+            else:
+                self.shop.publish(step, order_id=self.id)
+
+    def check(self, reported, had_no_gateway):
+        """Returns how the order has ended."""
+        state = self.shop.state(self.id)
+        rows = [row for row in history_of(self.shop, str(self.product)) if row.order_id == self.id]
+        sales = sum(row.op == ledger_pb2.HistoryRow.DEDUCT for row in rows)
+        story = f"{self.id} is {state} after {self.paid}, {self.phases}"
+        assert sales <= 1, story
+        if self.is_cancelled or not self.paid:
+            assert state in ("EXPIRED", "RELEASED", "RETURNED"), story
+            was_cancelled_first = not any(step.startswith("cancel") for step in self.phases[2])
+            assert not (sales and had_no_gateway and was_cancelled_first), story
+            return "cancelled" if self.is_cancelled else "unpaid"
+        if state == "EXPIRED":
+            assert self.is_resold and self.id in reported, story
+            return "reported"
+        assert self.id not in reported and not self.is_resold, story
+        must_be_sold = any("OrderPaid" in steps for steps in self.phases)
+        assert state == "DEDUCTED" or (state == "CONFIRMED" and not must_be_sold), story
+        return "sold"
+
+
+class Outages(harness.TestCase):
+    def settle(self, shop, both):
+        def is_idle(gateway):
+            metrics = read_metrics(gateway)
+            return not any(metrics[f"holdfast_gateway_{n}"] for n in ("expiry_pending_late_checks", "waiting_events"))
+
+        for _ in range(2):  # an event can begin another late check
+            shop.drain()
+            wait_until(lambda: all(map(is_idle, both)), f"not idle; see {[each.log_path for each in both]}", 120, 0.2)
+
+    def test_a_paid_order_is_sold_once_or_reported_and_a_cancelled_one_is_not_sold(self):
+        self.cluster = self.open_cluster(1)
+        shop = Shop(self, "--events-wait", "10m")
+        both = [shop.gateway, shop.add_gateway(self)]
+        chance = random.Random(test_mode.seed(1))
+        outages = [("down", both), ("frozen", both), (chance.choice(["down", "frozen"]), [chance.choice(both)])]
+        ends = collections.Counter()
+        for kind, affected in outages * (4 if test_mode.FULL else 1):
+            orders = [LateOrder(shop, chance) for _ in range(40)]
+            marker = new_order(CHECKED)
+            with outage(kind, *affected):
+                for order in orders:
+                    order.place()
+                    order.play(0)
+                shop.hold(marker, shop.new_product(1), 1, LateOrder.HOLD_S)
+                shop.wait_for_state("EXPIRED", marker)
+                for order in orders:
+                    order.play(1)
+            for order in orders:
+                order.play(2)
+            wait_until(lambda marker=marker: marker in shop.service.asked(), "no gateway catches up", 60)
+            if chance.random() < 0.5:
+                with outage("down", chance.choice(both)):
+                    pass
+            self.settle(shop, both)
+            reported = {line["order"] for gateway in both for line in gateway.log_events("paid order lost")}
+            ends.update(order.check(reported, affected is both) for order in orders)
+        print(dict(ends))
+        self.assertEqual(set(ends), {"sold", "reported", "cancelled", "unpaid"})
 
 
 if __name__ == "__main__":

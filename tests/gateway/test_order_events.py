@@ -1,13 +1,15 @@
 #!/usr/bin/python3
 """Order events that come too early, too late or not at all. The broker is a stand-in."""
 
+import json
+
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
 from holdfast.v1 import ledger_pb2
 from rocketmq_stand_in import Message
-from shops import TOPIC, Shop, new_order
+from shops import EVENTS, TOPIC, Shop, new_order
 from test_access import AccessCase
 
 from cluster import get_stock, set_stock
@@ -18,8 +20,8 @@ class OrderEvents(harness.TestCase):
     def setUpClass(cls):
         cls.cluster = cls.open_class_cluster(1)
 
-    def open(self, *options):
-        self.shop = Shop(self, *options)
+    def open(self, *options, **events):
+        self.shop = Shop(self, *options, **events)
         self.product, self.order = self.shop.new_product(50), new_order()
         return self.shop
 
@@ -46,6 +48,93 @@ class OrderEvents(harness.TestCase):
         shop.results(self.order, 1)
         self.tell("inventory_lock", "OrderPaid")
         self.assertEqual(shop.results(self.order, 3), ["ORDER_NOT_FOUND", "StockReserved", "StockDeducted"])
+        failure, _, success = (message["id"] for message in shop.messages[self.order])
+        self.assertEqual((failure, success), (f"OrderPaid:{self.order}:ORDER_NOT_FOUND", f"OrderPaid:{self.order}"))
+
+    def test_a_cancellation_undoes_no_more_than_it_lists(self):
+        shop = self.open()
+        a, b = {"sku": self.product, "quantity": 5}, {"sku": shop.new_product(50), "quantity": 2}
+        shop.publish("OrderCreated", order_id=self.order, items=[a, b])
+        for items in ([b], [a | {"quantity": 4}, b]):
+            shop.publish("OrderCanceled", order_id=self.order, items=items)
+        self.assertEqual(shop.results(self.order, 3), ["StockDeducted", "ORDER_CONFLICT", "ORDER_CONFLICT"])
+        (line,) = shop.messages[self.order][1]["data"]["lines"]
+        self.assertEqual((line["sku"], line["quantity"], line["available"]), (str(self.product), 0, 5))
+        self.assertEqual((shop.stock(a["sku"]), shop.stock(b["sku"])), ((45, 0), (48, 0)))
+        shop.logged("lines differ", order=self.order, sku=str(self.product))
+        shop.wait_for_metric("mismatched_events_total", 2)
+
+        # Split lines, a line without a quantity, postage and a fee without a SKU are no reason to refuse.
+        items = [a | {"quantity": 1}, {"sku": b["sku"]}, {"sku": "postage"}, {"fee": 3}, a | {"quantity": 4}]
+        for _ in range(2):
+            shop.publish("OrderCanceled", order_id=self.order, items=items)
+        self.assertEqual(shop.results(self.order, 5)[3:], ["StockReleased"] * 2)
+        self.assertEqual((shop.stock(a["sku"]), shop.stock(b["sku"])), ((50, 0), (50, 0)))
+        self.assertNotEqual(*(shop.messages[self.order][at]["id"] for at in (2, 3)))
+
+    def test_a_payment_takes_what_is_held_when_its_wait_ends(self):
+        shop = self.open("--events-wait", "1s", events="OrderPaid = deduct wait-for-lines=yes\n")
+        self.tell("inventory_lock")
+        items = [{"sku": self.product, "quantity": 3}, {"sku": "postage", "quantity": 1}]
+        shop.publish("OrderPaid", order_id=self.order, items=items)
+        self.assertEqual(shop.results(self.order, 2), ["StockReserved", "StockDeducted"])
+        (line,) = shop.messages[self.order][1]["data"]["missing"]
+        self.assertEqual((line["sku"], line["quantity"], line["available"]), ("postage", 1, 0))
+        self.assertEqual((shop.metric("mismatched_events_total"), shop.stock(self.product)), (1, (47, 0)))
+
+    def test_each_early_release_waits_for_its_own_line(self):
+        shop = self.open("--events-wait", "10m")
+        products = [shop.new_product(50) for _ in range(3)]
+        for product in products:
+            shop.publish("inventory_release", order_id=self.order, sku=product, quantity=1)
+        shop.publish("OrderPaid", order_id=(other := new_order()))
+        for count, product in enumerate(products, 1):
+            shop.publish("inventory_lock", order_id=self.order, sku=product, quantity=3)
+            self.assertEqual(shop.results(self.order, 2 * count), ["StockReserved", "StockReleased"] * count)
+            # A release that waits again stays unacknowledged, although the payment began to wait before that.
+            harness.wait_until(
+                lambda n=count: shop.broker.offsets["holdfast-events", (TOPIC, 0)] == n, "the offset", 30
+            )
+        for product in products:
+            shop.publish("inventory_release", order_id=self.order, sku=product, quantity=1)
+        shop.results(self.order, 9)
+        self.assertEqual(([shop.stock(product) for product in products], shop.results(other)), ([(50, 2)] * 3, []))
+
+    def test_a_release_can_be_sent_again_after_its_wait(self):
+        shop = self.open("--events-wait", "1s")
+        shop.hold(self.order, shop.new_product(5), 1, 600)
+        self.tell("inventory_release")
+        shop.results(self.order, 1)
+        self.tell("inventory_lock", "inventory_release")
+        self.assertEqual(shop.results(self.order, 3), ["QUANTITY_EXCEEDS_OPEN", "StockReserved", "StockReleased"])
+        self.assertEqual(len({message["id"] for message in shop.messages[self.order]}), 3)
+
+    def test_every_action_takes_a_source(self):
+        rows = ["OrderCreated = sell", "OrderCanceled = cancel", "order_timeout = give-back", *EVENTS.splitlines()]
+        rows += ["Paid = hold-paid", "Level = set", "Done = complete feed=Level", "Other = ignore"]
+        shop = self.open(events="".join(f"{row} source=source\n" for row in rows))
+        data = {"order_id": self.order, "sku": self.product, "quantity": 3}
+        for source in ("/web", "/app"):
+            shop.publish("OrderCreated", id="1", source=source, data=data)
+        shop.publish("OrderCreated", id="2", data=data)
+        self.assertEqual((shop.results(self.order, 3), shop.stock(self.product)), (["StockDeducted"] * 3, (47, 0)))
+
+    def test_operations_are_logged_on_request(self):
+        shop = self.open("--log-operations", "on")
+        line = {"product_id": str(self.product), "order_id": self.order}
+        for quantity in (51, 3):
+            shop.post("/inventory/reserve", quantity=quantity, **line)
+        shop.http("GET", f"/inventory/check/{self.product}")
+        self.tell("inventory_release")
+        shop.results(self.order, 1)
+        refused, held, released = shop.logged("operation")
+        self.assertEqual((refused["result"], held["cause"], held["result"]), ("FAILED_PRECONDITION", "Reserve", "OK"))
+        self.assertIn("51 wanted", refused["response"])
+        self.assertLessEqual((line | {"quantity": 3}).items(), json.loads(held["request"]).items())
+        self.assertTrue(json.loads(held["response"])["success"])
+        lines = [{"sku": str(self.product), "warehouse": 1, "quantity": 3}]
+        self.assertEqual((released["cause"], released["result"]), ("inventory_release", "OK"))
+        self.assertEqual(json.loads(released["request"]), {"order_id": self.order, "lines": lines})
 
     def hold_another_product_after(self, payment):
         shop = self.open()
@@ -74,6 +163,7 @@ class OrderEvents(harness.TestCase):
         self.tell("inventory_release", quantity=1)
         self.assertEqual(shop.results(self.order, 4), ["StockReserved"] + ["StockReleased"] * 3)
         self.assertEqual(shop.stock(self.product), (50, 2))
+        self.assertEqual(shop.gateway.log_events("operation"), [])
 
     def test_the_oldest_payment_stops_waiting_at_the_limits(self):
         shop = self.open("--events-wait", "10m")

@@ -11,9 +11,10 @@ import harness
 import overtaking_cases
 import queue_cases
 import rabbitmq
+from expiry_checks import OrderService
 from harness import wait_until
 
-from cluster import adjust_stock
+from cluster import adjust_stock, reserve
 
 SINGLE = {"x-single-active-consumer": True}
 QUORUM = {"x-queue-type": "quorum"}
@@ -25,7 +26,31 @@ def setUpModule():
 
 
 class Overtaking(overtaking_cases.Overtaking):
-    """Unchanged."""
+    def test_binary_cloud_events_are_identified_by_their_headers(self):
+        shop = self.start()
+        shop.send("OrderCreated", self.line(self.product, 5))
+        events = [("_", "/a", "1"), ("_", "/a", "2"), (":", "/b", "1"), (":", "/a", "1")]
+        for attempt, (mark, source, event_id) in enumerate(events):
+            headers = {f"cloudEvents{mark}id": event_id, f"cloudEvents{mark}source": source}
+            message_id = {"message_id": f"attempt-{attempt}"} if mark == ":" else {}
+            shop.send("Returned", self.line(self.product, 1), headers=headers, **message_id)
+        self.assertEqual([key for key, _ in shop.hear(5)], ["StockDeducted"] + ["StockReturned"] * 4)
+        self.assertEqual(self.stock_of(self.product), (98, 0))
+
+    def test_the_order_service_decides_about_a_payment_that_waited_in_the_broker(self):
+        shop = self.start()
+        self.gateway.stop()
+        answers = {f"{self.order}-paid": "confirm", f"{self.order}-cancelled": "release"}
+        service = OrderService(lambda request: request.act(answers.get(request.question["order_id"], "expire")))
+        self.addCleanup(service.stop)
+        for order in answers:
+            self.ledger.Reserve(reserve(order, (str(self.product), 2), ttl={"seconds": 1}))
+            shop.send("OrderPaid", {"order_id": order})
+        self.wait_for_stock(self.product, 100, 0)
+        self.start_gateway(*self.options, "--expiry-check-url", service.url)
+        results = {result["data"]["order_id"]: key for key, result in shop.hear(2)}
+        self.assertEqual([results[order] for order in answers], ["StockDeducted", "StockDeductFailed"])
+        self.assertEqual(self.stock_of(self.product), (98, 0))
 
 
 class Changes(queue_cases.Changes):

@@ -5,14 +5,19 @@ import http.client
 import json
 import re
 import select
+from concurrent.futures import ThreadPoolExecutor
 
 import gateways  # first: it finds grpcio and the stubs
 
 # isort: split
 import harness
+import health_pb2
+import health_pb2_grpc
+import product_service_pb2_grpc
 import test_mode
 from harness import wait_until
-from holdfast.v1.ledger_pb2 import Grant
+from holdfast.v1.ledger_pb2 import ChangeSettingsRequest, Grant
+from product_service_pb2 import CheckInventoryRequest
 from test_access import AccessCase, ask_http
 
 from cluster import set_stock
@@ -107,6 +112,57 @@ class Reads(AccessCase):
             node.pause()
             self.addCleanup(node.resume)
         wait_until(reads_until_commands_fail_fast, "the gateway does not fail fast", 60, pause=0.4)
+
+    def test_the_fallback_answers_from_the_first_read_of_an_outage_on(self):
+        gateway = self.start("--read-fallback-age", "10m", "--fail-fast-after", "0")
+        for token in (None, self.admin):
+            self.assertEqual(ask_http(gateway.address, CHECK, token)[0], 200)
+        self.addCleanup(self.cluster.wait_ready, 60)
+        for node in self.cluster.followers():
+            node.kill()
+            self.addCleanup(node.start)
+        # The first two reads are a blocking and a non-blocking job that begin as linearizable reads.
+        with ThreadPoolExecutor(2) as pool:
+            first = list(pool.map(lambda token: ask_http(gateway.address, CHECK, token), (None, self.admin)))
+        self.assertEqual([json.loads(each[2])["available_stock"] for each in first], [7, 7])
+        # A read that waited for a leader would not meet this deadline.
+        stub = product_service_pb2_grpc.InventoryServiceStub(gateway.channel)
+        request, metadata = CheckInventoryRequest(product_id="P"), [("authorization", f"Bearer {self.admin}")]
+        for _ in range(5):
+            self.assertEqual(stub.GetInventory(request, timeout=2.9, metadata=metadata).available_quantity, 7)
+        self.assertEqual(ask_http(gateway.address, "/health", None)[0], 200)
+
+    def test_the_health_of_commands(self):
+        def wait_for(commands):
+            def statuses():
+                return [ask_http(gateway.address, path, None)[0] for path in ("/health?service=commands", "/health")]
+
+            wait_until(lambda: statuses() == [commands, 200], statuses, 60, pause=0.1)
+
+        def set_read_only(on):
+            request = ChangeSettingsRequest(read_only=on, request_id=f"read-only-{on}")
+            self.cluster.leader().stubs.ledger.ChangeSettings(request)
+
+        gateway = self.start("--read-fallback-age", "10m")
+        wait_for(200)
+        set_read_only(True)
+        try:
+            wait_for(503)
+            reply = health_pb2_grpc.HealthStub(gateway.channel).Check(health_pb2.HealthCheckRequest(service="commands"))
+            self.assertEqual(reply.status, reply.NOT_SERVING)
+        finally:
+            set_read_only(False)
+        wait_for(200)
+        followers = self.cluster.followers()
+        for node in followers:
+            node.kill()
+        try:
+            wait_for(503)
+        finally:
+            for node in followers:
+                node.start()
+            self.cluster.wait_ready(60)
+        wait_for(200)
 
     def test_without_a_quorum_reads_work_up_to_their_age(self):
         patient, *others = (self.start("--read-max-age", age, "--fail-fast-after", "2s") for age in ("10m", "1s", "0"))

@@ -2,6 +2,7 @@
 """Each of the five services from end to end, as its callers, its messages and its timers use it."""
 
 import contextlib
+import re
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
@@ -14,16 +15,32 @@ import inventory_service_pb2 as locks
 import inventory_service_pb2_grpc
 import product_service_pb2 as products
 import product_service_pb2_grpc
+import shops
 import stock_service_pb2 as stocks
 import stock_service_pb2_grpc
 from harness import wait_until
 from holdfast.v1 import ledger_pb2
-from shops import CHECKED, TTL_S, Shop, new_order, numbers
+from shops import CHECKED, TTL_S, new_order, numbers
 
 from cluster import execute, get_stock, history_of, set_stock
 
-OPTIONS = ("--api-defaults", "original", "--read-max-age", "10m", "--fail-fast-after", "5s")
+GUIDE = (harness.SOURCES / "docs/guides/gateway.md").read_text()
 REFUSED = "FAILED_PRECONDITION"
+
+
+class Shop(shops.Shop):
+    """A shop that has copied the guide's configuration, and reads its stock through the gateway."""
+
+    def __init__(self, case, *options):
+        (lines,) = re.findall(r"```ini\n(.*?)```", GUIDE, re.DOTALL)
+        path = harness.WORK.new("config") / "gateway.conf"
+        path.write_text(lines)
+        super().__init__(case, "--config", path, *options)
+
+    def stock(self, product):
+        status, body = self.http("GET", f"/api/v1/inventory/{product}")
+        assert status == 200, body
+        return body["available_quantity"] + body["reserved_quantity"], body["reserved_quantity"]
 
 
 def status_of(call, request):
@@ -106,9 +123,21 @@ class Stories(harness.TestCase):
         self.assertEqual(shop.stock(product), (94, 0))
         return placed()
 
+    def test_every_read_sees_the_call_before_it(self):
+        shop = Shop(self)
+        for _ in range(50):
+            product, order = next(numbers), new_order()
+            self.assertEqual(shop.post("/inventory", product_id=product, initial_stock=20), 201)
+            self.assertEqual(shop.stock(product), (20, 0))
+            items = [{"product_id": product, "quantity": 5}]
+            self.assertEqual(shop.post("/api/v1/inventory/lock", order_sn=order, items=items), 200)
+            self.assertEqual(shop.stock(product), (20, 5))
+            self.assertEqual(shop.post("/inventory.InventoryService/Sell", orderSn=order), 200)
+            self.assertEqual(shop.stock(product), (15, 0))
+
     def test_reservations_by_product(self):
         """InventoryService, under /api/v1/inventory."""
-        shop = Shop(self, *OPTIONS)
+        shop = Shop(self)
         stub = product_service_pb2_grpc.InventoryServiceStub(shop.gateway.channel)
         base, product = "/api/v1/inventory", "product-456"
         for operation, quantity in (("set", 90), ("add", 15), ("subtract", 5)):
@@ -127,7 +156,7 @@ class Stories(harness.TestCase):
 
     def test_sell_and_reback(self):
         """Inventory: Sell locks the goods, and a message or the timer settles the order."""
-        shop = Shop(self, *OPTIONS, "--sell-holds", "on")
+        shop = Shop(self, "--sell-holds", "on")
         stub = goods_service_pb2_grpc.InventoryStub(shop.gateway.channel)
         product = next(numbers)
         stub.SetInv(goods.GoodsInvInfo(goodsId=product, num=50))
@@ -180,7 +209,7 @@ class Stories(harness.TestCase):
 
     def test_lock_sell_and_reback(self):
         """inventory.InventoryService: the order service refunds an order whose Sell fails."""
-        shop = Shop(self, *OPTIONS)
+        shop = Shop(self)
         stub = inventory_service_pb2_grpc.InventoryServiceStub(shop.gateway.channel)
         product, other = next(numbers), next(numbers)
         stub.SetInventory(locks.SetInventoryRequest(product_id=product, stock=50))
@@ -253,7 +282,7 @@ class Stories(harness.TestCase):
 
     def test_reserve_deduct_and_release(self):
         """shelf.Inventory, under /inventory."""
-        shop = Shop(self, *OPTIONS)
+        shop = Shop(self)
         product = "P"
         self.assertEqual(shop.post("/inventory", product_id=product, initial_stock=60), 201)
         self.assertEqual(shop.post("/inventory/restock", product_id=product, quantity=41), 200)
@@ -284,7 +313,7 @@ class Stories(harness.TestCase):
 
     def test_deduct_and_roll_back(self):
         """inventory.StockService: an order is sold when it is created, so it needs no payment notice."""
-        shop = Shop(self, *OPTIONS)
+        shop = Shop(self)
         stub = stock_service_pb2_grpc.StockServiceStub(shop.gateway.channel)
         product, scarce = shop.new_product(50), shop.new_product(2)
         items = [{"sku_id": product, "quantity": 3}, {"sku_id": scarce, "quantity": 1}]

@@ -76,6 +76,7 @@ holdfast-gateway:
   - leader-hints
   - fail-fast-after
   - read-max-age
+  - read-fallback-age
   - tls-ca
   - tls-cert
   - tls-key
@@ -100,9 +101,11 @@ holdfast-gateway:
   - expiry-check-timeout
   - expiry-check-extend-by
   - expiry-check-extensions
+  - expiry-check-window
   - expiry-check-concurrency
   - log-level
   - log-file
+  - log-operations
   - trace-to
   - trace-sample
   - config

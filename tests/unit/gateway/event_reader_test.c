@@ -354,7 +354,9 @@ static void the_source_identifies_an_event_only_on_request(void **state)
     assert_reads("adjust", body, "E:A:1 ");
     assert_reads("adjust source=source", body, "E:A:2:/a:1 ");
     assert_reads("adjust source=sender", body, "has no sender");
-    assert_file_refused("E = sell source=source\n", "does not take source=");
+    assert_reads("sell source=source", "{'event_id':'1','order_id':7,'sku':'A','num':1}", "E:7 ");
+    assert_file_refused("E = sell reacquire=yes\n", "only to the actions deduct and confirm");
+    assert_file_refused("E = deduct wait-for-lines=1\n", "takes yes or no");
     assert_file_refused("E = cancel unless-paid=yes\n", "only to the action give-back");
 }
 

@@ -75,7 +75,7 @@ static void the_question_escapes_ids_and_lists_open_units(void **state)
                             .lines = lines,
                             .line_count = 3};
     struct buffer text = {0};
-    expiry_question_write(&text, &order);
+    expiry_question_write(&text, &order, false);
     buffer_append(&text, "", 1);
     assert_string_equal((const char *)text.data,
                         "{\"order_id\":\"a\\\"b\\\\c\",\"created_at\":\"1970-01-02T00:00:00.005Z\","

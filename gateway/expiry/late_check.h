@@ -1,0 +1,25 @@
+/*
+ * late_check.h - asks the order service about a hold that has already expired.
+ *
+ * The ledger cannot tell an order that only expired from one that was cancelled afterwards, because
+ * that cancellation changes nothing. So the order service decides, and it is asked twice:
+ *
+ * 1. If it says that the order is paid, the order is confirmed with `reacquire` (late_payment.h).
+ * 2. The shop may have cancelled the order between that answer and the command. The second answer
+ *    shows that, and decides whether the units are released, deducted or left confirmed. Any later
+ *    cancellation finds the units in the ledger.
+ *
+ * A check that was interrupted between the steps resumes at the second one, on any gateway.
+ */
+#ifndef GATEWAY_EXPIRY_LATE_CHECK_H
+#define GATEWAY_EXPIRY_LATE_CHECK_H
+
+#include "expiry/check.h"
+#include "late_orders.h"
+
+/* Blocks until the check has finished, and updates `order`. Returns the time at which to check
+ * again, or 0. Sets *is_abandoned if the window has ended without a result. */
+int64_t late_check(const struct expiry_worker *worker, struct late_order *order, int64_t window_ms,
+                   bool *is_abandoned);
+
+#endif

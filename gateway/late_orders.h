@@ -1,0 +1,55 @@
+/*
+ * late_orders.h - the queue of orders that await a late check (expiry/late_check.h). It is only in
+ * memory: after a restart, the history and the unacknowledged events fill it again.
+ *
+ * Times are Unix times. Threads: any.
+ */
+#ifndef GATEWAY_LATE_ORDERS_H
+#define GATEWAY_LATE_ORDERS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "expiry/options.h"
+
+/* Above this size, only payment events add orders. Their number has its own limit. */
+#define LATE_ORDERS_MAX 100000
+
+struct late_orders;
+
+/* A copy of the entry that a worker has taken. */
+struct late_order {
+    const char *id;        /* valid until late_orders_finish */
+    int64_t expired_at_ms; /* the window begins then */
+    unsigned failures;     /* consecutive checks without a result */
+    bool has_payment;      /* a payment event has arrived for the order */
+};
+
+/* `options` must outlive the queue. */
+struct late_orders *late_orders_new(const struct expiry_options *options);
+void late_orders_free(struct late_orders *orders); /* accepts NULL */
+
+/* Returns true if the order service is asked about this order. False if `orders` is NULL. */
+bool late_orders_covers(const struct late_orders *orders, const char *order_id);
+/* Returns the longest time that one late check waits for the order service. */
+uint64_t late_orders_answer_ms(const struct late_orders *orders);
+
+/* Adds an order whose hold expires or has expired at that time, unless it is queued already.
+ * Returns false if the queue is full. */
+bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
+                     int64_t now_ms);
+/* Puts the order first, for a check that begins after this call. Its window begins now. */
+void late_orders_add_payment(struct late_orders *orders, const char *order_id);
+bool late_orders_contains(struct late_orders *orders, const char *order_id);
+size_t late_orders_count(struct late_orders *orders);
+
+/* Makes the postponed orders that are due available. Returns true if any order can be taken. */
+bool late_orders_advance(struct late_orders *orders, int64_t now_ms);
+/* Returns false if no order is due. Otherwise late_orders_finish must follow. */
+bool late_orders_take(struct late_orders *orders, struct late_order *order);
+/* Postpones the order until again_ms, or removes it if that is 0. */
+void late_orders_finish(struct late_orders *orders, const struct late_order *order,
+                        int64_t again_ms);
+
+#endif

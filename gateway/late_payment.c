@@ -1,0 +1,114 @@
+/* late_payment.c - see late_payment.h. */
+#include "late_payment.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "base/hash.h"
+#include "base/limits.h"
+#include "daemon/log.h"
+
+#define REASON           "LATE_PAYMENT" /* the reason that the history records */
+#define REQUEST_ID_BYTES 48
+
+static _Atomic uint64_t reacquired_count;
+static _Atomic uint64_t lost_count;
+
+bool late_payment_is_expired(const hf_order *order)
+{
+    /* An order of which a part was sold before the expiry is DEDUCTED. */
+    if (order->verdict != HF_OK ||
+        (order->state != HF_STATE_EXPIRED && order->state != HF_STATE_DEDUCTED) ||
+        *hf_order_message(order)->replaced_by != '\0') {
+        return false;
+    }
+    for (size_t i = 0; i < order->line_count; i++) {
+        if (order->lines[i].expired > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void make_request_id(const hf_order *order, char id[REQUEST_ID_BYTES])
+{
+    /* The creation time distinguishes orders that reuse an id. */
+    char created[32];
+    snprintf(created, sizeof created, "%" PRId64, order->created_at_ms);
+    struct hash128 hash =
+        hash128_of_pair(bytes_of_string(order->order_id), bytes_of_string(created));
+    snprintf(id, REQUEST_ID_BYTES, "late-payment-%016" PRIx64 "%016" PRIx64, hash.high, hash.low);
+}
+
+hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *options,
+                                  const hf_order *order, struct error *why)
+{
+    char request_id[REQUEST_ID_BYTES];
+    make_request_id(order, request_id);
+    hf_request request = HF_REQUEST(HF_CONFIRM);
+    request.command.order_id = order->order_id;
+    request.command.reacquire = true;
+    request.command.reason = REASON;
+    request.command.request_id = request_id;
+    request.command.requested_at_ms = HF_UNDATED;
+    hf_result *result;
+    hf_verdict verdict = hf_call_request(client, &request, options, &result);
+    if (verdict == HF_OK && !result->replayed) {
+        reacquired_count++;
+        log_warning("paid order reacquired", LOG_TEXT("order", order->order_id),
+                    LOG_TEXT("message", "its hold had expired, and its units were still free"));
+    }
+    error_set(why, "%s: %s", hf_verdict_name(verdict), result->message);
+    /* HF_REFUSED can also mean a read-only ledger, which is worth waiting for. */
+    bool is_unsupported =
+        verdict == HF_INVALID_ARGUMENT || verdict == HF_UNSUPPORTED ||
+        (verdict == HF_REFUSED && strstr(result->message, "needs ledger version") != NULL);
+    hf_free(result);
+    return is_unsupported ? HF_ORDER_EXPIRED : verdict;
+}
+
+hf_verdict late_payment_was_reacquired(hf_client *client, const hf_call_options *options,
+                                       const hf_order *order, bool *is_reacquired)
+{
+    char request_id[REQUEST_ID_BYTES];
+    make_request_id(order, request_id);
+    hf_history_filter filter = HF_HISTORY_FILTER;
+    filter.order_id = order->order_id;
+    filter.since_ms = hf_order_message(order)->confirmed_at_ms;
+    filter.until_ms = filter.since_ms + 1;
+    hf_history *page = NULL;
+    hf_verdict verdict = HF_OK;
+    bool has_more = filter.since_ms != 0;
+    *is_reacquired = false;
+    while (has_more && !*is_reacquired) {
+        hf_history *previous = page;
+        const char *token = previous != NULL ? previous->next_page_token : NULL;
+        verdict = hf_find_history(client, &filter, LIMIT_PAGE_ROWS, token, options, &page);
+        hf_free(previous);
+        has_more = verdict == HF_OK && *page->next_page_token != '\0';
+        for (size_t i = 0; i < page->count; i++) {
+            *is_reacquired = *is_reacquired || strcmp(page->rows[i].request_id, request_id) == 0;
+        }
+    }
+    hf_free(page);
+    return verdict;
+}
+
+void late_payment_report_loss(const char *order_id, const char *reason)
+{
+    lost_count++;
+    log_error("paid order lost", LOG_TEXT("order", order_id), LOG_TEXT("reason", reason),
+              LOG_TEXT("message", "the order was paid, but its hold has expired and it has no "
+                                  "units. Refund it, or find stock for it"));
+}
+
+void late_payment_write_metrics(struct metrics_text *text)
+{
+    metric_counter(text, "holdfast_gateway_reacquired_orders_total",
+                   "Paid orders that got their units again after their hold had expired.",
+                   reacquired_count);
+    metric_counter(text, "holdfast_gateway_lost_orders_total",
+                   "Reports of a paid order that has no units because its hold expired. An order "
+                   "can be reported more than once.",
+                   lost_count);
+}

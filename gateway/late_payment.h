@@ -1,0 +1,36 @@
+/*
+ * late_payment.h - takes the units of a paid order again after its hold has expired. The late check
+ * (expiry/late_check.h) and payment events (queue/executor.h) share these steps.
+ *
+ * All gateways use one request id for an order. The ledger therefore decides only once, and an
+ * order that was reported as lost is not sold later, after its refund.
+ *
+ * Threads: any. The functions that take a client block.
+ */
+#ifndef GATEWAY_LATE_PAYMENT_H
+#define GATEWAY_LATE_PAYMENT_H
+
+#include <holdfast/holdfast.h>
+
+#include "base/error.h"
+#include "base/metrics_text.h"
+
+/* Returns true if the order was found, and has expired units that it may take again. */
+bool late_payment_is_expired(const hf_order *order);
+
+/* Confirms the order with `reacquire`. Returns a negative verdict if the call should be repeated.
+ * Otherwise only a new read shows the order's state, because the verdict may be a replay. Sets
+ * `why` unless the verdict is HF_OK. */
+hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *options,
+                                  const hf_order *order, struct error *why);
+
+/* Sets *is_reacquired if it was late_payment_reacquire that confirmed the order. Returns the
+ * verdict of the read that this needs. */
+hf_verdict late_payment_was_reacquired(hf_client *client, const hf_call_options *options,
+                                       const hf_order *order, bool *is_reacquired);
+
+/* Logs and counts a paid order that does not get its units. */
+void late_payment_report_loss(const char *order_id, const char *reason);
+void late_payment_write_metrics(struct metrics_text *text);
+
+#endif

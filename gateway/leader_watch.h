@@ -1,0 +1,34 @@
+/*
+ * leader_watch.h - decides whether the cluster has no leader, so that reads fall back to
+ * --read-fallback-age. The functions use no clock: times are from uv_hrtime, in milliseconds.
+ *
+ * Threads: any.
+ */
+#ifndef GATEWAY_LEADER_WATCH_H
+#define GATEWAY_LEADER_WATCH_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* A shorter silence may be a slow leader or an ordinary failover, which reads wait for. */
+#define LEADER_SILENCE_MS 3000
+
+struct leader_watch {
+    _Atomic uint64_t answered_ms;
+    /* True if a probe has failed since. A silence alone may be a stall of the gateway. */
+    _Atomic bool has_probe_failed;
+};
+
+/* Records the answer to a command or a linearizable read. */
+static inline void leader_watch_answered(struct leader_watch *watch, uint64_t now_ms)
+{
+    watch->answered_ms = now_ms;
+    watch->has_probe_failed = false;
+}
+
+static inline bool leader_watch_is_leaderless(const struct leader_watch *watch, uint64_t now_ms)
+{
+    return watch->has_probe_failed && now_ms >= watch->answered_ms + LEADER_SILENCE_MS;
+}
+
+#endif
