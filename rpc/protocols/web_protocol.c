@@ -175,8 +175,10 @@ static void add_cache_control(const struct rpc_call *call, struct answer_fields 
         ANSWER_ADD_LITERAL(head, "cache-control", "no-store");
         return;
     }
-    snprintf(head->cache_control, sizeof head->cache_control, "%s, max-age=%" PRIu64,
-             call->is_public ? "public" : "private", seconds);
+    /* Without must-revalidate, a cache may serve an expired reply while the node is down. */
+    snprintf(head->cache_control, sizeof head->cache_control,
+             "%s, max-age=%" PRIu64 ", must-revalidate", call->is_public ? "public" : "private",
+             seconds);
     ANSWER_ADD(head, "cache-control", bytes_of_string(head->cache_control));
     /* Another user of the same cache may be allowed to see other rows. */
     ANSWER_ADD_LITERAL(head, "vary", "authorization, cookie");

@@ -42,7 +42,7 @@ struct answer_fields {
     /* The handler's headers, or NULL. There are at most 2 * LIMIT_REPLY_HEADERS. */
     const struct header_list *metadata;
     char length[24];        /* storage for the Content-Length value */
-    char cache_control[40]; /* storage for the Cache-Control value */
+    char cache_control[64]; /* storage for the Cache-Control value */
     struct answer_field server_fields[ANSWER_MAX_FIELDS];
 };
 
