@@ -28,6 +28,8 @@ OMITTED_UNLESS = {
     "HistoryRow.available": f"{ALERT} || value->op == HF_OP_RESERVE_FAILED",
     "CheckStockResponse.placed_lines": "false",
     "CheckStockResponse.ended_limits": "false",
+    "CheckStockResponse.shortages": "false",
+    "GetAvailabilityResponse.backorderable": "false",
     "Grant.channel": "false",
     "Order.channel": "false",
     "Order.purchase_limits": "false",

@@ -131,6 +131,7 @@ ledger_sources = files(
   'queries/order_list.c',
   'queries/past_stocks.c',
   'queries/pending_adjustment.c',
+  'queries/shortages.c',
   'queries/stock_sums.c',
   'queries/stock_walk.c',
   'queries/time_bounds.c',

@@ -14,6 +14,7 @@
 #include "commands/orders/order.h"
 #include "commands/orders/terms.h"
 #include "commands/stock/stock.h"
+#include "queries/shortages.h"
 #include "records/store_access.h"
 
 static bool is_valid_id(struct bytes id)
@@ -129,6 +130,13 @@ static void set_placed_lines(struct ledger *ledger, const struct line_set *lines
 bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
                         struct ledger_result *result, struct error *error)
 {
+    return ledger_check_stock_shortages(ledger, reserve, result, NULL, NULL, error);
+}
+
+bool ledger_check_stock_shortages(struct ledger *ledger, const struct ledger_command *reserve,
+                                  struct ledger_result *result, ledger_shortage_visit visit,
+                                  void *user, struct error *error)
+{
     *result = (struct ledger_result){
         .failed_line_count = find_malformed(ledger, reserve->lines, reserve->line_count)};
     result->failed_lines = ledger->failed.items;
@@ -163,6 +171,9 @@ bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *rese
     if (ledger_lines_verdict(ledger, check.lines, result) == LEDGER_OK &&
         ledger_command_has_sources(reserve)) {
         set_placed_lines(ledger, check.lines, result);
+    }
+    if (result->failed_line_count > 0 && visit != NULL) {
+        ledger_find_shortages(&check, visit, user);
     }
     ledger_report_ended_limits(ledger, reserve, result);
     return ledger_take_error(ledger, error);

@@ -1,4 +1,5 @@
 /* query_gets.c - reads that look up records by key, and CheckStock. */
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "ledger/hints.h"
@@ -6,7 +7,7 @@
 #include "requests/reply.h"
 #include "requests/result_reply.h"
 
-enum { CHECK_ENDED_LIMITS_FIELD = 5 };
+enum { CHECK_ENDED_LIMITS_FIELD = 5, CHECK_SHORTAGES_FIELD = 6 };
 enum { PREFETCH_DISTANCE = 4 }; /* in keys */
 
 /* Looks up one stock level and fills in *response. Returns false on a storage error. */
@@ -65,6 +66,19 @@ bool query_run_batch_get_stock(struct query_run *run, const void *decoded)
     return true;
 }
 
+/* Encodes a shortage directly into the response. */
+static void add_shortage(void *user, struct bytes sku, int64_t requested, int64_t available)
+{
+    struct query_run *run = user;
+    char text[LIMIT_ID_BYTES + 1];
+    Holdfast__V1__Shortage shortage = HOLDFAST__V1__SHORTAGE__INIT;
+    snprintf(text, sizeof text, "%.*s", (int)sku.len, (const char *)sku.data);
+    shortage.sku = text;
+    shortage.requested = requested;
+    shortage.available = available;
+    reply_pack_field(run->response, CHECK_SHORTAGES_FIELD, &shortage.base);
+}
+
 bool query_run_check_stock(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__CheckStockRequest *request = decoded;
@@ -94,7 +108,8 @@ bool query_run_check_stock(struct query_run *run, const void *decoded)
     struct buffer limits = {0};
     bool ok = query_encode_limits(request, &limits, run->error);
     reserve.purchase_limits = buffer_bytes(&limits);
-    ok = ok && ledger_check_stock(run->ledger, &reserve, &result, run->error);
+    ok = ok && ledger_check_stock_shortages(run->ledger, &reserve, &result, add_shortage, run,
+                                            run->error);
     if (ok) {
         Holdfast__V1__CheckStockResponse response = HOLDFAST__V1__CHECK_STOCK_RESPONSE__INIT;
         response.available = result.failed_line_count == 0;

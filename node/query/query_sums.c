@@ -99,6 +99,7 @@ bool query_run_get_availability(struct query_run *run, const void *decoded)
     struct availability_query query = {.warehouses = &warehouses,
                                        .channel = bytes_of_string(request->channel)};
     int64_t available[LIMIT_AVAILABILITY_SKUS];
+    int64_t backorderable[LIMIT_AVAILABILITY_SKUS];
     char *unknown[LIMIT_AVAILABILITY_SKUS];
     Holdfast__V1__GetAvailabilityResponse response = HOLDFAST__V1__GET_AVAILABILITY_RESPONSE__INIT;
     for (size_t i = 0; i < request->n_skus; i++) {
@@ -106,6 +107,7 @@ bool query_run_get_availability(struct query_run *run, const void *decoded)
         size_t upcoming = i + PREFETCH_DISTANCE;
         query.upcoming_sku =
             bytes_of_string(upcoming < request->n_skus ? request->skus[upcoming] : "");
+        query.backorderable = request->allow_backorder ? &backorderable[i] : NULL;
         if (!ledger_get_availability(run->ledger, &query, bytes_of_string(request->skus[i]),
                                      &available[i], &is_known, run->error)) {
             return false;
@@ -118,6 +120,8 @@ bool query_run_get_availability(struct query_run *run, const void *decoded)
     }
     response.n_available = request->n_skus;
     response.available = available;
+    response.n_backorderable = request->allow_backorder ? request->n_skus : 0;
+    response.backorderable = backorderable;
     response.unknown_skus = unknown;
     response.log_index = run->applied_index;
     response.age = run->age;

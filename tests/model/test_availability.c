@@ -1,6 +1,7 @@
 /*
  * test_availability.c - after random commands, the availability read equals what a Reserve with
- * FILL_UNITS grants in a copy of the ledger, at the same ledger time.
+ * FILL_UNITS grants in a copy of the ledger, at the same ledger time. Its backorderable units, and
+ * the shortages of CheckStock, are exact: Reserve grants that many units, and refuses one more.
  *
  *   test_availability [SEEDS]
  */
@@ -15,7 +16,19 @@
 #include "memory_store.h"
 
 enum { COMMANDS = 1000, PROBE_EVERY = 15, SKUS = 4, WAREHOUSES = 3 };
-enum { QUOTAS, BLOCKED_LOTS, SAFETY_STOCK, BACKORDERS, DISABLED, GRANTED, SITUATIONS };
+enum {
+    QUOTAS,
+    BLOCKED_LOTS,
+    SAFETY_STOCK,
+    BACKORDERS,
+    DISABLED,
+    GRANTED,
+    BACKORDERABLE,
+    SHORT,
+    SHORT_ELSEWHERE,
+    SHORT_BY_LIMIT,
+    SITUATIONS
+};
 
 static uint64_t seed_count = 40;
 static uint64_t seen[SITUATIONS];
@@ -65,8 +78,66 @@ static struct grant apply(struct ledger *ledger, uint64_t *index,
     return grant;
 }
 
-static void probe_sku(struct ledger *ledger, uint64_t *index, uint32_t sku, struct generator *g,
-                      uint64_t seed)
+/* Returns whether a Reserve for that many units of the command's only SKU succeeds. It runs in a
+ * copy of the store. */
+static bool grants(const struct memory_store *store, uint64_t index, struct ledger_command reserve,
+                   int64_t units)
+{
+    struct memory_store *copy = memory_store_copy(store);
+    struct error error;
+    struct ledger *ledger = ledger_open(memory_store_interface(copy), &error);
+    const struct ledger_line line = {reserve.lines[0].sku, 0, units};
+    reserve.lines = &line;
+    bool is_granted = apply(ledger, &index, &reserve).verdict == LEDGER_OK;
+    ledger_close(ledger);
+    memory_store_free(copy);
+    return is_granted;
+}
+
+static bool is_largest_grant(const struct memory_store *store, uint64_t index,
+                             const struct ledger_command *reserve, int64_t units)
+{
+    return (units == 0 || grants(store, index, *reserve, units)) &&
+           (units == LIMIT_QUANTITY || !grants(store, index, *reserve, units + 1));
+}
+
+static void take_shortage(void *user, struct bytes sku, int64_t requested, int64_t available)
+{
+    (void)sku;
+    assert_int_equal(requested, LIMIT_QUANTITY);
+    *(int64_t *)user = available;
+}
+
+/* Returns whether CheckStock reports the largest grant, for random options of the Reserve. */
+static bool has_exact_shortage(struct ledger *ledger, const struct memory_store *store,
+                               uint64_t index, struct ledger_command reserve, struct generator *g)
+{
+    const struct purchase_limit limit = {.key = BYTES_LITERAL("?buyer"),
+                                         .maximum = 1 + below(g, 5),
+                                         .until_ms = ledger_time_ms(ledger) + 60000};
+    struct buffer limits = {0};
+    if (below(g, 4) == 0) {
+        purchase_limit_write(&limits, &limit);
+    }
+    reserve.purchase_limits = buffer_bytes(&limits);
+    reserve.allow_backorder = below(g, 2) == 0;
+    reserve.split_lines = below(g, 2) == 0;
+    struct ledger_result result;
+    struct error error;
+    int64_t units = LIMIT_QUANTITY;
+    assert_true(
+        ledger_check_stock_shortages(ledger, &reserve, &result, take_shortage, &units, &error));
+    seen[SHORT] += units > 0 && units < LIMIT_QUANTITY;
+    seen[SHORT_ELSEWHERE] +=
+        result.failed_line_count > 0 && units > result.failed_lines[0].available;
+    seen[SHORT_BY_LIMIT] += limits.len != 0 && units == limit.maximum;
+    bool is_exact = is_largest_grant(store, index, &reserve, units);
+    buffer_free(&limits);
+    return is_exact;
+}
+
+static void probe_sku(struct ledger *ledger, const struct memory_store *store, uint64_t *index,
+                      uint32_t sku, struct generator *g, uint64_t seed)
 {
     static const char *const channels[] = {"", "app", "web", "App"};
     const char id[] = {'?', (char)('a' + sku), '\0'};
@@ -84,12 +155,25 @@ static void probe_sku(struct ledger *ledger, uint64_t *index, uint32_t sku, stru
         pool.warehouses[i] = 1 + ((first + i) % WAREHOUSES);
         reserve.sources.warehouses[reserve.sources.count++] = pool.warehouses[i];
     }
-    struct availability_query query = {.warehouses = &pool, .channel = reserve.channel};
+    int64_t backorderable;
+    struct availability_query query = {
+        .warehouses = &pool, .channel = reserve.channel, .backorderable = &backorderable};
     struct error error;
     int64_t units;
     bool is_known;
     note_situations(ledger, line.sku, &pool);
     assert_true(ledger_get_availability(ledger, &query, line.sku, &units, &is_known, &error));
+    struct ledger_command whole = reserve;
+    whole.fill = LEDGER_FILL_ALL;
+    if (!has_exact_shortage(ledger, store, *index, whole, g)) {
+        fail_msg("seed %" PRIu64 ", entry %" PRIu64 ": the shortage is wrong", seed, *index);
+    }
+    whole.allow_backorder = whole.split_lines = true;
+    if (!is_largest_grant(store, *index, &whole, units + backorderable)) {
+        fail_msg("seed %" PRIu64 ", entry %" PRIu64 ": %" PRId64 " backorderable is wrong", seed,
+                 *index, backorderable);
+    }
+    seen[BACKORDERABLE] += backorderable > 0;
     const struct grant grant = apply(ledger, index, &reserve);
     if (units != grant.units || (!is_known && grant.verdict != LEDGER_SKU_NOT_FOUND)) {
         fail_msg("seed %" PRIu64 ", entry %" PRIu64 ": %" PRId64
@@ -116,7 +200,7 @@ static void probe(const struct memory_store *store, uint64_t index, uint64_t see
         apply(ledger, &index, NULL);
     }
     for (uint32_t sku = 0; sku < SKUS; sku++) {
-        probe_sku(ledger, &index, sku, &g, seed);
+        probe_sku(ledger, copy, &index, sku, &g, seed);
     }
     ledger_close(ledger);
     memory_store_free(copy);

@@ -77,7 +77,8 @@ typedef struct hf_result {
     /* Commands are ordered in the log by log_index, and then by log_position. */
     uint64_t log_index;
     uint32_t log_position;
-    /* The order's current state. After a replayed HF_OK, the order may already be closed. */
+    /* The order's state after the command. In a replay, it is current for an HF_OK of Reserve,
+     * DeductNow, Confirm or Extend, and may otherwise be the state at the first attempt. */
     hf_order_state order_state;
     bool existed;          /* Release: the order existed */
     int64_t expires_at_ms; /* Reserve, Extend, ReturnOrder with hold_again: the hold's expiry */

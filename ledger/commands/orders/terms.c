@@ -240,6 +240,13 @@ void ledger_reduce_to_allowances(const struct order_context *context, struct led
     }
 }
 
+int64_t ledger_new_order_allowance(const struct order_context *context, struct bytes sku)
+{
+    ledger_begin_purchase_check(context->ledger, context->terms.limits);
+    plan_existing_units(context, false);
+    return ledger_purchase_allowance(context->ledger, context->terms.limits, sku);
+}
+
 void ledger_apply_terms(const struct order_context *context)
 {
     struct order_record *order = &context->order->record;

@@ -46,6 +46,8 @@ void ledger_check_purchase_limits(const struct order_context *context, bool is_e
  * it. */
 void ledger_reduce_to_allowances(const struct order_context *context, struct ledger_line *lines,
                                  uint32_t count);
+/* Returns how many units of the SKU the purchase limits allow a new order that has no other SKU. */
+int64_t ledger_new_order_allowance(const struct order_context *context, struct bytes sku);
 /* Stores context->terms in the order, and counts the order's existing units against any new limits.
  * Call this before the command changes a line of the order. */
 void ledger_apply_terms(const struct order_context *context);

@@ -154,6 +154,8 @@ struct availability_query {
     struct bytes channel;                 /* empty for orders without a channel */
     uint32_t lots_read;                   /* starts at 0 */
     struct bytes upcoming_sku;            /* a valid SKU to prefetch for a later call, or empty */
+    /* If not NULL, receives how many more units of the SKU an order could backorder. */
+    int64_t *backorderable;
 };
 
 /* Sets *units to what a new order with FILL_UNITS would get of a valid SKU, without purchase

@@ -298,6 +298,15 @@ bool ledger_sum_stock(struct ledger *ledger, struct bytes sku, const struct ledg
  * is OVERFLOW. */
 bool ledger_check_stock(struct ledger *ledger, const struct ledger_command *reserve,
                         struct ledger_result *result, struct error *error);
+/* Must not call the ledger. */
+typedef void (*ledger_shortage_visit)(void *user, struct bytes sku, int64_t requested,
+                                      int64_t available);
+/* Like ledger_check_stock. If a line failed, also visits each SKU whose lines without a warehouse
+ * ask for more than an order for that SKU alone could get, in request order. `visit` may be NULL.
+ */
+bool ledger_check_stock_shortages(struct ledger *ledger, const struct ledger_command *reserve,
+                                  struct ledger_result *result, ledger_shortage_visit visit,
+                                  void *user, struct error *error);
 
 /* Each list function starts after a cursor, and visits records until the visitor returns false. The
  * cursor is opaque. Pass an empty one to start at the beginning, or the last one that the visitor
