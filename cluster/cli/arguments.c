@@ -357,7 +357,11 @@ static bool check_operand_count(const struct command_syntax *syntax, int count, 
                                syntax->operands, operands[count - 1]);
     }
     if (syntax->operands_max >= 0 && count > syntax->operands_max) {
-        return error_set(error, "unexpected argument \"%.300s\"", operands[syntax->operands_max]);
+        return strstr(syntax->operands, "...") != NULL
+                   ? error_set(error, "too many arguments: %d were given, and the maximum is %d",
+                               count, syntax->operands_max)
+                   : error_set(error, "unexpected argument \"%.300s\"",
+                               operands[syntax->operands_max]);
     }
     return true;
 }

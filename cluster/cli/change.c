@@ -90,6 +90,15 @@ static bool verdict_implies_state(hf_verdict verdict, hf_order_state state)
            (verdict == HF_ORDER_RETURNED && state == HF_STATE_RETURNED);
 }
 
+/* Returns true if the result is a replay that has the order's state at the first attempt. */
+static bool has_stored_state(const hf_command *command, const hf_result *result)
+{
+    bool is_for_lines =
+        (command->kind == HF_DEDUCT || command->kind == HF_RELEASE) && command->line_count > 0;
+    return result->replayed && (result->verdict != HF_OK || is_for_lines ||
+                                command->kind == HF_CANCEL || command->kind == HF_RETURN_ORDER);
+}
+
 static void append_order_state(struct buffer *line, const hf_command *command,
                                const hf_result *result)
 {
@@ -97,7 +106,9 @@ static void append_order_state(struct buffer *line, const hf_command *command,
     if (state == HF_STATE_NONE || verdict_implies_state(result->verdict, state)) {
         return;
     }
-    if (result->verdict != HF_OK) {
+    if (has_stored_state(command, result)) {
+        buffer_printf(line, " (order state at the first attempt: %s)", hf_order_state_name(state));
+    } else if (result->verdict != HF_OK) {
         buffer_printf(line, " (order state: %s)", hf_order_state_name(state));
     } else if (command->kind == HF_RETURN_ORDER && state != HF_STATE_RETURNED) {
         buffer_printf(line, ", units returned; the rest of the order is still %s",

@@ -13,6 +13,9 @@
 void warn_about_result(struct cli *cli, const hf_request *request, const hf_result *result,
                        const hf_v1_command_result *message);
 
+/* Prints how many units of each SKU can be had, because a failed line shows only one warehouse. */
+void warn_about_shortages(struct cli *cli, const hf_v1_check_stock_response *check);
+
 /* Warns that a transfer id is being reused. `earlier` is the closed transfer with the same id.
  * Prints nothing if no units of `earlier` were received. `consequence` is appended to the
  * warning. */

@@ -118,6 +118,66 @@ class Storefront(AccessCase):
         for skus in ([], [""], ["A"] * 1001):
             self.assert_fails(INVALID, "sku", self.root, "GetAvailability", skus=skus)
 
+    def test_a_sold_out_sku_can_be_on_backorder(self):
+        self.send("SetPolicy", sku=self.sku, backorder_limit=5)
+        self.send("Reserve", **self.order(52, allow_backorder=True))
+        skus = ["none", self.sku]
+        self.assertEqual(self.root("GetAvailability", skus=skus).backorderable, [])
+        reply = self.user("availability")("GetAvailability", skus=skus, allow_backorder=True)
+        self.assertEqual((reply.available, reply.backorderable), ([0, 0], [0, 3]))
+        self.assertIn(f"BACKORDERABLE {self.sku} 0 3", self.holdfast("stock available {sku} --allow-backorder --wide"))
+        self.assertNotIn("backorderable", self.holdfast("stock available {sku} -o json"))
+
+    def test_shortages_cover_all_warehouses(self):
+        other = self.sku + "-other"
+        self.send("SetStock", sku=self.sku, warehouse=2, on_hand=60)
+        self.send("SetStock", sku=other, warehouse=1, on_hand=1)
+        self.send("PutPool", pool=self.sku, warehouses=[1, 2])
+
+        def shortages(*lines, **fields):
+            lines = [dict(zip(("sku", "quantity", "warehouse"), each, strict=False)) for each in lines]
+            reply = self.root("CheckStock", lines=lines, **fields)
+            self.assertFalse(reply.available)
+            return [(each.sku, each.requested, each.available) for each in reply.shortages]
+
+        cart = [(other, 2), (self.sku, 100), ("none", 1), (self.sku, 11)]
+        for units, fields in (
+            (50, {}),
+            (60, {"pool": self.sku}),
+            (60, {"sources": [1, 2], "split": True}),
+            (110, {"pool": self.sku, "split_lines": True}),
+        ):
+            self.assertEqual(shortages(*cart, **fields), [(other, 2, 1), (self.sku, 111, units), ("none", 1, 0)])
+        self.assertEqual(shortages((other, 1), (self.sku, 60), pool=self.sku), [])  # they fail only together
+        self.assertEqual(shortages((self.sku, 61, 2), pool=self.sku), [])
+        held = self.order(50)
+        self.send("Reserve", **held)
+        for units, fields in ((60, {}), (110, {"replaces": held["order_id"]})):
+            found = shortages((self.sku, 111), pool=self.sku, split_lines=True, **fields)
+            self.assertEqual(found, [(self.sku, 111, units)])
+        for command in ("stock check", "order reserve {sku}", "order sell {sku}"):
+            output = self.holdfast(command + " {sku}=61 --pool {sku} --split-lines", REFUSED)
+            self.assertIn("an order can get 60 of 61", output)
+
+    def test_the_command_line_adds_up_repeated_warehouses_and_names_its_limit(self):
+        self.send("SetStock", sku=self.sku, warehouse=2, on_hand=7)
+        output = self.holdfast("stock available {sku} --warehouse 2 --warehouse 1,3 -o json")
+        self.assertEqual(json.loads(output)["available"], [57])
+        self.assertIn("1001 were given, and the maximum is 1000", self.holdfast("stock available" + " A" * 1001, USAGE))
+
+    def test_a_replay_has_the_current_state_only_for_a_hold(self):
+        order = self.order(2, request_id=new_id())
+        part = {**order, "lines": self.order(1)["lines"], "request_id": new_id()}
+        refused = {**order, "lines": self.order(9)["lines"], "request_id": new_id()}
+        steps = (("Reserve", order), ("Deduct", part), ("Deduct", refused))
+        first = [self.root(method, **fields) for method, fields in steps]
+        self.send("Cancel", order_id=order["order_id"])
+        again = [self.root(method, **fields) for method, fields in steps]
+        self.assertEqual([each.order_state for each in again], [api.Order.RETURNED, api.Order.ACTIVE, api.Order.ACTIVE])
+        self.assertTrue(all(each.replayed and each.log_index > first[-1].log_index for each in again))
+        output = self.holdfast(f"order deduct {order['order_id']} {{sku}}=1 --request-id {part['request_id']}")
+        self.assertIn("(order state at the first attempt: ACTIVE)", output)
+
     def test_the_role_is_limited_to_its_channel_and_scope(self):
         app = self.user("availability/app")
         self.assertEqual(self.available(app, channel="app"), 50)

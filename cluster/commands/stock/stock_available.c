@@ -9,7 +9,8 @@
 enum { WAREHOUSE_LIST_BYTES = 4096 };
 
 static hf_v1_get_availability_request query = {.size = sizeof query};
-static const char *warehouse_list;
+static const char *warehouse_lists[LIMIT_POOL_WAREHOUSES];
+static size_t warehouse_list_count;
 
 static bool check_available(struct cli *cli)
 {
@@ -17,24 +18,37 @@ static bool check_available(struct cli *cli)
     query.skus = (const char *const *)cli->arguments.operands;
     query.skus_count = (size_t)cli->arguments.operand_count;
     query.warehouses = warehouses;
-    return check_skus(cli) &&
-           (warehouse_list == NULL ||
-            resolve_warehouse_list(cli, "--warehouse", warehouse_list, warehouses,
-                                   LIMIT_POOL_WAREHOUSES, &query.warehouses_count));
+    struct buffer joined = {0};
+    for (size_t i = 0; i < warehouse_list_count; i++) {
+        buffer_printf(&joined, "%s%s", i > 0 ? "," : "", warehouse_lists[i]);
+    }
+    buffer_append(&joined, "", 1);
+    bool is_valid =
+        check_skus(cli) &&
+        (warehouse_list_count == 0 ||
+         resolve_warehouse_list(cli, "--warehouse", (const char *)joined.data, warehouses,
+                                LIMIT_POOL_WAREHOUSES, &query.warehouses_count));
+    buffer_free(&joined);
+    return is_valid;
 }
 
 static void print_table(const hf_v1_get_availability_response *reply)
 {
     static const char *const headings[] = {"SKU", ">AVAILABLE", "?~NOTE", NULL};
+    static const char *const with_backorders[] = {"SKU", ">AVAILABLE", ">BACKORDERABLE", "?~NOTE",
+                                                  NULL};
     struct table table;
     size_t unknown = 0; /* unknown_skus is in the order of the request */
-    table_begin(&table, stdout, headings);
+    table_begin(&table, stdout, query.allow_backorder ? with_backorders : headings);
     for (size_t i = 0; i < reply->available_count && i < query.skus_count; i++) {
         bool is_unknown = unknown < reply->unknown_skus_count &&
                           strcmp(reply->unknown_skus[unknown], query.skus[i]) == 0;
         unknown += is_unknown;
         table_text(&table, query.skus[i]);
         table_int(&table, reply->available[i]);
+        if (query.allow_backorder) {
+            table_int(&table, reply->backorderable[i]);
+        }
         table_text(&table, is_unknown ? "not found in the selected warehouses" : "");
     }
     table_end(&table);
@@ -45,7 +59,12 @@ static void run_available(struct cli *cli)
     hf_v1_get_availability_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_availability(cli->client, &query, &cli->reading.options, &reply));
-    if (reply_accept(cli, verdict, reply)) {
+    if (verdict == HF_OK && query.allow_backorder &&
+        reply->backorderable_count != query.skus_count) {
+        cli_fail(cli, EXIT_CODE_REFUSED,
+                 "the node that answered does not report backorderable units; upgrade all nodes to "
+                 "0.4.0, or omit --allow-backorder");
+    } else if (reply_accept(cli, verdict, reply)) {
         cli->exit_code = reply->unknown_skus_count == 0 ? EXIT_CODE_DONE : EXIT_CODE_REFUSED;
         if (cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_get_availability_response, reply);
@@ -61,16 +80,19 @@ const struct subcommand stock_available_subcommand = {
     .title = "Show how many units a storefront can sell",
     .operands = "SKU...",
     .operands_max = LIMIT_AVAILABILITY_SKUS,
-    .summary = "Show how many units of each SKU an order could get, without backorders or purchase "
+    .summary = "Show how many units of each SKU an order could get from stock, without purchase "
                "limits. Exits with status 1 if a SKU is not found.",
     .examples = "holdfast stock available apple pear\n"
                 "holdfast stock available apple pear --channel app --pool germany\n",
-    .options = OPTIONS(TEXT_OPTION("warehouse", &warehouse_list, "W,W", WAREHOUSE_LIST_BYTES,
-                                   "Add up these warehouses (default: 1)"),
+    .options = OPTIONS(LIST_OPTION("warehouse", &warehouse_list_count, warehouse_lists, "W,W",
+                                   WAREHOUSE_LIST_BYTES,
+                                   "Add up these warehouses; can be repeated (default: 1)"),
                        ID_OPTION("pool", &query.pool, "NAME", "Add up the warehouses of this pool",
                                  .excludes = "warehouse"),
                        TEXT_OPTION("channel", &query.channel, "NAME", LIMIT_CHANNEL_BYTES,
-                                   "Sales channel, whose quotas the order could use")),
+                                   "Sales channel, whose quotas the order could use"),
+                       FLAG_OPTION("allow-backorder", &query.allow_backorder,
+                                   "Also show how many more units can be backordered")),
     .check = check_available,
     .reads = true,
     .run = run_available,

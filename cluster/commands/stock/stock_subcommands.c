@@ -14,6 +14,7 @@
 #include "cli/moment.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
+#include "cli/warnings.h"
 #include "commands/allocation/limit_options.h"
 #include "net_figure.h"
 #include "output/render.h"
@@ -315,8 +316,7 @@ static bool resolve_check_options(struct cli *cli)
     return limit_options_apply(cli, &limits, &request) && resolve_sources(cli);
 }
 
-static void print_availability(const struct cli *cli,
-                               const hf_v1_check_stock_response *availability)
+static void print_availability(struct cli *cli, const hf_v1_check_stock_response *availability)
 {
     if (cli->output == OUTPUT_JSON) {
         PRINT_JSON(render_check_stock_response, availability);
@@ -338,6 +338,9 @@ static void print_availability(const struct cli *cli,
         tabulate_failed_line(&table, availability->failed_lines[i]);
     }
     table_end(&table);
+    if (check.sources_count > 1 || check.pool != NULL) {
+        warn_about_shortages(cli, availability);
+    }
 }
 
 static void run_check(struct cli *cli)

@@ -329,7 +329,7 @@ class Founding(unittest.TestCase):
 
     def test_what_is_wrong_makes_nothing(self):
         for args, word in ((["10.0.0.1:7070"], "omit the port"), (["0.0.0.0"], "is not a valid host name or IP address"), (["a.shop", "A.shop"], "is listed twice"),
-                           (["10.0.0.1", "--peer-port", "7070"], "must differ"), ([f"10.0.0.{i}" for i in range(1, 11)], "unexpected argument")):
+                           (["10.0.0.1", "--peer-port", "7070"], "must differ"), ([f"10.0.0.{i}" for i in range(1, 11)], "10 were given, and the maximum is 9")):
             self.assertIn(word, self.prepare(*args, code=2))
             self.assertFalse((self.directory / "new").exists(), args)
         self.prepare("10.0.0.1")
