@@ -73,7 +73,12 @@ async function checkStock(lines, terms, lots) {
   }
   // A named lot may be short-dated, and so have units that are not available otherwise.
   if (check.failedLines.some(({ sku }) => !lots.some((lot) => lot.sku === sku)) && !terms.fill) {
-    throw new Slip(`${listText(check.failedLines.map(shortageText))}.`);
+    // A failed line describes one warehouse, and a shortage all that the order may use.
+    const short = check.failedLines.map((line) => ({
+      ...line,
+      ...check.shortages.find(({ sku }) => sku === line.sku),
+    }));
+    throw new Slip(`${listText([...new Set(short.map(shortageText))])}.`);
   }
   return check;
 }

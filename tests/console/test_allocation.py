@@ -150,6 +150,16 @@ class Desktop(ShopCase):
             self.assertEqual({"Add quota", "Add pool", "Edit", "Remove"} & set(user.buttons()), set())
         self.assertEqual([each for each in user.page.complaints if "net::ERR" not in each], [])
 
+    def test_a_shortage_counts_the_best_warehouse_of_the_pool(self) -> None:
+        user = self.open_shop(Grant(role=Grant.SELL))
+        self.command("SetStock", sku="POT", warehouse=MUNICH, onHand=30)
+        self.command("PutPool", pool="germany", warehouses=[HAMBURG, MUNICH])
+        user.visit("#/orders", "No orders found")
+        self.begin_order("large", 99)
+        user.activate("dialog summary")
+        user.select("pool", "germany")
+        self.is_told("POT: only 30 of 99 available")
+
     def test_history_and_settings(self) -> None:
         user = self.open_shop(Grant(role=Grant.READ))
         self.command("ChangeSettings", unusualUnits=5, unusualPercent=10)
