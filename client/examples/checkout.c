@@ -2,6 +2,10 @@
  * checkout.c - an HTTP checkout service, with libmicrohttpd and Jansson. It keeps no state of its
  * own, and every request is safe to repeat.
  *
+ * It does not authorize shipping, because a repeated payment is OK too. A shop stores the first
+ * answer to each order's payment, and checks the order before dispatch, as
+ * docs/guides/order-database.md shows.
+ *
  *     cc checkout.c $(pkg-config --cflags --libs holdfast libmicrohttpd jansson) -o checkout
  *     HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 ./checkout
  *     curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "MUG", "quantity": 2}]}'
@@ -62,10 +66,54 @@ static hf_verdict hold(hf_client *client, const char *order_id, const json_t *bo
                      : HF_INVALID_ARGUMENT;
 }
 
-static hf_verdict close_order(hf_client *client, hf_command_kind kind, const char *order_id)
+/* Returns "refund" or "review" for a paid order, or NULL if it is sold. */
+static const char *action_for(hf_verdict verdict, hf_order_state state)
 {
-    hf_request request = HF_REQUEST(kind);
+    if (verdict == HF_OK && state == HF_STATE_DEDUCTED) {
+        return NULL;
+    }
+    if (verdict == HF_OK && state == HF_STATE_RETURNED) { /* sold, and cancelled since */
+        return "refund";
+    }
+    bool are_units_gone = verdict == HF_INSUFFICIENT_STOCK || verdict == HF_LIMIT_EXCEEDED ||
+                          verdict == HF_SKU_NOT_FOUND || verdict == HF_WAREHOUSE_DISABLED;
+    bool has_ended = state == HF_STATE_EXPIRED || state == HF_STATE_RELEASED;
+    return are_units_gone && has_ended ? "refund" : "review";
+}
+
+/* Sells a paid order, even if its hold has ended. If the order is not sold, returns
+ * HF_ORDER_CONFLICT, and the reply says what to do. */
+static hf_verdict sell(hf_client *client, const char *order_id, json_t **reply)
+{
+    /* The request id makes a refusal final for one day. After that, a repeat could sell a refunded
+     * order. */
+    char request_id[sizeof "payment:" + ID_BYTES];
+    snprintf(request_id, sizeof request_id, "payment:%s", order_id);
+    hf_request request = HF_REQUEST(HF_DEDUCT);
     request.command.order_id = order_id;
+    request.command.reacquire = true;
+    request.command.request_id = request_id;
+    hf_verdict verdict = hf_call_all(client, &request, NULL, NULL);
+    if (verdict < 0) {
+        return verdict; /* never refund here: the sale may have succeeded */
+    }
+    /* A replayed result can have an old order_state, so read the order. */
+    hf_order *order;
+    hf_verdict found = hf_get_order(client, order_id, NULL, &order);
+    const char *action = hf_ok(found) ? action_for(verdict, order->state) : NULL;
+    hf_free(order);
+    if (action == NULL) {
+        return found;
+    }
+    *reply = json_pack("{s:s}", "action", action);
+    return HF_ORDER_CONFLICT;
+}
+
+static hf_verdict give_up(hf_client *client, const char *order_id)
+{
+    hf_request request = HF_REQUEST(HF_RELEASE);
+    request.command.order_id = order_id;
+    request.unless_confirmed = true;
     return hf_call_all(client, &request, NULL, NULL);
 }
 
@@ -156,10 +204,10 @@ static hf_verdict route(hf_client *client, const char *method, const char *path,
         return hold(client, id, body);
     }
     if (is_post && match(path, "/orders/", id, "/pay")) {
-        return close_order(client, HF_DEDUCT, id);
+        return sell(client, id, reply);
     }
     if (is_post && match(path, "/orders/", id, "/cancel")) {
-        return close_order(client, HF_RELEASE, id);
+        return give_up(client, id);
     }
     if (is_post && strcmp(path, "/webhooks/refund") == 0) {
         return restock(client, body);

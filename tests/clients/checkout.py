@@ -8,6 +8,7 @@ import http.client
 import json
 import subprocess
 import time
+import uuid
 from collections.abc import Sequence
 from typing import Any
 
@@ -16,10 +17,12 @@ from driver import USERS_ENVIRONMENT
 from harness import HOLDFASTD_NEXT, seconds, wait_until
 from holdfast.v1 import ledger_pb2 as pb
 
-from cluster import Client, get_stock, line, set_stock
+from cluster import Client, get_order, get_stock, line, set_stock
 
 Answer = tuple[int, Any]
 OK = (200, {"verdict": "OK"})
+REFUND = (409, {"action": "refund"})
+REVIEW = (409, {"action": "review"})
 LONG_AGO = 3 * 24 * 3600  # seconds; request ids are kept for one day
 
 
@@ -84,6 +87,15 @@ class Shop:
     def stock_up(self, sku: str, on_hand: int) -> None:
         self.test.assertEqual(self.ledger.call("SetStock", set_stock(sku, on_hand, f"stock-{sku}")).verdict, pb.OK)
 
+    def call(self, method: str, **fields: object) -> None:
+        """Changes the ledger directly, as staff do."""
+        request = getattr(pb, f"{method}Request")(request_id=uuid.uuid4().hex, **fields)
+        self.test.assertEqual(self.ledger.call(method, request).verdict, pb.OK)
+
+    def pay(self, answer: Answer, order: str) -> None:
+        for _ in range(2):
+            self.expect(answer, "POST", f"/orders/{order}/pay")
+
     def expect_stock(self, sku: str, on_hand: int, reserved: int = 0) -> None:
         stock = self.ledger.call("GetStock", get_stock(sku)).stock
         self.test.assertEqual((stock.on_hand, stock.reserved), (on_hand, reserved))
@@ -111,8 +123,43 @@ def orders_are_held_paid_and_cancelled_once(shop: Shop) -> None:
         shop.expect(OK, "POST", "/orders/paid/pay")
         shop.expect(OK, "POST", "/orders/cancelled/cancel")
     shop.expect_stock("TEAPOT", 8)
-    shop.expect(refused(409, "ORDER_RELEASED"), "POST", "/orders/cancelled/pay")
     shop.expect(refused(409, "ORDER_DEDUCTED"), "POST", "/orders/paid/cancel")
+
+
+def a_repeated_payment_for_a_cancelled_order_is_refunded(shop: Shop) -> None:
+    shop.stock_up("LAMP", 1)
+    shop.expect(OK, "PUT", "/orders/first-lamp", {"lines": lines("LAMP", 1)})
+    shop.pay(OK, "first-lamp")
+    shop.call("Cancel", order_id="first-lamp")
+    shop.expect(OK, "PUT", "/orders/second-lamp", {"lines": lines("LAMP", 1)})
+    shop.pay(OK, "second-lamp")
+    shop.pay(REFUND, "first-lamp")
+    shop.expect_stock("LAMP", 0)
+
+
+def a_late_payment_gets_the_units_if_they_are_free(shop: Shop) -> None:
+    shop.stock_up("VASE", 1)
+    shop.call("Reserve", order_id="expired", lines=[line("VASE", 1)], ttl={"seconds": 1})
+    wait_until(lambda: shop.ledger.call("GetOrder", get_order("expired")).order.state == pb.Order.EXPIRED, "expiry")
+    shop.expect(OK, "PUT", "/orders/too-late", {"lines": lines("VASE", 1)})
+    shop.expect(OK, "POST", "/orders/too-late/cancel")
+    shop.pay(OK, "expired")
+    shop.pay(REFUND, "too-late")
+    shop.call("AdjustStock", sku="VASE", change=1, reason="RECEIVE")
+    shop.pay(REFUND, "too-late")
+    shop.expect_stock("VASE", 1)
+    # The replayed refusal still has the state RELEASED, but a refund would now give the vase away.
+    shop.call("Deduct", order_id="too-late", reacquire=True)
+    shop.pay(REVIEW, "too-late")
+
+
+def an_order_that_may_still_be_served_is_neither_refunded_nor_released(shop: Shop) -> None:
+    shop.stock_up("JUG", 1)
+    shop.call("SetPolicy", sku="JUG", backorder_limit=5)
+    shop.call("Reserve", order_id="waiting", lines=[line("JUG", 2)], allow_backorder=True, confirm=True)
+    shop.pay(REVIEW, "waiting")
+    shop.expect(refused(409, "ORDER_CONFLICT"), "POST", "/orders/waiting/cancel")
+    shop.expect_stock("JUG", 1, reserved=1)
 
 
 def refusals_are_reported(shop: Shop) -> None:
@@ -188,6 +235,9 @@ def run(test: harness.TestCase, command: Sequence[object]) -> None:
     shop = Shop(test, command)
     a_refund_that_is_repeated_after_days_restocks_once(shop)
     orders_are_held_paid_and_cancelled_once(shop)
+    a_repeated_payment_for_a_cancelled_order_is_refunded(shop)
+    a_late_payment_gets_the_units_if_they_are_free(shop)
+    an_order_that_may_still_be_served_is_neither_refunded_nor_released(shop)
     refusals_are_reported(shop)
     invalid_requests_change_nothing(shop)
     a_repeated_refund_restocks_once(shop)

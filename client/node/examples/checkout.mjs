@@ -1,6 +1,9 @@
 /**
  * An HTTP checkout service, with Express. It keeps no state of its own, and every request is safe to repeat.
  *
+ * It does not authorize shipping, because a repeated payment is OK too. A shop stores the first answer to each order's
+ * payment, and checks the order before dispatch, as docs/guides/order-database.md shows.
+ *
  *     npm install express
  *     HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 node checkout.mjs
  *     curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
@@ -10,7 +13,20 @@ import { assertOk, Client, HoldfastError, VerdictError } from "@holdfast/client"
 import express from "express";
 
 const OK = { verdict: "OK" };
+const UNITS_GONE = ["INSUFFICIENT_STOCK", "LIMIT_EXCEEDED", "SKU_NOT_FOUND", "WAREHOUSE_DISABLED"];
 const ledger = new Client({ endpoints: process.env.HOLDFAST_ENDPOINTS, int64: "number" });
+
+/** Sells a paid order, even if its hold has ended. Returns "sold", "refund" or "review". */
+async function sell(orderId) {
+  // The request id makes a refusal final for one day. After that, a repeat could sell a refunded order.
+  const { verdict } = await ledger.deductAll({ orderId, reacquire: true, requestId: `payment:${orderId}` });
+  // A replayed result can have an old orderState, so read the order.
+  const { state } = assertOk(await ledger.getOrder({ orderId })).order;
+  if (verdict === "OK" && state === "DEDUCTED") return "sold";
+  if (verdict === "OK" && state === "RETURNED") return "refund"; // sold, and cancelled since
+  if (UNITS_GONE.includes(verdict) && (state === "EXPIRED" || state === "RELEASED")) return "refund";
+  return "review";
+}
 
 /** Returns the refunded lines to stock once, however often and however late the event is delivered. */
 async function restock({ id, created, order_id: orderId, lines }) {
@@ -41,12 +57,13 @@ app.put("/orders/:id", async (request, response) => {
 });
 
 app.post("/orders/:id/pay", async (request, response) => {
-  assertOk(await ledger.deductAll({ orderId: request.params.id }));
-  response.json(OK);
+  const outcome = await sell(request.params.id);
+  if (outcome === "sold") response.json(OK);
+  else response.status(409).json({ action: outcome });
 });
 
 app.post("/orders/:id/cancel", async (request, response) => {
-  assertOk(await ledger.releaseAll({ orderId: request.params.id }));
+  assertOk(await ledger.releaseAll({ orderId: request.params.id, unlessConfirmed: true }));
   response.json(OK);
 });
 

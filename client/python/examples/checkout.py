@@ -1,5 +1,8 @@
 """An HTTP checkout service, with Flask. It keeps no state of its own, and every request is safe to repeat.
 
+It does not authorize shipping, because a repeated payment is OK too. A shop stores the first answer to each order's
+payment, and checks the order before dispatch, as docs/guides/order-database.md shows.
+
 pip install flask
 HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 python checkout.py
 curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
@@ -12,11 +15,14 @@ from typing import Any
 
 import flask
 from flask.typing import ResponseReturnValue
+from holdfast.v1.ledger_pb2 import Order
 from werkzeug.serving import make_server
 
 import holdfast
+from holdfast import Verdict
 
 OK = {"verdict": "OK"}
+UNITS_GONE = (Verdict.INSUFFICIENT_STOCK, Verdict.LIMIT_EXCEEDED, Verdict.SKU_NOT_FOUND, Verdict.WAREHOUSE_DISABLED)
 
 
 def field(name: str, kind: type) -> Any:
@@ -28,11 +34,26 @@ def field(name: str, kind: type) -> Any:
     return value
 
 
+def sell(ledger: holdfast.Client, order_id: str) -> str:
+    """Sells a paid order, even if its hold has ended. Returns "sold", "refund" or "review"."""
+    # The request id makes a refusal final for one day. After that, a repeat could sell a refunded order.
+    result = ledger.deduct_all(order_id=order_id, reacquire=True, request_id=f"payment:{order_id}")
+    # A replayed result can have an old order_state, so read the order.
+    state = ledger.get_order(order_id=order_id).raise_for_verdict().order.state
+    if result.ok and state == Order.DEDUCTED:
+        return "sold"
+    if result.ok and state == Order.RETURNED:  # sold, and cancelled since
+        return "refund"
+    if result.verdict in UNITS_GONE and state in (Order.EXPIRED, Order.RELEASED):
+        return "refund"
+    return "review"
+
+
 def restock(ledger: holdfast.Client, event_id: str, created: datetime.datetime, order_id: str, lines: list[dict[str, Any]]) -> None:
     """Returns the refunded lines to stock once, however often and however late the event is delivered."""
     request_id, late_id = f"refund:{event_id}", f"late-refund:{event_id}"
     result = ledger.return_order_lines(order_id=order_id, lines=lines, request_id=request_id, requested_at=created)
-    if result.verdict == holdfast.Verdict.REQUEST_EXPIRED:
+    if result.verdict == Verdict.REQUEST_EXPIRED:
         # The event is too old for its request id to detect a duplicate, but the order's history still can.
         if any(row.request_id in (request_id, late_id) for row in ledger.list_history_iter(order_id=order_id)):
             return
@@ -56,12 +77,12 @@ def create_app(ledger: holdfast.Client) -> flask.Flask:
 
     @app.post("/orders/<order_id>/pay")
     def pay(order_id: str) -> ResponseReturnValue:
-        ledger.deduct_all(order_id=order_id).raise_for_verdict()
-        return OK
+        outcome = sell(ledger, order_id)
+        return OK if outcome == "sold" else ({"action": outcome}, 409)
 
     @app.post("/orders/<order_id>/cancel")
     def cancel(order_id: str) -> ResponseReturnValue:
-        ledger.release_all(order_id=order_id).raise_for_verdict()
+        ledger.release_all(order_id=order_id, unless_confirmed=True).raise_for_verdict()
         return OK
 
     @app.post("/webhooks/refund")

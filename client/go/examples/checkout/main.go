@@ -1,5 +1,8 @@
 // Command checkout is an HTTP checkout service. It keeps no state of its own, and every request is safe to repeat.
 //
+// It does not authorize shipping, because a repeated payment is OK too. A shop stores the first answer to each order's
+// payment, and checks the order before dispatch, as examples/shop does.
+//
 //	HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 go run .
 //	curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
 //	curl -X POST localhost:8080/orders/order-1/pay
@@ -50,23 +53,27 @@ func (s shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return r.Method == method && path[0] == collection && len(path) == length
 	}
 	var err error
-	body := map[string]any{"verdict": "OK"}
+	status, body := http.StatusOK, map[string]any{"verdict": "OK"}
 	switch {
 	case is("GET", "stock", 2):
 		body, err = s.stock(ctx, path[1])
 	case is("PUT", "orders", 2):
 		err = s.hold(ctx, path[1], r.Body)
 	case is("POST", "orders", 3) && path[2] == "pay":
-		_, err = holdfast.Check(s.ledger.DeductAll(ctx, &holdfastv1.DeductRequest{OrderId: path[1]}))
+		var outcome string
+		if outcome, err = s.sell(ctx, path[1]); outcome != "sold" {
+			status, body = http.StatusConflict, map[string]any{"action": outcome}
+		}
 	case is("POST", "orders", 3) && path[2] == "cancel":
-		_, err = holdfast.Check(s.ledger.ReleaseAll(ctx, &holdfastv1.ReleaseRequest{OrderId: path[1]}))
+		request := &holdfastv1.ReleaseRequest{OrderId: path[1], UnlessConfirmed: true}
+		_, err = holdfast.Check(s.ledger.ReleaseAll(ctx, request))
 	case is("POST", "webhooks", 2) && path[1] == "refund":
 		err = s.refund(ctx, r.Body)
 	default:
 		http.NotFound(w, r)
 		return
 	}
-	respond(w, body, err)
+	respond(w, status, body, err)
 }
 
 func (s shop) stock(ctx context.Context, sku string) (map[string]any, error) {
@@ -86,6 +93,36 @@ func (s shop) hold(ctx context.Context, orderID string, body io.Reader) error {
 	request := &holdfastv1.ReserveRequest{OrderId: orderID, Lines: order.Lines, Ttl: durationpb.New(15 * time.Minute)}
 	_, err := holdfast.Check(s.ledger.Reserve(ctx, request))
 	return err
+}
+
+// sell sells a paid order, even if its hold has ended. It returns "sold", "refund" or "review".
+func (s shop) sell(ctx context.Context, orderID string) (string, error) {
+	// The request id makes a refusal final for one day. After that, a repeat could sell a refunded order.
+	request := &holdfastv1.DeductRequest{OrderId: orderID, Reacquire: true, RequestId: "payment:" + orderID}
+	result, err := s.ledger.DeductAll(ctx, request)
+	if err != nil {
+		return "", err // never refund here: the sale may have succeeded
+	}
+	// A replayed result can have an old OrderState, so read the order.
+	reply, err := holdfast.Check(s.ledger.GetOrder(ctx, &holdfastv1.GetOrderRequest{OrderId: orderID}))
+	if err != nil {
+		return "", err
+	}
+	switch state := reply.Order.State; result.Verdict {
+	case holdfastv1.Verdict_OK:
+		if state == holdfastv1.Order_DEDUCTED {
+			return "sold", nil
+		}
+		if state == holdfastv1.Order_RETURNED { // sold, and cancelled since
+			return "refund", nil
+		}
+	case holdfastv1.Verdict_INSUFFICIENT_STOCK, holdfastv1.Verdict_LIMIT_EXCEEDED,
+		holdfastv1.Verdict_SKU_NOT_FOUND, holdfastv1.Verdict_WAREHOUSE_DISABLED:
+		if state == holdfastv1.Order_EXPIRED || state == holdfastv1.Order_RELEASED {
+			return "refund", nil
+		}
+	}
+	return "review", nil
 }
 
 // refund returns the refunded lines to stock once, however often and however late the event is delivered.
@@ -132,8 +169,8 @@ func decode(body io.Reader, value any) error {
 	return nil
 }
 
-func respond(w http.ResponseWriter, body map[string]any, err error) {
-	status := http.StatusOK
+// respond sends the status and the body, unless there is an error.
+func respond(w http.ResponseWriter, status int, body map[string]any, err error) {
 	var refusal *holdfast.VerdictError
 	switch {
 	case errors.As(err, &refusal):

@@ -23,6 +23,10 @@ import java.util.concurrent.Executors;
 /**
  * An HTTP checkout service. It keeps no state of its own, and every request is safe to repeat.
  *
+ * <p>It does not authorize shipping, because a repeated payment is OK too. A shop stores the first
+ * answer to each order's payment, and checks the order before dispatch, as
+ * docs/guides/order-database.md shows.
+ *
  * <pre>
  * HOLDFAST_ENDPOINTS=127.0.0.1:7070 PORT=8080 mvn compile exec:java
  * curl -X PUT localhost:8080/orders/order-1 --json '{"lines": [{"sku": "TEAPOT", "quantity": 2}]}'
@@ -98,7 +102,11 @@ public final class Checkout implements HttpHandler {
         } else if (route.matches("PUT /orders/[^/]+")) {
             shop.hold(parts[2], lines(read(exchange, Cart.class).lines));
         } else if (route.matches("POST /orders/[^/]+/pay")) {
-            shop.pay(parts[2]);
+            String outcome = shop.pay(parts[2]);
+            if (!outcome.equals("sold")) {
+                respond(exchange, 409, Map.of("action", outcome));
+                return;
+            }
         } else if (route.matches("POST /orders/[^/]+/cancel")) {
             shop.cancel(parts[2]);
         } else if (route.equals("POST /webhooks/refund")) {

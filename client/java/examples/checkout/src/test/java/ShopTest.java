@@ -22,7 +22,7 @@ class ShopTest {
         Verdicts.check(ledger.setOnHand("TEAPOT", 1, 10));
         Shop shop = new Shop(ledger);
         shop.hold("order-1", teapots(3));
-        shop.pay("order-1");
+        assertEquals("sold", shop.pay("order-1"));
         long created = Instant.now().getEpochSecond();
         shop.refund("evt_1", created, "order-1", teapots(1));
         shop.refund("evt_1", created, "order-1", teapots(1));
