@@ -123,6 +123,7 @@ class WholeSale(harness.TestCase):
         answer = self.shop.request(f"/order/ship?id={order}", "")["http"]
         self.assertIn(answer, (200, 409))
         if answer == 200:
+            self.assertNotIn(order, self.parcels)
             self.parcels.add(order)
 
     def call(self, method, request):
@@ -180,6 +181,7 @@ class WholeSale(harness.TestCase):
     def before_the_sale(self):
         self.assert_page(RUNNER=5, SOCKS=100, LACES=1)
         self.buy("greedy", RUNNER=6, problem="only 5 RUNNER left")
+        self.buy("both-warehouses", SOCKS=101, problem="only 100 SOCKS left")
         self.buy("early", RUNNER=1, SOCKS=70)
         self.pay("early")
         self.try_to_ship("early")
@@ -315,6 +317,13 @@ class WholeSale(harness.TestCase):
         self.try_to_ship("by-lot")
         self.cancel("by-lot", "refunded")
 
+    def give_up_a_confirmed_order(self):
+        self.buy("by-phone", SOCKS=1)
+        self.call("Confirm", pb.ConfirmRequest(order_id="by-phone"))
+        self.send_twice("by-phone", ("/order/give-up?id=by-phone", ""), "in review")
+        self.assertEqual(self.state("by-phone"), pb.Order.ACTIVE)
+        self.pay("by-phone", "refunded")
+
     def check_the_books(self):
         """After every webhook is delivered again, each payment has either a parcel or a refund, and no unit is lost."""
         for payment, order in list(self.payments.items()):
@@ -339,6 +348,7 @@ class WholeSale(harness.TestCase):
         self.let_holds_expire()
         self.sell_out()
         self.after_the_sale()
+        self.give_up_a_confirmed_order()
         self.review_an_order()
         self.check_the_books()
 

@@ -56,17 +56,24 @@ func (s *shop) checkCart(ctx context.Context, cart *order) (string, error) {
 		Channel:        cart.Channel,
 		PurchaseLimits: s.currentSale().limits(cart),
 	})
-	return describe(reply.GetFailedLines()), err
+	return describe(reply), err
 }
 
-func describe(lines []*pb.FailedLine) string {
+func describe(check *pb.CheckStockResponse) string {
+	isLimited := map[string]bool{}
+	for _, line := range check.GetFailedLines() {
+		isLimited[line.Sku] = isLimited[line.Sku] || line.Reason == pb.Verdict_LIMIT_EXCEEDED
+	}
 	var problems []string
-	for _, line := range lines {
+	for _, shortage := range check.GetShortages() {
 		format := "only %d %s left"
-		if line.Reason == pb.Verdict_LIMIT_EXCEEDED {
+		if isLimited[shortage.Sku] {
 			format = "your limit allows %d more %s"
 		}
-		problems = append(problems, fmt.Sprintf(format, line.Available, line.Sku))
+		problems = append(problems, fmt.Sprintf(format, shortage.Available, shortage.Sku))
+	}
+	if len(problems) == 0 && len(isLimited) > 0 {
+		return "these items cannot be ordered together"
 	}
 	return strings.Join(problems, ", ")
 }

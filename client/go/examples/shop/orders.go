@@ -18,6 +18,7 @@ const (
 	// The shop has a step to complete: see steps.go.
 	reserving  status = "reserving"
 	deducting  status = "deducting"
+	releasing  status = "releasing"
 	cancelling status = "cancelling"
 	refunding  status = "refunding"
 
@@ -68,8 +69,20 @@ func (s *shop) recordPayment(ctx context.Context, orderID, paymentID string) err
 			return s.refund(o.ID, paymentID)
 		case o.Status == unpaid:
 			o.Status, o.PaymentID, o.PaidAt = deducting, paymentID, time.Now()
-		default:
+		case o.Status == inReview:
+			o.Status, o.PaymentID, o.PaidAt = cancelling, paymentID, time.Now()
+		default: // the order was refused or closed, so it has no stock
 			o.Status, o.PaymentID, o.PaidAt = refunding, paymentID, time.Now()
+		}
+		return nil
+	})
+}
+
+// giveUp closes an order unless it is paid, which may have happened in another tab.
+func (s *shop) giveUp(ctx context.Context, orderID string) error {
+	return s.update(ctx, orderID, func(o *order) error {
+		if o.Status == unpaid {
+			o.Status = releasing
 		}
 		return nil
 	})
@@ -87,13 +100,14 @@ func (s *shop) cancel(ctx context.Context, orderID string) error {
 	})
 }
 
-// ship must succeed before the parcel leaves. From then on, the order cannot be cancelled.
+// ship must succeed before the parcel leaves. It succeeds once, and from then on, the order cannot be cancelled.
 func (s *shop) ship(ctx context.Context, orderID string) error {
 	var outcome status
 	err := s.update(ctx, orderID, func(o *order) (err error) {
-		if o.Status == readyToShip {
-			o.Status, err = s.checkShipment(ctx, o)
+		if o.Status != readyToShip {
+			return fmt.Errorf("%w: the order is %s", errConflict, o.Status)
 		}
+		o.Status, err = s.checkShipment(ctx, o)
 		outcome = o.Status
 		return err
 	})

@@ -24,6 +24,8 @@ func (s *shop) completeSteps(ctx context.Context, o *order) error {
 			next, err = s.reserve(ctx, o)
 		case deducting:
 			next, err = s.deduct(ctx, o)
+		case releasing:
+			next, err = s.release(ctx, o)
 		case cancelling:
 			next, err = s.restock(ctx, o)
 		case refunding:
@@ -73,7 +75,13 @@ func (s *shop) reserve(ctx context.Context, o *order) (status, error) {
 		log.Printf("order %s was not limited, because its purchase limit has ended", o.ID)
 	}
 	if !holdfast.OK(result) {
-		if o.Problem = describe(result.FailedLines); o.Problem == "" {
+		// A failed line describes one warehouse. CheckStock reports what the whole pool has.
+		if len(result.FailedLines) > 0 {
+			if o.Problem, err = s.checkCart(ctx, o); err != nil {
+				return "", err
+			}
+		}
+		if o.Problem == "" {
 			o.Problem = result.Message
 		}
 		return refused, nil
@@ -91,7 +99,12 @@ func (s *shop) deduct(ctx context.Context, o *order) (status, error) {
 	if err != nil {
 		return "", err // never refund here: the sale may have succeeded
 	}
-	switch state := result.OrderState; result.Verdict {
+	// A replayed result can have an old OrderState, so read the order.
+	reply, err := s.ledger.GetOrder(ctx, &pb.GetOrderRequest{OrderId: o.ID})
+	if err != nil {
+		return "", err
+	}
+	switch state := reply.GetOrder().GetState(); result.Verdict {
 	case pb.Verdict_OK:
 		if state == pb.Order_DEDUCTED {
 			return readyToShip, nil
@@ -101,11 +114,24 @@ func (s *shop) deduct(ctx context.Context, o *order) (status, error) {
 		}
 	case pb.Verdict_INSUFFICIENT_STOCK, pb.Verdict_LIMIT_EXCEEDED, pb.Verdict_SKU_NOT_FOUND, pb.Verdict_WAREHOUSE_DISABLED:
 		if state == pb.Order_EXPIRED || state == pb.Order_RELEASED {
-			return refunding, nil
+			return cancelling, nil
 		}
 	}
 	o.Problem = result.Message
 	return inReview, nil
+}
+
+// release leaves an order that staff have confirmed or sold in the ledger to a person.
+func (s *shop) release(ctx context.Context, o *order) (status, error) {
+	result, err := s.ledger.ReleaseAll(ctx, &pb.ReleaseRequest{OrderId: o.ID, UnlessConfirmed: true})
+	if err != nil {
+		return "", err
+	}
+	if !holdfast.OK(result) {
+		o.Problem = result.Message
+		return inReview, nil
+	}
+	return cancelled, nil
 }
 
 // restock needs no RequestedAt: the shop never revives a cancelled order, so a repeat is harmless at any time.

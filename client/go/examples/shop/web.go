@@ -57,6 +57,8 @@ func (s *shop) route(w http.ResponseWriter, r *http.Request) (err error) {
 		if cart, err = s.readCart(r, id); err == nil {
 			err = s.checkOut(ctx, cart)
 		}
+	case "POST /order/give-up":
+		err = s.giveUp(ctx, id)
 	case "POST /order/cancel":
 		err = s.cancel(ctx, id)
 	case "POST /order/ship":
