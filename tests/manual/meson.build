@@ -11,3 +11,25 @@ test('manual-samples', python,
   env: integration_environment,
   depends: [holdfastd, holdfast, gateway, holdfast_shared, integration_stubs],
   timeout: 600)
+
+# Sanitizers would see nothing in these that other tests miss.
+if not sanitized
+  test('manual-payment-story', python,
+    args: [files('test_payment_story.py'), 'Shops'],
+    suite: ['manual', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 600)
+  test('manual-payment-story-bugs', python,
+    args: [files('test_payment_story.py'), 'Bugs'],
+    suite: ['manual', 'integration', 'releases', 'full'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 900)
+  test('manual-nginx', python,
+    args: files('test_nginx.py'),
+    suite: ['manual', 'integration', 'full'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 240)
+endif

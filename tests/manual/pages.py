@@ -9,6 +9,7 @@ Every block of commands or code is run by test_samples.py, unless an HTML commen
     <!-- file: NAME -->         it is saved under this name for a later block, as is a block of data
 
 `<!-- all samples not run: REASON -->` and `<!-- all samples run by: PATH -->` apply to a whole page.
+`<!-- continues: PAGE -->` means that a page's Python code extends the program of that page.
 """
 
 import collections
@@ -61,6 +62,12 @@ def blocks(text):
         line = text.count("\n", 0, match.start(3)) + 1
         found.append(Block(line, match[3], textwrap.dedent(match[4]), mark, argument))
     return found
+
+
+def continued_page(page):
+    """The page whose program this page extends, or None."""
+    found = re.search(r"^<!-- continues: (.*?) -->$", page.read_text(), re.MULTILINE)
+    return page.parent / found[1] if found else None
 
 
 def block_problem(block):

@@ -1,15 +1,21 @@
-"""Hard cases for the payment code of the checkout and outbox guides. test_samples.py runs them after a guide's samples."""
+"""Hard cases for the two checkouts of the manual. test_samples.py runs them after a guide's samples."""
 
 import datetime
 import itertools
 import time
 import types
+from unittest import mock
+
+import holdfast
 
 SHIP, REFUND, REVIEW = "ship", "refund", "review"
 
 
-def check(ledger, deliver):
-    """`deliver(order_id, created)` runs the guide's code as if it had never stored a result, and returns its decision."""
+def check_decisions(ledger, deliver, unready):
+    """`deliver(order_id, created)` runs the guide's code as if it had never stored a result, and returns its decision.
+
+    `unready` is the decision for an order that cannot be deducted yet.
+    """
     now = int(time.time())
 
     def expect(order_id, decision, created=now):
@@ -34,11 +40,11 @@ def check(ledger, deliver):
     ledger.set_stock(sku="backorder", on_hand=1).raise_for_verdict()
     ledger.set_policy(sku="backorder", backorder_limit=5).raise_for_verdict()
     hold("backorder", "backorder", 2, allow_backorder=True)
-    expect("backorder", REVIEW)
+    expect("backorder", unready)
 
     stock_and_hold("lots")
     ledger.set_policy(sku="lots", lots_required=True).raise_for_verdict()
-    expect("lots", REVIEW)
+    expect("lots", unready)
 
     stock_and_hold("late")
     ledger.release_all(order_id="late").raise_for_verdict()
@@ -64,45 +70,105 @@ def check(ledger, deliver):
     expect("unknown", REVIEW)
 
 
-def check_webhook(names):
-    def deliver(order_id, created):
-        return names["on_payment_succeeded"]({"id": order_id, "order_id": order_id, "created": created})
-
-    check(names["ledger"], deliver)
-
-
-def check_outbox(names):
-    guide = types.SimpleNamespace(**names)
-
-    def status(order_id):
-        return guide.db.execute("SELECT status FROM orders WHERE id = ?", [order_id]).fetchone()[0]
-
-    def deliver(order_id, created):
-        requested_at = datetime.datetime.fromtimestamp(created, datetime.UTC).isoformat()
-        guide.db.execute("REPLACE INTO orders VALUES (?, 'paid')", [order_id])
-        row = [f"payment-{order_id}", requested_at, order_id]
-        guide.db.execute("INSERT INTO outbox VALUES (?, ?, ?, 'deduct')", row)
-        guide.send_outbox()
-        return status(order_id)
-
-    check(guide.ledger, deliver)
-
-    guide.record_payment("missing")
-    assert status("missing") == "review"
-
-    guide.enqueue("", "deduct")  # invalid, and ahead of all later rows
+def check_sequences(guide):
+    """Every order of four steps, behind an order that can never be settled."""
+    guide.db.execute("INSERT INTO orders VALUES ('', '{}', 'cancelling', NULL)")
+    now = datetime.datetime.now(datetime.UTC).isoformat()
+    record = "UPDATE orders SET status = 'paid', paid_at = ? WHERE id = ? AND status = 'new'"
     steps = {
-        "pay": guide.record_payment,
+        "pay": lambda order_id: guide.db.execute(record, [now, order_id]),  # the webhook crashes after this
         "cancel": guide.cancel,
-        "send": lambda _: guide.send_outbox(),
-        "dispatch": lambda order_id: guide.change(order_id, "ship", "shipped"),
+        "resume": lambda _: guide.resume(),
+        "dispatch": guide.dispatch,
     }
     for sequence in itertools.permutations(steps):
         name = "-".join(sequence)
         guide.ledger.set_stock(sku=name, on_hand=1).raise_for_verdict()
-        guide.db.execute("INSERT INTO orders VALUES (?, 'new')", [name])
-        guide.ledger.reserve(order_id=name, lines=[{"sku": name, "quantity": 1}]).raise_for_verdict()
-        for step in (*sequence, "pay", "send"):
+        assert guide.begin_checkout(name, {name: 1}) == "go to payment"
+        for step in sequence:
             steps[step](name)
-        expected = ("shipped", 0) if name == "pay-send-dispatch-cancel" else ("refund", 1)
-        assert (status(name), guide.ledger.get_stock(sku=name).stock.available) == expected, name
+        status = guide.on_payment_succeeded({"order_id": name})
+        expected = ("shipped", 0) if name == "pay-resume-dispatch-cancel" else (REFUND, 1)
+        assert (status, guide.ledger.get_stock(sku=name).stock.available) == expected, name
+
+
+def check_pool(guide):
+    ledger, placement = guide.ledger, {"pool": "europe", "split_lines": True}
+    ledger.put_pool(pool="europe", warehouses=[1, 2]).raise_for_verdict()
+    for warehouse, on_hand in ((1, 0), (2, 6)):
+        ledger.set_stock(sku="CAP", warehouse=warehouse, on_hand=on_hand).raise_for_verdict()
+    assert guide.begin_checkout("seven", {"CAP": 7}, **placement) == "only 6 CAP left"
+
+    # A late payment does not try the pool again.
+    assert guide.begin_checkout("six", {"CAP": 6}, **placement) == "go to payment"
+    ledger.release_all(order_id="six").raise_for_verdict()
+    for warehouse, on_hand in ((1, 50), (2, 0)):
+        ledger.set_stock(sku="CAP", warehouse=warehouse, on_hand=on_hand).raise_for_verdict()
+    assert guide.on_payment_succeeded({"order_id": "six"}) == REFUND
+    assert guide.begin_checkout("six-again", {"CAP": 6}, **placement) == "go to payment"
+
+
+def expect_refusal(verdict, function, *arguments):
+    try:
+        function(*arguments)
+    except holdfast.VerdictError as error:
+        assert error.verdict_name == verdict, error
+    else:
+        raise AssertionError(f"expected {verdict}")
+
+
+def check_confirmed_by_staff(guide):
+    guide.ledger.set_stock(sku="by-phone", on_hand=1).raise_for_verdict()
+    assert guide.begin_checkout("by-phone", {"by-phone": 1}) == "go to payment"
+    guide.ledger.confirm(order_id="by-phone").raise_for_verdict()
+    expect_refusal("ORDER_CONFLICT", guide.give_up, "by-phone")
+    assert guide.ledger.get_stock(sku="by-phone").stock.confirmed == 1
+
+
+def check_path(names, unready):
+    guide = types.SimpleNamespace(**names)
+
+    def deliver(order_id, created):
+        paid_at = datetime.datetime.fromtimestamp(created, datetime.UTC).isoformat()
+        guide.db.execute("REPLACE INTO orders VALUES (?, '{}', 'paid', ?)", [order_id, paid_at])
+        return guide.on_payment_succeeded({"order_id": order_id})
+
+    check_decisions(guide.ledger, deliver, unready)
+    assert guide.on_payment_succeeded({"order_id": "missing"}) == REVIEW
+    assert guide.change("missing", REVIEW, SHIP) and not guide.dispatch("missing")
+    assert guide.cancel("missing") == REFUND
+    check_pool(guide)
+    check_confirmed_by_staff(guide)
+    check_sequences(guide)
+    return guide
+
+
+def check_deduct_at_payment(names):
+    check_path(names, unready=REVIEW)
+
+
+def check_deduct_at_dispatch(names):
+    guide = check_path(names, unready=SHIP)
+    ledger = guide.ledger
+    ledger.set_stock(sku="TEA", on_hand=0).raise_for_verdict()
+    ledger.set_policy(sku="TEA", backorder_limit=1, lots_required=True).raise_for_verdict()
+    assert guide.begin_checkout("tea", {"TEA": 1}, allow_backorder=True) == "go to payment"
+    assert guide.on_payment_succeeded({"order_id": "tea"}) == SHIP
+    expect_refusal("INSUFFICIENT_STOCK", guide.dispatch, "tea")
+    lots = [{"sku": "TEA", "lot": "L1", "quantity": 1}]
+    ledger.adjust_stock(sku="TEA", change=1, reason="RECEIVE", lots=lots).raise_for_verdict()
+    expect_refusal("LOT_REQUIRED", guide.dispatch, "tea")
+    assert guide.dispatch("tea", lots)
+
+    def release_and_deduct(**fields):
+        """Staff release a unit after the first comparison. The Deduct of the rest is OK."""
+        ledger.release_lines(order_id="cups", lines=[{"sku": "CUP", "quantity": 1}]).raise_for_verdict()
+        return holdfast.Client.deduct_all(ledger, **fields)
+
+    ledger.set_stock(sku="CUP", on_hand=2).raise_for_verdict()
+    assert guide.begin_checkout("cups", {"CUP": 2}) == "go to payment"
+    assert guide.on_payment_succeeded({"order_id": "cups"}) == SHIP
+    with mock.patch.object(ledger, "deduct_all", release_and_deduct):
+        assert not guide.dispatch("cups")
+    assert (guide.load("cups")["status"], guide.cancel("cups")) == (REVIEW, REFUND)
+    assert ledger.get_stock(sku="CUP").stock.available == 2

@@ -113,12 +113,15 @@ def main():
     shell = Shell()
     if sequence[0] != README:
         shell.run(first_steps(sequence[0]))
+    programs = {}  # the Python namespace of each page
     for page in sequence:
-        run_blocks(page, shell)
+        earlier = pages.continued_page(page)
+        if earlier is not None and earlier not in programs:
+            run_blocks(earlier, shell, programs.setdefault(earlier, {}))
+        run_blocks(page, shell, programs.setdefault(page, programs.get(earlier, {})))
 
 
-def run_blocks(page, shell):
-    names = {}
+def run_blocks(page, shell, names):
     for block in pages.blocks(page.read_text()):
         print(f"{page}:{block.line}", flush=True)
         if block.mark == "file":

@@ -80,6 +80,10 @@ class Blocks(unittest.TestCase):
                 problems.append(f"{page}: an indented code block; use a fenced one")
         self.assertEqual(problems, [])
 
+    def test_the_first_checkout_takes_at_most_3000_words(self):
+        path = ("README.md", "docs/guides/checkout.md", "docs/guides/order-database.md")
+        self.assertLessEqual(sum(len((SOURCES / page).read_text().split()) for page in path), 3000)
+
     def test_an_outdated_excerpt_is_found(self):
         (block,) = pages.blocks("<!-- from: client/go/examples/shop/main.go -->\n```go\npackage other\n```\n")
         self.assertIn("differs", pages.block_problem(block))

@@ -84,23 +84,25 @@ class Samples(harness.TestCase):
             status, 0, f"\n{output}\nIf a block cannot be run, mark it as tests/manual/pages.py describes."
         )
 
-    def test_the_readme_and_then_the_checkout_guide(self):
-        self.check("README.md", "docs/guides/checkout.md")
+    def test_the_readme_and_then_both_checkouts_on_one_playground(self):
+        guides = ("checkout.md", "order-database.md", "deduct-at-dispatch.md")
+        self.check("README.md", *(f"docs/guides/{guide}" for guide in guides))
 
     def test_the_checkout_guide_by_way_of_the_python_client(self):
         self.check("README.md", "client/python/README.md", "docs/guides/checkout.md")
 
     def check_payments(self, guide, function):
         page = harness.WORK.new("page") / guide
+        shutil.copy(pages.SOURCES / "docs/guides/checkout.md", page.parent)
         cases = f"```python\nimport payment_cases\npayment_cases.{function}(globals())\n```\n"
         page.write_text((pages.SOURCES / "docs/guides" / guide).read_text() + cases)
         self.check(page)
 
-    def test_the_webhook_ships_only_what_is_still_sold(self):
-        self.check_payments("checkout.md", "check_webhook")
+    def test_hard_cases_of_deducting_at_payment(self):
+        self.check_payments("order-database.md", "check_deduct_at_payment")
 
-    def test_the_outbox_ships_only_what_is_still_sold(self):
-        self.check_payments("order-database.md", "check_outbox")
+    def test_hard_cases_of_deducting_at_dispatch(self):
+        self.check_payments("deduct-at-dispatch.md", "check_deduct_at_dispatch")
 
     def test_curl_does_not_retry(self):
         """Without a majority, a node answers 503. A retry would print a warning, and wait."""

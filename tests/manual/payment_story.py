@@ -1,0 +1,276 @@
+"""Random stories of customers, a payment provider, staff and crashes, played against a shop of story_shops.py.
+
+The story keeps the real shelves, and records each broken property in `violations`. A shop calls `interrupt` between any
+two of its steps, where it may crash or somebody else may act.
+"""
+
+import collections
+import random
+import uuid
+
+from harness import wait_until
+from holdfast.v1 import ledger_pb2 as pb
+
+from cluster import get_order, get_stock, line
+
+SHELVES = {"SOCKS": 4, "LACES": 2}
+CARTS = ({"SOCKS": 1}, {"SOCKS": 2}, {"LACES": 1}, {"SOCKS": 1, "LACES": 1})
+ACTIONS_PER_STORY = 40
+CRASH_CHANCE, INTERLEAVING_CHANCE, DELAY_CHANCE, EXPIRY_CHANCE = 0.04, 0.1, 0.5, 0.3
+CHANCE_BEFORE_CALL = 0.4  # of an interleaving, while the shop's request is on the network
+SHIP, SHIPPED, REFUND, REVIEW = "ship", "shipped", "refund", "review"
+GO_TO_PAYMENT = "go to payment"
+
+
+class Crash(BaseException):
+    """Ends the shop's process, so its code cannot handle it."""
+
+
+class Story:
+    def __init__(self, ledger):
+        self.ledger = ledger
+        self.shop = None
+        self.violations = collections.defaultdict(list)  # for each property, the seeds and orders that broke it
+        self.seen = collections.Counter()
+        self.depth = 0  # of nested actions
+        self.is_calm = True  # nothing interrupts the shop
+        self.calls = 0  # from the shop to the ledger
+
+    def require(self, condition, broken_property, order):
+        if not condition:
+            self.violations[broken_property].append(f"seed {self.seed}, {order}")
+
+    def send(self, method, **fields):
+        return self.ledger.call(method, getattr(pb, f"{method}Request")(request_id=uuid.uuid4().hex, **fields))
+
+    def in_ledger(self, order):
+        return self.ledger.call("GetOrder", get_order(order)).order
+
+    def units(self, order, *, with_open):
+        units = collections.Counter()
+        for each in self.in_ledger(order).lines:
+            units[each.sku] += each.deducted - each.returned + (each.open if with_open else 0)
+        return +units
+
+    # ---- between two steps of the shop ----
+
+    def interrupt(self, *, before_call=False):
+        if self.is_calm:
+            return
+        if self.depth == 1 and self.random.random() < (CHANCE_BEFORE_CALL if before_call else INTERLEAVING_CHANCE):
+            # A cancellation after the shop's last look at the ledger is one of a shipped order, which the guide forbids.
+            self.protected = None if before_call else self.dispatching
+            self.seen["interleaving"] += 1
+            is_in_shop = self.shop.is_reentrant and self.random.random() < 0.5
+            self.act(self.shop_actions if is_in_shop else self.ledger_actions)
+            self.protected = None
+        if self.random.random() < CRASH_CHANCE:
+            self.seen["crash"] += 1
+            raise Crash
+
+    def call_ledger(self, call):
+        """Makes one of the shop's calls. If the shop crashes first, the request may still arrive later."""
+        try:
+            self.interrupt(before_call=True)
+        except Crash:
+            if self.random.random() < DELAY_CHANCE:
+                self.delayed.append(call)
+            raise
+        self.calls += self.depth == 1
+        reply = call()
+        self.interrupt()
+        return reply
+
+    def reserve(self, order, call):
+        """Makes the shop's Reserve through `call(expires)`. If `expires` is true, the TTL must be a millisecond."""
+        expires = not self.is_calm and self.random.random() < EXPIRY_CHANCE and not self.in_ledger(order).order_id
+        reply = call(expires)
+        if expires:
+            wait_until(lambda: self.in_ledger(order).state != pb.Order.ACTIVE, "the hold expires")
+            self.seen["expiry"] += self.in_ledger(order).state == pb.Order.EXPIRED
+            self.disturbed.add(order)
+        return reply
+
+    # ---- actions that go through the shop ----
+
+    def pick(self, orders):
+        """Picks the order of the interrupted action, or else a recent one, so that several actions meet in it."""
+        if self.depth > 1 and self.current in orders:
+            return self.current
+        order = self.random.choice(list(orders)[-3:]) if orders else None
+        if self.depth == 1:
+            self.current = order
+        return order
+
+    def open_checkout(self, order, cart):
+        was_paid = self.shop.status(order) in (SHIP, SHIPPED)
+        if self.shop.begin_checkout(order, cart) == GO_TO_PAYMENT:
+            self.require(not was_paid, "a paid order is sent to payment", order)
+            self.require(self.sessions.setdefault(order, cart) == cart, "an order is edited during payment", order)
+
+    def new_order(self):
+        order = f"{self.shop.name}-{self.seed}-{len(self.carts)}"
+        if self.depth == 1:
+            self.current = order
+        self.carts[order] = self.random.choice(CARTS)
+        self.open_checkout(order, self.carts[order])
+
+    def second_tab(self):
+        if order := self.pick(self.sessions):
+            self.open_checkout(order, self.random.choice([self.sessions[order], self.random.choice(CARTS)]))
+
+    def give_up(self):
+        if order := self.pick(self.sessions):
+            if self.shop.status(order) not in (SHIP, SHIPPED):
+                self.disturbed.add(order)
+            self.shop.give_up(order)
+
+    def deliver(self, order):
+        """The provider's event for the order's only payment. It may be a repeat, or have a new id."""
+        number = self.events[order] = self.events.get(order, 0) + (self.random.random() < 0.5)
+        stored, calls = self.shop.status(order), self.calls
+        self.shop.pay(order, f"event-{order}-{number}")
+        if stored in (SHIP, SHIPPED, REFUND, REVIEW) and self.depth == 1:
+            self.seen[f"event after {stored}"] += 1
+            is_unchanged = self.shop.status(order) == stored and order not in self.cancelled
+            self.require(self.calls == calls or not is_unchanged, "a stored result is decided again", order)
+
+    def pay(self):
+        if order := self.pick(self.sessions):
+            self.deliver(order)
+
+    def dispatch_order(self, order):
+        outer, self.dispatching = self.dispatching, order
+        try:
+            may_leave = self.shop.dispatch(order)
+        except Crash:  # the warehouse finds a shipped order without a parcel
+            if self.shop.status(order) == SHIPPED and order not in self.parcels:
+                self.send_parcel(order)
+            raise
+        finally:
+            self.dispatching = outer
+        if may_leave:
+            self.send_parcel(order)
+
+    def send_parcel(self, order):
+        self.require(order not in self.parcels, "an order is dispatched twice", order)
+        self.require(self.units(order, with_open=False) == self.sessions[order], "unsold units are dispatched", order)
+        self.parcels.add(order)
+        self.take_from_shelves(self.sessions[order], order)
+
+    def dispatch(self):
+        if order := self.pick(self.events):
+            self.dispatch_order(order)
+
+    def cancel(self):
+        if order := self.pick(self.sessions):
+            self.disturbed.add(order)
+            self.cancelled.add(order)
+            self.shop.cancel(order)
+
+    def resume(self):
+        self.shop.resume()
+
+    # ---- actions in the ledger alone ----
+
+    def take_from_shelves(self, cart, order):
+        self.shelves.subtract(cart)
+        self.require(min(self.shelves[sku] for sku in cart) >= 0, "a unit is dispatched twice", order)
+
+    def staff(self):
+        order = self.pick(self.sessions)
+        if order is None or order == self.protected or self.shop.status(order) == SHIPPED:
+            return
+        method = self.random.choice(["Cancel", "Release", "ReturnOrder"])
+        lines = {} if method == "Cancel" else {"lines": [line(self.random.choice(list(self.sessions[order])), 1)]}
+        if self.send(method, order_id=order, **lines).verdict == pb.OK:
+            self.disturbed.add(order)
+            self.seen[f"staff: {method}"] += 1
+
+    def resell(self):
+        sku = self.random.choice(list(SHELVES))
+        if self.send("DeductNow", order_id=uuid.uuid4().hex, lines=[line(sku, 1)]).verdict == pb.OK:
+            self.seen["resale"] += 1
+            self.take_from_shelves({sku: 1}, "a resale")
+
+    def restock(self):
+        sku = self.random.choice(list(SHELVES))
+        assert self.send("AdjustStock", sku=sku, change=2, reason="RECEIVE").verdict == pb.OK
+        self.shelves[sku] += 2
+
+    def deliver_delayed_request(self):
+        if self.delayed:
+            self.seen["delayed request"] += 1
+            self.delayed.pop(self.random.randrange(len(self.delayed)))()
+
+    # ---- the story ----
+
+    @property
+    def shop_actions(self):
+        return [self.second_tab, self.give_up, self.cancel, self.resume] + [self.new_order, self.pay, self.dispatch] * 3
+
+    @property
+    def ledger_actions(self):
+        return [self.staff, self.staff, self.resell, self.restock, self.deliver_delayed_request]
+
+    def act(self, actions):
+        self.depth += 1
+        try:
+            self.random.choice(actions)()
+        except Crash:
+            pass
+        finally:
+            self.depth -= 1
+        self.check_final_statuses()
+
+    def check_final_statuses(self):
+        for order in self.events:
+            status = self.shop.status(order)
+            if status in (SHIPPED, REFUND) or order in self.outcomes:
+                self.require(self.outcomes.setdefault(order, status) == status, "an order has two outcomes", order)
+
+    def finish(self):
+        """Lets everybody complete their work, and checks the books."""
+        self.shop.resume()
+        for order in self.events:
+            self.deliver(order)
+            self.dispatch_order(order)
+            status = self.shop.status(order)
+            self.seen[status] += 1
+            self.require(status in (SHIPPED, REFUND, REVIEW), "a paid order has no outcome", order)
+            self.require(status == SHIPPED or order in self.disturbed, "a paid order is lost", order)
+            self.require((status == SHIPPED) == (order in self.parcels), "a parcel has no shipped order", order)
+            if status == REVIEW:
+                self.shop.cancel(order)
+                self.require(self.shop.status(order) == REFUND, "an order cannot leave review", order)
+        while self.delayed:
+            self.deliver_delayed_request()
+        self.check_final_statuses()
+        for order in self.carts:
+            if self.shop.status(order) == REFUND:
+                self.require(not self.units(order, with_open=True), "a refunded order keeps stock", order)
+            if order not in self.parcels:
+                assert self.send("Cancel", order_id=order).verdict == pb.OK
+        for sku, units in self.shelves.items():
+            stock = self.ledger.call("GetStock", get_stock(sku)).stock
+            self.require((stock.on_hand, stock.reserved) == (units, 0), "the ledger differs from the shelf", sku)
+
+    def play(self, seed):
+        self.seed, self.random = seed, random.Random(seed)
+        self.shelves = collections.Counter(SHELVES)
+        self.carts = {}  # of every order
+        self.sessions = {}  # the cart of each order that went to payment
+        self.events = {}  # the number of the last event of each paid order
+        self.outcomes = {}
+        self.parcels, self.cancelled = set(), set()
+        self.disturbed = set()  # the orders that have a reason not to ship
+        self.delayed = []
+        self.current = self.dispatching = self.protected = None
+        for sku, units in SHELVES.items():
+            for warehouse, on_hand in ((1, units), (2, 0)):
+                assert self.send("SetStock", sku=sku, warehouse=warehouse, on_hand=on_hand).verdict == pb.OK
+        self.is_calm = False
+        for _ in range(ACTIONS_PER_STORY):
+            self.act(self.shop_actions + self.ledger_actions)
+        self.is_calm = True
+        self.finish()

@@ -1,0 +1,251 @@
+"""The shops that payment_story.py drives: the manual's samples as they are printed, and the example shop in Go."""
+
+import concurrent.futures
+import contextlib
+import datetime
+import functools
+import importlib.util
+import io
+import json
+import subprocess
+import sys
+import types
+import urllib.parse
+from unittest import mock
+
+import grpc
+import harness
+import pages
+import run_page
+import test_shop
+from holdfast.v1 import ledger_pb2 as pb
+from payment_story import GO_TO_PAYMENT, REFUND, REVIEW, SHIP, SHIPPED, Crash
+
+from cluster import new_address
+
+
+def import_client():
+    """Imports the Python client from its sources, with the build's generated messages."""
+    package = pages.SOURCES / "client/python/src/holdfast"
+    locations = [str(package), *sys.modules["holdfast"].__path__]
+    spec = importlib.util.spec_from_file_location(
+        "holdfast", package / "__init__.py", submodule_search_locations=locations
+    )
+    sys.modules["holdfast"] = module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+holdfast = import_client()
+
+
+def python_blocks(text):
+    return [block.text for block in pages.blocks(text) if block.is_run and block.language == "python"]
+
+
+def run_samples(test, cluster, blocks):
+    """Runs the samples in a new directory, with a client for the cluster, and returns their names."""
+    client = test.enterContext(holdfast.Client(cluster.endpoints, timeout=harness.seconds(10)))
+    names = {}
+    with contextlib.chdir(harness.WORK.new("shop")), mock.patch.object(holdfast, "Client", lambda _: client):
+        for block in blocks:
+            run_page.run_python(block, names)
+    if "db" in names:
+        names["db"].execute("PRAGMA synchronous = OFF")
+        test.addCleanup(names["db"].close)
+    return names
+
+
+class InterruptedLedger:
+    def __init__(self, story, client):
+        self.story, self.client = story, client
+
+    def reserve(self, **fields):
+        def call(expires):
+            return self.client.reserve(**{**fields, **({"ttl": datetime.timedelta(milliseconds=1)} if expires else {})})
+
+        return self.story.call_ledger(lambda: self.story.reserve(fields["order_id"], call))
+
+    def __getattr__(self, method):
+        return lambda **fields: self.story.call_ledger(lambda: getattr(self.client, method)(**fields))
+
+
+class InterruptedDatabase:
+    def __init__(self, story, db):
+        self.story, self.db = story, db
+
+    def execute(self, *arguments):
+        cursor = self.db.execute(*arguments)
+        rows = cursor.fetchall()
+        self.story.interrupt()
+        return types.SimpleNamespace(
+            rowcount=cursor.rowcount, fetchall=lambda: rows, fetchone=lambda: rows[0] if rows else None
+        )
+
+
+class Guide:
+    """The program of one or more guides. `edit` replaces a text in it, to plant a bug."""
+
+    name = "guide"
+    is_reentrant = True
+
+    def __init__(self, test, cluster, story, guides, edit=None):
+        text = "".join((pages.SOURCES / "docs/guides" / guide).read_text() for guide in guides)
+        names = run_samples(test, cluster, python_blocks(text))
+        if edit is not None:
+            (function,) = (part for block in python_blocks(text) for part in block.split("\n\n\n") if edit[0] in part)
+            exec(function.replace(*edit), names)
+        self.db = names["db"]
+        names["db"] = InterruptedDatabase(story, self.db)
+        names["ledger"] = InterruptedLedger(story, names["ledger"])
+        self.code = types.SimpleNamespace(**names)
+        self.begin_checkout, self.cancel, self.resume = self.code.begin_checkout, self.code.cancel, self.code.resume
+        self.give_up = self.code.give_up
+
+    def status(self, order):
+        row = self.db.execute("SELECT status FROM orders WHERE id = ?", [order]).fetchone()
+        return row and row[0]
+
+    def pay(self, order, event):
+        self.code.on_payment_succeeded({"id": event, "order_id": order})
+
+    def dispatch(self, order):
+        try:
+            return self.code.dispatch(order)
+        except holdfast.VerdictError:  # the warehouse tries again later
+            return False
+
+
+class ReleasedGuide(Guide):
+    """The checkout and the outbox of release 0.3.0, put together as their text says."""
+
+    def __init__(self, test, cluster, story):
+        def blocks(guide):
+            command = ["git", "-c", f"safe.directory={pages.SOURCES}", "show", f"f2849fa:docs/guides/{guide}"]
+            return python_blocks(subprocess.check_output(command, cwd=pages.SOURCES, text=True))
+
+        checkout = run_samples(test, cluster, blocks("checkout.md"))
+        outbox = run_samples(
+            test, cluster, [each.replace("order-1", "order-9") for each in blocks("order-database.md")]
+        )
+        checkout["ledger"] = outbox["ledger"] = InterruptedLedger(story, outbox["ledger"])
+        self.code = types.SimpleNamespace(**{**checkout, **outbox})
+        self.db = self.code.db
+
+    def begin_checkout(self, order, cart):
+        with self.db:
+            self.db.execute("INSERT OR IGNORE INTO orders VALUES (?, 'new')", [order])
+        return self.code.begin_checkout(order, cart) if self.status(order) == "new" else "closed"
+
+    def resume(self):
+        with contextlib.redirect_stdout(io.StringIO()):  # its alerts
+            self.code.send_outbox()
+
+    def pay(self, order, event):
+        self.code.record_payment(order)
+        self.resume()
+
+    def give_up(self, order):
+        self.code.ledger.release_all(order_id=order)
+
+    def cancel(self, order):
+        self.code.cancel(order)
+        self.resume()
+
+    def dispatch(self, order):
+        with self.db:
+            return self.code.change(order, "ship", "shipped")
+
+
+class GoShop(grpc.GenericRpcHandler):
+    """The process calls the ledger through a proxy, which lets the story interrupt it. A crash kills it."""
+
+    name = "go"
+    is_reentrant = False  # it locks an order during its calls
+    STATUSES = types.MappingProxyType(
+        {"ready to ship": SHIP, "shipped": SHIPPED, "refunded": REFUND, "in review": REVIEW}
+    )
+
+    def __init__(self, test, cluster, story):
+        self.story = story
+        self.shop = test_shop.Shop(cluster)
+        test.addCleanup(self.shop.kill)
+        self.shop.restart()  # creates its pool
+        self.shop.kill()
+        self.proxy_address = new_address()
+        self.proxy_errors = []
+        proxy = grpc.server(test.enterContext(concurrent.futures.ThreadPoolExecutor(1)), [self])
+        proxy.add_insecure_port(self.proxy_address)
+        proxy.start()
+        test.addCleanup(lambda: proxy.stop(None).wait())
+
+    def service(self, handler_call_details):
+        service, _, method = handler_call_details.method.rpartition("/")
+        if service != "/holdfast.v1.Ledger":
+            return None
+        handler = functools.partial(self.forward, method)
+        return grpc.unary_unary_rpc_method_handler(handler, getattr(pb, f"{method}Request").FromString)
+
+    def forward(self, method, request, _context):
+        def call(expires=False):
+            if expires:
+                request.ttl.FromMilliseconds(1)
+            return self.story.ledger.call(method, request)
+
+        try:
+            reserve = functools.partial(self.story.reserve, getattr(request, "order_id", ""), call)
+            return self.story.call_ledger(reserve if method == "Reserve" else call).SerializeToString()
+        except (Crash, Exception) as error:
+            self.proxy_errors += [] if isinstance(error, Crash) else [error]
+            self.shop.kill()
+            return b""
+
+    def row(self, order):
+        path = self.shop.data / "orders" / order
+        return json.loads(path.read_text()) if path.exists() else {"Status": None}
+
+    def status(self, order):
+        row = self.row(order)
+        if row["Status"] in ("shipped", "refunded"):
+            assert (self.shop.data / "refunds" / f"pay-{order}").exists() == (row["Status"] == "refunded"), row
+        return self.STATUSES.get(row["Status"], row["Status"])
+
+    def resume(self):
+        """Starts the shop if it has crashed. It resumes its orders in the background, so nothing interrupts that."""
+        if self.shop.process.poll() is None:
+            return
+        was_calm, self.story.is_calm = self.story.is_calm, True
+        calls = self.story.calls
+        self.shop.restart(endpoints=self.proxy_address)
+        harness.wait_until(
+            lambda: not any((self.status(order) or "").endswith("ing") for order in self.story.carts), "resumed orders"
+        )
+        self.story.is_calm, self.story.calls = was_calm, calls
+
+    def request(self, path, body=""):
+        self.resume()
+        page = self.shop.try_request(path, body)
+        assert not self.proxy_errors, self.proxy_errors
+        if page is None:
+            assert self.shop.process.wait(harness.seconds(10)) < 0, "the shop failed without a crash"
+            raise Crash
+        assert page["http"] in (200, 409), (path, page)
+        return page
+
+    def begin_checkout(self, order, cart):
+        page = self.request(f"/order?id={order}", urllib.parse.urlencode({"customer": order, **cart}))
+        shown = {each["sku"]: each["quantity"] for each in self.row(order)["Lines"]}
+        return GO_TO_PAYMENT if page["status"] == "unpaid" and shown == cart else page["status"]
+
+    def pay(self, order, event):
+        body = json.dumps({"id": event, "order_id": order, "payment_id": f"pay-{order}"})
+        assert self.request("/webhooks/payment", body)["http"] == 200
+
+    def cancel(self, order):
+        self.request(f"/order/cancel?id={order}")
+
+    def give_up(self, order):
+        self.request(f"/order/give-up?id={order}")
+
+    def dispatch(self, order):
+        return self.request(f"/order/ship?id={order}")["http"] == 200

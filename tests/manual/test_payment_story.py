@@ -1,0 +1,97 @@
+#!/usr/bin/python3
+"""Plays the stories of payment_story.py against the manual's two checkouts and the example shop."""
+
+import itertools
+import sys
+
+import pages
+
+sys.path += [str(pages.SOURCES / "tests" / folder) for folder in ("integration", "clients")]
+
+import harness  # noqa: E402 (first: it finds grpcio and the stubs)
+
+# isort: split
+import test_mode  # noqa: E402
+from payment_story import Story  # noqa: E402
+from story_shops import GoShop, Guide, ReleasedGuide  # noqa: E402
+
+from cluster import Client  # noqa: E402
+
+AT_PAYMENT = ("checkout.md", "order-database.md")
+AT_DISPATCH = ("deduct-at-dispatch.md",)
+STORIES = 200 if test_mode.FULL else 25
+MAX_STORIES_FOR_A_BUG = 1000
+SITUATIONS = (
+    *("crash", "interleaving", "delayed request", "expiry", "resale", "staff: Cancel", "staff: Release"),
+    *("event after ship", "event after shipped", "event after refund", "shipped", "refund", "review"),
+)
+
+
+class Case(harness.TestCase):
+    def new_story(self, shop, *arguments):
+        cluster = self.open_cluster(1)
+        ledger = Client([cluster.endpoints], attempt_timeout=30)
+        self.addCleanup(ledger.close)
+        story = Story(ledger)
+        story.shop = shop(self, cluster, story, *arguments)
+        return story
+
+
+class Shops(Case):
+    def check(self, shop, *arguments):
+        story = self.new_story(shop, *arguments)
+        for seed in itertools.islice(itertools.count(test_mode.seed(1)), STORIES):
+            story.play(seed)
+            self.assertEqual(dict(story.violations), {})
+        print(f"{STORIES} stories: {dict(sorted(story.seen.items()))}", flush=True)
+        self.assertEqual([each for each in SITUATIONS if story.seen[each] == 0], [])
+
+    def test_deducting_at_payment(self):
+        self.check(Guide, AT_PAYMENT)
+
+    def test_deducting_at_dispatch(self):
+        self.check(Guide, AT_DISPATCH)
+
+    def test_the_go_shop(self):
+        self.check(GoShop)
+
+
+class Bugs(Case):
+    def check(self, broken_properties, shop, *arguments):
+        story = self.new_story(shop, *arguments)
+        for seed in range(1, MAX_STORIES_FOR_A_BUG + 1):
+            story.play(seed)
+            if broken_properties <= story.violations.keys():
+                break
+        print({name: cases[0] for name, cases in story.violations.items()}, flush=True)
+        self.assertLessEqual(broken_properties, story.violations.keys())
+
+    def test_the_samples_of_the_previous_release(self):
+        self.check({"a unit is dispatched twice"}, ReleasedGuide)
+
+    def test_dispatch_without_a_comparison(self):
+        self.check({"a unit is dispatched twice"}, Guide, AT_PAYMENT, ("if is_intact(order_id):", "if True:"))
+
+    def test_trusting_the_deduct_at_dispatch(self):
+        edit = ("        if is_intact(order_id):", "        if True:")
+        self.check({"unsold units are dispatched"}, Guide, AT_DISPATCH, edit)
+
+    def test_giving_up_a_paid_order(self):
+        edit = (
+            'if change(order_id, "new", "closed"):\n'
+            "        ledger.release_all(order_id=order_id, unless_confirmed=True).raise_for_verdict()",
+            "ledger.release_all(order_id=order_id)",
+        )
+        self.check({"a paid order is lost"}, Guide, AT_DISPATCH, edit)
+
+    def test_a_refund_without_a_cancel(self):
+        edit = ("ledger.cancel(order_id=order_id).raise_for_verdict()", "pass")
+        self.check({"a refunded order keeps stock"}, Guide, AT_PAYMENT, edit)
+
+    def test_a_webhook_that_ignores_the_stored_result(self):
+        edit = ('if order["status"] == "paid":', 'if order["paid_at"]:')
+        self.check({"a stored result is decided again"}, Guide, AT_PAYMENT, edit)
+
+
+if __name__ == "__main__":
+    harness.main()
