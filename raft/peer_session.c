@@ -3,6 +3,17 @@
 
 #include "base/planted.h"
 
+void peer_session_heard(struct peer_session *current, const struct peer_message *message,
+                        uint64_t now_ms)
+{
+    current->heard_ms = now_ms;
+    /* An echo from the future marks a pong that no ping asked for. */
+    if (message != NULL && message->type == PEER_PONG && message->pong.echo_ms <= now_ms &&
+        message->pong.echo_ms > current->alive_ms) {
+        current->alive_ms = message->pong.echo_ms;
+    }
+}
+
 enum duplicate_verdict peer_session_check(struct peer_session *current, uint64_t session_id,
                                           uint64_t now_ms)
 {
@@ -15,6 +26,6 @@ enum duplicate_verdict peer_session_check(struct peer_session *current, uint64_t
         current->rival_id = session_id;
         current->contested_ms = now_ms;
     }
-    bool is_proven = current->heard_ms >= current->contested_ms + DUPLICATE_PROOF_MS;
+    bool is_proven = current->alive_ms > current->contested_ms;
     return is_proven || PLANTED(RESTART_REFUSED) ? DUPLICATE_PROVEN : DUPLICATE_POSSIBLE;
 }

@@ -74,7 +74,9 @@ static bool established_on_frame(struct connection *connection, struct frame_con
                                  struct error *error)
 {
     struct peer *peer = connection->owner;
-    peer->incoming_session.heard_ms = uv_now(peer->transport->loop);
+    peer_session_heard(&peer->incoming_session,
+                       content->kind == FRAME_MESSAGE ? &content->message : NULL,
+                       uv_now(peer->transport->loop));
     if (content->kind == FRAME_MEMBER_HOSTS) {
         node_hosts_learn(peer->transport, &content->members);
         return true;

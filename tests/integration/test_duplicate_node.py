@@ -5,11 +5,12 @@ import harness  # first: it finds grpcio and the stubs
 
 # isort: split
 from harness import wait_until
+from link import Link
 from load import Load
 from test_damage import metrics
 from test_log_loss import status_of
 
-from cluster import Node
+from cluster import Node, execute, set_stock
 
 
 def copy_of(cluster, node):
@@ -60,6 +61,33 @@ class Duplicate(harness.TestCase):
         moved.start()
         wait_until(moved.serving, "the moved node does not serve", 30)
         self.assertEqual([status.duplicate_node for status in cluster.statuses()], ["", ""])
+
+
+class Backlog(harness.TestCase):
+    def test_a_restart_behind_a_slow_link_is_no_duplicate(self):
+        cluster = self.new_cluster(3, election_timeout_ms=2000)
+        far = cluster.nodes[2]
+        link = Link(far.peer_address)
+        self.addCleanup(link.close)
+        members = cluster.initial_cluster.replace(far.peer_address, link.address)
+        for node in cluster.nodes:
+            node.told = ["--id", node.id, "--initial-cluster", members]
+        far.told += ["--peer-address", far.peer_address, "--advertise-peer", link.address]
+        cluster.start()
+        leader = cluster.nodes[0]
+        moved = harness.holdfast("cluster", "transfer-leader", leader.id, endpoints=cluster.endpoints)
+        self.assertEqual(moved.returncode, 0, moved)
+        link.bytes_per_second = 400_000
+        for batch in range(8):
+            rows = [set_stock(f"sku-{batch}-{number}", 5, reason="x" * 200) for number in range(2000)]
+            leader.stubs.ledger.Execute(execute(*rows), timeout=harness.seconds(30))
+        leader.kill()
+        leader.start()
+        wait_until(lambda: "another process is still connected" in leader.log_path.read_text(), "there is no backlog")
+        wait_until(lambda: link.backlog_bytes == 0, "the backlog is not delivered", 60)
+        link.bytes_per_second = None
+        cluster.wait_settled()
+        self.assertEqual([status.duplicate_node for status in cluster.statuses()], ["", "", ""])
 
 
 if __name__ == "__main__":

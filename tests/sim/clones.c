@@ -48,11 +48,12 @@ bool clones_admit_original(struct cluster *cluster, size_t from, size_t to)
     return verdict == DUPLICATE_NO;
 }
 
-void clones_note_message(struct cluster *cluster, size_t from, size_t to)
+void clones_note_message(struct cluster *cluster, size_t from, size_t to,
+                         const struct peer_message *message)
 {
     struct peer_session *session = &cluster->incoming[from][to].session;
     if (cluster->plan.has_clones && session->id == cluster->nodes[from].life) {
-        session->heard_ms = now_ms(cluster, to);
+        peer_session_heard(session, message, now_ms(cluster, to));
     }
 }
 

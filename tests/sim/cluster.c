@@ -34,7 +34,7 @@ static uint64_t ready_at_us(void *context, size_t node)
 static void received(void *context, size_t from, size_t to, struct peer_message *message)
 {
     struct cluster *cluster = context;
-    clones_note_message(cluster, from, to);
+    clones_note_message(cluster, from, to, message);
     sim_node_receive(&cluster->nodes[to], from, message);
 }
 

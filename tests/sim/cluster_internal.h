@@ -107,7 +107,8 @@ void drill_stalls(struct cluster *cluster);
 
 /* Returns false if the node's hello is refused, because its previous process may still run. */
 bool clones_admit_original(struct cluster *cluster, size_t from, size_t to);
-void clones_note_message(struct cluster *cluster, size_t from, size_t to);
+void clones_note_message(struct cluster *cluster, size_t from, size_t to,
+                         const struct peer_message *message);
 /* Call these before and after a quiet spell. */
 void clones_start(struct cluster *cluster);
 void clones_check_refused(struct cluster *cluster);

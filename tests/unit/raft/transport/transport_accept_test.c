@@ -407,9 +407,21 @@ static void a_second_process_is_refused_while_the_first_sends(void **state)
     assert_true(answer_to_copy(fixture).is_temporary);
     assert_string_equal(transport_duplicate(a->transport), "");
 
-    node_peer(a, 2)->incoming_session.contested_ms -= DUPLICATE_PROOF_MS;
+    /* A backlog arrives late, with the answer to an earlier ping, and a pong that nobody asked for.
+     */
+    uint64_t hello_ms = node_peer(a, 2)->incoming_session.contested_ms -= 2000;
+    struct peer_message pong = {.type = PEER_PONG, .pong.echo_ms = hello_ms - 1};
     raw_number(fixture, first, 1);
-    wait_for(fixture, a->received_count == 1);
+    raw_send_frame(fixture, first, frame_of_message(&pong));
+    pong.pong.echo_ms = UINT64_MAX;
+    raw_send_frame(fixture, first, frame_of_message(&pong));
+    wait_for(fixture, a->received_count == 3);
+    assert_true(answer_to_copy(fixture).is_temporary);
+    assert_string_equal(transport_duplicate(a->transport), "");
+
+    pong.pong.echo_ms = hello_ms + 1;
+    raw_send_frame(fixture, first, frame_of_message(&pong));
+    wait_for(fixture, a->received_count == 4);
     const struct frame_content answer = answer_to_copy(fixture);
     assert_false(answer.is_temporary);
     assert_non_null(strstr(answer.refusal, "node 2 runs twice"));
