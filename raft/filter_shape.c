@@ -201,6 +201,7 @@ bool filter_message_is_valid(uint64_t peer_id, const struct peer_message *messag
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
+    case PEER_FITNESS:
         break; /* the node handles these itself, and must not pass them to the replica */
     }
     return error_set(why, "unknown message type %d", (int)message->type);

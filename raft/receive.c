@@ -304,7 +304,7 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
         return receive_reply(replica, peer, message, error);
     case PEER_TIMEOUT_NOW:
         /* A replica that is unfit to lead ignores the request. */
-        return replica->is_halted || replica_has_lost_entries(replica) ||
+        return replica_condition(replica) != PEER_FIT ||
                receive_timeout_now(replica, peer_id, message, error);
     case PEER_INSTALL_SNAPSHOT:
         replica_receive_snapshot(replica, peer_id, message);
@@ -325,6 +325,7 @@ bool replica_receive_message(struct replica *replica, uint64_t peer_id,
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
+    case PEER_FITNESS:
         break; /* handled by the owner; filter_message_is_valid rejects them */
     }
     return true;

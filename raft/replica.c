@@ -131,12 +131,12 @@ static bool complete_writes(struct replica *replica, uint64_t generation, uint64
 static bool log_written(struct replica *replica, uint64_t generation, uint64_t last_index,
                         struct error *error)
 {
+    replica_stall_written(replica);
     if (!complete_writes(replica, generation, last_index)) {
         return error_set(
             error, "the log reported an unexpected write up to %" PRIu64 " of generation %" PRIu64,
             last_index, generation);
     }
-    replica->stall.written_ms = replica->now_ms;
     if (generation != replica->generation && !PLANTED(OLD_GENERATION_COMPLETION)) {
         return true; /* rule 4: the log was truncated after this write was queued */
     }

@@ -44,6 +44,9 @@ struct replica_write {
 /* The state of stall.c. */
 struct replica_stall {
     uint64_t written_ms; /* when a write last completed */
+    uint64_t write_ms;   /* how long that write took */
+    struct replica_fitness fitness;
+    uint64_t unrivaled_ms; /* when the replica last had no fit and much faster quorum beside it */
     /* Leader only: a committed entry that must be durable by deadline_ms; 0 if there is none. */
     uint64_t awaited_index;
     uint64_t deadline_ms;
@@ -343,6 +346,8 @@ void replica_install_when_drained(struct replica *replica);
 void replica_snapshots_close(struct replica *replica);
 
 /* stall.c */
+/* Records that a write has completed. Call it before the write leaves the queue. */
+void replica_stall_written(struct replica *replica);
 /* Resigns if the leader's disk has fallen behind a quorum of followers. */
 void replica_stall_tick(struct replica *replica);
 /* Returns true on a leader that has resigned, until libraft steps down. */

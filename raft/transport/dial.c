@@ -289,6 +289,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
     peer->keeps_marks = content->hello.keeps_marks;
     peer->compares_logs = content->hello.compares_logs;
+    peer->reports_fitness = content->hello.reports_fitness;
     marks_announce(peer);
     transport_store_hello(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,

@@ -108,6 +108,7 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .succeeds_caller = proto->succeeds_caller,
         .keeps_marks = proto->keeps_marks,
         .compares_logs = proto->compares_logs,
+        .reports_fitness = proto->reports_fitness,
         .seen_mark = decode_mark(proto->seen_mark),
     };
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
@@ -500,6 +501,31 @@ static bool decode_member_hosts(const Holdfast__Peer__V1__MemberHosts *proto,
     return true;
 }
 
+static bool decode_fitness(const Fitness *proto, struct peer_message *message, struct error *error)
+{
+    size_t count = proto->n_reached + proto->n_unreached;
+    if (count > LIMIT_NODES) {
+        return error_set(error, "a fitness report has %zu probes (maximum: %d)", count,
+                         LIMIT_NODES);
+    }
+    *message = (struct peer_message){
+        .type = PEER_FITNESS,
+        .fitness = {.condition = proto->condition,
+                    .applied_index = proto->applied_index,
+                    .write_ms = proto->write_ms,
+                    .step_down_reason = proto->step_down_reason,
+                    .step_down_age_ms = proto->step_down_age_ms,
+                    .probes.count = count},
+    };
+    struct peer_probes *probes = &message->fitness.probes;
+    for (size_t i = 0; i < count; i++) {
+        probes->is_reached[i] = i < proto->n_reached;
+        probes->ids[i] =
+            probes->is_reached[i] ? proto->reached[i] : proto->unreached[i - proto->n_reached];
+    }
+    return true;
+}
+
 static bool decode_header(const Header *header, struct bytes body, struct frame_content *content,
                           struct error *error)
 {
@@ -522,6 +548,9 @@ static bool decode_header(const Header *header, struct bytes body, struct frame_
         content->kind = FRAME_MARK;
         content->mark = decode_mark(header->mark);
         return true;
+    case HOLDFAST__PEER__V1__HEADER__BODY_FITNESS: /* later releases may add fields */
+        content->kind = FRAME_MESSAGE;
+        return decode_fitness(header->fitness, &content->message, error);
     default:
         content->kind = FRAME_MESSAGE;
         return decode_message(header, body, &content->message, error);

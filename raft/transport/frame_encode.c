@@ -87,6 +87,7 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.succeeds_caller = hello->succeeds_caller;
     proto.keeps_marks = hello->keeps_marks;
     proto.compares_logs = hello->compares_logs;
+    proto.reports_fitness = hello->reports_fitness;
     *seen_mark = mark_to_proto(&hello->seen_mark);
     proto.seen_mark = seen_mark->sequence != 0 ? seen_mark : NULL;
     return proto;
@@ -423,6 +424,30 @@ static struct frame *build_pong(Header *header, const struct peer_message *messa
     return build(header, NULL, 0);
 }
 
+static struct frame *build_fitness(Header *header, const struct peer_fitness *from)
+{
+    uint64_t reached[LIMIT_NODES];
+    uint64_t unreached[LIMIT_NODES];
+    Fitness fitness = HOLDFAST__PEER__V1__FITNESS__INIT;
+    fitness.condition = from->condition;
+    fitness.applied_index = from->applied_index;
+    fitness.write_ms = from->write_ms;
+    fitness.step_down_reason = from->step_down_reason;
+    fitness.step_down_age_ms = from->step_down_age_ms;
+    fitness.reached = reached;
+    fitness.unreached = unreached;
+    for (size_t i = 0; i < from->probes.count; i++) {
+        if (from->probes.is_reached[i]) {
+            reached[fitness.n_reached++] = from->probes.ids[i];
+        } else {
+            unreached[fitness.n_unreached++] = from->probes.ids[i];
+        }
+    }
+    header->body_case = HOLDFAST__PEER__V1__HEADER__BODY_FITNESS;
+    header->fitness = &fitness;
+    return build(header, NULL, 0);
+}
+
 struct frame *frame_of_message(const struct peer_message *message)
 {
     Header header = HOLDFAST__PEER__V1__HEADER__INIT;
@@ -462,6 +487,8 @@ struct frame *frame_of_message(const struct peer_message *message)
         return build_ping(&header, message);
     case PEER_PONG:
         return build_pong(&header, message);
+    case PEER_FITNESS:
+        return build_fitness(&header, &message->fitness);
     }
     assert(false && "unknown peer message type");
     abort();

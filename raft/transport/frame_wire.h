@@ -31,5 +31,6 @@ typedef Holdfast__Peer__V1__DigestReport DigestReport;
 typedef Holdfast__Peer__V1__DigestDiffers DigestDiffers;
 typedef Holdfast__Peer__V1__Ping Ping;
 typedef Holdfast__Peer__V1__Pong Pong;
+typedef Holdfast__Peer__V1__Fitness Fitness;
 
 #endif

@@ -44,7 +44,8 @@ struct hello {
     /* The sender understands marks (raft/peer_mark.h). A mark records how far a node's data
      * directory has advanced, and each node announces its mark to its peers. */
     bool keeps_marks;
-    bool compares_logs; /* the sender understands log reports (raft/log_report.h) */
+    bool compares_logs;   /* the sender understands log reports (raft/log_report.h) */
+    bool reports_fitness; /* the sender understands PEER_FITNESS */
     /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
      * behind this mark, the directory has been replaced by an older copy. */
     struct peer_mark seen_mark;

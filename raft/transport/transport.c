@@ -159,6 +159,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .checks_hosts = true,
         .keeps_marks = true,
         .compares_logs = true,
+        .reports_fitness = true,
     };
     struct address address;
     if (config->client_address[0] != '\0' &&
@@ -235,6 +236,9 @@ void transport_send(struct transport *transport, uint64_t peer_id,
 {
     struct peer *peer = transport_find_peer(transport, peer_id);
     assert(!transport->closing);
+    if (message->type == PEER_FITNESS && (peer == NULL || !peer->reports_fitness)) {
+        return; /* an earlier release would close the connection */
+    }
     if (peer == NULL || peer->state != DIAL_CONNECTED ||
         !connection_send(peer->outgoing, frame_of_message(message))) {
         transport->statistics.frames_dropped++;

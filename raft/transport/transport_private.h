@@ -99,6 +99,7 @@ struct peer {
     /* The peer understands announced marks. */
     bool keeps_marks;
     bool compares_logs;
+    bool reports_fitness;
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
     /* The incoming connection (accept.c). The next three members come from hello.session,

@@ -31,6 +31,7 @@ static uint64_t term_of(const struct peer_message *message)
     case PEER_CHECKPOINT_PART:
     case PEER_PING:
     case PEER_PONG:
+    case PEER_FITNESS:
         return 0;
     case PEER_DIGEST_REPORT:
     case PEER_DIGEST_DIFFERS:
@@ -288,6 +289,7 @@ void checks_sent(struct checks *checks, size_t node, size_t to, const struct pee
     case PEER_DIGEST_BORNE_OUT:
     case PEER_PING:
     case PEER_PONG:
+    case PEER_FITNESS:
         break;
     }
 }

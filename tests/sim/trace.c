@@ -190,6 +190,7 @@ static void mix_message(struct trace *trace, const struct peer_message *message)
         break;
     case PEER_PING:
     case PEER_PONG:
+    case PEER_FITNESS:
         break;
     }
 }
@@ -292,6 +293,7 @@ static void note_message(struct trace *trace, size_t node, size_t other, int shi
         break;
     case PEER_PING:
     case PEER_PONG:
+    case PEER_FITNESS:
         break; /* told by what becomes of them */
     }
     if (event != TRACE_EVENT_COUNT) {

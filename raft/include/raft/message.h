@@ -9,6 +9,7 @@
 #define RAFT_MESSAGE_H
 
 #include "base/hash.h"
+#include "base/limits.h"
 #include "base/lineage.h"
 #include "raft/entry.h"
 
@@ -41,6 +42,7 @@ enum peer_message_type {
     PEER_PING = 18,
     PEER_PONG = 19,
     PEER_DIGEST_BORNE_OUT = 20, /* leader to member: the majority has the same digest */
+    PEER_FITNESS = 23,          /* node/core/fitness.h */
 };
 
 /* Monotonic timestamps from which nodes compute the age of their state (freshness.c). now_ms is the
@@ -51,6 +53,34 @@ struct peer_clock {
     /* AppendEntries only: the time since a majority last confirmed that the sender is the
      * leader. */
     uint64_t confirmed_ago_ms;
+};
+
+/* Whether a node is fit to lead. The numbers are part of the protocol, and an unknown one means
+ * that the node is unfit. */
+enum peer_condition {
+    PEER_FIT = 0,
+    PEER_LOG_STALLED = 1,
+    PEER_STATE_STALLED = 2,
+    PEER_HALTED = 3,
+    PEER_ABSTAINING = 4,
+};
+
+/* The results of a node's latest probes of other voters' client ports. */
+struct peer_probes {
+    size_t count;
+    uint64_t ids[LIMIT_NODES];
+    bool is_reached[LIMIT_NODES];
+};
+
+struct peer_fitness {
+    uint32_t condition; /* enum peer_condition */
+    /* Why and how long ago the sender last stepped down (enum step_down_reason); 0 if it has not.
+     */
+    uint32_t step_down_reason;
+    uint64_t step_down_age_ms;
+    uint64_t applied_index;
+    uint64_t write_ms; /* see replica_write_ms */
+    struct peer_probes probes;
 };
 
 struct peer_message {
@@ -165,6 +195,7 @@ struct peer_message {
              * plus the time elapsed since. 0 if absent. */
             int64_t ledger_time_ms;
         } pong;
+        struct peer_fitness fitness;
     };
 };
 

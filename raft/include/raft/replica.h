@@ -391,14 +391,31 @@ void replica_discard_entries(struct replica *replica, uint64_t up_to);
 
 /* The stall timeout is this or the election timeout, whichever is longer. */
 #define REPLICA_STALL_MS 1000
+/* A log or a state counts as stalled after this many stall timeouts, so that a cluster of slow
+ * disks stays healthy. */
+#define REPLICA_STALLED_TIMEOUTS 3
 /* For this long after it has resigned, a replica delays its campaigns like a halted one. */
 #define REPLICA_RESIGNED_MS 60000
 
+uint64_t replica_stall_timeout_ms(const struct replica *replica);
 /* Returns how long the log has made no progress on a pending write, or 0 if that is less than three
  * stall timeouts. */
 uint64_t replica_stalled_ms(const struct replica *replica);
 /* Returns how often this replica has given up leadership because of its disk. */
 uint64_t replica_resignations(const struct replica *replica);
+/* Returns the duration of the last log write, or the age of the pending one if that is longer. */
+uint64_t replica_write_ms(const struct replica *replica);
+
+/* What the owner has concluded from the other members' reports. */
+struct replica_fitness {
+    bool is_state_stalled;
+    /* The other voters that are connected and fit are a majority of all voters. */
+    bool has_fit_quorum;
+    uint64_t quorum_write_ms; /* the highest replica_write_ms of the fastest such majority */
+};
+void replica_set_fitness(struct replica *replica, const struct replica_fitness *fitness);
+/* A replica that is not PEER_FIT refuses a leadership transfer, and campaigns last or never. */
+enum peer_condition replica_condition(const struct replica *replica);
 
 /* ---- membership ---- */
 

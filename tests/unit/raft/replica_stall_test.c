@@ -108,6 +108,62 @@ static void a_leader_stays_if_its_followers_stall_one_entry_later(void **state)
     assert_true(replica_can_submit(fixture->replica));
 }
 
+static void set_fit_quorum(struct fixture *fixture, uint64_t write_ms)
+{
+    replica_set_fitness(fixture->replica, &(struct replica_fitness){.has_fit_quorum = true,
+                                                                    .quorum_write_ms = write_ms});
+}
+
+static void a_stalled_leader_resigns_for_a_fit_quorum_that_is_behind(void **state)
+{
+    struct fixture *fixture = *state;
+    set_fit_quorum(fixture, 1);
+    run_for(fixture, 2950, fixture->log_last, 0);
+    assert_true(replica_can_submit(fixture->replica));
+    run_for(fixture, STEP_MS, fixture->log_last, 0);
+    assert_int_equal(replica_resignations(fixture->replica), 1);
+}
+
+static void a_quorum_must_stay_fit_for_a_stall_timeout(void **state)
+{
+    struct fixture *fixture = *state;
+    run_for(fixture, 20000, fixture->log_last, 0);
+    set_fit_quorum(fixture, 20000);
+    run_for(fixture, REPLICA_STALL_MS - STEP_MS, fixture->log_last, 0);
+    assert_true(replica_can_submit(fixture->replica));
+    run_for(fixture, STEP_MS, fixture->log_last, 0);
+    assert_int_equal(replica_resignations(fixture->replica), 1);
+}
+
+static void a_stalled_leader_stays_if_the_fit_quorum_is_slow_too(void **state)
+{
+    struct fixture *fixture = *state;
+    set_fit_quorum(fixture, 2000);
+    run_for(fixture, 8000, fixture->log_last, 0);
+    assert_true(replica_can_submit(fixture->replica));
+    assert_true(fixture_sync_all(fixture));
+    assert_int_equal(replica_write_ms(fixture->replica), 8000);
+}
+
+static void a_stalled_state_refuses_a_transfer_and_campaigns_last(void **state)
+{
+    (void)state;
+    struct fixture *fixture = fixture_new();
+    fixture_found(fixture, 3);
+    fixture->term = 1;
+    assert_true(fixture_start(fixture, 1, 3));
+    assert_true(fixture_receive(fixture, 2, fixture_append(TERM, 1, 1, 1)));
+    replica_set_fitness(fixture->replica, &(struct replica_fitness){.is_state_stalled = true});
+    const struct peer_message transfer = {
+        .type = PEER_TIMEOUT_NOW, .sent_term = TERM, .timeout_now = {TERM, 1, 1}};
+    assert_true(fixture_receive(fixture, 2, transfer));
+    run_for(fixture, UINT64_C(4) * DEFAULT_ELECTION_TIMEOUT_MS, 0, 0);
+    assert_int_equal(fixture->state, REPLICA_FOLLOWER);
+    run_for(fixture, UINT64_C(2) * DEFAULT_ELECTION_TIMEOUT_MS, 0, 0);
+    assert_int_equal(fixture->state, REPLICA_CANDIDATE);
+    fixture_free(fixture);
+}
+
 int main(void)
 {
 #define stalled(test) cmocka_unit_test_setup_teardown(test, start_stalled_leader, free_fixture)
@@ -117,6 +173,10 @@ int main(void)
         stalled(a_leader_that_the_quorum_needs_stays_and_reports),
         stalled(a_leader_stays_if_its_followers_are_slow_too),
         stalled(a_leader_stays_if_its_followers_stall_one_entry_later),
+        stalled(a_stalled_leader_resigns_for_a_fit_quorum_that_is_behind),
+        stalled(a_quorum_must_stay_fit_for_a_stall_timeout),
+        stalled(a_stalled_leader_stays_if_the_fit_quorum_is_slow_too),
+        cmocka_unit_test(a_stalled_state_refuses_a_transfer_and_campaigns_last),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -125,6 +125,10 @@
       "a leader whose disk has stalled keeps sending heartbeats")                                  \
     X(STALLED_STORES_TERM, "stalled-stores-term", "rule 17",                                       \
       "a node writes a new term to its stalled disk")                                              \
+    X(STALLED_AWAITS_LAGGARD, "stalled-awaits-laggard", "rule 17",                                 \
+      "a leader with a stalled log stays while one of the fit followers is behind")                \
+    X(STALLED_STATE_LEADS_ON, "stalled-state-leads-on", "rule 18",                                 \
+      "a leader whose state has stalled does not transfer leadership")                             \
     X(CLONE_ADMITTED, "clone-admitted", "duplicate nodes",                                         \
       "a second process with a node's id replaces the first, which still answers")                 \
     X(RESTART_REFUSED, "restart-refused", "duplicate nodes",                                       \

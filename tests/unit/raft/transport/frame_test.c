@@ -116,6 +116,42 @@ static void pings_and_pongs_come_back(void **state)
     assert_int_equal(out.pong.wall_ms, LIMIT_TIME_MS);
 }
 
+static void fitness_reports_round_trip(void **state)
+{
+    (void)state;
+    struct peer_message out;
+    const struct peer_message report = {.type = PEER_FITNESS,
+                                        .fitness = {.condition = PEER_STATE_STALLED,
+                                                    .step_down_reason = 2,
+                                                    .step_down_age_ms = 7,
+                                                    .applied_index = 8,
+                                                    .write_ms = 9,
+                                                    .probes = {2, {4, 5}, {false, true}}}};
+    frame_round_trip(&report, &out);
+    assert_int_equal(out.fitness.condition, PEER_STATE_STALLED);
+    assert_int_equal(out.fitness.step_down_reason, 2);
+    assert_int_equal(out.fitness.step_down_age_ms, 7);
+    assert_int_equal(out.fitness.applied_index, 8);
+    assert_int_equal(out.fitness.write_ms, 9);
+    assert_int_equal(out.fitness.probes.count, 2);
+    assert_true(out.fitness.probes.ids[0] == 5 && out.fitness.probes.is_reached[0]);
+    assert_true(out.fitness.probes.ids[1] == 4 && !out.fitness.probes.is_reached[1]);
+}
+
+static void a_fitness_report_with_too_many_probes_is_refused(void **state)
+{
+    (void)state;
+    uint64_t ids[LIMIT_NODES] = {0};
+    Holdfast__Peer__V1__Fitness fitness = HOLDFAST__PEER__V1__FITNESS__INIT;
+    fitness.reached = fitness.unreached = ids;
+    fitness.n_reached = LIMIT_NODES;
+    fitness.n_unreached = 1;
+    Holdfast__Peer__V1__Header header = HOLDFAST__PEER__V1__HEADER__INIT;
+    header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_FITNESS;
+    header.fitness = &fitness;
+    frame_must_be_refused(frame_forge_proto(&header, 0), "10 probes");
+}
+
 static void ledger_times_outside_all_times_are_refused(void **state)
 {
     (void)state;
@@ -407,7 +443,7 @@ static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
     struct hello hello;
     memset(&hello, 0xff, sizeof hello);
     hello.checks_hosts = hello.replaces_predecessor = hello.is_fenced = true;
-    hello.succeeds_caller = hello.keeps_marks = hello.compares_logs = true;
+    hello.succeeds_caller = hello.keeps_marks = hello.compares_logs = hello.reports_fitness = true;
     memset(hello.client_address, 'a', LIMIT_ADDRESS_BYTES);
     hello.client_address[LIMIT_ADDRESS_BYTES] = '\0';
     memcpy(hello.peer_address, hello.client_address, sizeof hello.peer_address);
@@ -450,6 +486,8 @@ int main(void)
         cmocka_unit_test(digests_at_no_index_are_refused),
         cmocka_unit_test(a_lineage_without_end_is_refused),
         cmocka_unit_test(pings_and_pongs_come_back),
+        cmocka_unit_test(fitness_reports_round_trip),
+        cmocka_unit_test(a_fitness_report_with_too_many_probes_is_refused),
         cmocka_unit_test(ledger_times_outside_all_times_are_refused),
         cmocka_unit_test(snapshots_with_too_many_members_are_refused),
         cmocka_unit_test(append_entries_come_back),
