@@ -18,7 +18,7 @@ function healthText() {
   if (Number(status.leaderId) === 0) {
     return ['bad', ['Changes are unavailable']];
   }
-  if (status.digestAlarm || status.refuses) {
+  if (status.digestAlarm || status.refuses || status.diskStall || status.commandStall) {
     return ['bad', ['The server needs attention']];
   }
   if (busy) {

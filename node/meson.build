@@ -14,6 +14,7 @@ node_sources = files(
   'node_server.c',
   'node_stop.c',
   'peers.c',
+  'port_probes.c',
   'refusals.c',
   'stock_prefetch.c',
   'stopping.c',

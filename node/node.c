@@ -55,6 +55,7 @@ static void connect_parts(struct node *node)
     struct requests *requests = &node->requests;
     node->peers = (struct peers){
         .core = &node->core, .options = node->options, .certificates = &node->certificates};
+    node->probes = (struct port_probes){.loop = node->loop, .peers = &node->peers};
     node->access =
         (struct access){.core = &node->core, .service = &node->service, .loop = node->loop};
     *requests =
@@ -67,6 +68,7 @@ static void connect_parts(struct node *node)
     watches_open(&node->watches, requests);
     node->cluster = (struct cluster_service){.guard = &node->guard,
                                              .peers = &node->peers,
+                                             .probes = &node->probes,
                                              .verify = &node->verify,
                                              .changes.requests = requests};
     node->verify.requests = requests;
@@ -84,6 +86,7 @@ static void connect_parts(struct node *node)
     node->pages = pages_new(make_metrics);
     node->metrics = (struct metrics){
         .peers = &node->peers,
+        .probes = &node->probes,
         .ledger = &node->ledger,
         .verify = &node->verify,
         .backup = &node->backup,

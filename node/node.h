@@ -17,6 +17,7 @@
 #include "answer_first.h"
 #include "bulk_sender.h"
 #include "log_writer.h"
+#include "port_probes.h"
 #include "recovery/standby_contact.h"
 #include "requests/cluster_guard.h"
 #include "scrub/scrubber.h"
@@ -50,6 +51,7 @@ struct node {
     struct standby_contact contact;
     struct certificates certificates;
     struct peers peers;
+    struct port_probes probes;
     struct bulk_sender bulk_sender;
 
     struct rpc_server *server;
@@ -70,7 +72,6 @@ struct node {
     struct call_traces traces;
 
     struct {
-        bool takes_commands;        /* last status published for the health service "commands" */
         bool counts_for_quorum;     /* last status published for the health service "quorum" */
         uint64_t serving_since_ms;  /* time of the last change of serving status, or of the start */
         uint64_t notice_ms;         /* time of the last "client" warning */

@@ -24,15 +24,21 @@ static bool counts_for_quorum(const struct node *node)
     return is_voter || voters >= 3;
 }
 
-/* Publishes the node's status to the gRPC health service. The service "commands" lets load
- * balancers avoid sending commands to a read-only ledger. */
+/* Returns true if a command that is sent to this serving node would be executed. */
+static bool takes_commands(const struct node *node)
+{
+    return core_leads(&node->core)
+               ? core_executes_commands(&node->core)
+               : !node->core.applier.facts.is_read_only && port_probes_leader_serves(&node->probes);
+}
+
 void node_publish_health(struct node *node, bool serving)
 {
-    node->reported.takes_commands = serving && !node->core.applier.facts.is_read_only;
+    node->metrics.takes_commands = serving && takes_commands(node);
     node->reported.counts_for_quorum = serving && counts_for_quorum(node);
     rpc_server_set_serving(node->server, "", serving);
     rpc_server_set_serving(node->server, "holdfast.v1.Ledger", serving);
-    rpc_server_set_serving(node->server, "commands", node->reported.takes_commands);
+    rpc_server_set_serving(node->server, "commands", node->metrics.takes_commands);
     rpc_server_set_serving(node->server, "quorum", node->reported.counts_for_quorum);
 }
 
@@ -51,8 +57,7 @@ void node_update_health(struct node *node)
     /* Even if the overall status is unchanged, the status of "commands" or "quorum" may have
      * changed. */
     if (serving == node->metrics.is_serving) {
-        bool takes_commands = !node->core.applier.facts.is_read_only;
-        if (serving && (node->reported.takes_commands != takes_commands ||
+        if (serving && (node->metrics.takes_commands != takes_commands(node) ||
                         node->reported.counts_for_quorum != counts_for_quorum(node))) {
             node_publish_health(node, serving);
         }

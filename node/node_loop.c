@@ -136,6 +136,7 @@ static void on_upkeep(uv_timer_t *timer)
         cluster_guard_learn_predecessor(&node->guard, &node->core, node->peers.transport, &error),
         &error);
     stall_report_log(&node->reported.stall, &node->core);
+    port_probes_upkeep(&node->probes);
     node_update_health(node);
     peers_sync_leader(&node->peers);
     node_must("replication", core_upkeep(&node->core, &error), &error);

@@ -31,7 +31,7 @@ bool core_can_serve(const struct core *core)
     if (!core_has_usable_state(core) || damage_find(core, DAMAGE_LOG_TAIL) != NULL) {
         return false;
     }
-    if (replica_stalled_ms(core->replica) != 0) {
+    if (core_is_stalled(core)) {
         return false;
     }
     if (!core_leads(core)) {
@@ -40,6 +40,12 @@ bool core_can_serve(const struct core *core)
     }
     return core_is_caught_up_leader(core) && core_knows_time(core) &&
            !core_expects_version_raise(core);
+}
+
+bool core_executes_commands(const struct core *core)
+{
+    return core_leads(core) && core_can_serve(core) && !core->applier.facts.is_read_only &&
+           !disk_watch_is_low(core->disk_watch) && fitness_commands_stalled_ms(core) == 0;
 }
 
 /* ---- events ---- */
@@ -87,6 +93,10 @@ bool core_receive(struct core *core, uint64_t peer_id, struct peer_message *mess
     uint64_t now = core_now_ms(core);
     if (!core_accepts_messages(core, peer_id)) {
         peer_message_free(message);
+        return core_checked(core, true, error);
+    }
+    if (message->type == PEER_FITNESS) {
+        fitness_receive(core, peer_id, &message->fitness);
         return core_checked(core, true, error);
     }
     contacts_note(&core->contacts, peer_id, now);
@@ -164,6 +174,8 @@ bool core_upkeep(struct core *core, struct error *error)
 {
     reads_sweep(core->reads, core_now_ms(core));
     if (core_is_working(core)) {
+        fitness_upkeep(core);
+        leadership_upkeep(core);
         repair_upkeep(core);
         log_tail_upkeep(core);
         snapshots_upkeep(core->snapshots);

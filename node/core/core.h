@@ -44,6 +44,7 @@
 #include "core/time/ledger_clock.h"
 #include "digests.h"
 #include "disk_watch.h"
+#include "leadership.h"
 #include "proposer.h"
 #include "raft/replica.h"
 #include "reads.h"
@@ -219,6 +220,8 @@ struct core {
     bool clock_warned; /* a clock warning is active */
     uint64_t clock_warned_ms;
     struct contacts contacts; /* tracked for every peer, in any role */
+    struct fitness fitness;
+    struct leadership leadership;
 
     enum replica_state state;
     uint64_t term;
@@ -325,7 +328,7 @@ bool core_change_members(struct core *core, const struct replica_change *change,
                          struct error *why, struct error *error);
 
 /* Transfers leadership, like replica_transfer_leadership. If `to` is 0, chooses the best reachable
- * voter, if there is one. */
+ * voter, if there is one. Refuses a target that reports that it is unfit. */
 bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
                               struct error *error);
 
@@ -354,9 +357,14 @@ bool core_is_caught_up_leader(const struct core *core);
  * while it is in contact with a ready leader. After all nodes have crashed, becoming ready takes
  * longer than the election, because entries must be applied again. */
 bool core_can_serve(const struct core *core);
+/* Returns true if this node is a leader that accepts new commands and executes those that it has.
+ */
+bool core_executes_commands(const struct core *core);
 /* Returns true if so much of the log is unapplied that a linearizable read would wait a long
  * time. */
 bool core_is_behind(const struct core *core);
+/* Returns true if the log or the state is stalled. */
+bool core_is_stalled(const struct core *core);
 /* Computes the age of the applied state (raft/replica.h). Returns false if the age is unknown. */
 bool core_state_age(const struct core *core, uint64_t *age_ms);
 /* Queues a proposal (proposer.h). Returns false if this node is not the leader, it is fenced, its

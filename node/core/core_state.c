@@ -114,8 +114,13 @@ bool core_is_behind(const struct core *core)
 {
     struct replica_status status;
     replica_status_get(core->replica, &status);
-    return status.last_index > status.applied_index + LIMIT_READ_LAG ||
-           replica_stalled_ms(core->replica) != 0;
+    return status.last_index > status.applied_index + LIMIT_READ_LAG || core_is_stalled(core);
+}
+
+bool core_is_stalled(const struct core *core)
+{
+    return replica_stalled_ms(core->replica) != 0 ||
+           replica_condition(core->replica) == PEER_STATE_STALLED;
 }
 
 bool core_state_age(const struct core *core, uint64_t *age_ms)
@@ -171,37 +176,4 @@ void core_fail_pending(struct core *core)
     proposer_abandon(core->proposer);
     core->registered_count = 0; /* registration proposals were abandoned too */
     reads_abandon(core->reads);
-}
-
-/* ---- leadership transfer ---- */
-
-static uint64_t successor(const struct core *core)
-{
-    struct replica_member members[LIMIT_NODES];
-    uint64_t matches[LIMIT_NODES];
-    const struct contacts_view view = core_contacts_view(core, members);
-    for (size_t i = 0; i < view.member_count; i++) {
-        matches[i] = replica_match_index(core->replica, members[i].id);
-    }
-    return contacts_successor(&core->contacts, &view, matches);
-}
-
-bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why)
-{
-    uint64_t id = to != 0 ? to : successor(core);
-    return contacts_disk(&core->contacts, id) != PEER_DISK_LOW ||
-           error_set(why,
-                     "node %" PRIu64 " has less free disk space than its reserve, and as the "
-                     "leader it would refuse all commands; free some space there first",
-                     id);
-}
-
-bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, struct error *why,
-                              struct error *error)
-{
-    uint64_t id = to != 0 ? to : successor(core);
-    return core_checked(
-        core,
-        replica_transfer_leadership(core->replica, id, core_now_ms(core), accepted, why, error),
-        error);
 }

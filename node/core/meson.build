@@ -5,6 +5,8 @@ node_core_sources = files(
   'core_state.c',
   'digests.c',
   'disk_watch.c',
+  'fitness.c',
+  'leadership.c',
   'log_queue.c',
   'opening.c',
   'part_envs.c',

@@ -13,6 +13,7 @@
 #include "core/time/timekeeping.h"
 #include "handlers.h"
 #include "member_view.h"
+#include "port_probes.h"
 #include "requests/cluster_guard.h"
 #include "requests/proto_time.h"
 #include "requests/read_only.h"
@@ -43,6 +44,29 @@ static void describe_damage(const struct core *core, struct damage_description *
     }
     response->damage = description->pointers;
     response->repair = (char *)(uintptr_t)damage_repair_status(core);
+}
+
+/* Storage for the messages that a StatusResponse points to. */
+struct stall_description {
+    struct error disk;
+    struct error commands;
+    struct error ports;
+    struct error step_down;
+};
+
+static void describe_stalls(const struct cluster_service *service,
+                            struct stall_description *description,
+                            Holdfast__V1__StatusResponse *response)
+{
+    const struct core *core = service->peers->core;
+    (void)stall_report_describe(core, &description->disk);
+    stall_report_describe_commands(core, &description->commands);
+    (void)port_probes_describe(service->probes, &description->ports);
+    stall_report_describe_step_down(core, &description->step_down);
+    response->disk_stall = description->disk.text;
+    response->command_stall = description->commands.text;
+    response->unreachable_ports = description->ports.text;
+    response->step_down = description->step_down.text;
 }
 
 void cluster_service_status(void *context, struct rpc_call *call, struct bytes message)
@@ -121,9 +145,8 @@ void cluster_service_status(void *context, struct rpc_call *call, struct bytes m
     (void)fence_split_brain(&peers->fence, core_now_ms(peers->core), &split_brain);
     response.split_brain = split_brain.text;
     response.fenced = fence_is_set(&peers->fence);
-    struct error stall = {0};
-    (void)stall_report_describe(peers->core, &stall);
-    response.disk_stall = stall.text;
+    struct stall_description stalls = {0};
+    describe_stalls(service, &stalls, &response);
     response.duplicate_node = (char *)(uintptr_t)transport_duplicate(peers->transport);
     struct error read_only = {0};
     (void)read_only_is_on(peers->core, &read_only);

@@ -24,6 +24,7 @@ void ledger_service_identify(void *context, struct rpc_call *call, struct bytes 
 struct cluster_service {
     const struct cluster_guard *guard;
     struct peers *peers;
+    const struct port_probes *probes;
     const struct verify_service *verify;
     struct cluster_changes changes;
 };

@@ -13,10 +13,12 @@
 #include "daemon/process_metrics.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "log_writer.h"
+#include "port_probes.h"
 #include "scrub/scrubber.h"
 #include "services/backup_service.h"
 #include "services/handlers.h"
 #include "services/member_view.h"
+#include "stall_report.h"
 #include "storage/state_db.h"
 
 /* ---- the process ---- */
@@ -54,6 +56,13 @@ static void write_raft(const struct metrics *metrics, const struct replica_statu
     metric_gauge(text, "holdfast_serving",
                  "1 if this node serves requests, directly or by forwarding them.",
                  metrics->is_serving);
+    metric_gauge(text, "holdfast_accepts_commands",
+                 "1 if this node executes commands, or can forward them to a leader that does.",
+                 metrics->takes_commands);
+    struct error ports;
+    metric_gauge(text, "holdfast_unreachable_client_ports",
+                 "Connected voters whose client port this node cannot reach. Status names them.",
+                 port_probes_describe(metrics->probes, &ports));
     metric_gauge(text, "holdfast_duplicate_node",
                  "1 if a peer ran twice in the last five minutes. Status reports its addresses.",
                  transport_duplicate(metrics->peers->transport)[0] != '\0');
@@ -172,12 +181,13 @@ static void write_disk(const struct metrics *metrics, struct metrics_text *text)
     metric_begin(text, METRIC_HISTOGRAM, "holdfast_log_write_duration_seconds",
                  "Duration of Raft log writes, including the sync to disk.");
     metric_durations(text, &writes);
-    metric_gauge_ms(text, "holdfast_disk_stalled_seconds",
-                    "Time for which a log write has been pending; 0 unless the disk is stalled.",
-                    (int64_t)replica_stalled_ms(core->replica));
+    metric_gauge_ms(
+        text, "holdfast_disk_stalled_seconds",
+        "Time for which the log or the state has made no progress; 0 unless it is stalled.",
+        (int64_t)stall_report_ms(core));
     metric_counter(text, "holdfast_disk_resignations_total",
                    "Times this node gave up leadership because its disk was stalled or slow.",
-                   replica_resignations(core->replica));
+                   replica_resignations(core->replica) + core->leadership.state_step_downs);
     metric_gauge(text, "holdfast_snapshot_index",
                  "Log index of the last snapshot; 0 if there is none.",
                  snapshots_stored_index(core->snapshots));

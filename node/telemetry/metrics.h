@@ -19,6 +19,7 @@
 struct metrics {
     /* The parts that the page reports on. */
     const struct peers *peers;
+    const struct port_probes *probes;
     const struct ledger_service *ledger;
     const struct verify_service *verify;
     const struct backup_service *backup;
@@ -32,6 +33,7 @@ struct metrics {
     struct durations iterations; /* durations of event-loop iterations */
     uint64_t loop_cpu_ns;        /* the loop's CPU time at the end of the last iteration */
     bool is_serving;
+    bool takes_commands; /* the status of the health service "commands" */
     struct stock_census census;
 };
 

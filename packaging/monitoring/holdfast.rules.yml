@@ -88,6 +88,27 @@ groups:
           summary: "{{ $labels.instance }} is running but not serving"
           description: "The node has no leader, or is still applying its log."
 
+      - alert: HoldfastCommandsFail
+        # Read-only mode and low disk space have their own alerts.
+        expr: >-
+          holdfast_raft_leader == 1 and holdfast_accepts_commands == 0
+          unless (holdfast_read_only == 1 or holdfast_refuses_commands == 1)
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} is the leader, but executes no commands"
+          description: "No other voter could take over. Run holdfast cluster status for the reason."
+
+      - alert: HoldfastClientPortUnreachable
+        expr: holdfast_unreachable_client_ports > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the client port of another voter"
+          description: >-
+            It cannot forward commands while that voter leads. Run holdfast cluster status, and check the firewall,
+            advertise-client and server-cert.
+
       - alert: HoldfastElections
         expr: max by (job) (changes(holdfast_raft_term[15m])) > 3
         labels: {severity: warning}
@@ -122,8 +143,8 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "a log write of {{ $labels.instance }} has been pending for {{ $value | humanizeDuration }}"
-          description: "The node does not count toward the quorum. Check its volume and the kernel log."
+          summary: "the log or the state of {{ $labels.instance }} has been stalled for {{ $value | humanizeDuration }}"
+          description: "The node cannot lead, and with a stalled log it does not count toward the quorum. Check its volume and the kernel log."
 
       - alert: HoldfastDiskSlow
         expr: increase(holdfast_disk_resignations_total[1h]) > 0

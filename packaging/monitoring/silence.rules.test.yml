@@ -68,6 +68,24 @@ tests:
         exp_samples:
           - {labels: '{alertname="HoldfastOrdersMayBeLost", instance="running"}', value: 1}
 
+  - name: a leader that executes no commands, and a client port that cannot be reached
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_raft_leader{job="a", instance="stuck"}', values: "1x10"}
+      - {series: 'holdfast_accepts_commands{job="a", instance="stuck"}', values: "0x10"}
+      - {series: 'holdfast_raft_leader{job="a", instance="follower"}', values: "0x10"}
+      - {series: 'holdfast_accepts_commands{job="a", instance="follower"}', values: "0x10"}
+      - {series: 'holdfast_unreachable_client_ports{job="a", instance="follower"}', values: "1x10"}
+      - {series: 'holdfast_raft_leader{job="b", instance="read-only"}', values: "1x10"}
+      - {series: 'holdfast_accepts_commands{job="b", instance="read-only"}', values: "0x10"}
+      - {series: 'holdfast_read_only{job="b", instance="read-only"}', values: "1x10"}
+    promql_expr_test:
+      - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing", alertname=~"HoldfastC(ommands|lient).*"})'
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HoldfastCommandsFail", instance="stuck"}', value: 1}
+          - {labels: '{alertname="HoldfastClientPortUnreachable", instance="follower"}', value: 1}
+
   - name: the last backup must pass verification, from ledger version 6 on
     interval: 1m
     input_series:

@@ -154,7 +154,7 @@ class Load:
         self.cluster.check_sound()
 
 
-def filling(case, cluster, commands=2000):
+def filling(case, cluster, commands=2000, nodes=None):
     """Much, beside the load: batches of about a megabyte of new records, so that write buffers are flushed, tables compacted, segments end.
 
     Returns what stops it; the end of the test does so too.
@@ -163,7 +163,7 @@ def filling(case, cluster, commands=2000):
     long = "x" * 200
 
     def run():
-        client = Client([node.client_address for node in cluster.nodes], attempt_timeout=10)
+        client = Client([node.client_address for node in nodes or cluster.nodes], attempt_timeout=10)
         try:
             batch = 0
             while not end.is_set():

@@ -68,6 +68,7 @@ gate_cases = {
   'released_open_work': ['FromThirdRelease.test_open_work'],
   'released_upgrade': ['FromSecondRelease.test_there_and_back_under_load'],
   'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
+  'step_down': ['ClientPorts.test_a_leader_whose_certificate_names_the_wrong_host_steps_down'],
   'stalled_disk': ['Removal.test_a_removal_cannot_depend_on_a_stalled_disk'],
 }
 integration_programs = [holdfastd, holdfastd_next, holdfast, gateway, disk_faults, clock_offset, integration_stubs]
@@ -202,6 +203,7 @@ foreach each : [
     ['prefetch', 120, 1],
     ['failover', 180, 0],
     ['stalled_disk', 300, 0],
+    ['step_down', 900, 0],
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],
   ]

@@ -143,6 +143,8 @@ void checks_replaced(struct checks *checks, size_t node, uint64_t applied_index,
 void checks_repaired(struct checks *checks, size_t node, uint64_t index);
 /* The node knows that its state is damaged. */
 void checks_damaged(struct checks *checks, size_t node);
+/* Applying an entry hangs on the node. */
+void checks_state_stalled(struct checks *checks, size_t node);
 /* The program that the node runs from now on knows ledger versions up to this one. Before
  * checks_started. */
 void checks_program(struct checks *checks, size_t node, unsigned version_known);

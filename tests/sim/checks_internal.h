@@ -132,6 +132,7 @@ struct node_view {
     uint64_t applied_index;
     uint64_t hands_to;       /* an id: it hands over its leadership; 0: it does not */
     bool was_damaged;        /* it may hand over without having applied its log */
+    bool was_stalled;        /* likewise */
     uint64_t repaired_index; /* where the copy stands that it is about to go on with; 0: none */
 
     /* All its lives. */

@@ -418,6 +418,7 @@ void checks_log_found(struct checks *checks, size_t node, uint64_t first_index,
         view->applied_index = 0;
         view->hands_to = 0;
         view->was_damaged = false;
+        view->was_stalled = false;
         view->repaired_index = 0;
     }
     free((void *)found.items);

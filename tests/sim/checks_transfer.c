@@ -14,6 +14,11 @@ void checks_transferring(struct checks *checks, size_t node, uint64_t to)
     }
 }
 
+void checks_state_stalled(struct checks *checks, size_t node)
+{
+    checks->nodes[node].was_stalled = true;
+}
+
 void checks_transfer_asked(struct checks *checks, size_t node, uint64_t first_index)
 {
     const struct node_view *view = &checks->nodes[node];
@@ -34,7 +39,7 @@ void checks_timeout_now(struct checks *checks, size_t node, size_t to,
     if (checks->world->failed) {
         return;
     }
-    if ((view->applied_index != view->asked.last && !view->was_damaged) ||
+    if ((view->applied_index != view->asked.last && !view->was_damaged && !view->was_stalled) ||
         message->timeout_now.last_log_index != view->asked.last) {
         world_fail(checks->world, CHECK_TRANSFER,
                    "n%zu hands over to n%zu at %" PRIu64 ", it has applied %" PRIu64 " of %" PRIu64

@@ -125,6 +125,8 @@ CAUGHT = {
     "low-disk-goes-round": Planted(("reserve",), 60, LOW_DISKS, first=6),
     "stalled-leads-on": Planted(("stall",), 20, STALLS),
     "stalled-stores-term": Planted(("stall",), 20, STALLS),
+    "stalled-awaits-laggard": Planted(("stall",), 40, STALLS),
+    "stalled-state-leads-on": Planted(("stall",), 40, STALLS),
     "clone-admitted": Planted(("quiet", "clone"), 20, CLONES),
     "restart-refused": Planted(("clone",), 20, CLONES),
     "scan-halts": Planted(("repair",), 20, DAMAGE),

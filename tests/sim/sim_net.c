@@ -215,6 +215,16 @@ void sim_net_send_bulk(struct sim_net *net, size_t from, size_t to,
     send(net, from, to, message, true);
 }
 
+void sim_net_post_report(struct sim_net *net, size_t from, size_t to,
+                         const struct peer_fitness *report)
+{
+    struct sim_net_link *link = &net->links[from][to];
+    if (link->connected && !link->cut) {
+        link->has_report = true;
+        link->report = *report;
+    }
+}
+
 /* ---- connections ---- */
 
 void sim_net_cut(struct sim_net *net, size_t from, size_t to, bool cut)
@@ -273,6 +283,7 @@ static void hang_up(struct sim_net *net, size_t from, size_t to)
 {
     net->links[from][to].connection++;
     net->links[from][to].connected = false;
+    net->links[from][to].has_report = false;
 }
 
 void sim_net_break(struct sim_net *net, size_t from, size_t to)

@@ -51,6 +51,8 @@ struct sim_net_link {
     uint64_t last_at_us;
     uint64_t sent;    /* messages, ever */
     uint64_t arrived; /* the highest of their numbers */
+    bool has_report;  /* see sim_net_post_report */
+    struct peer_fitness report;
 };
 
 struct flight;
@@ -79,6 +81,10 @@ void sim_net_send(struct sim_net *net, size_t from, size_t to, const struct peer
 /* The same over a connection of its own: neither waits for the other. */
 void sim_net_send_bulk(struct sim_net *net, size_t from, size_t to,
                        const struct peer_message *message);
+/* Leaves a fitness report on the link, for the receiver's next upkeep. Reports cause no events and
+ * draw no random numbers, so a run changes only if a node acts on one. */
+void sim_net_post_report(struct sim_net *net, size_t from, size_t to,
+                         const struct peer_fitness *report);
 void sim_net_cut(struct sim_net *net, size_t from, size_t to, bool cut);
 /* The node has come up: everybody dials everybody. */
 void sim_net_up(struct sim_net *net, size_t node);

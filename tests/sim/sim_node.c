@@ -463,6 +463,7 @@ void sim_node_spoil(struct sim_node *node)
 void sim_node_mend(struct sim_node *node)
 {
     node->stalled_until_us = 0;
+    node->state_stalled_until_us = 0;
     node->shall_spoil = false;
     sim_disk_mend(node->disk);
     sim_states_fail_at(node->states, 0);

@@ -91,10 +91,11 @@ struct sim_node {
     bool is_booted;         /* since the power came back: its monotonic clock runs */
     uint64_t disk_least_us; /* of a write to the log */
     uint64_t disk_most_us;
-    uint64_t stalled_until_us;    /* no write to the log completes before this time */
-    bool disk_is_faulty;          /* it may refuse: to be mended before it is relied on */
-    uint64_t failures_seen;       /* of the disk's operations, that were its fault */
-    uint64_t state_failures_seen; /* the same of the state's databases */
+    uint64_t stalled_until_us;       /* no write to the log completes before this time */
+    uint64_t state_stalled_until_us; /* no entry is applied in the pool before this time */
+    bool disk_is_faulty;             /* it may refuse: to be mended before it is relied on */
+    uint64_t failures_seen;          /* of the disk's operations, that were its fault */
+    uint64_t state_failures_seen;    /* the same of the state's databases */
     bool state_is_faulty;
     uint64_t pool_most_us; /* that a piece of work takes */
     unsigned pool_refuses_permille;

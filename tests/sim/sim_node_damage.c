@@ -215,6 +215,7 @@ static bool could_hand_over(const struct core *core)
     struct replica_member members[LIMIT_NODES];
     struct replica_status status;
     const struct contacts_view view = core_contacts_view(core, members);
+    struct error why;
     bool has_successor = false;
     replica_status_get(core->replica, &status);
     for (size_t i = 0; i < view.member_count; i++) {
@@ -222,6 +223,7 @@ static bool could_hand_over(const struct core *core)
         has_successor =
             has_successor || (id != view.self_id && members[i].role == REPLICA_VOTER &&
                               contacts_is_reachable(&core->contacts, &view, id) &&
+                              fitness_may_lead(core, id, &why) &&
                               replica_match_index(core->replica, id) == status.last_index);
     }
     return has_successor && status.transferring_to == 0;

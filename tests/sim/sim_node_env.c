@@ -107,7 +107,12 @@ static void send_by(struct sim_node *node, uint64_t peer_id, const struct peer_m
 
 static void send(void *context, uint64_t peer_id, const struct peer_message *message)
 {
-    send_by(context, peer_id, message, false);
+    struct sim_node *node = context;
+    if (message->type != PEER_FITNESS) {
+        send_by(node, peer_id, message, false);
+    } else if (!node->is_crashing) {
+        sim_net_post_report(node->net, node->number, (size_t)peer_id - 1, &message->fitness);
+    }
 }
 
 static void send_bulk(void *context, uint64_t peer_id, const struct peer_message *message)

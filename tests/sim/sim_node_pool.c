@@ -13,6 +13,8 @@
 
 #include "sim_node_internal.h"
 
+#define STATE_STALL_POLL_US 20000
+
 static struct sim_node_work *find_work(struct sim_node *node, const struct pool_work *work)
 {
     size_t place = 0;
@@ -90,6 +92,12 @@ static void begin(void *owner, void *object, uint64_t life)
 {
     struct sim_node *node = owner;
     if (is_put_off(node, begin, object, life)) {
+        return;
+    }
+    if (object == &node->core.applier.work && node->state_stalled_until_us > node->world->now_us) {
+        checks_state_stalled(node->checks, node->number);
+        world_was_idle(node->world);
+        world_after(node->world, STATE_STALL_POLL_US, begin, node, object, life);
         return;
     }
     run(node, find_work(node, object));

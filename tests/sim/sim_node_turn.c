@@ -297,6 +297,20 @@ void node_after_event(struct sim_node *node)
 
 /* ---- upkeep ---- */
 
+static bool receive_reports(struct sim_node *node, struct error *error)
+{
+    bool ok = true;
+    for (size_t from = 0; from < node->plan->node_count && ok; from++) {
+        struct sim_net_link *link = &node->net->links[from][node->number];
+        if (link->has_report) {
+            struct peer_message message = {.type = PEER_FITNESS, .fitness = link->report};
+            link->has_report = false;
+            ok = core_receive(&node->core, from + 1, &message, error);
+        }
+    }
+    return ok;
+}
+
 static void upkeep(void *owner, void *object, uint64_t life)
 {
     struct sim_node *node = owner;
@@ -312,7 +326,8 @@ static void upkeep(void *owner, void *object, uint64_t life)
         world_at(world, node->paused_until_us, upkeep, node, NULL, life);
         return;
     }
-    if (node_survives(node, core_upkeep(&node->core, &error), &error)) {
+    bool ok = receive_reports(node, &error) && core_upkeep(&node->core, &error);
+    if (node_survives(node, ok, &error)) {
         node_check_halted_leader(node);
         world_after(world, UINT64_C(1000) * CORE_UPKEEP_MS, upkeep, node, NULL, life);
         node_after_event(node);

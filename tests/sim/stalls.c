@@ -1,5 +1,5 @@
 /*
- * stalls.c - disks whose log writes hang or take seconds. In a storm, any disk stalls at any time.
+ * stalls.c - logs and states that hang, and slow disks. In a storm, any of them stalls at any time.
  * In a quiet cluster, a drill checks that commands are answered within a bound.
  */
 #include <inttypes.h>
@@ -11,6 +11,20 @@
 /* The election timeouts that a failover may take after the stall timeout, including split votes. */
 #define FAILOVER_TIMEOUTS 12
 #define SLOW_COMMANDS     3
+#define STALLED_US        (UINT64_C(1000) * REPLICA_STALLED_TIMEOUTS * REPLICA_STALL_MS)
+/* Enough for some followers to need a snapshot. */
+#define MAX_MISSED_COMMANDS 100
+/* Time for a restarted node to connect and to report its fitness. */
+#define RETURN_US UINT64_C(1000000)
+
+/* The next entry is applied in the pool, and hangs there. */
+static void stall_state(struct sim_node *node, uint64_t until_us)
+{
+    node->state_stalled_until_us = until_us;
+    if (node->is_up) {
+        node->core.applier.heavy_expected++;
+    }
+}
 
 static void stall_a_disk(void *owner, void *object, uint64_t storm)
 {
@@ -27,7 +41,11 @@ static void stall_a_disk(void *owner, void *object, uint64_t storm)
     }
     uint64_t us = sim_random_between(&world->random, 1, MAX_STALL_US);
     trace_note(&world->trace, node->number, TRACE_DISK_SLOW, us);
-    node->stalled_until_us = world->now_us + us;
+    if (sim_random_chance(&world->random, 300)) {
+        stall_state(node, world->now_us + us);
+    } else {
+        node->stalled_until_us = world->now_us + us;
+    }
     stalls_begin_storm(cluster);
 }
 
@@ -80,6 +98,52 @@ static void drill_stalled_disk(struct cluster *cluster, struct sim_node *node)
     }
 }
 
+static void drill_stalled_state(struct cluster *cluster, struct sim_node *node)
+{
+    struct world *world = &cluster->world;
+    /* A leader may have stepped down in the storm. */
+    world_run_until(world, world->now_us + UINT64_C(1000) * STEP_DOWN_GAP_MS);
+    cluster_wait_settled(cluster);
+    stall_state(node, UINT64_MAX);
+    wait_for_answer(cluster, STALLED_US + failover_us(cluster));
+    world_run_until(world, world->now_us + MAX_STALL_US);
+    if (world->failed) {
+        return;
+    }
+    if (core_can_serve(&node->core)) {
+        world_fail(world, CHECK_STALL, "n%zu is healthy with a stalled state", node->number + 1);
+    } else if (sim_node_hand_over(cluster_leader(cluster), node->number + 1)) {
+        world_fail(world, CHECK_STALL, "leadership is transferred to the stalled n%zu",
+                   node->number + 1);
+    }
+}
+
+/* The leader's log stalls while the quorum needs it. Then the absent followers return, behind. */
+static void drill_lagging_followers(struct cluster *cluster, struct sim_node *leader)
+{
+    struct world *world = &cluster->world;
+    size_t count = cluster->plan.node_count;
+    size_t absent = count - (count / 2 + 1);
+    for (size_t i = 1; i <= absent; i++) {
+        struct sim_node *node = &cluster->nodes[(leader->number + i) % count];
+        node->is_held_down = true;
+        sim_node_end(node, SIM_KILLED);
+    }
+    for (uint64_t i = sim_random_between(&world->random, 1, MAX_MISSED_COMMANDS); i > 0; i--) {
+        wait_for_answer(cluster, failover_us(cluster));
+    }
+    leader->stalled_until_us = UINT64_MAX;
+    cluster->majority_serves = false;
+    (void)cluster_serves(cluster); /* sends the command that hangs */
+    world_run_until(world, world->now_us + MAX_STALL_US);
+    for (size_t i = 1; i <= absent && !world->failed; i++) {
+        struct sim_node *node = &cluster->nodes[(leader->number + i) % count];
+        node->is_held_down = false;
+        sim_node_start(node);
+    }
+    wait_for_answer(cluster, RETURN_US + failover_us(cluster));
+}
+
 static void drill_slow_leader(struct cluster *cluster, struct sim_node *leader)
 {
     slow_down(leader);
@@ -112,7 +176,7 @@ void drill_stalls(struct cluster *cluster)
         return;
     }
     struct sim_node *leader = cluster_leader(cluster);
-    switch (sim_random_below(&world->random, 4)) {
+    switch (sim_random_below(&world->random, 7)) {
     case 0:
         drill_stalled_disk(cluster, leader);
         break;
@@ -121,6 +185,15 @@ void drill_stalls(struct cluster *cluster)
         break;
     case 2:
         drill_slow_leader(cluster, leader);
+        break;
+    case 3:
+        drill_stalled_state(cluster, leader);
+        break;
+    case 4:
+        drill_stalled_state(cluster, &cluster->nodes[(leader->number + 1) % count]);
+        break;
+    case 5:
+        drill_lagging_followers(cluster, leader);
         break;
     default:
         drill_slow_cluster(cluster, leader);

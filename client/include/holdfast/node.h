@@ -136,9 +136,12 @@ typedef struct hf_status {
     uint64_t verified_records;
     uint64_t verified_files;
     uint64_t files_to_verify;   /* includes verified_files */
-    const char *disk_stall;     /* describes a log write that is pending for seconds; "": none */
+    const char *disk_stall;     /* describes a stalled log or state; "": none */
     const char *duplicate_node; /* describes a peer that has recently run twice; "": none */
     const char *possible_loss;  /* why acknowledged writes may be lost; "": no known reason */
+    const char *command_stall;  /* leader only: describes commands that do not complete; "": none */
+    const char *unreachable_ports; /* describes client ports that the node cannot reach; "": none */
+    const char *step_down; /* why a leader recently transferred leadership by itself; "": none */
 } hf_status;
 
 HF_API HF_MUST_CHECK hf_verdict hf_get_status(hf_client *client, const char *endpoint,

@@ -43,6 +43,9 @@ static void fill_status(hf_status *status, struct arena *arena,
     status->remote = reply->remote;
     status->split_brain = decode_text(arena, reply->split_brain);
     status->disk_stall = decode_text(arena, reply->disk_stall);
+    status->command_stall = decode_text(arena, reply->command_stall);
+    status->unreachable_ports = decode_text(arena, reply->unreachable_ports);
+    status->step_down = decode_text(arena, reply->step_down);
     status->duplicate_node = decode_text(arena, reply->duplicate_node);
     status->possible_loss = decode_text(arena, reply->possible_loss);
     status->fenced = reply->fenced;

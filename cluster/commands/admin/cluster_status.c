@@ -123,14 +123,12 @@ static void warn(const struct node_answer *answer, const char *before, const cha
     buffer_free(&line);
 }
 
-/* Reports that the ledger is read-only. The setting applies to all nodes, so it is printed only
- * once. */
-static void report_read_only(const struct nodes *nodes)
+/* Prints a message about the whole cluster, which every node reports, unless it is empty. */
+static void report_once(const char *text)
 {
-    const hf_status *most_current = nodes_most_current(nodes);
     struct buffer line = {0};
-    if (most_current->read_only[0] != '\0') {
-        append_printable(&line, bytes_of_string(most_current->read_only));
+    if (text[0] != '\0') {
+        append_printable(&line, bytes_of_string(text));
         fprintf(stderr, "%.*s\n", (int)line.len, (const char *)line.data);
     }
     buffer_free(&line);
@@ -178,6 +176,8 @@ static void report_node_problems(struct cli *cli, const struct nodes *nodes)
             warn(answer, "warning: ", "", answer->status->clock_warning);
             warn(answer, "ALARM: ", "", answer->status->digest_alarm);
             warn(answer, "ALARM: ", "", answer->status->disk_stall);
+            warn(answer, "ALARM: ", "", answer->status->command_stall);
+            warn(answer, "warning: ", "", answer->status->unreachable_ports);
             warn(answer, "ALARM: ", " reports", answer->status->duplicate_node);
             warn(answer, "ALARM: ", "", answer->status->possible_loss);
             warn_of_damage(nodes, answer);
@@ -255,7 +255,8 @@ static void print_status(struct cli *cli, const struct endpoints *endpoints, str
     stdout_flush();
     report_node_problems(cli, nodes);
     if (any_answered) {
-        report_read_only(nodes);
+        report_once(nodes_most_current(nodes)->step_down);
+        report_once(nodes_most_current(nodes)->read_only);
         (void)split_brain_print(nodes, "warning: ");
         warn_of_even_voters(nodes);
         suggest_upgrade(nodes);

@@ -41,6 +41,9 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
     } else if (leader != NULL && leader->disk_stall[0] != '\0') {
         buffer_printf(line, "Node %" PRIu64 " is the leader; commands wait for its stalled disk",
                       leader->node_id);
+    } else if (leader != NULL && leader->command_stall[0] != '\0') {
+        buffer_printf(line, "Node %" PRIu64 " is the leader; commands are not completing",
+                      leader->node_id);
     } else if (leader != NULL) {
         bool refuses = leader->refuses[0] != '\0' || leader->read_only[0] != '\0';
         buffer_printf(line, "Node %" PRIu64 " is the leader; commands are %s", leader->node_id,

@@ -46,16 +46,18 @@ static bool was_tried(const struct repair *repair, uint64_t id)
     return false;
 }
 
-/* Returns true if the voter may become the successor. A halted leader accepts any voter. Otherwise
- * the voter must not be known to be damaged, and must not need a snapshot: the next entry that it
- * needs must still be in the leader's log. */
+/* Returns true if the voter may become the successor. It must not report that it is unfit.
+ * Unless the leader is halted, the voter also must not be known to be damaged, and must not need a
+ * snapshot: the next entry that it needs must still be in the leader's log. */
 static bool is_candidate(const struct core *core, uint64_t id)
 {
     struct replica_status status;
+    struct error ignored;
     replica_status_get(core->replica, &status);
-    return core_is_halted(core) ||
-           (repair_answer_of(core, id) != REPAIR_DAMAGED &&
-            replica_match_index(core->replica, id) + 1 >= status.first_index);
+    return fitness_may_lead(core, id, &ignored) &&
+           (core_is_halted(core) ||
+            (repair_answer_of(core, id) != REPAIR_DAMAGED &&
+             replica_match_index(core->replica, id) + 1 >= status.first_index));
 }
 
 /* Returns the reachable, untried candidate with the longest log, or 0 if there is none. */
@@ -77,8 +79,8 @@ static uint64_t untried_successor(const struct core *core)
     return best;
 }
 
-/* Chooses the next target, and starts over once all have been tried. Targets rotate because a voter
- * that is also halted ignores the transfer. */
+/* Chooses the next target, and starts over once all have been tried. Targets rotate because a
+ * halted voter of an earlier release does not report that it is unfit, and ignores the transfer. */
 static uint64_t choose_successor(struct core *core)
 {
     struct repair *repair = &core->repair;

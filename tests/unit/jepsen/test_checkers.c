@@ -305,6 +305,14 @@ static void test_recovery(void **state)
     expect_with(check_recovery, &options, CHECK_INVALID, "during disk-stall, no command",
                 FAULT("start-disk-stall", 1) ANSWERED(2, 3) ANSWERED(4, 9)
                     FAULT("stop-disk-stall", 10) ANSWERED(11, 12));
+    /* Nor must a blocked client port, unless a leader may have stepped down within a minute. */
+    expect_with(check_recovery, &options, CHECK_INVALID, "during client-port, no command",
+                FAULT("start-client-port", 1) ANSWERED(2, 9) FAULT("stop-client-port", 10)
+                    ANSWERED(11, 12));
+    expect_with(check_recovery, &options, CHECK_VALID, NULL,
+                FAULT("start-client-port", 1) FAULT("stop-client-port", 4) ANSWERED(5, 6)
+                    FAULT("start-client-port", 20) ANSWERED(21, 29) FAULT("stop-client-port", 30)
+                        ANSWERED(31, 32));
     /* answered, but not well */
     expect_with(check_recovery, &options, CHECK_INVALID, "at 8.0 s the cluster was not healthy",
                 FAULT("start-kill", 1) FAULT("stop-kill", 2) ANSWERED(2, 3)
