@@ -50,7 +50,7 @@ jepsen_plan_dep = declare_dependency(link_with: jepsen_plan_lib,
 
 chaos = executable('chaos',
   files('nemeses/clocks.c', 'nemeses/corruption.c', 'nemeses/disks.c', 'nemeses/flips.c', 'nemeses/nemesis_helpers.c', 'nemeses/links.c', 'nemeses/member_plan.c',
-    'nemeses/clones.c', 'nemeses/member_changes.c', 'nemeses/nemeses.c', 'nemeses/partitions.c', 'nemeses/processes.c',
+    'nemeses/clones.c', 'nemeses/member_changes.c', 'nemeses/nemeses.c', 'nemeses/partitions.c', 'nemeses/ports.c', 'nemeses/processes.c',
     'runner/campaign.c', 'runner/certificates.c', 'runner/compare_digests.c', 'runner/directory.c', 'runner/interrupt.c', 'runner/main.c', 'runner/programs.c',
     'runner/provenance.c', 'runner/run.c', 'runner/shortfall.c', 'runner/stage.c', 'runner/storm.c', 'runner/run_summary.c'),
   dependencies: [jepsen_plan_dep, jepsen_run_dep, jepsen_load_dep, tls_issue_dep])

@@ -15,7 +15,8 @@
  * starts.
  *
  * A stalled disk or a clone leaves a working quorum. If it is the only fault of its storm, commands
- * must also get responses while it lasts.
+ * must also get responses while it lasts. So must they while the leader's client port is blocked,
+ * unless an earlier fault may have used up the one step-down that a minute allows.
  *
  * The nemesis (the fault injector) records a :not-healthy event if the cluster did not become
  * healthy in time, for example because a node is down, is not a voter, or lags behind. That event
@@ -28,6 +29,7 @@
 #include "faults.h"
 
 #define PROGRESS_LIMIT_NS INT64_C(5000000000)
+#define STEP_DOWN_GAP_NS  INT64_C(60000000000)
 
 struct recovery {
     struct check *check;
@@ -172,11 +174,24 @@ static void check_storm(struct recovery *recovery, const struct fault_window *la
     }
 }
 
+static bool must_progress(const struct recovery *recovery, const struct fault_window *window)
+{
+    if (!bytes_equal(window->name, BYTES_LITERAL("client-port"))) {
+        return bytes_equal(window->name, BYTES_LITERAL("disk-stall")) ||
+               bytes_equal(window->name, BYTES_LITERAL("clone"));
+    }
+    for (const struct fault_window *earlier = recovery->windows; earlier < window; earlier++) {
+        if (!earlier->moment && earlier->until_ns > window->from_ns - STEP_DOWN_GAP_NS) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void check_progress(const struct recovery *recovery, const struct fault_window *window)
 {
     const struct history *history = recovery->history;
-    if (!bytes_equal(window->name, BYTES_LITERAL("disk-stall")) &&
-        !bytes_equal(window->name, BYTES_LITERAL("clone"))) {
+    if (!must_progress(recovery, window)) {
         return;
     }
     int64_t from_ns = window->from_ns;

@@ -18,8 +18,9 @@ extern const struct nemesis nemesis_flip_log, nemesis_flip_state, nemesis_flip_t
     nemesis_flip_any;                              /* flips.c */
 extern const struct nemesis nemesis_corrupt_state; /* corruption.c */
 extern const struct nemesis nemesis_member_replace, nemesis_member_grow, nemesis_member_lost,
-    nemesis_leader_transfer, nemesis_snapshots; /* member_changes.c */
-extern const struct nemesis nemesis_clone;      /* clones.c */
+    nemesis_leader_transfer, nemesis_snapshots;  /* member_changes.c */
+extern const struct nemesis nemesis_clone;       /* clones.c */
+extern const struct nemesis nemesis_client_port; /* ports.c */
 
 const struct nemesis *const nemeses[] = {
     &nemesis_partition_one,
@@ -65,5 +66,6 @@ const struct nemesis *const nemeses[] = {
     &nemesis_leader_transfer,
     &nemesis_snapshots,
     &nemesis_clone,
+    &nemesis_client_port,
     NULL,
 };

@@ -22,6 +22,7 @@
 #include <errno.h>
 #include <linux/virtio_net.h>
 #include <netinet/ip.h>
+#include <netinet/tcp.h>
 #include <pthread.h>
 #include <sched.h>
 #include <signal.h>
@@ -77,6 +78,7 @@ struct network {
     int stop_fd;
     pthread_mutex_t mutex; /* protects all members below */
     struct link links[NETWORK_HOSTS][NETWORK_HOSTS];
+    uint16_t blocked_ports[NETWORK_HOSTS]; /* 0 if none is blocked */
     struct network_counts counts;
     struct random random;
     /* Binary heap of delayed packets, earliest first. Only the switch thread uses it. */
@@ -233,6 +235,20 @@ static uint32_t destination_of(const struct network *network, const uint8_t *dat
     return is_ours ? (uint32_t)address[3] - 1 : network->host_count;
 }
 
+/* The packet must have a complete IPv4 header. */
+static bool is_for_tcp_port(const uint8_t *data, size_t len, uint16_t port)
+{
+    struct iphdr ip;
+    struct tcphdr tcp;
+    memcpy(&ip, data + sizeof(struct virtio_net_hdr), sizeof ip);
+    size_t offset = sizeof(struct virtio_net_hdr) + (size_t)ip.ihl * 4;
+    if (ip.protocol != IPPROTO_TCP || len < offset + sizeof tcp) {
+        return false;
+    }
+    memcpy(&tcp, data + offset, sizeof tcp);
+    return ntohs(tcp.dest) == port;
+}
+
 static void forward_packet(struct network *network, uint32_t from, const uint8_t *data, size_t len)
 {
     uint32_t to = destination_of(network, data, len);
@@ -242,6 +258,10 @@ static void forward_packet(struct network *network, uint32_t from, const uint8_t
     const struct network_fault *fault = &network->links[from][to].fault;
     if (fault->cut) {
         network->counts.cut++;
+        return;
+    }
+    if (network->blocked_ports[to] != 0 && is_for_tcp_port(data, len, network->blocked_ports[to])) {
+        network->counts.blocked++;
         return;
     }
     if (random_chance(network, fault->loss_permille)) {
@@ -460,6 +480,13 @@ struct network_fault network_fault_of(struct network *network, uint32_t from, ui
     struct network_fault fault = link->fault;
     pthread_mutex_unlock(&network->mutex);
     return fault;
+}
+
+void network_block_port(struct network *network, uint32_t host, uint16_t port)
+{
+    pthread_mutex_lock(&network->mutex);
+    network->blocked_ports[index_of(network, host)] = port;
+    pthread_mutex_unlock(&network->mutex);
 }
 
 void network_heal(struct network *network)

@@ -43,6 +43,7 @@ struct network_fault {
 struct network_counts {
     uint64_t delivered; /* includes duplicates */
     uint64_t cut;
+    uint64_t blocked;    /* dropped by network_block_port */
     uint64_t lost;       /* dropped at random (loss_permille) */
     uint64_t overflowed; /* dropped because a queue in the switch or the kernel was full */
     uint64_t duplicated;
@@ -65,6 +66,8 @@ bool network_enter(struct network *network, uint32_t host, struct error *error);
 void network_set_fault(struct network *network, uint32_t from, uint32_t to,
                        struct network_fault fault);
 struct network_fault network_fault_of(struct network *network, uint32_t from, uint32_t to);
+/* Drops all packets to this TCP port of the host, as a firewall would. Port 0 ends that. */
+void network_block_port(struct network *network, uint32_t host, uint16_t port);
 /* Clears the faults of all links. Packets that are already delayed arrive at their scheduled
  * time. */
 void network_heal(struct network *network);

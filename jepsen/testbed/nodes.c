@@ -34,8 +34,7 @@
 #include "base/bytes.h"
 #include "nodes_internal.h"
 
-#define CLIENT_PORT 7070
-#define PEER_PORT   7071
+#define PEER_PORT 7071
 #define EXIT_TIMEOUT_MS                                                                            \
     60000              /* time allowed for an exit, enough for sanitizers on a busy machine */
 #define ABORT_MS 20000 /* time allowed for writing a core dump */
@@ -390,7 +389,7 @@ uint32_t nodes_add(struct nodes *nodes, struct error *error)
     struct node *node = nodes_of(nodes, id);
     const char *address = network_address(nodes->network, id);
     *node = (struct node){.joins = id > nodes->initial_members, .disk.loop_fd = -1};
-    snprintf(node->endpoint, sizeof node->endpoint, "%s:%d", address, CLIENT_PORT);
+    snprintf(node->endpoint, sizeof node->endpoint, "%s:%d", address, NODES_CLIENT_PORT);
     snprintf(node->peer_address, sizeof node->peer_address, "%s:%d", address, PEER_PORT);
     node->directory = nodes_format("%s/n%u", nodes->directory, id);
     node->data = nodes_format("%s/data", node->directory);

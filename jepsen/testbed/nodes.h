@@ -70,8 +70,9 @@ enum node_process_state nodes_state(struct nodes *nodes, uint32_t id);
 int nodes_exit_status(const struct nodes *nodes, uint32_t id);
 /* Returns true if the node is down although the testbed did not kill or terminate it. */
 bool nodes_exited_on_its_own(struct nodes *nodes, uint32_t id);
-const char *nodes_data(const struct nodes *nodes, uint32_t id);     /* path of the data directory */
-const char *nodes_log(const struct nodes *nodes, uint32_t id);      /* path of the log file */
+const char *nodes_data(const struct nodes *nodes, uint32_t id); /* path of the data directory */
+const char *nodes_log(const struct nodes *nodes, uint32_t id);  /* path of the log file */
+#define NODES_CLIENT_PORT 7070
 const char *nodes_endpoint(const struct nodes *nodes, uint32_t id); /* such as "10.77.0.1:7070" */
 const char *nodes_peer_address(const struct nodes *nodes, uint32_t id);
 /* Returns the endpoints of all nodes that are not gone, in the format of hf_options. The string
