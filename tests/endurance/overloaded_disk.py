@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Overloads three nodes that share a disk with another writer. No leader may resign because of its disk.
+"""Overloads three nodes that share a disk with another writer. The leader must not change.
 
 It runs for ten minutes, or for HOLDFAST_OVERLOAD_SECONDS. TMPDIR selects the disk.
 """
@@ -23,6 +23,7 @@ class OverloadedDisk(harness.TestCase):
         cluster = self.open_cluster(3)
         load = Load(cluster, clients=16)
         self.addCleanup(load.stop)
+        term = cluster.leader().status(5).term
         stops = [filling(self, cluster) for _ in range(4)]
         burst = os.urandom(BURST_BYTES)
         end = time.monotonic() + int(os.environ.get("HOLDFAST_OVERLOAD_SECONDS", "600"))
@@ -33,6 +34,7 @@ class OverloadedDisk(harness.TestCase):
         for stop in (*stops, load.stop):
             stop()
         self.assertEqual([node.log_events("resigned") for node in cluster.nodes], [[], [], []])
+        self.assertEqual([status.term for status in cluster.statuses()], [term] * 3)
         load.check(self)
 
 
