@@ -73,12 +73,13 @@ static bool is_serving(struct bytes reply)
 static void on_outcome(void *context, const struct rpc_outcome *outcome)
 {
     struct port_probe *probe = context;
-    bool is_ok = outcome->status == RPC_OK;
+    /* UNAVAILABLE comes from another node at that address, or from one that is closing its port. */
+    bool is_reached = outcome->answered && outcome->status != RPC_UNAVAILABLE;
     probe->is_pending = false;
-    probe->result = outcome->answered ? REACHABLE : UNREACHABLE;
-    probe->serving_term = is_ok && is_serving(outcome->body) ? probe->asked_term : 0;
-    if (is_ok) {
-        probe->problem.text[0] = '\0';
+    probe->result = is_reached ? REACHABLE : UNREACHABLE;
+    probe->serving_term =
+        outcome->status == RPC_OK && is_serving(outcome->body) ? probe->asked_term : 0;
+    if (is_reached) {
         probe->worked_ms = uv_now(probe->owner->loop);
     } else {
         error_set(&probe->problem, "%s", outcome->message);
@@ -116,7 +117,7 @@ static void check_timeouts(struct port_probe *probe, uint64_t now_ms)
         error_set(&probe->problem, "%s: no answer in time", probe->address);
     }
     bool is_broken =
-        probe->problem.text[0] != '\0' && now_ms - probe->worked_ms >= BROKEN_TIMEOUTS * timeout;
+        probe->result == UNREACHABLE && now_ms - probe->worked_ms >= BROKEN_TIMEOUTS * timeout;
     if (is_broken && !probe->is_broken) {
         log_warning("client-port-unreachable", LOG_NUMBER("peer", probe->id),
                     LOG_TEXT("reason", probe->problem.text));
@@ -135,6 +136,20 @@ static const char *address_of(const struct peers *peers, const struct replica_me
                : NULL;
 }
 
+/* An open connection outlives a bad certificate or a new firewall rule. It therefore says nothing
+ * about a new leader, to which the forwarder must connect, or once the forwarder has failed to. */
+static bool must_reconnect(struct port_probes *probes, const struct port_probe *probe)
+{
+    const struct core *core = probes->peers->core;
+    uint64_t failures = forwarder_connect_failures(probes->peers->forwarder);
+    if (probe->id != core->leader_id || probe->result != REACHABLE) {
+        return false;
+    }
+    bool has_failed = failures != probes->seen_connect_failures;
+    probes->seen_connect_failures = failures;
+    return has_failed || probe->asked_term != core->term;
+}
+
 void port_probes_upkeep(struct port_probes *probes)
 {
     struct core *core = probes->peers->core;
@@ -147,7 +162,8 @@ void port_probes_upkeep(struct port_probes *probes)
     for (size_t i = 0; i < LIMIT_NODES; i++) {
         struct port_probe *probe = &probes->items[i];
         const char *address = i < count ? address_of(probes->peers, &members[i]) : NULL;
-        if (address == NULL || probe->id != members[i].id || strcmp(probe->address, address) != 0) {
+        if (address == NULL || probe->id != members[i].id || strcmp(probe->address, address) != 0 ||
+            must_reconnect(probes, probe)) {
             close_probe(probe);
         }
         if (address != NULL && probe->client == NULL) {

@@ -1,6 +1,6 @@
 /*
- * port_probes.h - probes the client ports of the other voters, over the same kind of connection
- * that forwards commands. A probe is the health check "commands".
+ * port_probes.h - probes the client ports of the other voters. A probe is the health check
+ * "commands", on a connection of its own with the forwarder's TLS settings.
  *
  * A port is reached if its node answers within the stall timeout, even with a refusal. Only peers
  * that are connected on the peer port are probed, because a dead node says nothing about its port.
@@ -24,8 +24,8 @@ struct port_probe {
     uint64_t asked_term; /* the term in which the voter led when it was asked; otherwise 0 */
     enum reachability result;
     uint64_t serving_term; /* asked_term of the last probe, if the answer was SERVING */
-    uint64_t worked_ms;    /* when the port last worked, or the probing began */
-    struct error problem;  /* why the last probe failed or was refused; empty if it was not */
+    uint64_t worked_ms;    /* when the port was last reached, or the probing began */
+    struct error problem;  /* why the port is UNREACHABLE */
     bool is_broken;        /* the problem has lasted, and was logged */
 };
 
@@ -36,6 +36,7 @@ struct port_probes {
     /* The remaining members are private. */
     struct port_probe items[LIMIT_NODES];
     size_t open_clients;
+    uint64_t seen_connect_failures; /* of the forwarder */
     void (*closed)(void *context);
     void *closed_context;
 };

@@ -46,7 +46,7 @@ struct replica_stall {
     uint64_t written_ms; /* when a write last completed */
     uint64_t write_ms;   /* how long that write took */
     struct replica_fitness fitness;
-    uint64_t unrivaled_ms; /* when the replica last had no fit and much faster quorum beside it */
+    uint64_t no_faster_quorum_ms; /* when no fit quorum was last much faster than this replica */
     /* Leader only: a committed entry that must be durable by deadline_ms; 0 if there is none. */
     uint64_t awaited_index;
     uint64_t deadline_ms;

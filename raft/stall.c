@@ -145,10 +145,11 @@ static bool is_stalled_beside_fit_quorum(struct replica *replica)
     bool is_much_slower = ms / SLOWER_FACTOR >= stall->fitness.quorum_write_ms ||
                           ms >= MAX_WAIT_TIMEOUTS * timeout_ms;
     if (!stall->fitness.has_fit_quorum || !is_much_slower) {
-        stall->unrivaled_ms = replica->now_ms;
+        stall->no_faster_quorum_ms = replica->now_ms;
     }
     return replica_stalled_ms(replica) != 0 &&
-           replica->now_ms - stall->unrivaled_ms >= timeout_ms && !PLANTED(STALLED_AWAITS_LAGGARD);
+           replica->now_ms - stall->no_faster_quorum_ms >= timeout_ms &&
+           !PLANTED(STALLED_AWAITS_LAGGARD);
 }
 
 void replica_stall_tick(struct replica *replica)
@@ -157,7 +158,7 @@ void replica_stall_tick(struct replica *replica)
     if (replica->state != REPLICA_LEADER || replica_is_resigning(replica)) {
         stall->awaited_index = 0;
         stall->deadline_ms = 0;
-        stall->unrivaled_ms = replica->now_ms;
+        stall->no_faster_quorum_ms = replica->now_ms;
         return;
     }
     if ((is_behind_its_followers(replica) || is_stalled_beside_fit_quorum(replica)) &&

@@ -83,30 +83,37 @@ bool core_transfer_leadership(struct core *core, uint64_t to, bool *accepted, st
                               struct error *error)
 {
     uint64_t id = target_of(core, to);
-    *accepted = false;
-    bool ok =
-        !fitness_may_lead(core, id, why) ||
-        replica_transfer_leadership(core->replica, id, core_now_ms(core), accepted, why, error);
+    uint64_t now_ms = core_now_ms(core);
+    if (!fitness_may_lead(core, id, why)) {
+        *accepted = false;
+        return core_checked(core, true, error);
+    }
+    /* An ordinary transfer waits until this node has applied its log. */
+    bool ok = fitness_state_stalled_ms(core) != 0
+                  ? replica_abdicate(core->replica, id, now_ms, accepted, why, error)
+                  : replica_transfer_leadership(core->replica, id, now_ms, accepted, why, error);
     return core_checked(core, ok, error);
 }
 
 /* ---- stepping down ---- */
 
-/* Tracked in every role, so that a node that is elected with a closed port steps down at once. */
-static bool has_worse_port(struct core *core, uint64_t now_ms)
+/* Returns true if this node's client port has long been unreachable while another voter's was
+ * reachable. Tracked in every role, so that a node that is elected with a closed port steps down at
+ * once. */
+static bool is_port_at_fault(struct core *core, uint64_t now_ms)
 {
     struct replica_member members[LIMIT_NODES];
     size_t count = replica_members(core->replica, members, LIMIT_NODES);
-    bool is_worse = false;
+    bool is_at_fault = false;
     if (fitness_reachability(core, core->config.id) == UNREACHABLE) {
         for (size_t i = 0; i < count; i++) {
-            is_worse |= fitness_reachability(core, members[i].id) == REACHABLE;
+            is_at_fault |= fitness_reachability(core, members[i].id) == REACHABLE;
         }
     }
-    if (!is_worse || core->leadership.port_sufficed_ms == 0) {
-        core->leadership.port_sufficed_ms = now_ms;
+    if (!is_at_fault || core->leadership.port_ok_ms == 0) {
+        core->leadership.port_ok_ms = now_ms;
     }
-    return now_ms - core->leadership.port_sufficed_ms >=
+    return now_ms - core->leadership.port_ok_ms >=
            UNREACHABLE_TIMEOUTS * replica_stall_timeout_ms(core->replica);
 }
 
@@ -133,10 +140,11 @@ static bool is_recent(const struct step_down *event, uint64_t now_ms, uint64_t s
 
 static void step_down(struct core *core, enum step_down_reason reason)
 {
-    /* The voter that has applied the most is the least likely to stall next. */
+    /* The voter that has applied the most is the least likely to stall next. One that sends no
+     * reports comes last, because it may be halted. */
     uint64_t to = reason == STEP_DOWN_STATE
                       ? choose(core, FIT_UNLESS_UNREACHABLE, FIT, reported_applied_index)
-                      : choose(core, FIT_AND_REACHABLE, FIT_AND_REACHABLE, match_index);
+                      : choose(core, FIT_AND_REACHABLE, FIT_AND_REACHABLE, reported_applied_index);
     if (to == 0 || contacts_disk(&core->contacts, to) == PEER_DISK_LOW) {
         return;
     }
@@ -144,10 +152,7 @@ static void step_down(struct core *core, enum step_down_reason reason)
     struct error why; /* a refused transfer is tried again in the next upkeep */
     struct error error;
     bool accepted;
-    bool ok = reason == STEP_DOWN_STATE
-                  ? replica_abdicate(core->replica, to, now_ms, &accepted, &why, &error)
-                  : replica_transfer_leadership(core->replica, to, now_ms, &accepted, &why, &error);
-    if (!ok) {
+    if (!core_transfer_leadership(core, to, &accepted, &why, &error)) {
         core_fail(core, &error);
     } else if (accepted) {
         core->leadership.attempt = (struct step_down){reason, core->config.id, now_ms};
@@ -161,7 +166,7 @@ void leadership_upkeep(struct core *core)
     struct replica_status status;
     replica_status_get(core->replica, &status);
     note_outcome(core, &status, now_ms);
-    bool is_unreachable = has_worse_port(core, now_ms);
+    bool is_unreachable = is_port_at_fault(core, now_ms);
     if (!core_leads(core) || is_recent(&core->fitness.last_step_down, now_ms, STEP_DOWN_GAP_MS) ||
         is_recent(&core->leadership.attempt, now_ms,
                   (uint64_t)RETRY_TIMEOUTS * core->config.election_timeout_ms)) {

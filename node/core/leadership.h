@@ -12,8 +12,8 @@
 #define STEP_DOWN_GAP_MS 60000
 
 struct leadership {
-    /* When this node's client port was last reachable, or no better than the other voters'. */
-    uint64_t port_sufficed_ms;
+    /* When this node's client port was last reachable, or no voter's was. */
+    uint64_t port_ok_ms;
     struct step_down attempt; /* the last transfer that this node began in order to step down */
     uint64_t attempt_term;    /* 0 once that transfer has ended */
     uint64_t state_step_downs;

@@ -31,6 +31,7 @@ struct forwarder {
     struct target *leader; /* NULL if no leader is known */
     struct target *former;
     size_t open_targets;
+    uint64_t connect_failures;
     bool closing;
     void (*closed)(void *context);
     void *closed_context;
@@ -55,6 +56,11 @@ struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls)
 const char *forwarder_leader(const struct forwarder *forwarder)
 {
     return forwarder->leader != NULL ? forwarder->leader->address : NULL;
+}
+
+uint64_t forwarder_connect_failures(const struct forwarder *forwarder)
+{
+    return forwarder->connect_failures;
 }
 
 static void free_if_closed(struct forwarder *forwarder)
@@ -168,6 +174,7 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
                       "too many calls are being forwarded to the leader; nothing was executed, try "
                       "again later");
     } else if (outcome->never_sent) {
+        forwarded->target->forwarder->connect_failures++;
         rpc_call_fail(call, RPC_UNAVAILABLE, "cannot reach the leader; nothing was executed: %s",
                       outcome->message);
     } else if (!outcome->answered) {

@@ -37,6 +37,8 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
 /* Adds the leader's address and identity to the response metadata, if a leader is known. */
 void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call);
 const char *forwarder_leader(const struct forwarder *forwarder);
+/* Returns the number of calls that have failed for lack of a connection to the leader. */
+uint64_t forwarder_connect_failures(const struct forwarder *forwarder);
 /* Forwards a call to the leader, which must be known. If `is_read` is true, a lost connection is
  * reported as UNAVAILABLE instead of UNKNOWN, because a read changes nothing. */
 void forwarder_forward(struct forwarder *forwarder, struct rpc_call *call, struct bytes message,

@@ -97,7 +97,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} is the leader, but executes no commands"
-          description: "No other voter could take over. Run holdfast cluster status for the reason."
+          description: "Orders fail or wait. Run holdfast cluster status for the reason."
 
       - alert: HoldfastClientPortUnreachable
         expr: holdfast_unreachable_client_ports > 0

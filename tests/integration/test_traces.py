@@ -174,7 +174,8 @@ class Leader(grpc.GenericRpcHandler):
         self.server.start()
 
     def service(self, handler_call_details):
-        self.heard.append(dict(handler_call_details.invocation_metadata))
+        if not handler_call_details.method.startswith("/grpc.health."):  # nodes probe each other
+            self.heard.append(dict(handler_call_details.invocation_metadata))
         return grpc.unary_unary_rpc_method_handler(lambda request, context: b"")
 
 

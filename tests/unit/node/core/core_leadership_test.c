@@ -195,6 +195,21 @@ static void leaders_step_down_at_most_once_a_minute(void **state)
     WORLD_UNTIL(world, 1000, world_leader(world) != second && world_leader(world) != 0);
 }
 
+static void an_operator_can_move_a_stalled_leader_within_that_minute(void **state)
+{
+    struct world *world = *state;
+    uint64_t first = world_leader(world);
+    struct error why;
+    close_ports(world, PORT(first));
+    WORLD_UNTIL(world, 3000, world_leader(world) != first && world_leader(world) != 0);
+    uint64_t stalled = world_leader(world);
+    stall_state(world, stalled);
+    write_empty_entry(world);
+    assert_term_stays(world, 10000);
+    assert_true(transfer(world, 0, &why));
+    WORLD_UNTIL(world, 500, world_leader(world) == 6 - first - stalled);
+}
+
 int main(void)
 {
 #define on_cluster(test) cmocka_unit_test_setup_teardown(test, start_cluster, free_cluster)
@@ -207,6 +222,7 @@ int main(void)
         on_cluster(one_voter_that_reaches_the_leader_suffices),
         on_cluster(ports_that_all_close_and_open_change_nothing),
         on_cluster(leaders_step_down_at_most_once_a_minute),
+        on_cluster(an_operator_can_move_a_stalled_leader_within_that_minute),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
