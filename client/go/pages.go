@@ -118,6 +118,11 @@ func (client *Client) ListLotStockIter(ctx context.Context, request *holdfastv1.
 	return iterate(ctx, client.ListLotStock, request, (*holdfastv1.ListLotStockResponse).GetRows, options)
 }
 
+// ListUnverifiedStockIter iterates over the stock levels on all pages of ListUnverifiedStock.
+func (client *Client) ListUnverifiedStockIter(ctx context.Context, request *holdfastv1.ListUnverifiedStockRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.UnverifiedStock] {
+	return iterate(ctx, client.ListUnverifiedStock, request, (*holdfastv1.ListUnverifiedStockResponse).GetRows, options)
+}
+
 // TraceLotIter iterates over the changes on all pages of TraceLot.
 func (client *Client) TraceLotIter(ctx context.Context, request *holdfastv1.TraceLotRequest, options ...grpc.CallOption) *Iterator[*holdfastv1.HistoryRow] {
 	return iterate(ctx, client.TraceLot, request, (*holdfastv1.TraceLotResponse).GetRows, options)

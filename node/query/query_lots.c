@@ -1,7 +1,8 @@
 /*
- * query_lots.c - ListLots and ListLotStock. TraceLot is in query_history.c.
+ * query_lots.c - ListLots, ListLotStock and ListUnverifiedStock. TraceLot is in query_history.c.
  */
 #include "ledger/lot_queries.h"
+#include "ledger/unverified.h"
 #include "query_page.h"
 #include "requests/reply_parts.h"
 
@@ -169,6 +170,56 @@ bool query_run_list_lot_stock(struct query_run *run, const void *decoded)
                                     &resume_cursor, run->error);
     if (ok) {
         PAGE_ANSWER(&list.page, &resume_cursor, &response);
+    }
+    buffer_free(&resume_cursor);
+    return ok;
+}
+
+/* ---- ListUnverifiedStock ---- */
+
+static bool visit_unverified(void *context, const struct unverified_level *level,
+                             struct bytes cursor)
+{
+    static const Holdfast__V1__UnverifiedStock__Reason reasons[] = {
+        [UNVERIFIED_UNASSIGNED] = HOLDFAST__V1__UNVERIFIED_STOCK__REASON__UNASSIGNED,
+        [UNVERIFIED_UNSCANNED] = HOLDFAST__V1__UNVERIFIED_STOCK__REASON__UNSCANNED,
+        [UNVERIFIED_NO_HISTORY] = HOLDFAST__V1__UNVERIFIED_STOCK__REASON__NO_HISTORY,
+    };
+    struct page *page = context;
+    struct arena *arena = page->run->arena;
+    if (!query_shows(page->run, level->key.sku, level->key.warehouse)) {
+        return true;
+    }
+    Holdfast__V1__UnverifiedStock row = HOLDFAST__V1__UNVERIFIED_STOCK__INIT;
+    row.sku = copy_text(arena, level->key.sku);
+    row.warehouse = level->key.warehouse;
+    row.reason = reasons[level->reason];
+    row.sellable = stock_sellable(level->stock);
+    row.unassigned = level->stock->on_hand - level->stock->in_lots;
+    row.counted_at = timestamp(arena, level->stock->observed.lots_counted_ms);
+    row.expires = date_text(arena, level->expires);
+    return page_pack_row(page, &row.base, cursor);
+}
+
+bool query_run_list_unverified_stock(struct query_run *run, const void *decoded)
+{
+    const Holdfast__V1__ListUnverifiedStockRequest *request = decoded;
+    Holdfast__V1__ListUnverifiedStockResponse response =
+        HOLDFAST__V1__LIST_UNVERIFIED_STOCK_RESPONSE__INIT;
+    struct unverified_filter filter = {
+        .levels = {.sku = bytes_of_string(request->sku),
+                   .sku_prefix = bytes_of_string(request->sku_prefix),
+                   .warehouse = request->warehouse},
+        .is_date_check = request->date_check,
+        .now_ms = run->now_ms};
+    struct page page = page_of(run, request->page_size);
+    struct bytes cursor = page_token_decode(run->arena, request->page_token);
+    struct buffer resume_cursor = {0};
+    narrow_to_scope(run, &filter.levels);
+    bool ok = ledger_list_unverified(run->ledger, &filter, cursor, visit_unverified, &page,
+                                     &resume_cursor, run->error);
+    if (ok) {
+        PAGE_ANSWER(&page, &resume_cursor, &response);
     }
     buffer_free(&resume_cursor);
     return ok;

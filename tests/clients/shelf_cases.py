@@ -159,6 +159,8 @@ class Shelf:
         self.test.assertEqual(
             [(row["state"], row["quantity"]) for row in rows], [("RECALLED", "3"), ("AVAILABLE", "6")]
         )
+        [level] = self.read("ListUnverifiedStock", sku="MILK")["rows"]
+        self.test.assertEqual((level["reason"], level["sellable"]), ("UNSCANNED", "6"))
         rows = self.read("TraceLot", sku="MILK", lot="L1")["rows"]
         self.test.assertEqual(
             [(row["op"], row.get("orderId", "")) for row in rows], [("SET", ""), ("DEDUCT", "milk"), ("LOT", "")]

@@ -61,6 +61,7 @@ static void add_reads(struct buffer *out)
         {&holdfast__v1__list_quotas_request__descriptor, "{\"sku\":\"A\",\"channel\":\"app\"}"},
         {&holdfast__v1__list_lots_request__descriptor, "{\"pageSize\":1}"},
         {&holdfast__v1__list_lot_stock_request__descriptor, "{\"sku\":\"A\"}"},
+        {&holdfast__v1__list_unverified_stock_request__descriptor, "{\"dateCheck\":true}"},
         {&holdfast__v1__trace_lot_request__descriptor, "{\"sku\":\"A\",\"lot\":\"K\"}"},
         {&holdfast__v1__get_availability_request__descriptor,
          "{\"skus\":[\"A\",\"B\"],\"warehouses\":[1,2],\"channel\":\"app\"}"},

@@ -245,6 +245,15 @@ class Roles(LotCase):
             for method in ("ListLotStock", "TraceLot"):
                 self.assert_fails(DENIED, reader, method, sku=self.sku, lot="late", warehouse=1)
 
+    def test_unverified_stock_leaves_out_other_warehouses_and_skus(self):
+        self.send("SetStock", sku="unseen", warehouse=2, on_hand=2, lots=lots(late=1))
+        for warehouse in (1, 2):
+            self.send("AdjustStock", sku=self.sku, warehouse=warehouse, change=1, reason="FOUND", force=True)
+        for reader in (self.user("READ", (2, self.sku)), self.user("READ", (2, self.sku), (1, "hidden-too"))):
+            self.assertEqual([(row.sku, row.warehouse) for row in reader("ListUnverifiedStock").rows], [(self.sku, 2)])
+            self.assert_fails(DENIED, reader, "ListUnverifiedStock", sku="unseen")
+            self.assert_fails(DENIED, reader, "ListUnverifiedStock", sku=self.sku, warehouse=1)
+
     def test_changing_a_lot_needs_stock_in_all_warehouses(self):
         lot = {"sku": self.sku, "lot": "soon"}
         owner = self.user("STOCK", (0, self.sku))

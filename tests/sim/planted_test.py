@@ -215,7 +215,7 @@ NOT_CAUGHT = {
 }
 
 # The physical model catches the bugs that break one of its properties (tests/shelf/meson.build).
-SHELF_PROPERTIES = {"truth", "order", "undo", "limits", "scope", "reports", "blocks", "window", "lots", "picking", "recount"}
+SHELF_PROPERTIES = {"truth", "order", "undo", "limits", "scope", "reports", "blocks", "window", "lots", "picking", "recount", "unverified"}
 
 
 @dataclasses.dataclass

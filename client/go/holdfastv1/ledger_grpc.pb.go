@@ -107,6 +107,7 @@ const (
 	Ledger_ListLots_FullMethodName               = "/holdfast.v1.Ledger/ListLots"
 	Ledger_ListLotStock_FullMethodName           = "/holdfast.v1.Ledger/ListLotStock"
 	Ledger_TraceLot_FullMethodName               = "/holdfast.v1.Ledger/TraceLot"
+	Ledger_ListUnverifiedStock_FullMethodName    = "/holdfast.v1.Ledger/ListUnverifiedStock"
 	Ledger_ListPools_FullMethodName              = "/holdfast.v1.Ledger/ListPools"
 	Ledger_GetTransfer_FullMethodName            = "/holdfast.v1.Ledger/GetTransfer"
 	Ledger_ListTransfers_FullMethodName          = "/holdfast.v1.Ledger/ListTransfers"
@@ -248,6 +249,8 @@ type LedgerClient interface {
 	ListLotStock(ctx context.Context, in *ListLotStockRequest, opts ...grpc.CallOption) (*ListLotStockResponse, error)
 	// Lists where the units of a lot came from, and which orders got them. Requires ledger version 5.
 	TraceLot(ctx context.Context, in *TraceLotRequest, opts ...grpc.CallOption) (*TraceLotResponse, error)
+	// Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. Requires ledger version 5.
+	ListUnverifiedStock(ctx context.Context, in *ListUnverifiedStockRequest, opts ...grpc.CallOption) (*ListUnverifiedStockResponse, error)
 	// Lists pools by name. Requires ledger version 5.
 	ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
@@ -851,6 +854,16 @@ func (c *ledgerClient) TraceLot(ctx context.Context, in *TraceLotRequest, opts .
 	return out, nil
 }
 
+func (c *ledgerClient) ListUnverifiedStock(ctx context.Context, in *ListUnverifiedStockRequest, opts ...grpc.CallOption) (*ListUnverifiedStockResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListUnverifiedStockResponse)
+	err := c.cc.Invoke(ctx, Ledger_ListUnverifiedStock_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *ledgerClient) ListPools(ctx context.Context, in *ListPoolsRequest, opts ...grpc.CallOption) (*ListPoolsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ListPoolsResponse)
@@ -1143,6 +1156,8 @@ type LedgerServer interface {
 	ListLotStock(context.Context, *ListLotStockRequest) (*ListLotStockResponse, error)
 	// Lists where the units of a lot came from, and which orders got them. Requires ledger version 5.
 	TraceLot(context.Context, *TraceLotRequest) (*TraceLotResponse, error)
+	// Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. Requires ledger version 5.
+	ListUnverifiedStock(context.Context, *ListUnverifiedStockRequest) (*ListUnverifiedStockResponse, error)
 	// Lists pools by name. Requires ledger version 5.
 	ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error)
 	// Returns a transfer that is in transit or, on request, closed.
@@ -1353,6 +1368,9 @@ func (UnimplementedLedgerServer) ListLotStock(context.Context, *ListLotStockRequ
 }
 func (UnimplementedLedgerServer) TraceLot(context.Context, *TraceLotRequest) (*TraceLotResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method TraceLot not implemented")
+}
+func (UnimplementedLedgerServer) ListUnverifiedStock(context.Context, *ListUnverifiedStockRequest) (*ListUnverifiedStockResponse, error) {
+	return nil, status.Errorf(codes.Unimplemented, "method ListUnverifiedStock not implemented")
 }
 func (UnimplementedLedgerServer) ListPools(context.Context, *ListPoolsRequest) (*ListPoolsResponse, error) {
 	return nil, status.Errorf(codes.Unimplemented, "method ListPools not implemented")
@@ -2431,6 +2449,24 @@ func _Ledger_TraceLot_Handler(srv interface{}, ctx context.Context, dec func(int
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Ledger_ListUnverifiedStock_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListUnverifiedStockRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LedgerServer).ListUnverifiedStock(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Ledger_ListUnverifiedStock_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LedgerServer).ListUnverifiedStock(ctx, req.(*ListUnverifiedStockRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Ledger_ListPools_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ListPoolsRequest)
 	if err := dec(in); err != nil {
@@ -2942,6 +2978,10 @@ var Ledger_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "TraceLot",
 			Handler:    _Ledger_TraceLot_Handler,
+		},
+		{
+			MethodName: "ListUnverifiedStock",
+			Handler:    _Ledger_ListUnverifiedStock_Handler,
 		},
 		{
 			MethodName: "ListPools",

@@ -67,6 +67,11 @@ HF_API HF_MUST_CHECK hf_verdict hf_v1_trace_lot_iter(
     const hf_call_options *options,
     bool (*visit)(void *user, const hf_v1_history_row *item), void *user);
 
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_unverified_stock_iter(
+    hf_client *client, const hf_v1_list_unverified_stock_request *request,
+    const hf_call_options *options,
+    bool (*visit)(void *user, const hf_v1_unverified_stock *item), void *user);
+
 HF_API HF_MUST_CHECK hf_verdict hf_v1_list_pools_iter(
     hf_client *client, const hf_v1_list_pools_request *request,
     const hf_call_options *options,

@@ -641,6 +641,31 @@ typedef struct hf_v1_trace_lot_response {
     int64_t incomplete_until_ms; /* set if the history up to this time was purged */
 } hf_v1_trace_lot_response;
 
+/* A stock level of a SKU with lots, whose lots may differ from the shelf until it is counted by
+ * lot. */
+typedef struct hf_v1_unverified_stock {
+    const char *sku;
+    uint32_t warehouse;
+    hf_v1_unverified_stock_reason reason;
+    int64_t sellable; /* as in Stock */
+    int64_t unassigned; /* on_hand minus the units in lots, even without has_lots */
+    int64_t counted_at_ms; /* the last count by lot; absent if there was none */
+    /* With date_check: units with this printed date or an earlier one must not be sold. Empty if
+     * the SKU has over 100,000 lots. */
+    const char *expires;
+} hf_v1_unverified_stock;
+
+typedef struct hf_v1_list_unverified_stock_response {
+    hf_verdict verdict;
+    const char *message;
+    uint32_t attempts;
+    uint64_t log_index;
+    int64_t age_ms;
+    size_t count;
+    const hf_v1_unverified_stock *const *items;
+    const char *next_page_token; /* empty on the last page; earlier pages may be short or empty */
+} hf_v1_list_unverified_stock_response;
+
 typedef struct hf_v1_pool {
     const char *pool;
     size_t warehouses_count;
@@ -1289,6 +1314,24 @@ typedef struct hf_v1_trace_lot_request {
 HF_API HF_MUST_CHECK hf_verdict hf_v1_trace_lot(
     hf_client *client, const hf_v1_trace_lot_request *request,
     const hf_call_options *options, hf_v1_trace_lot_response **out);
+
+typedef struct hf_v1_list_unverified_stock_request {
+    size_t size;
+    uint32_t page_size; /* default 100, maximum 1,000 */
+    const char *page_token;
+    const char *sku; /* empty: all SKUs */
+    const char *sku_prefix; /* only SKUs with this prefix */
+    uint32_t warehouse; /* 0: all warehouses */
+    /* Only stock levels with sellable units, and only if a lot of the SKU has expired or passed
+     * min_shelf_life since they were last counted by lot or empty. */
+    bool date_check;
+} hf_v1_list_unverified_stock_request;
+
+/* Lists the stock levels whose lots may differ from the shelf, by SKU and warehouse. Requires
+ * ledger version 5. */
+HF_API HF_MUST_CHECK hf_verdict hf_v1_list_unverified_stock(
+    hf_client *client, const hf_v1_list_unverified_stock_request *request,
+    const hf_call_options *options, hf_v1_list_unverified_stock_response **out);
 
 typedef struct hf_v1_list_pools_request {
     size_t size;

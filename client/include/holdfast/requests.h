@@ -212,6 +212,14 @@ typedef enum hf_v1_report_kind {
     HF_V1_REPORT_KIND_STOCK = 8,
 } hf_v1_report_kind;
 
+typedef enum hf_v1_unverified_stock_reason {
+    HF_V1_UNVERIFIED_STOCK_REASON_UNSPECIFIED = 0,
+    HF_V1_UNVERIFIED_STOCK_REASON_UNASSIGNED = 1, /* `unassigned` is not 0 */
+    /* units moved with an assumed lot or none since it was last counted by lot or empty */
+    HF_V1_UNVERIFIED_STOCK_REASON_UNSCANNED = 2,
+    HF_V1_UNVERIFIED_STOCK_REASON_NO_HISTORY = 3, /* that history is purged, or too long to read */
+} hf_v1_unverified_stock_reason;
+
 /* End of generated code */
 /* clang-format on */
 

@@ -41,6 +41,7 @@ foreach path : [
     'commands/transfers/shipment', 'commands/transfers/transfer',
     'foresight', 'machine',
     'queries/availability_read', 'queries/changes', 'queries/history', 'queries/query', 'queries/stock_sums',
+    'queries/unverified',
   ]
   name = fs.name(path)
   test('ledger-' + name,

@@ -497,6 +497,8 @@ bool script_ask(struct fixture *fixture, const char *verb, struct words *words, 
         script_ask_lots(fixture, words, answer);
     } else if (strcmp(verb, "lot-record") == 0) {
         script_ask_lot_record(fixture, words, answer);
+    } else if (strcmp(verb, "unverified") == 0 || strcmp(verb, "date-check") == 0) {
+        script_ask_unverified(fixture, strcmp(verb, "date-check") == 0, answer);
     } else if (strcmp(verb, "availability") == 0) {
         ask_history(fixture, words, add_availability, answer);
     } else if (strcmp(verb, "closed") == 0) {

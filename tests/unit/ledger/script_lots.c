@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "ledger/unverified.h"
 #include "records/key.h"
 
 /* ---- commands ---- */
@@ -221,4 +222,32 @@ void script_ask_lot_record(struct fixture *fixture, struct words *words, struct 
     text_add(answer, "%s%s%s", lot.expires != 0 ? lot_date_format(lot.expires, date) : "undated",
              lot_is_recalled(&lot) ? " recalled" : "",
              lot.is_provisional != 0 ? " provisional" : "");
+}
+
+static bool add_unverified(void *context, const struct unverified_level *level, struct bytes cursor)
+{
+    static const char *const reasons[] = {[UNVERIFIED_UNASSIGNED] = "unassigned",
+                                          [UNVERIFIED_UNSCANNED] = "unscanned",
+                                          [UNVERIFIED_NO_HISTORY] = "no-history"};
+    struct text *answer = context;
+    char date[LOT_DATE_TEXT_BYTES];
+    (void)cursor;
+    text_add(answer, "%s" STOCK_KEY_FORMAT ":%" PRId64 ":%s%s%s", answer->len > 0 ? " " : "",
+             STOCK_KEY_ARGUMENTS(level->key), stock_sellable(level->stock), reasons[level->reason],
+             level->expires != 0 ? ":" : "", lot_date_format(level->expires, date));
+    return true;
+}
+
+void script_ask_unverified(struct fixture *fixture, bool is_date_check, struct text *answer)
+{
+    const struct unverified_filter filter = {.is_date_check = is_date_check,
+                                             .now_ms = fixture->time_ms};
+    struct buffer cursor = {0};
+    struct error error;
+    assert_true(ledger_list_unverified(fixture->ledger, &filter, bytes_of(NULL, 0), add_unverified,
+                                       answer, &cursor, &error));
+    buffer_free(&cursor);
+    if (answer->len == 0) {
+        text_add(answer, "none");
+    }
 }

@@ -8,6 +8,8 @@
  *
  *   lots SKU                => LOT=N[!MARKED][^PINNED]... [unassigned=N], or none
  *   lot-record SKU LOT      => YYYY-MM-DD|undated [recalled] [provisional], or absent
+ *   unverified              => SKU@WAREHOUSE:SELLABLE:REASON..., or none
+ *   date-check              => the same, each followed by :YYYY-MM-DD
  *   lot-history SKU         => OP{LOTS}..., for the history rows that have lots
  *
  * Options of other commands:
@@ -35,5 +37,6 @@ bool script_read_lot_option(const struct words *words, const char *word,
 void text_add_lots(struct text *text, const char *before, struct bytes list);
 void script_ask_lots(struct fixture *fixture, struct words *words, struct text *answer);
 void script_ask_lot_record(struct fixture *fixture, struct words *words, struct text *answer);
+void script_ask_unverified(struct fixture *fixture, bool is_date_check, struct text *answer);
 
 #endif

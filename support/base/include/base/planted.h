@@ -278,6 +278,8 @@
       "a sale without a lot takes lots before unassigned units")                                   \
     X(COUNT_KEEPS_GUESSES, "count-keeps-guesses", "recount",                                       \
       "a count by lot does not revise the lots of later sales")                                    \
+    X(GUESS_PASSES_FOR_SCAN, "guess-passes-for-scan", "unverified",                                \
+      "a movement with an assumed lot leaves its stock level verified")                            \
     X(LOT_COUNT_FORGETS_SALES, "lot-count-forgets-sales", "lots",                                  \
       "a late observation by lot ignores the later movements of its lots")
 
