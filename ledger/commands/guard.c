@@ -88,11 +88,18 @@ void ledger_check_document_lots(struct ledger *ledger, size_t bytes)
 }
 
 static void report_refusal(struct ledger *ledger, const struct ledger_command *command,
-                           struct ledger_result *result)
+                           bool has_too_many_lots, struct ledger_result *result)
 {
     const struct command_guard *guard = &ledger->guard;
     result->verdict = guard->refusal.reason;
     result->message = guard->message;
+    if (has_too_many_lots && command->order_id.len != 0 && command->line_count == 0) {
+        snprintf(ledger->message, sizeof ledger->message,
+                 "the stock levels of the order have more than %d lots in total; first deduct, "
+                 "release or return some of its lines, by naming them",
+                 LIMIT_LOADED_LOTS);
+        result->message = ledger->message;
+    }
     if (guard->refusal.sku.len != 0) {
         ledger_add_failed_line(ledger, result, guard->refusal);
     }
@@ -111,7 +118,8 @@ static void report_refusal(struct ledger *ledger, const struct ledger_command *c
 static void roll_back(struct ledger *ledger, const struct ledger_command *command,
                       struct ledger_result *result)
 {
-    if (ledger->guard.is_stopped) {
+    bool has_too_many_lots = ledger->guard.is_stopped;
+    if (has_too_many_lots) {
         resume(ledger);
     }
     ledger_renew_lot_budget(ledger); /* the result may load a stock level */
@@ -121,7 +129,7 @@ static void roll_back(struct ledger *ledger, const struct ledger_command *comman
     *result = (struct ledger_result){.log_index = result->log_index,
                                      .log_position = result->log_position};
     if (ledger_is_refused(ledger)) {
-        report_refusal(ledger, command, result);
+        report_refusal(ledger, command, has_too_many_lots, result);
     } else {
         limits_wait_or_refuse(ledger, command, result);
     }

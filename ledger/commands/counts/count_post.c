@@ -21,6 +21,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
+#include "commands/counts/count_lot_warnings.h"
 #include "commands/lots/lot_observations.h"
 #include "commands/stock/adjustments.h"
 #include "commands/stock/stock.h"
@@ -247,7 +248,8 @@ static enum ledger_verdict check(struct count_command *post)
 
 /* ---- apply ---- */
 
-static void post_line(struct count_command *post, const struct summed_line *line)
+static void post_line(struct count_command *post, const struct summed_line *line,
+                      struct lot_warning *undated)
 {
     struct ledger *ledger = post->ledger;
     struct stock_slot *level = line->stock;
@@ -261,6 +263,9 @@ static void post_line(struct count_command *post, const struct summed_line *line
     struct observation observation = observation_of(post, &posted, &level->record);
     if (ledger_measure_lots(ledger, level, post->command, &observation) != NULL) {
         return; /* the store has failed since the check */
+    }
+    if (observation.is_by_lot) {
+        count_warn_of_undated_lot(ledger, level, &posted, undated);
     }
     ledger_plan_observation(ledger, level, post->command, &observation);
     post->result->removed_marks =
@@ -310,13 +315,31 @@ static void list_if_overcommitted(struct count_command *post, const struct summe
     }
 }
 
+static void add_undated_warning(struct count_command *post, const struct lot_warning *undated)
+{
+    struct ledger *ledger = post->ledger;
+    const char *earlier = post->result->message;
+    struct buffer text = {0};
+    buffer_printf(&text, "%s", earlier != NULL ? earlier : "");
+    count_append_undated_warning(&text, undated);
+    size_t start = earlier != NULL ? 0 : strlen("; ");
+    snprintf(ledger->message, sizeof ledger->message, "%.*s", (int)(text.len - start),
+             (const char *)text.data + start);
+    post->result->message = ledger->message;
+    buffer_free(&text);
+}
+
 static void apply(struct count_command *post)
 {
     struct count_record *count = &post->count->record;
     const struct line_set *lines = post->lines;
+    struct lot_warning undated = {0};
     for (uint32_t i = 0; i < lines->count; i++) {
-        post_line(post, &lines->items[i]);
+        post_line(post, &lines->items[i], &undated);
         list_if_overcommitted(post, &lines->items[i]);
+    }
+    if (undated.lines != 0) {
+        add_undated_warning(post, &undated);
     }
     if (post->command->line_count != 0) {
         return;

@@ -19,6 +19,7 @@
 #include "commands/command.h"
 #include "commands/command_lines.h"
 #include "commands/counts/count.h"
+#include "commands/counts/count_lot_warnings.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_observations.h"
 #include "records/store_access.h"
@@ -30,6 +31,8 @@ struct submission {
     uint32_t replaced;    /* number of lines replaced */
     /* SKU of the first replaced line that was counted more recently than its replacement. */
     struct bytes replaced_later;
+    struct lot_warning undated;
+    struct lot_warning omitted;
 };
 
 /* ---- lines ---- */
@@ -239,6 +242,12 @@ static void submit_line(struct submission *submit, uint32_t i)
     (void)make_line(submit, i, &slot->record, &line); /* cannot fail: check_line accepted it */
     ledger_submit_lots(base->ledger, base->command, base->lines->items[i].stock,
                        base->command->add ? &slot->record : &(struct count_line){0}, &line);
+    if (line.is_by_lot) {
+        count_warn_of_undated_lot(base->ledger, base->lines->items[i].stock, &line,
+                                  &submit->undated);
+        count_warn_of_omitted_lot(base->ledger, base->lines->items[i].stock, &line,
+                                  &submit->omitted);
+    }
     if (slot->record.is_counted && !base->command->add) {
         submit->replaced++;
         if (slot->record.counted_ms > line.counted_ms && submit->replaced_later.len == 0) {
@@ -255,6 +264,8 @@ static void set_warning_message(const struct submission *submit)
     int64_t given_ms = submit->base.command->counted_at_ms;
     struct bytes later = submit->replaced_later;
     struct buffer text = {0};
+    count_append_omitted_warning(&text, &submit->omitted);
+    count_append_undated_warning(&text, &submit->undated);
     if (submit->replaced != 0) {
         buffer_printf(&text,
                       "; %" PRIu32

@@ -289,8 +289,9 @@ void ledger_choose_arriving_lots(struct ledger *ledger, struct posting *posting,
                       "; return the units with their lots, or for inspection",
                       STOCK_KEY_ARGUMENTS(source));
     }
-    bool may_be_blocked = posting->stock->record.blocked != 0 ||
-                          (posting->op == HISTORY_ADJUST && posting->stock->record.has_lots != 0);
+    bool is_receipt = posting->op == HISTORY_ADJUST || posting->op == HISTORY_TRANSFER_IN;
+    bool may_be_blocked =
+        posting->stock->record.blocked != 0 || (is_receipt && posting->stock->record.has_lots != 0);
     if (unassigned > 0 && may_be_blocked && !command->discard &&
         ledger_has(ledger, FEATURE_SAFE_LOTS)) {
         ledger_note_lots(ledger, LOT_NOTE_UNASSIGNED);

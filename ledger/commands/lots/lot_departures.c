@@ -255,8 +255,9 @@ static void check_write_off(struct picking *picking)
                           (struct ledger_failed_line){level.sku, level.warehouse, item->quantity,
                                                       units, LEDGER_INSUFFICIENT_STOCK},
                           LOT_FORMAT " has only %" PRId64 " units in warehouse %" PRIu32
-                                     "; check the lot and the warehouse, set occurred_at to a time "
-                                     "when the units were there, or set force",
+                                     "; if more are on the shelf, count the stock level by lot "
+                                     "first. Otherwise check the lot and the warehouse, or set "
+                                     "occurred_at to a time when the units were there",
                           LOT_ARGUMENTS(level.sku, item->lot), units, level.warehouse);
         }
     }

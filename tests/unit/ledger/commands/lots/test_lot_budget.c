@@ -54,6 +54,23 @@ static enum ledger_verdict send_order(struct fixture *fixture, enum ledger_comma
     return verdict;
 }
 
+static void an_order_that_has_outgrown_the_limit_is_told_what_to_do(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    struct ledger_result result;
+    fixture_open(&fixture);
+    for_each_sku(&fixture, TOO_MANY, "set", " 1 lot=K:1");
+    assert_int_equal(send_order(&fixture, LEDGER_RESERVE, "grown", TOO_MANY, ""), LEDGER_OK);
+    for_each_sku(&fixture, TOO_MANY, "adjust", " +127 lots=L:127");
+    fixture_take(&fixture, "confirm grown", &result);
+    assert_int_equal(result.verdict, LEDGER_LIMIT_EXCEEDED);
+    assert_non_null(strstr(fixture.message, "first deduct, release or return some of its lines"));
+    assert_int_equal(send_order(&fixture, LEDGER_DEDUCT, "grown", 10, ""), LEDGER_OK);
+    fixture_run(&fixture, "confirm grown => OK ...\n");
+    fixture_close(&fixture);
+}
+
 static void only_new_work_is_refused(void **state)
 {
     (void)state;
@@ -158,6 +175,7 @@ static const struct fixture_case cases[] = {
 int main(void)
 {
     const struct CMUnitTest others[] = {
+        cmocka_unit_test(an_order_that_has_outgrown_the_limit_is_told_what_to_do),
         cmocka_unit_test(only_new_work_is_refused),
         cmocka_unit_test(a_count_is_posted_in_pages),
         cmocka_unit_test(pinned_lines_are_limited),
