@@ -83,10 +83,8 @@ void recount_as_advised(struct shop *shop, struct shelf *shelf)
 
 void recount_if_sale_doubted(struct shop *shop, const struct shelf *site, const struct reply *reply)
 {
-    if (reply->doubts_sale) {
-        struct shelf *shelf = &shop->shelves[shelf_index(shop, site)];
-        shelf->had_sale_doubted = true;
-        recount_as_advised(shop, shelf);
+    if (reply->doubts_sale && !shop->plan.ignores_doubted_sales) {
+        recount_as_advised(shop, &shop->shelves[shelf_index(shop, site)]);
     }
 }
 

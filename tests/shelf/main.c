@@ -15,7 +15,7 @@
 static const char USAGE[] =
     "usage: shelf-model PROPERTY [OPTION]...\n"
     "properties: truth, order, undo, limits, scope, reports, allocation, blocks, window, lots,\n"
-    "            picking, recount, unblocking\n"
+    "            picking, recount, unblocking, unverified\n"
     "  --seed N             the first story (default: 1; 0: choose one at random)\n"
     "  --actions N          play stories until they have N actions (default: 100000)\n"
     "  --ledger-version N   use the rules of an earlier ledger version, from 3 on\n"
@@ -43,6 +43,7 @@ static const struct property {
     {"picking", check_picking},
     {"recount", check_recount},
     {"unblocking", check_unblocking},
+    {"unverified", check_unverified},
 };
 
 struct options {

@@ -6,7 +6,7 @@ shelf_sources = files('connection.c', 'coverage.c', 'delivery.c', 'script.c', 's
   'properties/allocation.c', 'properties/allocation_book.c', 'properties/allocation_events.c',
   'properties/limits.c', 'properties/order.c', 'properties/reports.c', 'properties/scope.c', 'properties/truth.c',
   'properties/undo.c', 'properties/blocks.c', 'properties/lots.c', 'properties/picking.c', 'properties/window.c',
-  'properties/unblocking.c')
+  'properties/unblocking.c', 'properties/unverified.c')
 shelf_includes = include_directories('../../node')
 # planted.c calls libraft, and the headers of the authorization include protobuf-c.
 shelf_dependencies = [in_memory_dep, libraft, protobuf_c, math]
@@ -38,6 +38,7 @@ foreach property, each : {
     'picking': {'bug': 'unassigned-leaves-last', 'fails_at': ['5']},
     'recount': {'bug': 'count-keeps-guesses', 'fails_at': ['5']},
     'unblocking': {'bug': 'blocked-lot-ships', 'fails_at': ['5']},
+    'unverified': {'bug': 'guess-passes-for-scan', 'fails_at': []},
   }
   name = 'shelf_' + property
   test(name, shelf_model, args: [property, '--actions', sanitized ? '10000' : '30000'], suite: 'model', timeout: 120)

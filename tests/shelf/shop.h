@@ -68,7 +68,6 @@ struct shelf {
     bool was_skipped;     /* an undo left it alone, because it has quotas */
     bool had_backorders_stopped; /* by an import */
     bool was_recounted;          /* a reply asked for a count */
-    bool had_sale_doubted;       /* see reply.doubts_sale */
 };
 
 #define SHELF_FORMAT           STOCK_KEY_FORMAT
@@ -104,7 +103,8 @@ struct plan {
     int64_t max_delay;     /* the longest usual delay of a report, in steps; 0 if none is late */
     uint64_t arrival_seed; /* selects the delays, and nothing else */
     bool omits_undone_imports;
-    bool works_by_prefix; /* no feed or count covers SKUs with different first letters */
+    bool ignores_doubted_sales; /* nobody counts when reply.doubts_sale asks for it */
+    bool works_by_prefix;       /* no feed or count covers SKUs with different first letters */
     /* With the trait ALLOCATION: */
     int64_t purchase_limit; /* the usual maximum for a customer and a SKU */
     int64_t unusual_units;

@@ -69,6 +69,7 @@ void check_lots(struct story *story);
 void check_picking(struct story *story);
 void check_recount(struct story *story);
 void check_unblocking(struct story *story);
+void check_unverified(struct story *story);
 
 /* Prints each command and field of the API that the ledger never accepted and that has no excuse,
  * and each excuse that is not needed. Returns true if there is none (coverage.c). */
