@@ -279,8 +279,19 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
     return cell_number_with(cell, DECIMAL_UNKNOWN, min, max, number, error);
 }
 
-bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
-                      int64_t *number, struct error *error)
+/* The result is DECIMAL_SCALE if the fraction rounds up to 1. */
+static uint32_t millionths_of(struct bytes fraction)
+{
+    uint32_t sum = 0;
+    size_t at = 0;
+    for (uint32_t scale = 1; scale < DECIMAL_SCALE; scale *= 10, at++) {
+        sum = 10 * sum + (at < fraction.len ? (uint32_t)(fraction.data[at] - '0') : 0);
+    }
+    return sum + (at < fraction.len && fraction.data[at] >= '5');
+}
+
+static bool parse_number(struct bytes cell, enum decimal_mark mark, bool allows_fraction,
+                         int64_t min, int64_t max, struct decimal *number, struct error *error)
 {
     char plain[PLAIN_BYTES];
     if (bytes_equal(cell, BYTES_LITERAL(CELL_UNCALCULATED))) {
@@ -307,19 +318,40 @@ bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, in
     if (parts.exponent.len > 0 && !apply_exponent(&parts, &moved, error)) {
         return false;
     }
-    if (!all_zeros(parts.fraction)) {
+    if (!allows_fraction && !all_zeros(parts.fraction)) {
         return error_set(error,
                          "is not a whole number; round it, or use a smaller unit, such as grams");
     }
     bool fits = accumulate_digits(parts.whole, &sum) && accumulate_digits(moved, &sum);
+    uint32_t millionths = millionths_of(parts.fraction);
     if (parts.negative) {
-        sum = -sum;
+        sum = fits ? -sum - (millionths != 0) : 0;
+        millionths = DECIMAL_SCALE - millionths;
+    } else if (millionths == DECIMAL_SCALE) {
+        fits = fits && !__builtin_add_overflow(sum, 1, &sum);
     }
     if (!fits || sum < min || sum > max) {
         return error_set(error, "is not between %" PRId64 " and %" PRId64, min, max);
     }
-    *number = sum;
+    *number = (struct decimal){sum, millionths % DECIMAL_SCALE};
     return true;
+}
+
+bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
+                      int64_t *number, struct error *error)
+{
+    struct decimal parsed = {0};
+    if (!parse_number(cell, mark, false, min, max, &parsed, error)) {
+        return false;
+    }
+    *number = parsed.whole;
+    return true;
+}
+
+bool cell_decimal(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
+                  struct decimal *number, struct error *error)
+{
+    return parse_number(cell, mark, true, min, max, number, error);
 }
 
 /* ---- ids ---- */

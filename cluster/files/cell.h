@@ -32,6 +32,18 @@ bool cell_number(struct bytes cell, int64_t min, int64_t max, int64_t *number, s
 bool cell_number_with(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
                       int64_t *number, struct error *error);
 
+/* A number that may have a fraction: whole + millionths / 1,000,000. */
+struct decimal {
+    int64_t whole; /* rounded down */
+    uint32_t millionths;
+};
+#define DECIMAL_SCALE 1000000
+
+/* Like cell_number_with, but accepts a fraction, which it rounds to the nearest millionth. The
+ * range applies to the whole part. */
+bool cell_decimal(struct bytes cell, enum decimal_mark mark, int64_t min, int64_t max,
+                  struct decimal *number, struct error *error);
+
 /* What a cell reveals about the notation of the numbers in its column. This helps to decide whether
  * an ambiguous number such as 1,000 has three decimals or a thousands separator. */
 enum notation {

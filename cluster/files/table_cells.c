@@ -197,6 +197,33 @@ static void join_sku(const struct table_file *file, size_t column, struct bytes 
     *id = buffer_bytes(&joined);
 }
 
+size_t table_file_sku_cells(const struct table_file *file, size_t column,
+                            struct bytes cells[SKU_CELLS_MAX])
+{
+    assert(file->places.sku_part_count < SKU_CELLS_MAX);
+    cells[0] = table_file_text(file, column);
+    for (size_t i = 0; i < file->places.sku_part_count; i++) {
+        cells[1 + i] = table_file_text_at(file, file->places.sku_parts[i]);
+    }
+    return 1 + file->places.sku_part_count;
+}
+
+struct bytes table_file_row_name(const struct table_file *file, size_t column)
+{
+    struct bytes cells[SKU_CELLS_MAX];
+    size_t count = table_file_sku_cells(file, column, cells);
+    if (count == 1) {
+        return cells[0];
+    }
+    struct buffer *name = &file->shown_ids[TABLE_FILE_COLUMNS_MAX];
+    buffer_clear(name);
+    for (size_t i = 0; i < count; i++) {
+        buffer_append(name, "+", i > 0 ? 1 : 0);
+        buffer_append_bytes(name, cells[i]);
+    }
+    return buffer_bytes(name);
+}
+
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error)
 {

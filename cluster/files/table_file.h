@@ -154,6 +154,14 @@ bool table_file_lacks_id(const struct table_file *file, size_t column);
 /* Reads a SKU or another id (see cell_id). It is an error if the cell lacks one. */
 bool table_file_id(const struct table_file *file, size_t column, struct bytes *id,
                    struct error *error);
+/* Sets `cells` to the cells that form the SKU, and returns their number. There are several with
+ * --map sku=A+B. */
+#define SKU_CELLS_MAX 5
+size_t table_file_sku_cells(const struct table_file *file, size_t column,
+                            struct bytes cells[SKU_CELLS_MAX]);
+/* Returns those cells joined by '+', as in SHIRT++Total. Unlike the SKU, this tells a row with
+ * empty cells from its first cell. The result is valid until the next call. */
+struct bytes table_file_row_name(const struct table_file *file, size_t column);
 /* Reads an integer (see cell_number). An empty cell is an error. */
 bool table_file_number(const struct table_file *file, size_t column, int64_t min, int64_t max,
                        int64_t *number, struct error *error);

@@ -331,7 +331,7 @@ static struct table_file *open_source(text_source source, void *user, const char
     file->source = source;
     file->user = user;
     file->head = memory_alloc(HEAD_BYTES);
-    file->shown_ids = memory_zalloc(TABLE_FILE_COLUMNS_MAX * sizeof *file->shown_ids);
+    file->shown_ids = memory_zalloc((TABLE_FILE_COLUMNS_MAX + 1) * sizeof *file->shown_ids);
     if (!column_choices_check(&form->choices, layouts, error)) {
         table_file_close(file);
         return NULL;
@@ -406,7 +406,7 @@ void table_file_close(struct table_file *file)
         text_reader_close(file->text);
         input_file_close(file->input);
         xlsx_close(file->workbook);
-        for (size_t i = 0; i < TABLE_FILE_COLUMNS_MAX; i++) {
+        for (size_t i = 0; i <= TABLE_FILE_COLUMNS_MAX; i++) {
             buffer_free(&file->shown_ids[i]);
         }
         free(file->shown_ids);

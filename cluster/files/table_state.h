@@ -50,7 +50,8 @@ struct table_file {
     bool is_export;
     /* The decimal mark of each position, inferred from the values in the first block. */
     enum decimal_mark decimal_marks[CSV_FIELDS];
-    /* One buffer per column, for an id that differs from its cell (apply_format and join_sku). */
+    /* One buffer per column, for an id that differs from its cell (apply_format and join_sku). One
+     * more follows, for table_file_row_name. */
     struct buffer *shown_ids;
 
     struct input_file *input; /* NULL if the caller supplied the source */

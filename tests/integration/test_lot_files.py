@@ -234,6 +234,64 @@ class OtherSystems(LotCase):
         self.assertIn("quotas and pools are not exported", self.holdfast("export", "stock").stderr)
 
 
+class ShopFiles(LotCase):
+    JOINED = ("--map", "sku=Style+Color+Size")
+    SIZES = "Style,Color,Size,on_hand\n"
+
+    def test_a_subtotal_in_any_part_of_the_sku_stops(self):
+        content = self.SIZES + "COAT,blue,M,3\nCOAT,blue,L,4\nCOAT,blue,Total,7\n"
+        self.assert_stops(content, '--skip-rows "COAT+blue+Total",', *self.JOINED)
+        self.assert_imports(content, {"COAT-blue-M": 3, "COAT-blue-L": 4}, *self.JOINED, "--skip-rows", "Total")
+
+    def test_the_advice_for_a_subtotal_skips_only_that_row(self):
+        for style, subtotal, name in (("SHIRT", "SHIRT,,Total,7", "SHIRT++Total"), ("CAP", "CAP,,,7", "CAP++")):
+            content = self.SIZES + f"{style},red,M,3\n{style},red,L,4\n{subtotal}\n"
+            self.assert_stops(content, f'--skip-rows "{name}",', *self.JOINED)
+            self.assert_imports(content, {f"{style}-red-M": 3, f"{style}-red-L": 4}, *self.JOINED, "--skip-rows", name)
+        content = self.SIZES + "HAT,red,M,3\nTIE,red,M,5\n"
+        self.assert_imports(content, {"TIE-red-M": 5}, *self.JOINED, "--skip-rows", "HAT")
+
+    def test_sizes_may_differ_in_an_unread_column(self):
+        content = "Style,Color,Size,Fit,on_hand\nCOAT,blue,M,slim,3\nCOAT,blue,L,wide,4\n"
+        self.assert_imports(content, {"COAT-blue-M": 3, "COAT-blue-L": 4}, *self.JOINED)
+        self.assert_stops(content + "COAT,blue,L,slim,1\n", "the same SKU", *self.JOINED, "--sum-duplicates")
+
+    def test_dates_without_lots_warn_in_many_languages(self):
+        headings = ("data_validade", "Fecha de caducidad", "MHD", "Date de péremption", "Срок годности", "賞味期限")
+        for heading in headings:
+            content = f"sku,quantity,{heading}\nA,4,2020-01-20\n"
+            self.assertIn("--date-as-lot", self.load(content, "--dry-run"), heading)
+            self.assertNotIn("not enforced", self.load(content, "--dry-run", "--ignore", heading))
+        self.assertNotIn("not enforced", self.load("sku,quantity,exported\nA,4,2020-01-20\n", "--dry-run"))
+
+    def test_a_date_can_be_the_lot(self):
+        content = "sku,quantity,data_validade\nMILK,4,20/01/2020\nMILK,6,2099-02\nMILK,1,\n"
+        dates = ("--map", "expires=data_validade")
+        self.assert_stops(content, "--map expires=COLUMN", "--date-as-lot")
+        self.assert_stops(content, "or use --date-as-lot", *dates)
+        self.assert_imports(content, {"MILK": 11}, *dates, "--date-as-lot")
+        self.assertEqual(self.lots(), {"2020-01-20": 4, "2099-02-28": 6, "": 1})
+        self.assertEqual(self.level("MILK")["available"], 7)
+        sheet = self.write("sku,counted,expires\nMILK,4,2020-01-20\nMILK,7,2099-02-28\n")
+        self.do("count open c MILK", f"count submit c --file {sheet} --date-as-lot --counted-at now", "count post c")
+        self.assertEqual(self.lots(), {"2020-01-20": 4, "2099-02-28": 7})
+
+    def test_fractions_can_be_rounded_down(self):
+        content = "sku,on_hand\nA1,32.9\nA2,5\nA3,0.5\nA4,2.9999999999999996\n"
+        self.assert_stops(content, "use --round-down")
+        messages = self.assert_imports(content, {"A1": 32, "A2": 5, "A3": 0, "A4": 3}, "--round-down")
+        self.assertIn("lines 2, 4, 5: the quantity is rounded down", messages)
+        self.assert_stops("sku,on_hand\nB,-0.5\n", "is negative", "--round-down")
+        self.assert_stops("sku,on_hand\nB,1.200\n", "is ambiguous", "--round-down")
+        self.assert_stops("sku,on_hand\nB,3 kg\n", "without a unit", "--round-down")
+        self.assert_stops("sku,on_hand\nB1,1.5\nB2,2.7\nAll goods,4.2\n", "looks like a total", "--round-down")
+
+    def test_a_second_ware_id_stops(self):
+        content = "sku_id,ware_id,stock\nA,1,5\nB,2,7\n"
+        self.assert_stops(content, "indicates a second location")
+        self.assert_imports(content, {"A": 5, "B@2": 7}, "--map", "warehouse=ware_id")
+
+
 class Recalls(LotCase):
     def follow_advice(self, *command):
         (advice,) = [line for line in self.holdfast(*command).stderr.splitlines() if "holdfast stock mark" in line]
@@ -269,7 +327,8 @@ class Recalls(LotCase):
 
     def test_units_that_escape_a_recall_are_named(self):
         self.do("stock set MILK 10 --lot L1", "stock set MILK 5 --warehouse 2")
-        self.assertIn("warehouse 2, no recall or date blocks the 5", self.holdfast("lot", "block", "MILK", "L1").stderr)
+        recall = self.holdfast("lot", "block", "MILK", "L1").stderr
+        self.assertIn("warehouse 2 has 5 sellable, and some units have no lot", recall)
         self.do("transfer ship po MILK=1 --to 1 --from-outside")
         self.assertIn("arrived without a lot", self.holdfast("transfer", "receive", "po").stdout)
         self.do("stock adjust MILK -10 --reason RECALL --lot L1")
@@ -287,12 +346,11 @@ class Recalls(LotCase):
             self.assertIn(f"lot put --expires {date}", self.holdfast("stock", "waiting").stdout)
         self.assertEqual([each["change"] for each in self.json_lines("stock", "waiting")], [0, 0])
 
-    def test_the_marks_of_one_recall_do_not_cover_another(self):
+    def test_a_quarantine_covers_a_second_recall(self):
         self.do("stock set MILK 30 --lot L1=5 --lot L2=4 --lot L3", "order sell o MILK=9")
         self.follow_advice("lot", "block", "MILK", "L1")
-        self.follow_advice("lot", "block", "MILK", "L2")
-        self.assertEqual(self.level("MILK")["inspection"], 9)
-        self.assertNotIn("stock mark", self.holdfast("lot", "trace", "MILK", "L1").stderr)
+        self.assertNotIn("stock mark", self.holdfast("lot", "block", "MILK", "L2").stderr)
+        self.assertEqual([self.level("MILK")[part] for part in ("inspection", "available")], [21, 0])
 
     def test_an_import_and_its_undo_say_that_they_unblock_units(self):
         self.do("stock set MILK 33")

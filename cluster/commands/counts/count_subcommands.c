@@ -239,7 +239,7 @@ const struct subcommand count_submit_subcommand = {
             "Time of counting, such as 14:05, 14:05:30 or \"2026-11-20 14:05\" (default: now)"),
         FLAG_OPTION("add", &request.add,
                     "Add to the quantities already submitted, such as for another shelf"),
-        TABLE_INPUT_OPTIONS(input)),
+        DATE_AS_LOT_OPTION(input), TABLE_INPUT_OPTIONS(input)),
     .id = {"the count id", &request.count_id},
     .sends = HF_SUBMIT_COUNT,
     .run = run_submit,

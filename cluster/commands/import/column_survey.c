@@ -218,7 +218,7 @@ static bool check_repetition(struct column_survey *survey, struct error *error)
         buffer_append_bytes(&key, table_file_text(file, survey->order_column));
     }
     buffer_append(&key, "\t", 1);
-    buffer_append_bytes(&key, table_file_text(file, survey->sku_column));
+    buffer_append_bytes(&key, table_file_row_name(file, survey->sku_column));
     bool is_repeated = id_table_find(&survey->keys, buffer_bytes(&key), &number);
     bool is_sampled = !is_repeated && survey->keys.count < SAMPLE_KEYS;
     if (is_sampled) {

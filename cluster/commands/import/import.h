@@ -32,6 +32,8 @@ struct import {
     const char *skip_rows; /* skip the rows whose SKU is listed here; may be NULL */
     bool sum_duplicates;   /* add up the rows of one stock level */
     bool negative_as_zero; /* import a negative quantity as 0 */
+    bool round_down;       /* import the whole part of a quantity that has a fraction */
+    bool date_as_lot;      /* name a row's lot after its expiry date, if it has no other name */
     int64_t as_of_ms;      /* the time of feed rows that have none; 0 if not given */
     struct net_figure net; /* the units that a feed's quantities leave out */
     bool marks;            /* --marks: read a feed's damaged and inspection units */

@@ -55,6 +55,8 @@ static const char *stock_option(const struct import *import)
     } options[] = {
         {import->held != NULL, "--held"},
         {import->negative_as_zero, "--negative-as-zero"},
+        {import->round_down, "--round-down"},
+        {import->date_as_lot, "--date-as-lot"},
         {import->as_of_ms != 0, "--as-of"},
         {import->net.confirmed || import->net.unsellable, "--net-of"},
         {import->marks, "--marks"},

@@ -19,6 +19,40 @@
 
 /* ---- the header ---- */
 
+/* Patterns for the usual words for expiry. They only cause a warning: as aliases, they would change
+ * how existing files are read. Only ASCII letters are folded to lower case. */
+static const char *const expiry_words[] = {"*expir*",       "exp",          "expdt",
+                                           "*bestbefore*",  "*useby*",      "bbd",
+                                           "*validade*",    "*vencimento*", "*vencimiento*",
+                                           "*caducidad*",   "*peremption*", "*péremption*",
+                                           "*pÉremption*",  "dlc",          "dluo",
+                                           "ddm",           "*scadenza*",   "mhd",
+                                           "*haltbar*",     "*verfall*",    "*ablaufdat*",
+                                           "tht",           "*houdbaar*",   "*vervaldat*",
+                                           "*ważno*",       "*wazno*",      "skt",
+                                           "*sonkullanma*", "*kadaluarsa*", "*kedaluwarsa*",
+                                           "hsd",           "*hạnsửdụng*",  "*годн*",
+                                           "*Годн*",        "*ГОДН*",       "*有效期*",
+                                           "*效期*",        "*到期*",       "*过期*",
+                                           "*過期*",        "*失效*",       "*保质期*",
+                                           "*賞味期限*",    "*消費期限*",   "*使用期限*",
+                                           "*有効期限*",    "*유통기한*",   "*소비기한*",
+                                           "*유효기*",      "*หมดอายุ*",     "*الصلاحية*",
+                                           "*الانتهاء*",    "*समाप्ति*",     NULL};
+
+/* Returns true if a column that is neither read nor ignored has such a heading. */
+static bool has_expiry_heading(const struct import *import, const struct table_file *file)
+{
+    struct column_names names = table_file_names(file);
+    for (size_t i = 0; i < names.count; i++) {
+        if (!table_file_is_read(file, i) && column_matches(names.each[i], expiry_words) &&
+            !column_is_ignored(&import->form->choices, names.each[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns true if the file has the column under its own name, and not under an alias. */
 static bool has_canonical_name(const struct table_file *file, size_t column)
 {
@@ -36,7 +70,7 @@ static bool is_by_lot_requested(const struct import *import, const struct table_
      * would be for sale again. */
     bool is_export_by_lot =
         table_file_is_export(file) && has_canonical_name(file, first + LOT_COLUMN_RECALLED);
-    return import->by_lot || is_export_by_lot ||
+    return import->by_lot || import->date_as_lot || is_export_by_lot ||
            column_is_mapped(&import->form->choices, "lot", &heading) ||
            column_is_mapped(&import->form->choices, "expires", &heading);
 }
@@ -74,12 +108,23 @@ static bool ledger_supports_lots(const struct import *import)
 static void check_by_lot_possible(const struct import *import, const struct table_file *file,
                                   size_t first, struct line_errors *errors)
 {
-    if (table_file_column_name(file, first) == NULL) {
+    bool has_dates = table_file_column_name(file, first + LOT_COLUMN_EXPIRES) != NULL;
+    if (import->date_as_lot && !has_dates) {
+        remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("expires"),
+                           REMEDY_NEEDS_COLUMN);
+        import_add_error(import, errors, 0,
+                         "the file has no known column of expiry dates; name it with --map "
+                         "expires=COLUMN");
+    } else if (table_file_column_name(file, first) == NULL && !import->date_as_lot) {
         remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("lot"),
                            REMEDY_NEEDS_COLUMN);
-        import_add_error(import, errors, 0, "a file by lot needs a lot column; %s",
+        if (has_dates) {
+            remedies_add(table_file_remedies(file), "date-as-lot", NULL);
+        }
+        import_add_error(import, errors, 0, "a file by lot needs a lot column; %s%s",
                          table_file_is_json(file) ? "give the first object a lot, even an empty one"
-                                                  : "name it with --map lot=COLUMN");
+                                                  : "name it with --map lot=COLUMN",
+                         has_dates ? ", or use --date-as-lot" : "");
     } else if (has_net_quantities(import)) {
         import_add_error(
             import, errors, 0,
@@ -94,7 +139,8 @@ static void check_by_lot_possible(const struct import *import, const struct tabl
 struct lot_columns lot_columns_choose(const struct import *import, struct table_file *file,
                                       struct line_errors *errors)
 {
-    struct lot_columns columns = {.first = layout_column(table_file_layout(file), "lot")};
+    struct lot_columns columns = {.first = layout_column(table_file_layout(file), "lot"),
+                                  .date_as_lot = import->date_as_lot};
     if (is_by_lot_requested(import, file, columns.first)) {
         check_by_lot_possible(import, file, columns.first, errors);
         columns.is_by_lot = true;
@@ -108,7 +154,8 @@ struct lot_columns lot_columns_choose(const struct import *import, struct table_
     if (!columns.is_by_lot) {
         columns.has_unread_lots = table_file_column_name(file, columns.first) != NULL;
         columns.has_unread_dates =
-            table_file_column_name(file, columns.first + LOT_COLUMN_EXPIRES) != NULL;
+            table_file_column_name(file, columns.first + LOT_COLUMN_EXPIRES) != NULL ||
+            has_expiry_heading(import, file);
         for (size_t i = 0; i < LOT_COLUMNS; i++) {
             table_file_move(file, columns.first + i, TABLE_NO_CELL);
         }
@@ -155,7 +202,8 @@ void lot_columns_report(const struct lot_columns *columns, const struct import *
     } else if (columns->has_unread_dates) {
         cli_note(import->cli,
                  "warning: the expiry dates in %s are not enforced without a lot column, so "
-                 "expired units can be sold; add one, or --ignore the column of dates",
+                 "expired units can be sold; add one, or use --date-as-lot with --map "
+                 "expires=COLUMN, or --ignore the column of dates",
                  import->name);
     }
 }
@@ -312,6 +360,9 @@ bool lot_cells_read(const struct lot_columns *columns, const struct table_file *
         !read_recalled(file, first + LOT_COLUMN_RECALLED, &cells->is_recalled, error) ||
         !read_policy(file, first, &cells->policy, error)) {
         return false;
+    }
+    if (cells->lot.len == 0 && columns->date_as_lot) {
+        cells->lot = bytes_of_string(cells->date.text);
     }
     if (cells->lot.len == 0 && (cells->date.ends_at_ms != 0 || cells->is_recalled)) {
         return table_file_refuse(

@@ -48,6 +48,7 @@ struct lot_columns {
     bool is_tentative;     /* only aliases suggest lots, so the file must also name one */
     bool has_unread_lots;  /* the file has a lot column, but is not read by lot */
     bool has_unread_dates; /* the same for a column of expiry dates */
+    bool date_as_lot;      /* a row without a lot gets its date as the lot */
     size_t first;          /* the index of LOT_COLUMN_ID in the layout */
     /* Private: the value of table_file_name_changes when the column names were last examined. */
     uint64_t name_changes;
@@ -67,7 +68,7 @@ static inline bool lot_policy_is_set(struct lot_policy policy)
 }
 
 struct lot_cells {
-    struct bytes lot;        /* empty for unassigned units; valid until the next row is read */
+    struct bytes lot;        /* empty for unassigned units; may point to date.text */
     struct expiry_date date; /* zeroed if the row has none */
     bool is_recalled;
     /* The lot's units that are damaged or in inspection. */

@@ -232,13 +232,27 @@ static bool lacks_quantity(const struct reading_state *state)
             table_file_is_repeated(state->file, column));
 }
 
+/* If several cells form the SKU, --skip-rows may name the first, all of them, or a label such as
+ * "Total" in any of them. */
+static bool is_in_skip_rows(const struct reading_state *state)
+{
+    const char *list = state->import->skip_rows;
+    struct bytes cells[SKU_CELLS_MAX];
+    size_t count = table_file_sku_cells(state->file, state->sku_column, cells);
+    for (size_t i = 0; i < count; i++) {
+        if ((i == 0 || cell_is_total_label(cells[i])) && column_list_has(list, cells[i])) {
+            return true;
+        }
+    }
+    return count > 1 && column_list_has(list, table_file_row_name(state->file, state->sku_column));
+}
+
 /* If an option skips the current row, returns the list of the rows skipped for that reason.
  * Otherwise returns NULL. */
 static struct noted_rows *reason_to_skip(struct reading_state *state)
 {
     const struct import *import = state->import;
-    if (import->skip_rows != NULL && state->sku_column != TABLE_NO_CELL &&
-        column_list_has(import->skip_rows, table_file_text(state->file, state->sku_column))) {
+    if (import->skip_rows != NULL && state->sku_column != TABLE_NO_CELL && is_in_skip_rows(state)) {
         return &state->skipped_by_option;
     }
     if (import->skip_no_sku && lacks_sku(state)) {

@@ -65,6 +65,10 @@ struct table_input {
                     "(default: local)"),                                                           \
         FORM_OPTION_TABLE((input).form)
 
+#define DATE_AS_LOT_OPTION(input)                                                                  \
+    FLAG_OPTION("date-as-lot", &(input).import.date_as_lot,                                        \
+                "Use the expiry date as the lot's name in rows that have no lot")
+
 /* Additional options for importing stock lists, feeds and holds. A feed is a stock list whose
  * quantities were valid at a stated time. */
 #define IMPORT_ROW_OPTIONS(input)                                                                  \
@@ -75,6 +79,9 @@ struct table_input {
                     "Read the columns damaged and inspection in a feed"),                          \
         FLAG_OPTION("by-lot", &(input).import.by_lot,                                              \
                     "Read the file's lots (default: if it has the columns lot and expires)"),      \
+        DATE_AS_LOT_OPTION(input),                                                                 \
+        FLAG_OPTION("round-down", &(input).import.round_down,                                      \
+                    "Round down a stock quantity that has a fraction, such as 32.9"),              \
         FLAG_OPTION("negative-as-zero", &(input).import.negative_as_zero,                          \
                     "Import a negative stock quantity as 0"),                                      \
         DURATION_OPTION("ttl", &(input).import.ttl_ms, 1, (INT64_C(86400000) * LIMIT_TTL_DAYS),    \

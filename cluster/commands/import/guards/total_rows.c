@@ -119,6 +119,18 @@ static bool ends_with_label(struct bytes sku)
     return false;
 }
 
+/* Returns true if `test` accepts one of the cells that form the SKU. */
+static bool has_sku_cell(const struct total_rows *totals, const struct table_file *file,
+                         bool (*test)(struct bytes cell))
+{
+    struct bytes cells[SKU_CELLS_MAX];
+    size_t count = table_file_sku_cells(file, totals->sku_column, cells);
+    while (count > 0 && !test(cells[count - 1])) {
+        count--;
+    }
+    return count > 0;
+}
+
 static bool is_sum(struct running_sum sum, uint64_t units, uint64_t min_rows)
 {
     return sum.rows >= min_rows && sum.units == units;
@@ -143,15 +155,15 @@ static bool add_suspect(struct buffer *suspects, struct bytes sku, struct suspec
 /* Adds the row as a member of the current group. If that group is complete, the row becomes the
  * head of a new group instead. */
 static void add_to_group(struct total_rows *totals, struct bytes sku, struct suspect row,
-                         int64_t quantity)
+                         uint64_t units, bool is_positive)
 {
     if (totals->open_head_units == 0) {
-        bool is_head = quantity > 0 && add_suspect(&totals->heads, sku, row);
-        totals->open_head_units = is_head ? (uint64_t)quantity : 0;
+        bool is_head = is_positive && add_suspect(&totals->heads, sku, row);
+        totals->open_head_units = is_head ? units : 0;
         totals->members = (struct running_sum){0};
         return;
     }
-    add_units(&totals->members, (uint64_t)quantity);
+    add_units(&totals->members, units);
     add_traits(&totals->member_traits, row.traits);
     if (totals->members.units == totals->open_head_units) {
         totals->has_group = totals->has_group || totals->members.rows > 1;
@@ -167,46 +179,56 @@ static void track_footer(struct total_rows *totals, struct bytes sku, struct sus
         /* The table continues, so the suspected row was not a footer. */
         buffer_clear(&totals->footer);
     }
-    bool is_row_count = totals->ordinary_rows >= 2 && units == totals->ordinary_rows;
+    bool is_row_count =
+        totals->ordinary_rows >= 2 && units == totals->ordinary_rows * DECIMAL_SCALE;
     if (totals->footer.len == 0 && is_row_count && is_unlike(totals->ordinary_traits, row.traits)) {
         add_suspect(&totals->footer, sku, row);
         totals->traits_above_footer = totals->ordinary_traits;
     }
 }
 
+/* Reads the quantity in millionths, so that fractions add up too. The product may wrap around. */
 static bool read_quantity(const struct total_rows *totals, const struct table_file *file,
-                          int64_t *quantity)
+                          uint64_t *units, bool *is_positive)
 {
     struct error ignored;
-    return cell_number_with(table_file_text(file, totals->quantity_column),
-                            table_file_decimal_mark(file, totals->quantity_column), -LIMIT_QUANTITY,
-                            LIMIT_QUANTITY, quantity, &ignored);
+    struct decimal quantity;
+    if (!cell_decimal(table_file_text(file, totals->quantity_column),
+                      table_file_decimal_mark(file, totals->quantity_column), -LIMIT_QUANTITY,
+                      LIMIT_QUANTITY, &quantity, &ignored)) {
+        return false;
+    }
+    *units = (uint64_t)quantity.whole * DECIMAL_SCALE + quantity.millionths;
+    *is_positive = quantity.whole >= 0 && *units != 0;
+    return true;
 }
 
 void total_rows_add_skipped(struct total_rows *totals, const struct table_file *file)
 {
-    struct bytes sku = table_file_text(file, totals->sku_column);
-    int64_t quantity;
-    if (totals->open_head_units == 0 && !cell_is_total_label(sku) &&
-        read_quantity(totals, file, &quantity)) {
-        add_to_group(totals, sku, (struct suspect){.is_skipped = true}, quantity);
+    struct bytes sku = table_file_row_name(file, totals->sku_column);
+    uint64_t units;
+    bool is_positive;
+    if (totals->open_head_units == 0 && !has_sku_cell(totals, file, cell_is_total_label) &&
+        read_quantity(totals, file, &units, &is_positive)) {
+        add_to_group(totals, sku, (struct suspect){.is_skipped = true}, units, is_positive);
     }
 }
 
 void total_rows_add(struct total_rows *totals, const struct table_file *file)
 {
-    struct bytes sku = table_file_text(file, totals->sku_column);
-    int64_t quantity;
-    if (sku.len == 0 || !read_quantity(totals, file, &quantity)) {
+    struct bytes sku = table_file_row_name(file, totals->sku_column);
+    uint64_t units;
+    bool is_positive;
+    if (sku.len == 0 || !read_quantity(totals, file, &units, &is_positive)) {
         return;
     }
-    uint64_t units = (uint64_t)quantity;
     uint64_t traits = traits_of_row(file, sku);
     bool has_sum =
-        quantity > 0 && (is_sum(totals->all, units, 2) || is_sum(totals->ordinary, units, 2) ||
-                         is_sum(totals->section, units, 2));
+        is_positive && (is_sum(totals->all, units, 2) || is_sum(totals->ordinary, units, 2) ||
+                        is_sum(totals->section, units, 2));
     bool is_long_sum = has_sum && is_sum(totals->ordinary, units, LONG_SUM_ROWS);
-    bool is_labelled = is_sum(totals->section, units, 1) && ends_with_label(sku);
+    bool is_labelled =
+        is_sum(totals->section, units, 1) && has_sku_cell(totals, file, ends_with_label);
     bool looks_like_total = is_labelled || (has_sum && is_unlike(totals->ordinary_traits, traits));
     totals->last_line = table_file_line(file);
     add_units(&totals->all, units);
@@ -225,7 +247,7 @@ void total_rows_add(struct total_rows *totals, const struct table_file *file)
     add_units(&totals->ordinary, units);
     add_units(&totals->section, units);
     add_traits(&totals->ordinary_traits, traits);
-    add_to_group(totals, sku, row, quantity);
+    add_to_group(totals, sku, row, units, is_positive);
 }
 
 void total_rows_end_section(struct total_rows *totals)
@@ -248,7 +270,7 @@ static void refuse(const struct table_file *file, struct bytes sku, const char *
 bool total_rows_check_label(struct total_rows *totals, const struct table_file *file,
                             struct error *error)
 {
-    struct bytes sku = table_file_text(file, totals->sku_column);
+    struct bytes sku = table_file_row_name(file, totals->sku_column);
     /* A file from `holdfast export` may have a real SKU named "Total", which must not be refused.
      * The test therefore depends on the file:
      * - A CSV export escapes every SKU that matches cell_is_total. An unescaped match is not a SKU,
@@ -256,7 +278,7 @@ bool total_rows_check_label(struct total_rows *totals, const struct table_file *
      * - A JSON export is not checked.
      * - Any other file is checked with cell_is_total_label, which knows more labels. */
     bool is_label = table_file_is_export(file) ? cell_is_total(sku) && !table_file_is_json(file)
-                                               : cell_is_total_label(sku);
+                                               : has_sku_cell(totals, file, cell_is_total_label);
     if (!is_label) {
         return true;
     }

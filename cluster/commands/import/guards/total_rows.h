@@ -30,8 +30,8 @@ struct total_rows {
      * rows that look like totals. `section` covers the ordinary rows since the last total or
      * skipped row. */
     struct running_sum {
-        uint64_t units;
-        uint64_t rows; /* the number of rows whose quantity is not 0 */
+        uint64_t units; /* in millionths */
+        uint64_t rows;  /* the number of rows whose quantity is not 0 */
     } all, ordinary, section;
     struct seen_traits ordinary_traits;
     /* The rows that may be totals. total_rows_report makes the final decision. */

@@ -103,6 +103,31 @@ static bool is_exported_remainder(const struct stock_reader *reader)
     return is_export_by_lot(reader) && table_file_lacks_id(reader->file, STOCK_LOT);
 }
 
+static bool take_quantity(struct stock_reader *reader, enum stock_column column, int64_t *quantity,
+                          struct error *error)
+{
+    const struct table_file *file = reader->file;
+    struct decimal decimal;
+    struct error ignored;
+    if (table_file_quantity(file, column, -LIMIT_QUANTITY, LIMIT_QUANTITY, quantity, error)) {
+        return true;
+    }
+    if (table_file_is_repeated(file, column) ||
+        !cell_decimal(table_file_text(file, column), table_file_decimal_mark(file, column),
+                      -LIMIT_QUANTITY, LIMIT_QUANTITY, &decimal, &ignored)) {
+        return false; /* a fraction is not the cause */
+    }
+    if (!reader->import->round_down) {
+        remedies_add(table_file_remedies(file), "round-down", NULL);
+        return table_file_refuse(file, column, error,
+                                 "is not a whole number; round it, or use a smaller unit, such as "
+                                 "grams; to round all fractions down, use --round-down");
+    }
+    noted_rows_add(&reader->rounded, file);
+    *quantity = decimal.whole;
+    return true;
+}
+
 /* Reads the row's quantity, and adds the held units if the file excludes them. */
 static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
                          int64_t *on_hand, struct error *error)
@@ -110,7 +135,7 @@ static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t
     const struct table_file *file = reader->file;
     enum stock_column column = quantity_column(file);
     int64_t held = 0;
-    if (!table_file_quantity(file, column, -LIMIT_QUANTITY, LIMIT_QUANTITY, on_hand, error) ||
+    if (!take_quantity(reader, column, on_hand, error) ||
         (reader->adds_held && !take_optional(file, STOCK_HELD, LIMIT_QUANTITY, &held, error))) {
         return false;
     }
@@ -669,6 +694,7 @@ static void report(const struct stock_reader *reader)
                       "skipped, because the row has no stock quantity");
     noted_rows_report(&reader->without_sku, reader->import, "skipped, because the row has no SKU");
     noted_rows_report(&reader->negative, reader->import, "a negative quantity is imported as 0");
+    noted_rows_report(&reader->rounded, reader->import, "the quantity is rounded down");
     noted_rows_report(&reader->summed, reader->import,
                       "added to an earlier row of the same stock level");
     noted_rows_report(&reader->with_invalid_item, reader->import,
