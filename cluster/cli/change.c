@@ -356,8 +356,8 @@ static void append_advice(struct buffer *line, const hf_request *request, const 
     /* Do not suggest --force if a quota caused the refusal, because --force would take units that
      * the quota protects for another channel. */
     bool is_about_quotas = strstr(result->message, "holdfast quota list") != NULL;
-    if (lacks_stock && !is_about_quotas && !request->force && request->fill == HF_V1_FILL_ALL &&
-        force_advice(request) != NULL) {
+    if (lacks_stock && !is_about_quotas && !refusal_asks_for_lot_count(result->message) &&
+        !request->force && request->fill == HF_V1_FILL_ALL && force_advice(request) != NULL) {
         buffer_printf(line, "; %s", force_advice(request));
     }
     if (command->add_lines && result->verdict == HF_ORDER_CONFLICT && !is_about_channel) {
@@ -505,6 +505,7 @@ static void append_message(struct buffer *line, const hf_command *command, const
     static const struct term terms[] = {
         {"occurred_at is before", "--occurred-at is before"},
         {"without occurred_at", "without --occurred-at"},
+        {"set occurred_at to", "set --occurred-at to"},
         {"without hold_again, or set force", "without --hold-again, or use --force"},
         {"with MarkStock", "with holdfast stock mark --discard"},
         {"has the policy lots_required; name the lot of every unit",

@@ -50,7 +50,7 @@ gate_programs = [
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
-  'allocation', 'cli_allocation', 'lots', 'storefront',
+  'allocation', 'cli_allocation', 'lots', 'storefront', 'unverified',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -164,6 +164,7 @@ foreach each : [
     ['cli_hints', 180, 1],
     ['cli_items', 60, 1],
     ['cli_lots', 90, 1],
+    ['unverified', 120, 1],
     ['cli_allocation', 60, 1],
     ['cli_reports', 120, 1],
     ['cli_users', 60, 1],

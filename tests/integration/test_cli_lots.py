@@ -97,7 +97,7 @@ class Lots(CommandCase):
         self.do("stock set X 0 --as-of 3h")
         self.do("order sell o X=5 --force --occurred-at 150m")
         self.do("stock adjust X +10 --lot A --reason X --occurred-at 2h")
-        self.do("lot trace X A", "OCCURRED", "unassigned is -5 in warehouse 1")
+        self.do("lot trace X A", "OCCURRED", "warehouse 1 has 5 sellable, and the lots add up to more than is on hand")
 
     def test_units_without_a_lot_include_an_omitted_blocked_lot(self):
         self.do("stock set X 10 --lot A --as-of 3h")

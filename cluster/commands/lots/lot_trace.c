@@ -1,12 +1,11 @@
 /* lot_trace.c - `holdfast lot trace`: where the units of a lot came from, and where they went. */
-#include <inttypes.h>
-
 #include "cli/hint.h"
 #include "cli/subcommand.h"
-#include "lot_doubts.h"
 #include "lot_options.h"
 #include "output/readable.h"
 #include "output/render.h"
+#include "possible_orders.h"
+#include "unverified.h"
 
 static hf_v1_trace_lot_request trace = {.size = sizeof trace, .page_size = LIMIT_PAGE_ROWS};
 /* History up to this time has been purged, so the trace may be incomplete. 0 if no page reported a
@@ -79,34 +78,6 @@ static bool take_lot(struct cli *cli)
     return check_lot_id(cli, trace.lot);
 }
 
-/* Warns if the trace may miss units. Units that belong to no lot are called unassigned. A negative
- * unassigned quantity means that units of some lot left the warehouse without their lot being
- * recorded. Those units appear in no trace. */
-static void warn_about_untraced_units(struct cli *cli)
-{
-    struct pages pages = pages_of(cli, NULL);
-    while (pages_next(&pages)) {
-        const hf_v1_list_lot_stock_request query = {.size = sizeof query,
-                                                    .page_size = LIMIT_PAGE_ROWS,
-                                                    .page_token = pages.token,
-                                                    .sku = trace.sku,
-                                                    .warehouse = trace.warehouse};
-        hf_v1_list_lot_stock_response *page;
-        hf_verdict verdict =
-            CLI_CALL(cli, hf_v1_list_lot_stock(cli->client, &query, &cli->reading.options, &page));
-        bool is_read = pages_accept(&pages, verdict, page);
-        for (size_t i = 0; is_read && i < page->count; i++) {
-            if (page->items[i]->quantity < 0) {
-                cli_note(
-                    cli,
-                    "warning: unassigned is %" PRId64 " in warehouse %" PRIu32
-                    ", so units of this lot may have left untraced; count the stock level by lot",
-                    page->items[i]->quantity, page->items[i]->warehouse);
-            }
-        }
-    }
-}
-
 static void run_trace(struct cli *cli)
 {
     char time[READABLE_BYTES];
@@ -122,8 +93,8 @@ static void run_trace(struct cli *cli)
         cli_note(cli,
                  "units that moved without a lot are not traced; to see all movements, run: %s",
                  hint_command("stock history", HINT_OPERANDS(trace.sku), NULL));
-        warn_about_untraced_units(cli);
-        note_lot_doubts(cli, trace, true);
+        note_possible_orders(cli, trace);
+        note_unverified_in_recall(cli, trace.sku, trace.warehouse);
     }
 }
 
@@ -137,7 +108,8 @@ const struct subcommand lot_trace_subcommand = {
     .details = "The trace is complete only if every movement of the SKU named its true lot. A "
                "shipment without --lot or --scan is listed under the lot that the ledger assumed, "
                "if any. Orders that took units without a lot while this one was in stock are "
-               "listed as possible, on standard error.",
+               "listed as possible, on standard error. So are the SKU's unverified stock levels "
+               "with sellable units, any of which may have this lot.",
     .examples = "holdfast lot trace milk L1\n",
     .options = OPTIONS(
         WAREHOUSE_OPTION("warehouse", &trace.warehouse, "Show only this warehouse (default: all)")),

@@ -1,12 +1,13 @@
 /* lot_warnings.c - see lot_warnings.h. If a lookup for a warning fails, the warning is silently
  * omitted. */
 #include "lot_warnings.h"
-#include "lot_doubts.h"
 
 #include <ctype.h>
 
 #include "base/limits.h"
 #include "cli/hint.h"
+#include "counted_marks.h"
+#include "unverified.h"
 
 /* The number of lots whose dates are looked up for one command. */
 #define LOTS_CHECKED 5
@@ -146,14 +147,11 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
 {
     size_t checked = 0;
     if (request->command.kind == HF_BLOCK_LOT) {
-        const hf_v1_trace_lot_request trace = {
-            .size = sizeof trace, .sku = request->command.sku, .lot = request->lot};
-        note_lot_doubts(cli, trace, false);
-        note_levels_without_lot(cli, trace.sku);
+        note_unverified_in_recall(cli, request->command.sku, 0);
     }
     if (request->command.kind == HF_POST_COUNT && result->count != NULL &&
         (request->command.line_count != 0 || result->count->posted == result->count->counted)) {
-        note_marks_to_lift(cli, request->count_id);
+        note_counted_marks(cli, request->count_id);
     }
     if (result->stock != NULL) {
         warn_about_write_off(cli, request, result);
@@ -172,6 +170,11 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
     warn_about_gains(cli, result);
 }
 
+bool refusal_asks_for_lot_count(const char *message)
+{
+    return strstr(message, "count the stock level by lot first") != NULL;
+}
+
 void append_lot_advice(struct buffer *line, const hf_request *request,
                        const hf_v1_command_result *result)
 {
@@ -180,6 +183,11 @@ void append_lot_advice(struct buffer *line, const hf_request *request,
      * only its message shows this. The message comes from ledger/commands/command_lines.c. */
     bool lots_are_withheld = stock != NULL ? stock->blocked > 0 || stock->short_dated > 0
                                            : strstr(result->message, "some lots are") != NULL;
+    if (refusal_asks_for_lot_count(result->message)) {
+        buffer_printf(line, "; to count by lot, use holdfast count open, count submit --lot and "
+                            "count post");
+        return;
+    }
     if (result->verdict != HF_INSUFFICIENT_STOCK || !lots_are_withheld) {
         return;
     }

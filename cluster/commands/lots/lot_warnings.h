@@ -11,8 +11,13 @@
 void warn_about_lots(struct cli *cli, const hf_request *request,
                      const hf_v1_command_result *result);
 
+/* Returns true if the ledger refused to write off more units than a lot has. --force would take
+ * them from the total, and leave the lots wrong. */
+bool refusal_asks_for_lot_count(const char *message);
+
 /* Appends a hint about --lot to the error message in `line`, if the verdict is INSUFFICIENT_STOCK
- * and the stock level has units in lots that are blocked or too close to expiry. */
+ * and the stock level has units in lots that are blocked or too close to expiry, or if a write-off
+ * exceeds its lot. */
 void append_lot_advice(struct buffer *line, const hf_request *request,
                        const hf_v1_command_result *result);
 

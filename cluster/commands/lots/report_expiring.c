@@ -1,19 +1,24 @@
 /*
  * report_expiring.c - `holdfast report expiring`. The ledger lists lots by stock level, so all rows
- * are read and then sorted by date.
+ * are read and then sorted by date. The date check follows, sorted by warehouse.
  */
 #include <stdlib.h>
 
 #include "cli/kept_text.h"
 #include "cli/subcommand.h"
 #include "commands/reports/report_output.h"
+#include "output/readable.h"
 #include "output/tabulate_lots.h"
+#include "unverified.h"
 
 #define DAY_MS   INT64_C(86400000)
 #define MAX_ROWS 1000000
 
 static hf_v1_list_lot_stock_request filter = {.size = sizeof filter, .page_size = LIMIT_PAGE_ROWS};
 static int64_t within_ms = 30 * DAY_MS;
+static bool date_check_only;
+
+/* ---- lots ---- */
 
 struct expiring {
     hf_v1_lot_stock *rows;
@@ -107,7 +112,89 @@ static void write_rows(struct report_output *output, void *context)
     }
 }
 
-static void run_expiring(struct cli *cli)
+/* ---- the date check ---- */
+
+struct date_check {
+    struct buffer levels; /* of hf_v1_unverified_stock */
+    size_t count;         /* may exceed MAX_ROWS, unlike the number of `levels` */
+};
+
+static void add_level(void *context, const hf_v1_unverified_stock *level)
+{
+    struct date_check *check = context;
+    if (++check->count <= MAX_ROWS) {
+        hf_v1_unverified_stock copy = *level;
+        copy.sku = kept_text(level->sku);
+        copy.expires = kept_text(level->expires);
+        buffer_append(&check->levels, &copy, sizeof copy);
+    }
+}
+
+static int compare_levels(const void *first, const void *second)
+{
+    const hf_v1_unverified_stock *a = first;
+    const hf_v1_unverified_stock *b = second;
+    return a->warehouse != b->warehouse
+               ? (a->warehouse > b->warehouse) - (a->warehouse < b->warehouse)
+               : strcmp(a->sku, b->sku);
+}
+
+/* Returns the verdict of a failed read, after a warning. */
+static hf_verdict read_date_check(struct cli *cli, struct date_check *check)
+{
+    const hf_v1_list_unverified_stock_request query = {.size = sizeof query,
+                                                       .sku_prefix = filter.sku_prefix,
+                                                       .warehouse = filter.warehouse,
+                                                       .date_check = true};
+    hf_verdict verdict = visit_unverified(cli, query, add_level, check);
+    if (check->count > MAX_ROWS) {
+        cli_fail(cli, EXIT_CODE_USAGE,
+                 "the date check has more than %d rows; narrow it with --warehouse or --sku-prefix",
+                 MAX_ROWS);
+    } else if (check->count > 0) {
+        qsort(check->levels.data, check->count, sizeof(hf_v1_unverified_stock), compare_levels);
+    }
+    return verdict;
+}
+
+static const struct report_column date_check_columns[] = {{"warehouse", ">WAREHOUSE"},
+                                                          {"sku", "SKU"},
+                                                          {"sellable", ">SELLABLE"},
+                                                          {"expires", "LOOK FOR DATES UP TO"},
+                                                          {NULL, NULL}};
+
+static void write_levels(struct report_output *output, void *context)
+{
+    const struct date_check *check = context;
+    const hf_v1_unverified_stock *levels = (const void *)check->levels.data;
+    for (size_t i = 0; i < check->count; i++) {
+        report_warehouse(output, levels[i].warehouse);
+        report_text(output, levels[i].sku);
+        report_int(output, levels[i].sellable);
+        report_text(output, levels[i].expires);
+    }
+    if (output->table != NULL) {
+        table_flush(output->table);
+    }
+}
+
+/* A file or JSON has one kind of row, so it gets only a note. */
+static void append_date_check(struct cli *cli, struct date_check *check)
+{
+    if (cli->output == OUTPUT_TABLE && cli->arguments.operand_count == 0) {
+        printf("\nDate check: these shelves may have expired units on sale. Count them by lot.\n");
+        report_output_run(cli, date_check_columns, write_levels, check);
+    } else {
+        stdout_flush();
+        cli_note(cli,
+                 "warning: %zu %s may have expired units on sale; to list them, add --date-check",
+                 check->count, readable_plural(check->count, "stock level", "stock levels"));
+    }
+}
+
+/* ---- the report ---- */
+
+static void print_lots(struct cli *cli)
 {
     struct expiring report = {.now_ms = clock_wall_ms()};
     if (read_rows(cli, &report)) {
@@ -119,6 +206,24 @@ static void run_expiring(struct cli *cli)
     free(report.rows);
 }
 
+static void run_expiring(struct cli *cli)
+{
+    struct date_check check = {0};
+    if (!date_check_only) {
+        print_lots(cli);
+        stdout_flush();
+    }
+    hf_verdict verdict = cli->exit_code == EXIT_CODE_DONE ? read_date_check(cli, &check) : HF_OK;
+    if (verdict != HF_OK && date_check_only) {
+        cli_fail_call(cli, verdict, "the date check is incomplete", NULL);
+    } else if (cli->exit_code == EXIT_CODE_DONE && date_check_only) {
+        report_output_run(cli, date_check_columns, write_levels, &check);
+    } else if (cli->exit_code == EXIT_CODE_DONE && check.count > 0) {
+        append_date_check(cli, &check);
+    }
+    buffer_free(&check.levels);
+}
+
 const struct subcommand report_expiring_subcommand = {
     .name = "report expiring",
     .title = "List the lots that expire soon",
@@ -127,11 +232,18 @@ const struct subcommand report_expiring_subcommand = {
     .details =
         "DAYS LEFT is 0 in a lot's last 24 hours, and negative afterwards. If you use a minimum "
         "shelf life, add it to --within to see lots before their shipping "
-        "stops.\n\n" REPORT_FILE_HELP,
-    .examples = "holdfast report expiring --within 14d\n",
+        "stops.\n\n"
+        "The date check follows the lots. It lists the unverified stock levels with sellable "
+        "units, if a lot of their SKU has expired or passed the minimum shelf life since they "
+        "were last counted by lot or empty. A file or JSON has either the lots, or with "
+        "--date-check, the date check.\n\n" REPORT_FILE_HELP,
+    .examples = "holdfast report expiring --within 14d\n"
+                "holdfast report expiring --date-check --warehouse 2\n",
     .options = OPTIONS(
         DURATION_OPTION("within", &within_ms, 0, LIMIT_SHELF_LIFE_MS,
                         "How far to look ahead; 0d shows only expired lots", .needs_unit = true),
+        FLAG_OPTION("date-check", &date_check_only,
+                    "Show only the date check, to which --within does not apply"),
         WAREHOUSE_OPTION("warehouse", &filter.warehouse, "Show only this warehouse (default: all)"),
         ID_OPTION("sku-prefix", &filter.sku_prefix, "TEXT", "Show only SKUs with this prefix")),
     .reads = true,
