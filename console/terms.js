@@ -20,14 +20,21 @@ const ACTIVITIES = {
   RETIRE: "retired",
   REVIVE: "no longer retired",
   CREATE: "first expected",
-  LOT: "lot changed",
 };
 
 /** @type {Record<string, string>} */
 const ORDER_STATES = { ACTIVE: "open", DEDUCTED: "sold" };
 
 /** @param {import('./messages.d.ts').HistoryRow} row */
-export const activityName = ({ op }) => ACTIVITIES[op] ?? word(op);
+function lotActivity({ blockedChange, lots }) {
+  if (blockedChange !== 0) {
+    return blockedChange > 0 ? "lot blocked" : "lot unblocked";
+  }
+  return lots.length > 0 ? "date or recall changed" : "lot changed";
+}
+
+/** @param {import('./messages.d.ts').HistoryRow} row */
+export const activityName = (row) => (row.op === "LOT" ? lotActivity(row) : (ACTIVITIES[row.op] ?? word(row.op)));
 
 /** @param {import('./messages.d.ts').Order} order */
 export const orderStatus = ({ state, confirmedAt }) =>

@@ -60,12 +60,14 @@ export const SETTINGS = [
     },
   },
   { option: "by-lot", label: "Read by lot", isFlag: true },
+  { option: "date-as-lot", label: "Use expiry dates as lot names", isFlag: true },
   { option: "sum-duplicates", label: "Add up rows with the same SKU", isFlag: true },
   { option: "skip-empty", label: "Skip empty quantities", isFlag: true },
   { option: "skip-no-sku", label: "Skip rows without a SKU", isFlag: true },
   { option: "exact-ids", label: "Read SKUs exactly as written", isFlag: true },
   { option: "unquoted", label: "Read quotes as ordinary characters", isFlag: true },
   { option: "negative-as-zero", label: "Import negative quantities as 0", isFlag: true, stockOnly: true },
+  { option: "round-down", label: "Round fractions down", isFlag: true, stockOnly: true },
   { option: "marks", label: "Read a feed's damaged and inspection units", isFlag: true, stockOnly: true },
 ];
 

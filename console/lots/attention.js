@@ -1,6 +1,6 @@
-// The Overview's notice of lots in stock that are recalled, expired or about to expire.
+// The Overview's notice of lots in stock that are recalled, expired or about to expire, and of the date check.
 import { href } from "../address.js";
-import { unlessDenied } from "../calls.js";
+import { read, unlessDenied } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { ledgerNow } from "../live.js";
 import { readAll } from "../paging.js";
@@ -25,8 +25,21 @@ const KINDS = [
   },
 ];
 
-/** @param {{rows: LotStock[], next: string}} list @param {number} warehouse */
-function noticeOf({ rows, next }, warehouse) {
+/** One page bounds the node's work. @param {number} warehouse @param {AbortSignal} signal */
+async function dateCheckLink(warehouse, signal) {
+  /** @type {import('../messages.d.ts').ListUnverifiedStockResponse | undefined} */
+  const page = await unlessDenied(read("ListUnverifiedStock", { warehouse, dateCheck: true }, signal));
+  const count = page?.rows.length ?? 0;
+  if (count === 0 && !page?.nextPageToken) {
+    return [];
+  }
+  const shelves = `${page?.nextPageToken ? "At least " : ""}${counted(count, "shelf needs", "shelves need")} a date check`;
+  const link = el("a", { href: href(["lots"], { show: "dates", warehouse }) }, count ? shelves : "Open the date check");
+  return [" ", link, "."];
+}
+
+/** @param {{rows: LotStock[], next: string}} list @param {number} warehouse @param {(string | HTMLElement)[]} dateCheck */
+function noticeOf({ rows, next }, warehouse, dateCheck) {
   const parts = KINDS.flatMap(({ text, show, test }) => {
     const units = unitsOf(rows.filter(test));
     return units > 0
@@ -36,6 +49,7 @@ function noticeOf({ rows, next }, warehouse) {
   if (next !== "") {
     parts.push(` Only the first ${number(MAX_LOT_ROWS)} were checked.`);
   }
+  parts.push(...dateCheck);
   return parts.length > 0 && el("p", { class: "caution" }, "Lots:", ...parts);
 }
 
@@ -50,9 +64,10 @@ export function lotsPart(chosenWarehouse) {
       const warehouse = chosenWarehouse();
       if (supportsLots() && (warehouse !== shown.warehouse || ledgerNow() - shown.at > MAX_AGE_MS)) {
         const list = await unlessDenied(readAll("ListLotStock", "rows", { warehouse }, MAX_LOT_ROWS, signal));
+        const dateCheck = await dateCheckLink(warehouse, signal);
         signal.throwIfAborted();
         shown = { warehouse, at: ledgerNow() };
-        fill(node, list && noticeOf(list, warehouse));
+        fill(node, list && noticeOf(list, warehouse, dateCheck));
       }
     },
   };

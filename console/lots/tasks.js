@@ -2,13 +2,13 @@
 import { el } from "../dom.js";
 import { hint, quantityField, selectField, Slip, textOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
-import { readSums } from "../stock_sums.js";
 import { levelsNow } from "../tasks/levels.js";
 import { conditions, planMark } from "../tasks/stock.js";
 import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText } from "../words.js";
 import { expiryField } from "./fields.js";
 import { expiryFields, hasExpired, isBlocked, lotLink, lotNow, lotText, readLotStock, statusOf } from "./records.js";
+import { readUnverified } from "./unverified.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -38,13 +38,6 @@ async function uncoveredUnits(rows) {
   }, 0);
 }
 
-/** Includes the warehouses that do not track this SKU by lot. @param {string} sku */
-async function unitsWithoutLot(sku) {
-  const [{ places }] = await readSums([sku]);
-  const levels = places.flatMap(({ stock }) => stock ?? []);
-  return levels.reduce((sum, stock) => sum + (stock.hasLots ? Math.max(0, stock.unassigned) : stock.onHand), 0);
-}
-
 /** @param {Lot} shown @returns {Promise<Plan>} */
 async function planBlock(shown) {
   const { sku, lot } = shown;
@@ -53,7 +46,7 @@ async function planBlock(shown) {
   }
   const rows = await readLotStock({ sku, lot });
   const uncovered = await uncoveredUnits(rows);
-  const unassigned = await unitsWithoutLot(sku);
+  const unverified = (await readUnverified({ sku })).filter(({ sellable }) => sellable > 0).length;
   return {
     steps: [{ method: "BlockLot", request: { sku, lot } }],
     words: "Block lot",
@@ -62,8 +55,8 @@ async function planBlock(shown) {
       "Shipping of this lot stops at once, in all warehouses. No order is cancelled.",
       uncovered > 0 && `Other lots cannot cover ${counted(uncovered, "reserved unit")}.`,
       rows.some(({ pinned }) => pinned > 0) && "Orders that have pinned this lot must name another one to ship.",
-      unassigned > 0 &&
-        `${counted(unassigned, "unit has no lot and stays", "units have no lot and stay")} on sale. Count by lot to include them.`,
+      unverified > 0 &&
+        `${counted(unverified, "stock level is", "stock levels are")} unverified, and may keep selling this lot. The lot's page then offers a quarantine.`,
     ],
     done: notice(shown, "is blocked"),
   };

@@ -5,7 +5,8 @@ import { actorColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { referenceOf } from "../history.js";
 import { itemLabel, loadItems } from "../items.js";
-import { doubtNotices, readDoubts, unitsWithoutLot } from "../lots/doubts.js";
+import { readPossibleOrders, unitsWithoutLot } from "../lots/possible_orders.js";
+import { quarantineNotices } from "../lots/quarantine.js";
 import { lotText, MAX_LOT_ROWS, readLotStock } from "../lots/records.js";
 import { blockLot, correctDate, unblockLot } from "../lots/tasks.js";
 import { action, facts, heading, mark, section } from "../page.js";
@@ -18,6 +19,7 @@ import { lotStockTable, recordStatus } from "./lots.js";
 
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
 /** @typedef {import('../messages.d.ts').Lot} Lot */
+/** @typedef {HistoryRow & {activity: string}} TraceRow */
 /** @typedef {{orderId: string, shipped: number, returned: number, isAssumed: boolean, time?: string}} Recipient */
 
 /** @param {HistoryRow} row */
@@ -51,11 +53,11 @@ const orderColumns = [
   { head: "Last shipment", kind: "time", value: (row) => row.time },
 ];
 
-/** @type {import('../table.js').Column<HistoryRow>[]} */
+/** @type {import('../table.js').Column<TraceRow>[]} */
 const traceColumns = [
   { head: "Time", kind: "time", value: (row) => row.time },
   warehouseColumn,
-  { head: "Activity", main: "long", value: (row) => word(row.op), text: activityName },
+  { head: "Activity", main: "long", value: (row) => word(row.op), text: (row) => row.activity },
   { head: "Units", kind: "number", value: movedUnits, show: (row) => change(movedUnits(row)) },
   {
     head: "Damaged or in inspection",
@@ -129,13 +131,35 @@ async function readTrace({ sku, lot }, signal) {
   };
 }
 
-/** For each warehouse in the trace. @param {Lot} record @param {HistoryRow[]} rows oldest first @param {boolean} isPurged @param {AbortSignal} signal */
-async function doubtsOf({ sku, lot }, rows, isPurged, signal) {
-  const doubts = [];
-  for (const [warehouse, arrival] of new Map(rows.toReversed().map((row) => [row.warehouse, row.time]))) {
-    doubts.push(await readDoubts({ sku, warehouse, lot, since: isPurged ? undefined : arrival }, signal));
+/** Covers each warehouse in the trace. @param {Lot} record @param {HistoryRow[]} rows oldest first @param {boolean} isPurged @param {AbortSignal} signal */
+async function possibleOrdersOf({ sku, lot }, rows, isPurged, signal) {
+  const arrivals = new Map(rows.toReversed().map((row) => [row.warehouse, row.time]));
+  const found = [];
+  for (const [warehouse, arrival] of [...arrivals].sort(([a], [b]) => a - b)) {
+    found.push(await readPossibleOrders({ sku, warehouse, lot, since: isPurged ? undefined : arrival }, signal));
   }
-  return doubts.sort((a, b) => a.place.warehouse - b.place.warehouse);
+  return {
+    sales: found.flatMap(({ sales }) => sales),
+    gap:
+      found.some(({ isComplete }) => !isComplete) &&
+      "The history is too long to list all orders that may have got this lot. Run holdfast lot trace.",
+  };
+}
+
+/**
+ * Names the activities. A LOT row does not say which command wrote it. But if some of the lot's units were not blocked
+ * before or after it, that was neither a recall nor its end.
+ * @param {HistoryRow[]} rows oldest first @param {boolean} isPurged @returns {TraceRow[]}
+ */
+function withActivities(rows, isPurged) {
+  /** @type {Map<number, number>} */
+  const unmarked = new Map();
+  return rows.map((row) => {
+    const units = (unmarked.get(row.warehouse) ?? 0) + movedUnits(row) - markedUnits(row);
+    unmarked.set(row.warehouse, units);
+    const isDate = row.op === "LOT" && row.blockedChange === 0 && units > row.blockedAfter && !isPurged;
+    return { ...row, activity: isDate ? "date changed" : activityName(row) };
+  });
 }
 
 /** @param {Lot} record @param {number} onHand */
@@ -198,18 +222,21 @@ export function lotPage({ path: [, sku = "", lot = ""] }) {
       await places.show(stock);
       if (found) {
         const { rows, gaps, isPurged } = await readTrace(found, signal);
-        fill(
-          cautions,
-          gaps.map((text) => text && el("p", { class: "caution" }, text)),
-        );
-        await Promise.all([orders.show(recipientsOf(rows).reverse()), trace.show(rows.toReversed())]);
-        const doubts = await doubtsOf(found, rows, isPurged, signal);
+        await Promise.all([
+          orders.show(recipientsOf(rows).reverse()),
+          trace.show(withActivities(rows, isPurged).reverse()),
+        ]);
+        const [notices, { sales, gap }] = await Promise.all([
+          quarantineNotices(found, signal),
+          possibleOrdersOf(found, rows, isPurged, signal),
+        ]);
         signal.throwIfAborted();
         fill(
-          doubted,
-          doubts.filter((each) => found.recalled || each.marked > 0 || !each.isComplete).flatMap(doubtNotices),
+          cautions,
+          [...gaps, gap].map((text) => text && el("p", { class: "caution" }, text)),
         );
-        await possible.show(doubts.flatMap((each) => each.possible));
+        fill(doubted, notices);
+        await possible.show(sales);
         possibleSection.hidden = possible.rows.length === 0;
       }
     },

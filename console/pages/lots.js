@@ -1,4 +1,4 @@
-// Lots: those in stock, those that expire soon, and those of one stock level.
+// Lots: those in stock, those that expire soon, the date check, and the lots of one stock level.
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { choice, filterForm, warehouseChoice } from "../filter.js";
@@ -6,9 +6,11 @@ import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
 import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf, supportsLots } from "../lots/records.js";
 import { writeOffLot } from "../lots/tasks.js";
+import { countButton, readUnverified, reasonText } from "../lots/unverified.js";
 import { action, heading, mark, panel, section } from "../page.js";
 import { mayStock } from "../scope.js";
 import { Table } from "../table.js";
+import { keyText } from "../tasks/levels.js";
 import { counted, dayText, nameText } from "../words.js";
 
 /** @typedef {import('../address.js').Address} Address */
@@ -18,6 +20,8 @@ import { counted, dayText, nameText } from "../words.js";
 
 const DEFAULT_DAYS = 30;
 const MAX_DAYS = 3660;
+const DATE_CHECK_ADVICE =
+  "These shelves may have expired units on sale, because a date has passed and their lots are unverified. Count each by lot, and write off what has expired.";
 const NO_LOTS = "No lots found. To create one, enter or scan it when you receive a delivery, adjust or count.";
 
 /** @type {Column<{sku: string, lot: string, quantity?: number}>} */
@@ -74,6 +78,24 @@ const stockColumns = [
   },
 ];
 
+/** @type {Column<import('../messages.d.ts').UnverifiedStock>[]} */
+const dateCheckColumns = [
+  itemColumn,
+  warehouseColumn,
+  { ...expiresColumn, head: "Look for dates up to" },
+  { head: "Sellable", kind: "number", value: (row) => row.sellable },
+  { head: "Counted by lot", kind: "time", quiet: true, value: (row) => row.countedAt },
+  {
+    head: "Actions",
+    csv: null,
+    kind: "actions",
+    main: true,
+    quiet: true,
+    value: (row) => (mayStock(row.sku, row.warehouse) ? "count" : ""),
+    show: countButton,
+  },
+];
+
 /** @param {Lot} lot */
 export const recordStatus = (lot) => (lot.recalled ? "blocked" : hasExpired(lot) ? "expired" : "");
 
@@ -94,28 +116,38 @@ export function lotStockTable(title, known) {
   return new Table(title, columns, (row) => JSON.stringify([row.sku, row.warehouse, row.lot]), "No units on hand.");
 }
 
-/** A section of a stock level's page, hidden unless it has lots. @param {string} sku */
+/** A section of a stock level's page, hidden unless it has lots or is unverified. @param {string} sku */
 export function lotsSection(sku) {
   const table = lotStockTable(`Lots of ${nameText(sku)}`, ["SKU", "Warehouse"]);
   const note = el("p", { class: "note" });
-  const node = section("Lots", [table.saver], note, table.node);
+  const caution = el("div", { class: "lot-notices" });
+  const node = section("Lots", [table.saver], caution, note, table.node);
   node.hidden = true;
   return {
     node,
     /** @param {import('../messages.d.ts').Stock | undefined} stock @param {AbortSignal} signal */
     async refresh(stock, signal) {
-      const rows = stock?.hasLots ? await readLotStock(stock, signal) : [];
+      const [rows, [unverified]] = await Promise.all([
+        stock?.hasLots ? readLotStock(stock, signal) : [],
+        stock && supportsLots() ? readUnverified(stock, signal) : [],
+      ]);
       signal.throwIfAborted();
       await table.show(rows);
+      const doubt = unverified ? `Unverified: ${reasonText(unverified)}, so the shelf may have other lots. ` : "";
+      const shown = `${stock?.warehouse} ${doubt}`;
+      if (caution.dataset.shown !== shown) {
+        caution.dataset.shown = shown; // redrawing would take the focus from its button
+        fill(caution, unverified && el("p", { class: "caution" }, doubt, countButton(unverified)));
+      }
       const { shortDated = 0, unassigned = 0 } = stock ?? {};
       fill(
         note,
         "Open a lot to block or trace it.",
         shortDated > 0 && " Short-dated units can still be shipped, but are not available for new orders.",
         unassigned > 0 && " Units without a lot never expire and cannot be blocked, so count them by lot.",
-        unassigned < 0 && " The lots add up to more than is on hand. Count by lot to find which one lacks units.",
       );
-      node.hidden = !stock?.hasLots;
+      note.hidden = table.node.hidden = !stock?.hasLots;
+      node.hidden = !stock?.hasLots && !unverified;
     },
   };
 }
@@ -153,17 +185,13 @@ function filters(address, again) {
   const views = choice(address, "show", "Filter lots", [
     ["", "In stock"],
     ["expiring", "Expiring"],
+    ["dates", "Date check"],
     ["blocked", "Blocked"],
     ["all", "All"],
   ]);
-  const form = filterForm(address, again, [
-    views,
-    days,
-    warehouse,
-    search("sku", "SKU starts with"),
-    search("lot", "Exact lot"),
-  ]);
-  return { form, days, warehouse };
+  const lot = search("lot", "Exact lot");
+  const form = filterForm(address, again, [views, days, warehouse, search("sku", "SKU starts with"), lot]);
+  return { form, days, warehouse, lot };
 }
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
@@ -175,8 +203,10 @@ export function lotsPage(address, again) {
     new Table("Lots", recordColumns, ({ sku, lot }) => JSON.stringify([sku, lot]), ""),
     again,
   );
+  const dates = new List(address, new Table("Date check", dateCheckColumns, keyText, ""), again);
+  const advice = el("p", { class: "note" }, DATE_CHECK_ADVICE);
   expiring.table.sortBy("Expires", 1);
-  const { form, days, warehouse } = filters(address, again);
+  const { form, days, warehouse, lot } = filters(address, again);
   const [tools, body] = [el("span"), el("div")];
 
   /** The list, the filter and the text for no rows. @returns {[List, object, string]} */
@@ -189,6 +219,8 @@ export function lotsPage(address, again) {
           { ...place, expiresBefore: horizon(daysOf(address)) },
           "No matching lots expire in this period.",
         ];
+      case "dates":
+        return [dates, { ...place, dateCheck: true }, "No shelf needs a date check."];
       case "blocked":
         return [
           records,
@@ -217,13 +249,17 @@ export function lotsPage(address, again) {
       const [list, filter, whenEmpty] = view();
       days.hidden = list !== expiring;
       warehouse.hidden = list === records || warehouse.options.length < 2;
-      const request = { skuPrefix: address.query.get("sku") ?? "", lot: address.query.get("lot") ?? "", ...filter };
-      const [method, part] = list === records ? ["ListLots", "lots"] : ["ListLotStock", "rows"];
+      lot.hidden = list === dates;
+      const ofLot = list !== dates && { lot: address.query.get("lot") ?? "" };
+      const request = { skuPrefix: address.query.get("sku") ?? "", ...ofLot, ...filter };
+      const [method, part] =
+        list === records ? ["ListLots", "lots"] : [list === dates ? "ListUnverifiedStock" : "ListLotStock", "rows"];
       await list.show(method, part, request, signal);
       signal.throwIfAborted();
       fill(list.table.empty, whenEmpty);
+      advice.hidden = dates.table.rows.length === 0;
       if (!body.contains(list.node)) {
-        fill(body, list.node);
+        fill(body, list === dates && advice, list.node);
         fill(tools, list.table.saver);
       }
     },

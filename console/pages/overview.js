@@ -134,12 +134,13 @@ function salesPart(address, again) {
   async function show(signal) {
     const warehouse = chosenWarehouse(address);
     [tiles[0].node, links[0]].forEach((link) =>
-      link.setAttribute("href", href(["reports"], Object.fromEntries(address.query))),
+      link.setAttribute("href", href(["reports"], { ...Object.fromEntries(address.query), by: "occurred" })),
     );
     [tiles[1].node, tiles[2].node, links[1]].forEach((link) =>
       link.setAttribute("href", href(["stocks"], { show: "low", warehouse })),
     );
-    const request = { kind: "REPORT_KIND_OVERVIEW", maxRows: ROWS, warehouse, ...periodOf(address, DAYS) };
+    const period = { ...periodOf(address, DAYS), byOccurred: true };
+    const request = { kind: "REPORT_KIND_OVERVIEW", maxRows: ROWS, warehouse, ...period };
     if (shown === undefined) {
       // A summary with this tab's latest change may need a new scan, so show any summary first.
       await draw(await readSummary({ ...request, minLogIndex: 0 }, signal), warehouse, signal);

@@ -12,6 +12,8 @@ import { GROUP_SEPARATOR, labelText, looksLikeGs1, parseGs1 } from "./gs1.js";
 /** `label` is the content of a GS1 barcode. @typedef {{sku: string, label?: import('./gs1.js').Label}} Match */
 
 const MAX_MATCHES = 8;
+/** If more items match a search, its text is not known to be a unique name. */
+const MAX_NAMES_COMPARED = 1000;
 
 /** A code that stands for no SKU, or for several. */
 export class UnclearCode extends Slip {
@@ -95,6 +97,17 @@ async function exactSku(code) {
   return (await isItem(code)) ? code : undefined;
 }
 
+/** The SKU of the only item with exactly this name, in any case. @param {string} text */
+async function skuNamed(text) {
+  if (!hasItems() || !/[\p{L}\p{N}]/u.test(text)) {
+    return undefined;
+  }
+  /** @type {{rows: Item[], next: string} | undefined} */
+  const found = await unlessDenied(readAll("SearchItems", "items", { query: text }, MAX_NAMES_COMPARED));
+  const named = found?.rows.filter(({ name }) => name.toLowerCase() === text.toLowerCase()) ?? [];
+  return named.length === 1 && found?.next === "" ? named[0].sku : undefined;
+}
+
 /**
  * Throws a Slip unless the scan stands for one SKU.
  * @param {import('./draft.js').Scan} scan
@@ -113,6 +126,10 @@ export async function matchScan({ code, sku: chosen }, acceptsNew) {
   }
   if (looksLikeGs1(code)) {
     return matchLabel(code);
+  }
+  const named = await skuNamed(code);
+  if (named !== undefined) {
+    return { sku: named };
   }
   const matches = await matchesOf(code);
   throw new UnclearCode(`“${code}” is not a known SKU or barcode.${matches.length > 0 ? " Did you mean:" : ""}`, [

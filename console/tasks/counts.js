@@ -9,7 +9,7 @@ import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { previewCountedLots } from "../lots/counts.js";
-import { quarantineLinks } from "../lots/doubts.js";
+import { markAdvice } from "../lots/marks.js";
 import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
@@ -238,7 +238,7 @@ async function planPosting(countId, editor) {
   const short = different.filter((line) => line.onHand + line.difference < line.reserved);
   const [{ limit }] = await Promise.all([approvalRules(), loadItems(different.map(({ sku }) => sku))]);
   const large = different.filter((line) => limit > 0 && largestDifference(line) > limit);
-  const quarantines = await quarantineLinks(
+  const advice = await markAdvice(
     unposted.filter((line) => line.byLot).map(({ sku }) => sku),
     warehouse,
   );
@@ -258,7 +258,7 @@ async function planPosting(countId, editor) {
         `${counted(large.length, "difference exceeds", "differences exceed")} ${number(limit)} units, so only someone who did not count those SKUs can post this.`,
       "Posting closes the count.",
     ],
-    done: () => ["Count ", countLink(countId), " was posted.", ...quarantines],
+    done: () => ["Count ", countLink(countId), " was posted.", ...advice],
     refused: ({ verdict }) =>
       verdict === "NOT_APPROVED" &&
       "A large difference must be posted by someone other than the person who counted it.",

@@ -119,6 +119,18 @@ function noticeOf(fileName, results) {
   ];
 }
 
+/** An export has both quantities, and a user may edit the wrong one. @param {import('../imports/upload.js').Reading} reading */
+function unreadAvailable({ headings, columns = [] }) {
+  const available = headings.find((heading) => heading.trim().toLowerCase() === "available");
+  const onHand = columns.find(({ name }) => name === "on_hand")?.heading;
+  return (
+    available !== undefined &&
+    onHand !== undefined &&
+    !columns.some(({ heading }) => heading === available) &&
+    `The column “${available}” is not read. To change a quantity, edit “${onHand}”.`
+  );
+}
+
 /** Pairs each row with its current stock level. @param {import('../imports/upload.js').Reading} reading @param {FormData} data @returns {Promise<Pair[]>} */
 async function pairsOf({ levels = [], hasWarehouses }, data) {
   const chosen = hasWarehouses || levels.length === 0 ? undefined : await warehouseOf(data, "warehouse");
@@ -164,7 +176,8 @@ async function planImport(form, data, onDone) {
     reading.hasUnreadLots === true && UNREAD_LOTS,
   ].filter(Boolean);
   if (entries.length === 0) {
-    throw new Slip(`There is nothing to import. ${omissions.join(" ") || "The ledger already matches this file."}`);
+    const reasons = [...omissions, unreadAvailable(reading)].filter(Boolean);
+    throw new Slip(`There is nothing to import. ${reasons.join(" ") || "The ledger already matches this file."}`);
   }
   return {
     steps: entries,
@@ -176,6 +189,7 @@ async function planImport(form, data, onDone) {
       ...levelCautions(pairs),
       Object.keys(net ?? {}).length > 0 && "The units that the feed leaves out are added to these quantities.",
       ...omissions,
+      unreadAvailable(reading),
       !hasItems() && "This import cannot be undone, because that needs ledger version 4.",
       ofItems.entries.length > 0 && "Undo does not restore names and barcodes.",
     ],

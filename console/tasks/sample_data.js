@@ -2,10 +2,13 @@
 import { el } from "../dom.js";
 import { openTask } from "../forms/task_dialog.js";
 import { usualWarehouses } from "../forms/warehouse_field.js";
-import { ledgerNow } from "../live.js";
+import { hasLedgerVersion, ledgerNow } from "../live.js";
 import { counted, number } from "../words.js";
 
-const DELIVERY_DUE_MS = 2 * 86400000;
+const DAY_MS = 86400000;
+const DELIVERY_DUE_MS = 2 * DAY_MS;
+/** The reorder report needs at least two weeks of sales. */
+const SALES_DAYS = 28;
 
 const products = [
   { sku: "SAMPLE-TEAPOT", name: "Red teapot", barcode: "2000000000015", onHand: 40, sold: 12, low: 10 },
@@ -15,6 +18,24 @@ const products = [
   { sku: "SAMPLE-ASSAM", name: "Assam, 250 g", barcode: "2000000000053", onHand: 80, sold: 21, low: 15 },
   { sku: "SAMPLE-TRAY", name: "Bamboo tray", barcode: "2000000000060", onHand: 25, sold: 3, low: 5 },
 ];
+
+/** Earlier ledger versions get undated sales. @param {number} days */
+const daysAgo = (days) => (hasLedgerVersion(5) ? new Date(ledgerNow() - days * DAY_MS).toISOString() : undefined);
+
+/** One order for each day. Every seventh day is busier. @param {number} warehouse @returns {import('../calls.js').Step[]} */
+function salesSteps(warehouse) {
+  /** @param {number} days */
+  const weight = (days) => days + 2 * Math.floor(days / 7);
+  /** @param {number} sold @param {number} days */
+  const soldWithin = (sold, days) => Math.round((sold * weight(days)) / weight(SALES_DAYS));
+  return Array.from({ length: SALES_DAYS }, (_, day) => {
+    const lines = products
+      .map(({ sku, sold }) => ({ sku, warehouse, quantity: soldWithin(sold, day + 1) - soldWithin(sold, day) }))
+      .filter(({ quantity }) => quantity > 0);
+    const request = { orderId: `sample-${1001 + day}`, lines, occurredAt: daysAgo(SALES_DAYS - 1 - day) };
+    return { method: "DeductNow", request };
+  });
+}
 
 /** @param {number} warehouse @returns {import('../calls.js').Step[]} */
 function sampleSteps(warehouse) {
@@ -28,13 +49,13 @@ function sampleSteps(warehouse) {
     lines: [kettle, sencha].map((sku) => ({ sku, quantity: 24 })),
   };
   return [
-    ...products.flatMap(({ sku, name, barcode, onHand, sold, low }, i) => [
+    ...products.flatMap(({ sku, name, barcode, onHand, low }) => [
       { method: "PutItem", request: { sku, name, barcode } },
-      { method: "SetStock", request: { sku, warehouse, onHand, expectedVersion: 0 } },
+      { method: "SetStock", request: { sku, warehouse, onHand, expectedVersion: 0, asOf: daysAgo(SALES_DAYS) } },
       { method: "SetPolicy", request: { sku, warehouse, lowStockThreshold: low } },
-      { method: "DeductNow", request: { orderId: `sample-${1001 + i}`, lines: [{ sku, warehouse, quantity: sold }] } },
     ]),
-    { method: "Reserve", request: { orderId: `sample-${1001 + products.length}`, confirm: true, lines: order } },
+    ...salesSteps(warehouse),
+    { method: "Reserve", request: { orderId: `sample-${1001 + SALES_DAYS}`, confirm: true, lines: order } },
     { method: "ShipTransfer", request: delivery },
   ];
 }
@@ -42,7 +63,9 @@ function sampleSteps(warehouse) {
 export function loadSampleData() {
   openTask({
     title: "Load sample data",
-    fields: [el("p", {}, `Adds ${products.length} products of a tea shop, some sales, a paid order and a delivery.`)],
+    fields: [
+      el("p", {}, `Adds ${products.length} products of a tea shop, four weeks of sales, a paid order and a delivery.`),
+    ],
     reasons: ["SAMPLE"],
     reason: "SAMPLE",
     plan: async () => ({

@@ -108,6 +108,10 @@ class FirstVisit(harness.TestCase):
         user.sees("Net units sold 123")
         user.sees("Low stock 1 of 6 stock levels Sold out 1")
         user.sees("Open deliveries 1 none overdue Orders to ship 1")
+        bars = "[...document.querySelectorAll('.days rect.series-0')].filter((bar) => bar.height.baseVal.value > 0)"
+        user.page.wait(f"{bars}.length > 20")
+        user.visit("#/reports/reorder", "SAMPLE-SENCHA")
+        self.assertNotIn("Too little history", user.page.text("main"))
         self.assertEqual(user.page.complaints, [])
 
 

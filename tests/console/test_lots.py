@@ -145,7 +145,7 @@ class Desktop(LotCase):
         )
         user.press("Block", "header.page")
         user.fill(reason="RECALL")
-        self.previews("block", "7 units in Hamburg", "cannot cover 3 reserved units", "4 units have no lot")
+        self.previews("block", "7 units in Hamburg", "cannot cover 3 reserved units", "2 stock levels are unverified")
         self.apply("Block lot", "is blocked")
         self.assertEqual(self.stock().blocked, 7)
         user.sees("Blocked since")
@@ -196,11 +196,11 @@ class Desktop(LotCase):
         user.press("Block", "header.page")
         user.fill(reason="RECALL")
         self.apply("Block lot", "is blocked")
-        user.sees("up to 2 of the sellable units")
+        user.sees("the 3 sellable units may include this lot")
         self.inspect("doubts")
         user.press("Quarantine")
-        self.apply("Quarantine 2 units", "units quarantined")
-        self.assertEqual(self.stock().available, 1)
+        self.apply("Quarantine 3 units", "units quarantined")
+        self.assertEqual(self.stock().available, 0)
 
         self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
         user.visit("#/count/fridge", "Enter quantities")
@@ -210,9 +210,9 @@ class Desktop(LotCase):
         self.confirm("Submit 1 SKU", "Submitted 1 SKU")
         user.press("Review and post")
         self.confirm("Post 1 difference", "To end a quarantine of MILK, open lot L1")
-        user.visit("#/lot/MILK/L1", "2 units are in quarantine")
+        user.visit("#/lot/MILK/L1", "3 units are in quarantine")
         user.press("End quarantine")
-        self.apply("Release 2 units", "2 units released")
+        self.apply("Release 3 units", "3 units released")
         self.assertEqual((self.stock().available, self.stock().blocked, self.stock().inspection), (1, 2, 0))
         user.page.wait("!document.querySelector('main .caution')")
 
@@ -294,6 +294,37 @@ class Desktop(LotCase):
         self.assertEqual(self.lots(MUNICH), {"L2": 1})
         user.sees("L2: 2 shipped, 1 returned")
         self.inspect("order")
+
+    def test_the_date_check_from_the_list_to_the_write_off(self):
+        user = self.open_dairy()
+        level = {"sku": "YOGURT", "warehouse": HAMBURG}
+        old = in_days(-2)
+        lots = [{"lot": "OLD", "quantity": 10, "expires": old}, {"lot": "NEW", "quantity": 10, "expires": DATES["L2"]}]
+        self.command("SetStock", **level, onHand=20, lots=lots, asOf=f"{in_days(-5)}T00:00:00Z")
+        sale = {"orderId": "till", "lines": [level | {"quantity": 10}], "occurredAt": f"{in_days(-4)}T00:00:00Z"}
+        self.command("DeductNow", **sale, force=True)  # the customers took 6 of NEW
+        user.visit("#/stock/YOGURT?warehouse=1", "Unverified: units moved without a scan")
+        self.inspect("unverified")
+        user.visit("#/overview", "1 shelf needs a date check")
+        user.press("1 shelf needs a date check")
+        user.sees(old)
+        self.inspect("date-check")
+        user.press("Count by lot")
+        self.confirm("Open count of 1 SKU", "is open")
+        user.enter("YOGURT")
+        for lot, units in (("OLD", 6), ("NEW", 4)):
+            user.activate("[aria-label='Add a lot of YOGURT']")
+            self.edit_lot(lot, None, units)
+        user.press("Submit 1 SKU")
+        self.confirm("Submit 1 SKU", "Submitted 1 SKU")
+        user.press("Review and post")
+        self.confirm("Post 1 difference", "was posted")
+        user.visit("#/lots?show=expiring", "OLD")
+        user.press("Write off")
+        self.apply("Write off 6", "4 on hand now")
+        user.choose("Date check", "main")
+        user.sees("No shelf needs a date check")
+        self.assertEqual(self.call("GetStock", **level).stock.available, 4)
 
     def test_a_count_by_lot_finds_swapped_lots(self):
         user = self.open_dairy(L1=2, L2=5)
@@ -396,17 +427,57 @@ class Rules(LotCase):
         self.apply("Receive 1 unit", "Received 1 unit")
         self.assertEqual(self.lots(), {"26A07": 1})
 
-    def test_each_recall_has_its_own_quarantine(self):
-        self.open_dairy(L1=1)
-        level = {"sku": "JAM", "warehouse": HAMBURG}
-        lots = [{"lot": lot, "quantity": units} for lot, units in (("J1", 3), ("J2", 2), ("J3", 9))]
-        self.command("SetStock", **level, onHand=14, lots=lots)
-        self.command("DeductNow", orderId="jam", lines=[level | {"quantity": 5}])
-        for lot, units in (("J1", 3), ("J2", 2)):
-            self.command("BlockLot", sku="JAM", lot=lot)
-            self.user.visit(f"#/lot/JAM/{lot}", f"up to {units} of the sellable units")
-            self.user.press("Quarantine")
-            self.apply(f"Quarantine {units} units", "units quarantined")
+    def test_a_recall_names_a_store_that_is_not_in_the_trace(self):
+        user = self.open_dairy(L1=10, L2=10)
+        self.command("Transfer", lines=milk(10), toWarehouse=MUNICH)  # the driver took L2
+        self.command("BlockLot", sku="MILK", lot="L2")
+        user.visit("#/lot/MILK/L2", "Munich: the 10 sellable units may include this lot")
+        user.press("Quarantine")
+        self.apply("Quarantine 10 units", "units quarantined")
+        user.sees("Munich: 10 units are in quarantine until you have counted by lot")
+        user.press("End quarantine")
+        self.previews("early-release", "still unverified")
+
+    def test_the_trace_says_how_a_lot_changed(self):
+        user = self.open_dairy(L1=10)
+        self.command("BlockLot", sku="MILK", lot="L1")
+        self.command("UnblockLot", sku="MILK", lot="L1")
+        self.command("PutLot", sku="MILK", lot="L1", expires=DATES["L2"])
+        user.visit("#/lot/MILK/L1", "date changed")
+        self.assertRegex(user.page.text("table[aria-label^=Trace]"), "(?s)date changed.*lot unblocked.*lot blocked")
+
+    def test_a_posted_count_says_which_marks_remain(self):
+        user = self.open_dairy(L2=10)
+        self.command("MarkStock", sku="MILK", quantity=2, condition="DAMAGED")
+        self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
+        self.command("SubmitCount", countId="fridge", lines=milk(10, 0), lots=[{"lot": "L2", "quantity": 10}])
+        user.visit("#/count/fridge", "Enter quantities")
+        user.press("Review and post")
+        self.confirm("Post 0 differences", "2 units are still marked as damaged or in inspection")
+
+    def test_an_exact_name_is_accepted_if_it_is_unique(self):
+        user = self.open_dairy(L1=1)
+        self.command("PutItem", sku="CREAM", name="Whole milk 1 l, extra rich")
+        for sku in ("JAM-1", "JAM-2"):
+            self.command("PutItem", sku=sku, name="Jam")
+        self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
+        user.visit("#/count/fridge", "Enter quantities")
+        user.enter("whole milk 1 l")
+        user.sees("MILK: 1")
+        user.enter("Jam")
+        user.sees("“Jam” is not a known SKU or barcode. Did you mean")
+
+    def test_an_edited_available_column_is_explained(self):
+        user = self.open_dairy()
+        self.command("SetStock", sku="MILK", onHand=77)
+        user.visit("#/stocks?sku=MILK", "77")
+        edited = harness.WORK.new("export") / "inventory.csv"
+        edited.write_text(user.export("As shown").read_text().replace(",77,77,", ",70,77,"))
+        self.assertIn(",70,77,", edited.read_text())
+        user.visit("#/import", "Choose a file")
+        user.choose_file("Choose a file", edited)
+        user.sees("were read", "dialog")
+        self.is_told("The column “Available” is not read. To change a quantity, edit “On hand”.")
 
     def test_the_end_of_a_recall_is_approved(self):
         user = self.open_dairy(L1=30)

@@ -1,0 +1,88 @@
+// The quarantine that keeps the unverified stock levels of a recalled SKU off sale until they are counted by lot.
+import { el } from "../dom.js";
+import { Slip } from "../forms/fields.js";
+import { openTask } from "../forms/task_dialog.js";
+import { action } from "../page.js";
+import { mayStock } from "../scope.js";
+import { readSums } from "../stock_sums.js";
+import { levelNow, shift, subject } from "../tasks/levels.js";
+import { warehouseName } from "../warehouse_names.js";
+import { counted, nameText } from "../words.js";
+import { QUARANTINE_REASON, quarantinedUnits } from "./marks.js";
+import { countButton, readUnverified, reasonText } from "./unverified.js";
+
+/** @typedef {{sku: string, warehouse: number}} Key */
+
+/** @param {Key} key @param {boolean} lifts */
+function changeMarks(key, lifts) {
+  const { sku, warehouse } = key;
+  const [fromCondition, condition] = lifts ? ["INSPECTION", "SELLABLE"] : ["SELLABLE", "INSPECTION"];
+  openTask({
+    title: `${lifts ? "End the quarantine of" : "Quarantine"} ${nameText(sku)} in ${warehouseName(warehouse)}`,
+    fields: [],
+    reasons: [QUARANTINE_REASON],
+    reason: QUARANTINE_REASON,
+    async plan(data) {
+      if (data.get("reason") !== QUARANTINE_REASON) {
+        throw new Slip(`Keep the reason ${QUARANTINE_REASON}, by which quarantined units are recognized.`);
+      }
+      const stock = await levelNow(key);
+      const [unverified] = await readUnverified(key);
+      const quantity = lifts ? stock && (await quarantinedUnits(stock)) : unverified?.sellable;
+      if (!quantity) {
+        throw new Slip("No units are left to change.");
+      }
+      return {
+        // `force` lets the marks take held units, and name no lot.
+        steps: [{ method: "MarkStock", request: { sku, warehouse, quantity, fromCondition, condition, force: true } }],
+        basis: String(quantity),
+        words: `${lifts ? "Release" : "Quarantine"} ${counted(quantity, "unit")}`,
+        changes: [shift(subject(key, "In inspection"), stock?.inspection ?? 0, lifts ? -quantity : quantity)],
+        cautions: [
+          !lifts && "Orders cannot ship these units. Count this SKU by lot next.",
+          lifts && "Units of blocked lots stay off sale.",
+          lifts && Boolean(unverified) && "This stock level is still unverified, so recalled units may go on sale.",
+        ],
+        done: () => [`${nameText(sku)}: ${counted(quantity, "unit")} ${lifts ? "released" : "quarantined"}.`],
+      };
+    },
+  });
+}
+
+/** @param {Key} key @param {string} text @param {(HTMLElement | false)[]} buttons */
+const notice = ({ sku, warehouse }, text, ...buttons) =>
+  el(
+    "p",
+    { class: "caution" },
+    `${warehouseName(warehouse)}: ${text}`,
+    mayStock(sku, warehouse) && buttons.flatMap((button) => (button ? [" ", button] : [])),
+  );
+
+/** What to do about a lot in each stock level of its SKU. @param {import('../messages.d.ts').Lot} lot @param {AbortSignal} signal */
+export async function quarantineNotices({ sku, recalled }, signal) {
+  const [unverified, [{ places }]] = await Promise.all([readUnverified({ sku }, signal), readSums([sku], signal)]);
+  const notices = unverified
+    .filter(({ sellable }) => recalled && sellable > 0)
+    .map((level) =>
+      notice(
+        level,
+        `the ${counted(level.sellable, "sellable unit")} may include this lot, because ${reasonText(level)}.`,
+        action("Quarantine", "", () => changeMarks(level, false)),
+      ),
+    );
+  for (const stock of places.flatMap((place) => place.stock ?? [])) {
+    const units = await quarantinedUnits(stock, signal);
+    const needsCount = unverified.some(({ warehouse }) => warehouse === stock.warehouse);
+    if (units > 0) {
+      notices.push(
+        notice(
+          stock,
+          `${counted(units, "unit is", "units are")} in quarantine${needsCount ? " until you have counted by lot" : ""}.`,
+          needsCount && countButton(stock),
+          action("End quarantine", "", () => changeMarks(stock, true)),
+        ),
+      );
+    }
+  }
+  return notices;
+}
