@@ -18,9 +18,10 @@
 #include "records/store_access.h"
 #include "records/stored_times.h"
 
-/* A stock level is empty if all its balances are: on_hand, and each lot that has units now. The
- * lots matter because a wrong guess can leave units in a lot while on_hand is 0. */
-enum { ON_HAND, MAX_BALANCES = 1 + LIMIT_LEVEL_LOTS };
+/* A stock level is empty if all its balances are: on_hand, `unassigned`, and each lot that has
+ * units now. The last two matter because a wrong guess or a late report can leave units in them
+ * while on_hand is 0. */
+enum { ON_HAND, UNASSIGNED, FIRST_LOT, MAX_BALANCES = FIRST_LOT + LIMIT_LEVEL_LOTS };
 /* A decision is first tried after this many rows, and then whenever their number has doubled. */
 enum { FIRST_ATTEMPT_ROWS = 4 };
 #define BALANCE_MAX (INT64_MAX / 2)
@@ -74,10 +75,10 @@ static int64_t time_of_change(const struct history_record *row, int64_t units)
 }
 
 /* Returns whether units moved with an assumed lot or none after the last count by lot. */
-static bool is_unscanned(const struct inquiry *inquiry, const struct history_record *row)
+static bool is_unscanned(const struct inquiry *inquiry, const struct history_record *row,
+                         int64_t without_lot)
 {
     struct lot_units item;
-    int64_t without_lot = row->on_hand_after - row->on_hand_before;
     bool is_assumed = false;
     bool is_counted =
         row->occurred_ms != 0 && row->occurred_ms <= inquiry->stock->observed.lots_counted_ms;
@@ -85,7 +86,6 @@ static bool is_unscanned(const struct inquiry *inquiry, const struct history_rec
         return false;
     }
     for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item);) {
-        without_lot -= item.quantity;
         is_assumed = is_assumed || (item.is_assumed != 0 && item.quantity != 0);
     }
     if (!history_op_is_correction(row->op)) {
@@ -112,12 +112,11 @@ static void add_row(struct inquiry *inquiry, const struct history_record *row)
 {
     struct lot_units item;
     uint32_t items = 0;
-    add_change(inquiry, row,
-               (struct change){.units = row->on_hand_after - row->on_hand_before,
-                               .balance = ON_HAND,
-                               .is_unscanned = is_unscanned(inquiry, row)});
+    int64_t without_lot = row->on_hand_after - row->on_hand_before;
+    add_change(inquiry, row, (struct change){.units = without_lot, .balance = ON_HAND});
     for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item); items++) {
-        uint32_t balance = ON_HAND + 1;
+        without_lot -= item.quantity;
+        uint32_t balance = FIRST_LOT;
         const struct level_lot *lot = inquiry->lots->first;
         for (; lot != NULL && !bytes_equal(lot->balance.lot, item.lot); lot = lot->next) {
             balance++;
@@ -126,6 +125,10 @@ static void add_row(struct inquiry *inquiry, const struct history_record *row)
             add_change(inquiry, row, (struct change){.units = item.quantity, .balance = balance});
         }
     }
+    add_change(inquiry, row,
+               (struct change){.units = without_lot,
+                               .balance = UNASSIGNED,
+                               .is_unscanned = is_unscanned(inquiry, row, without_lot)});
     inquiry->rows += items > 1 ? items - 1 : 0;
     if (is_undo(row)) {
         inquiry->undone_import = hash128_of(row->import_id).low;
@@ -153,10 +156,11 @@ static void add_units(struct shelf *shelf, uint32_t balance, int64_t units)
 static struct shelf current_shelf(const struct inquiry *inquiry)
 {
     struct shelf shelf = {0};
-    uint32_t balance = ON_HAND;
-    add_units(&shelf, balance, inquiry->stock->on_hand);
+    uint32_t balance = FIRST_LOT;
+    add_units(&shelf, ON_HAND, inquiry->stock->on_hand);
+    add_units(&shelf, UNASSIGNED, inquiry->stock->on_hand - inquiry->stock->in_lots);
     for (const struct level_lot *lot = inquiry->lots->first; lot != NULL; lot = lot->next) {
-        add_units(&shelf, ++balance, lot->balance.quantity);
+        add_units(&shelf, balance++, lot->balance.quantity);
     }
     return shelf;
 }

@@ -72,22 +72,12 @@ static bool has_unreported_arrival(const struct shop *shop, const struct shelf *
     return false;
 }
 
-static bool has_expired_units(struct shop *shop, const struct shelf *shelf)
-{
-    bool has_any = false;
-    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
-        has_any |=
-            shelf->lots[GOOD].units[lot] != 0 && shipping_ends_ms(shop, shelf, lot) <= shop->now_ms;
-    }
-    return has_any;
-}
-
-/* While a shelf has expired units, pickers wait until its arrivals are reported. The ledger would
- * otherwise assume that they took the expired units, and no new date would bring a check. */
+/* Unless they scan everything, pickers wait until the shelf's arrivals are reported. The ledger
+ * could otherwise assume that they took expired units, and no new date would bring a check. */
 static int64_t pick(struct shop *shop, struct episode *episode)
 {
     struct shelf *shelf = episode->shelf;
-    if (has_expired_units(shop, shelf) && has_unreported_arrival(shop, shelf)) {
+    if (!shop_has_trait(shop, TRUE_LOTS) && has_unreported_arrival(shop, shelf)) {
         return 0;
     }
     int64_t units = take_units(shop, episode, 2 * shop->plan.usual_units, "pick");

@@ -89,6 +89,14 @@ static const struct fixture_case cases[] = {
              "return o => OK ...\n"
              "lots A => L2=10\n"
              "unverified => A@1:10:unscanned\n"},
+    {"a shelf is not empty while a late sale leaves units without their lot",
+     "set A 5 => OK ...\n"
+     "lot A L1 expires=1d => OK\n"
+     "wait 2d\n"
+     "adjust A +8 lot=L1 => OK ...\n"
+     "sell o A=5 lot=L1 force occurred=-36h => OK ...\n"
+     "lots A => L1=3 unassigned=5\n"
+     "date-check => A@1:5:unassigned:2001-09-10\n"},
     {"totals that rise and fall show unreported movements",
      TWO_LOTS "set A 30 as-of=-2m import=i => OK ...\n"
               "set A 20 as-of=-1m import=j => OK ...\n"
