@@ -38,7 +38,7 @@ async function dateCheckLink(warehouse, signal) {
   return [" ", link, "."];
 }
 
-/** @param {{rows: LotStock[], next: string}} list @param {number} warehouse @param {(string | HTMLElement)[]} dateCheck */
+/** @param {{rows: LotStock[], next: string}} list @param {number} warehouse @param {(string | HTMLAnchorElement)[]} dateCheck */
 function noticeOf({ rows, next }, warehouse, dateCheck) {
   const parts = KINDS.flatMap(({ text, show, test }) => {
     const units = unitsOf(rows.filter(test));
