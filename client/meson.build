@@ -87,6 +87,7 @@ holdfast_static = custom_target('libholdfast.a',
   input: holdfast_parts,
   output: 'libholdfast.a',
   command: [find_program('static.sh'), '@OUTPUT@', '@INPUT@'],
+  env: {'LD': find_program('ld').full_path(), 'OBJCOPY': find_program('objcopy').full_path(), 'AR': find_program('ar').full_path()},
   build_by_default: true,
   install: true,
   install_dir: get_option('libdir'))

@@ -64,7 +64,8 @@ class Release(harness.TestCase):
                 [directory / name, "--version"], env={"LD_DEBUG": "libs"}, capture_output=True, text=True, check=True
             )
             self.assertEqual(done.stdout.splitlines()[0], f"{name} {self.version}")
-            loaded = re.findall(r"calling init: (\S+)", done.stderr.rpartition("calling init: /lib64/")[2])
+            last_program = re.split(r"calling init: \S*/ld-linux\S+", done.stderr)[-1]  # a launcher may run first
+            loaded = re.findall(r"calling init: (\S+)", last_program)
             outside = {pathlib.Path(path).name for path in loaded if "/lib/holdfast/" not in path}
             self.assertIn("libc.so.6", outside)
             self.assertEqual(outside - glibc, set())

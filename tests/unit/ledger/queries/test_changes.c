@@ -152,7 +152,7 @@ static void entry_with_many_changes_has_many_records(void **state)
     for (int i = 0; i < LINES; i++) {
         char step[64];
         snprintf(skus[i], sizeof skus[i], "S%04d", i);
-        snprintf(step, sizeof step, "set %s 5 => OK 5/0 v1\n", skus[i]);
+        snprintf(step, sizeof step, "set S%04d 5 => OK 5/0 v1\n", i);
         fixture_run(&fixture, step);
         lines[i] = (struct ledger_line){.sku = bytes_of_string(skus[i]), .quantity = 1};
     }
@@ -416,7 +416,7 @@ static void old_changes_of_long_orders_are_no_more_work(void **state)
     for (int i = 0; i < LINES; i++) {
         char step[64];
         snprintf(skus[i], sizeof skus[i], "S%02d", i);
-        snprintf(step, sizeof step, "set %s %d => OK %d/0 v1\n", skus[i], ORDERS, ORDERS);
+        snprintf(step, sizeof step, "set S%02d %d => OK %d/0 v1\n", i, ORDERS, ORDERS);
         fixture_run(&fixture, step);
         lines[i] = (struct ledger_line){.sku = bytes_of_string(skus[i]), .quantity = 1};
     }
