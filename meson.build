@@ -89,6 +89,16 @@ subdir('node')
 subdir('client')
 subdir('gateway')
 subdir('cluster')
+server_pages = [] # holdfast.1: cluster/
+foreach server : [holdfastd, gateway]
+  help = custom_target(output: server.name() + '.help', command: [server, '--help'], capture: true)
+  server_pages += custom_target(output: server.name() + '.8',
+    input: ['docs/man' / server.name() + '.8', help],
+    command: [find_program('/usr/bin/python3'), '-B', files('support/daemon/man_page.py'), '@INPUT@'],
+    capture: true,
+    install: true,
+    install_dir: get_option('mandir') / 'man8')
+endforeach
 subdir('packaging/release')
 if get_option('tests')
   cmocka = dependency('cmocka', version: '>=1.1.5')
@@ -100,7 +110,6 @@ if get_option('tests')
 endif
 
 subdir('packaging/systemd')
-install_man('docs/man/holdfastd.8', 'docs/man/holdfast-gateway.8') # holdfast.1: cluster/
 alias_target('generated', generated)
 # What is installed: all that a user of Holdfast needs built.
-alias_target('products', holdfastd, gateway, holdfast, holdfast_shared, holdfast_static, manual_page)
+alias_target('products', holdfastd, gateway, holdfast, holdfast_shared, holdfast_static, manual_page, server_pages)

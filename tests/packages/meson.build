@@ -1,5 +1,5 @@
 test('release', python, args: files('test_release.py'), suite: ['packages', 'integration', 'full'], env: integration_environment,
-  depends: [holdfastd, gateway, holdfast, holdfast_shared, holdfast_static, manual_page, release_ca_certificates, integration_stubs],
+  depends: [holdfastd, gateway, holdfast, holdfast_shared, holdfast_static, manual_page, server_pages, release_ca_certificates, integration_stubs],
   timeout: 240)
 foreach name : ['compose', 'helm', 'helm_safety']
   test(name, python, args: files('test_@0@.py'.format(name)), suite: ['packages', 'integration', 'full'], env: integration_environment,

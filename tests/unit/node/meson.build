@@ -17,9 +17,8 @@ foreach path : [
     suite: name in node_parsers ? ['node', 'asan'] : 'node', protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)
 endforeach
 
-foreach each : [['node', holdfastd, 'node-manual'], ['gateway', gateway, 'gateway-man-page']]
-  page = meson.project_source_root() / 'docs/man' / each[1].name() + '.8'
-  test(each[2], python3, args: [files('manual_test.py'), each[1], page], suite: each[0], protocol: 'exitcode', timeout: 60)
+foreach each : [['node', holdfastd, 'node-manual', server_pages[0]], ['gateway', gateway, 'gateway-man-page', server_pages[1]]]
+  test(each[2], python3, args: ['-B', files('manual_test.py'), each[1], each[3]], suite: each[0], protocol: 'exitcode', timeout: 60)
 endforeach
 
 foreach path : [
