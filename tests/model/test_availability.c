@@ -8,7 +8,10 @@
 #include "cmocka_test.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
+#include <time.h>
 
 #include "generate.h"
 #include "generator.h"
@@ -244,9 +247,83 @@ static void the_read_equals_what_reserve_grants(void **state)
     }
 }
 
+enum { CART_LINES = LIMIT_LINES, SKU_BYTES = 8, CART_MAXIMUM = 5, MAX_SLOWDOWN = 30 };
+
+/* The cart holds one unit of each SKU, and the limit allows no more than CART_MAXIMUM. */
+static void check_cart_shortage(void *user, struct bytes sku, int64_t requested, int64_t available)
+{
+    uint32_t *position = user;
+    char expected[SKU_BYTES];
+    snprintf(expected, sizeof expected, "%" PRIu32, *position);
+    assert_true(bytes_equal(sku, (struct bytes){(const uint8_t *)expected, strlen(expected)}));
+    assert_int_equal(requested, 100);
+    uint32_t on_hand = 1 + (*position % 7);
+    assert_int_equal(available, on_hand < CART_MAXIMUM ? on_hand : CART_MAXIMUM);
+    ++*position;
+}
+
+/* Compares processor times within one run. Walking the cart for each SKU is over 100 times slower.
+ */
+static void shortages_of_a_large_cart_take_linear_time(void **state)
+{
+    (void)state;
+    static char skus[CART_LINES][SKU_BYTES];
+    static struct ledger_line lines[CART_LINES];
+    struct memory_store *store = memory_store_new();
+    struct error error;
+    struct ledger *ledger = ledger_open(memory_store_interface(store), &error);
+    uint64_t index = 0;
+    struct ledger_command command = {.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION};
+    assert_int_equal(apply(ledger, &index, &command).verdict, LEDGER_OK);
+    for (uint32_t i = 0; i < CART_LINES; i++) {
+        snprintf(skus[i], sizeof skus[i], "%" PRIu32, i);
+        lines[i] = (struct ledger_line){{(const uint8_t *)skus[i], strlen(skus[i])}, 0, 1};
+        command = (struct ledger_command){.kind = LEDGER_SET_STOCK,
+                                          .request_id = lines[i].sku,
+                                          .sku = lines[i].sku,
+                                          .warehouse = 1,
+                                          .quantity = 1 + (i % 7)};
+        assert_int_equal(apply(ledger, &index, &command).verdict, LEDGER_OK);
+    }
+    command = (struct ledger_command){.kind = LEDGER_RESERVE,
+                                      .order_id = BYTES_LITERAL("cart"),
+                                      .lines = lines,
+                                      .line_count = CART_LINES};
+    assert_int_equal(apply(ledger, &index, &command).verdict, LEDGER_OK);
+
+    const struct purchase_limit limit = {.key = BYTES_LITERAL("buyer"),
+                                         .maximum = CART_MAXIMUM,
+                                         .until_ms = ledger_time_ms(ledger) + 60000};
+    struct buffer limits = {0};
+    purchase_limit_write(&limits, &limit);
+    command.purchase_limits = buffer_bytes(&limits);
+    command.replaces = command.order_id;
+    command.order_id = (struct bytes){0};
+    for (uint32_t i = 0; i < CART_LINES; i++) {
+        lines[i].quantity = 100;
+    }
+    struct ledger_result result;
+    uint32_t shortages = 0;
+    clock_t start = clock();
+    assert_true(ledger_check_stock(ledger, &command, &result, &error));
+    clock_t without = clock() - start;
+    start = clock();
+    assert_true(ledger_check_stock_shortages(ledger, &command, &result, check_cart_shortage,
+                                             &shortages, &error));
+    clock_t with = clock() - start;
+    print_message("shortages take %.1f times as long\n", (double)with / (double)without);
+    assert_int_equal(shortages, CART_LINES);
+    assert_true(with < MAX_SLOWDOWN * without);
+    buffer_free(&limits);
+    ledger_close(ledger);
+    memory_store_free(store);
+}
+
 int main(int argc, char **argv)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(the_read_equals_what_reserve_grants)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_read_equals_what_reserve_grants),
+        cmocka_unit_test(shortages_of_a_large_cart_take_linear_time)};
     if (argc == 2) {
         seed_count = strtoull(argv[1], NULL, 10);
     }
