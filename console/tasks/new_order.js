@@ -74,10 +74,11 @@ async function checkStock(lines, terms, lots) {
   // A named lot may be short-dated, and so have units that are not available otherwise.
   if (check.failedLines.some(({ sku }) => !lots.some((lot) => lot.sku === sku)) && !terms.fill) {
     // A failed line describes one warehouse, and a shortage all that the order may use.
-    const short = check.failedLines.map((line) => ({
-      ...line,
-      ...check.shortages.find(({ sku }) => sku === line.sku),
-    }));
+    const short = check.failedLines.map((line) => {
+      const shortage = check.shortages.find(({ sku }) => sku === line.sku);
+      const isSoldElsewhere = Number(shortage?.available) > 0 && line.reason !== "LIMIT_EXCEEDED";
+      return { ...line, ...shortage, reason: isSoldElsewhere ? "INSUFFICIENT_STOCK" : line.reason };
+    });
     throw new Slip(`${listText([...new Set(short.map(shortageText))])}.`);
   }
   return check;

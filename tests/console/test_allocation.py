@@ -159,6 +159,9 @@ class Desktop(ShopCase):
         user.activate("dialog summary")
         user.select("pool", "germany")
         self.is_told("POT: only 30 of 99 available")
+        self.command("PutWarehouse", warehouse=HAMBURG, enabled=False)
+        self.command("SetStock", sku="POT", warehouse=MUNICH, onHand=31)
+        self.is_told("POT: only 31 of 99 available")
 
     def test_history_and_settings(self) -> None:
         user = self.open_shop(Grant(role=Grant.READ))
