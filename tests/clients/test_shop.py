@@ -322,7 +322,15 @@ class WholeSale(harness.TestCase):
         self.call("Confirm", pb.ConfirmRequest(order_id="by-phone"))
         self.send_twice("by-phone", ("/order/give-up?id=by-phone", ""), "in review")
         self.assertEqual(self.state("by-phone"), pb.Order.ACTIVE)
-        self.pay("by-phone", "refunded")
+        self.pay("by-phone", "in review")
+        self.assertEqual(self.state("by-phone"), pb.Order.ACTIVE)
+        self.cancel("by-phone", "refunded")
+
+        self.buy("revived", SOCKS=1)
+        self.send_twice("revived", ("/order/give-up?id=revived", ""), "cancelled")
+        self.call("Deduct", pb.DeductRequest(order_id="revived", reacquire=True))
+        self.pay("revived", "in review")
+        self.cancel("revived", "refunded")
 
     def check_the_books(self):
         """After every webhook is delivered again, each payment has either a parcel or a refund, and no unit is lost."""

@@ -69,10 +69,10 @@ func (s *shop) recordPayment(ctx context.Context, orderID, paymentID string) err
 			return s.refund(o.ID, paymentID)
 		case o.Status == unpaid:
 			o.Status, o.PaymentID, o.PaidAt = deducting, paymentID, time.Now()
-		case o.Status == inReview:
-			o.Status, o.PaymentID, o.PaidAt = cancelling, paymentID, time.Now()
-		default: // the order was refused or closed, so it has no stock
-			o.Status, o.PaymentID, o.PaidAt = refunding, paymentID, time.Now()
+		case o.Status == inReview: // a person decides
+			o.PaymentID, o.PaidAt = paymentID, time.Now()
+		default: // the order was refused or closed, but staff may have revived it since
+			o.Status, o.PaymentID, o.PaidAt = releasing, paymentID, time.Now()
 		}
 		return nil
 	})
@@ -151,8 +151,8 @@ func (s *shop) update(ctx context.Context, orderID string, change func(*order) e
 	if err := s.completeSteps(ctx, &o); err != nil {
 		return err
 	}
-	before := o.Status
-	if err := change(&o); err != nil || o.Status == before {
+	before := o
+	if err := change(&o); err != nil || (o.Status == before.Status && o.PaymentID == before.PaymentID) {
 		return err
 	}
 	if err := s.db.save("orders", o.ID, o); err != nil {

@@ -114,33 +114,38 @@ func (s *shop) deduct(ctx context.Context, o *order) (status, error) {
 		}
 	case pb.Verdict_INSUFFICIENT_STOCK, pb.Verdict_LIMIT_EXCEEDED, pb.Verdict_SKU_NOT_FOUND, pb.Verdict_WAREHOUSE_DISABLED:
 		if state == pb.Order_EXPIRED || state == pb.Order_RELEASED {
-			return cancelling, nil
+			return refunding, nil
 		}
 	}
 	o.Problem = result.Message
 	return inReview, nil
 }
 
-// release leaves an order that staff have confirmed or sold in the ledger to a person.
+// release leaves an order that staff have confirmed or sold, even in part, to a person.
 func (s *shop) release(ctx context.Context, o *order) (status, error) {
 	result, err := s.ledger.ReleaseAll(ctx, &pb.ReleaseRequest{OrderId: o.ID, UnlessConfirmed: true})
 	if err != nil {
 		return "", err
 	}
-	if !holdfast.OK(result) {
-		o.Problem = result.Message
-		return inReview, nil
+	switch result.OrderState {
+	case pb.Order_EXPIRED, pb.Order_RELEASED, pb.Order_RETURNED:
+		return statusWithoutStock(o), nil
 	}
-	return cancelled, nil
+	o.Problem = "staff have confirmed or sold the order"
+	return inReview, nil
 }
 
 // restock needs no RequestedAt: the shop never revives a cancelled order, so a repeat is harmless at any time.
 func (s *shop) restock(ctx context.Context, o *order) (status, error) {
 	_, err := holdfast.Check(s.ledger.Cancel(ctx, &pb.CancelRequest{OrderId: o.ID, RequestId: "cancel-" + o.ID}))
+	return statusWithoutStock(o), err
+}
+
+func statusWithoutStock(o *order) status {
 	if o.PaymentID != "" {
-		return refunding, err
+		return refunding
 	}
-	return cancelled, err
+	return cancelled
 }
 
 // refund stands in for a call to the payment provider, with the payment's id as the idempotency key.
