@@ -8,7 +8,7 @@ from unittest import mock
 
 import holdfast
 
-SHIP, REFUND, REVIEW = "ship", "refund", "review"
+SHIP, REFUND, REVIEW = "ship", "refunded", "review"
 
 
 def check_decisions(ledger, deliver, unready):
@@ -99,6 +99,9 @@ def check_pool(guide):
         ledger.set_stock(sku="CAP", warehouse=warehouse, on_hand=on_hand).raise_for_verdict()
     assert guide.begin_checkout("seven", {"CAP": 7}, **placement) == "only 6 CAP left"
 
+    ledger.set_stock(sku="HAT", warehouse=2, on_hand=6).raise_for_verdict()  # unknown in the first warehouse
+    assert guide.begin_checkout("hats", {"HAT": 7}, pool="europe") == "only 6 HAT left"
+
     # A late payment does not try the pool again.
     assert guide.begin_checkout("six", {"CAP": 6}, **placement) == "go to payment"
     ledger.release_all(order_id="six").raise_for_verdict()
@@ -117,12 +120,36 @@ def expect_refusal(verdict, function, *arguments):
         raise AssertionError(f"expected {verdict}")
 
 
-def check_confirmed_by_staff(guide):
-    guide.ledger.set_stock(sku="by-phone", on_hand=1).raise_for_verdict()
-    assert guide.begin_checkout("by-phone", {"by-phone": 1}) == "go to payment"
-    guide.ledger.confirm(order_id="by-phone").raise_for_verdict()
-    expect_refusal("ORDER_CONFLICT", guide.give_up, "by-phone")
-    assert guide.ledger.get_stock(sku="by-phone").stock.confirmed == 1
+def check_sold_by_staff(guide):
+    """Neither giving up nor a payment undoes what staff did, before or after the customer gave up."""
+    ledger = guide.ledger
+    for method, is_revived in itertools.product(("confirm", "deduct_all"), (False, True)):
+        name = f"by-phone-{method}-{is_revived}"
+        ledger.set_stock(sku=name, on_hand=1).raise_for_verdict()
+        assert guide.begin_checkout(name, {name: 1}) == "go to payment"
+        if is_revived:
+            assert guide.give_up(name) == "closed"
+            assert guide.begin_checkout(name, {name: 1}) == "start a new order"
+        getattr(ledger, method)(order_id=name, reacquire=True).raise_for_verdict()
+        assert guide.give_up(name) == ("closed" if is_revived else REVIEW)
+        assert guide.on_payment_succeeded({"order_id": name}) == REVIEW
+        assert ledger.get_stock(sku=name).stock.available == 0
+        ledger.deduct_all(order_id=name).raise_for_verdict()
+        assert guide.change(name, REVIEW, SHIP) and guide.dispatch(name)
+
+
+def check_failed_refund(guide):
+    """`resume` completes a cancellation, and repeats its refund until the provider accepts it."""
+    guide.ledger.set_stock(sku="regret", on_hand=1).raise_for_verdict()
+    assert guide.begin_checkout("regret", {"regret": 1}) == "go to payment"
+    assert guide.on_payment_succeeded({"order_id": "regret"}) == SHIP
+    assert guide.change("regret", SHIP, "cancelling")  # `cancel` crashes after this
+    provider = mock.Mock(side_effect=[OSError("the provider is down"), None])
+    with mock.patch.dict(guide.settle.__globals__, refund=provider):
+        for status in ("refund", REFUND, REFUND):
+            guide.resume()
+            assert guide.load("regret")["status"] == status
+    assert provider.call_args_list == [mock.call("regret")] * 2
 
 
 def check_path(names, unready):
@@ -138,7 +165,8 @@ def check_path(names, unready):
     assert guide.change("missing", REVIEW, SHIP) and not guide.dispatch("missing")
     assert guide.cancel("missing") == REFUND
     check_pool(guide)
-    check_confirmed_by_staff(guide)
+    check_sold_by_staff(guide)
+    check_failed_refund(guide)
     check_sequences(guide)
     return guide
 

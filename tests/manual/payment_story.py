@@ -15,10 +15,11 @@ from cluster import get_order, get_stock, line
 
 SHELVES = {"SOCKS": 4, "LACES": 2}
 CARTS = ({"SOCKS": 1}, {"SOCKS": 2}, {"LACES": 1}, {"SOCKS": 1, "LACES": 1})
-ACTIONS_PER_STORY = 40
+ACTIONS_PER_STORY = 50
 CRASH_CHANCE, INTERLEAVING_CHANCE, DELAY_CHANCE, EXPIRY_CHANCE = 0.04, 0.1, 0.5, 0.3
 CHANCE_BEFORE_CALL = 0.4  # of an interleaving, while the shop's request is on the network
-SHIP, SHIPPED, REFUND, REVIEW = "ship", "shipped", "refund", "review"
+SHIP, SHIPPED, REFUND, REVIEW, CLOSED = "ship", "shipped", "refunded", "review", "closed"
+UNFINISHED = ("paid", "releasing", "cancelling", "refund")
 GO_TO_PAYMENT = "go to payment"
 
 
@@ -40,11 +41,18 @@ class Story:
         if not condition:
             self.violations[broken_property].append(f"seed {self.seed}, {order}")
 
+    def ledger_id(self, order, request_id=None):
+        """The order's id in the ledger, which `expire` changes. A retry names the same order as its first attempt."""
+        current = self.successors.get(order, order)
+        return self.first_ids.setdefault((order, request_id), current) if request_id else current
+
     def send(self, method, **fields):
+        if "order_id" in fields:
+            fields["order_id"] = self.ledger_id(fields["order_id"])
         return self.ledger.call(method, getattr(pb, f"{method}Request")(request_id=uuid.uuid4().hex, **fields))
 
     def in_ledger(self, order):
-        return self.ledger.call("GetOrder", get_order(order)).order
+        return self.ledger.call("GetOrder", get_order(self.ledger_id(order))).order
 
     def units(self, order, *, with_open):
         units = collections.Counter()
@@ -90,6 +98,12 @@ class Story:
             self.seen["expiry"] += self.in_ledger(order).state == pb.Order.EXPIRED
             self.disturbed.add(order)
         return reply
+
+    def refund(self, order):
+        """The provider's refund, for which the order id is the idempotency key."""
+        self.interrupt()
+        self.refund_calls[order] += 1
+        self.interrupt()
 
     # ---- actions that go through the shop ----
 
@@ -185,7 +199,42 @@ class Story:
         lines = {} if method == "Cancel" else {"lines": [line(self.random.choice(list(self.sessions[order])), 1)]}
         if self.send(method, order_id=order, **lines).verdict == pb.OK:
             self.disturbed.add(order)
+            self.promised.pop(order, None)
             self.seen[f"staff: {method}"] += 1
+
+    def staff_sale(self):
+        """Staff confirm an order, or deduct all or part of it. The shop may undo that only if it is asked to cancel."""
+        order = self.pick(self.sessions)
+        if order is None:
+            return
+        one_unit = {"lines": [line(next(iter(self.sessions[order])), 1)]}
+        method, lines = self.random.choice([("Confirm", {}), ("Confirm", {}), ("Deduct", {}), ("Deduct", one_unit)])
+        if self.send(method, order_id=order, **lines).verdict == pb.OK:
+            self.promised[order] = self.units(order, with_open=method == "Confirm")
+            self.seen[f"staff: {method}"] += 1
+            if method == "Deduct":
+                self.disturbed.add(order)
+
+    def expire(self):
+        """Lets a complete hold expire now.
+
+        Neither a command nor a clock jump shortens a TTL. A copy with a TTL of a millisecond therefore replaces the
+        order, and receives all later calls.
+        """
+        order = self.pick(self.sessions)
+        if order is None:
+            return
+        held = self.in_ledger(order)
+        is_complete = all(each.open == each.reserved for each in held.lines)
+        if held.state != pb.Order.ACTIVE or held.HasField("confirmed_at") or not is_complete:
+            return
+        lines = [pb.Line(sku=each.sku, warehouse=each.warehouse, quantity=each.open) for each in held.lines]
+        self.successors[order] = f"{order}-expired"
+        result = self.send("Reserve", order_id=order, replaces=held.order_id, lines=lines, ttl={"nanos": 10**6})
+        assert result.verdict == pb.OK, result
+        wait_until(lambda: self.in_ledger(order).state == pb.Order.EXPIRED, "the hold expires")
+        self.disturbed.add(order)
+        self.seen["expiry between actions" if self.depth == 1 else "expiry within an action"] += 1
 
     def resell(self):
         sku = self.random.choice(list(SHELVES))
@@ -211,7 +260,11 @@ class Story:
 
     @property
     def ledger_actions(self):
-        return [self.staff, self.staff, self.resell, self.restock, self.deliver_delayed_request]
+        return [self.resell, self.restock, self.deliver_delayed_request] + [
+            self.staff,
+            self.staff_sale,
+            self.expire,
+        ] * 2
 
     def act(self, actions):
         self.depth += 1
@@ -232,6 +285,8 @@ class Story:
     def finish(self):
         """Lets everybody complete their work, and checks the books."""
         self.shop.resume()
+        for order in self.carts:
+            self.require(self.shop.status(order) not in UNFINISHED, "resuming leaves an order unfinished", order)
         for order in self.events:
             self.deliver(order)
             self.dispatch_order(order)
@@ -240,15 +295,26 @@ class Story:
             self.require(status in (SHIPPED, REFUND, REVIEW), "a paid order has no outcome", order)
             self.require(status == SHIPPED or order in self.disturbed, "a paid order is lost", order)
             self.require((status == SHIPPED) == (order in self.parcels), "a parcel has no shipped order", order)
-            if status == REVIEW:
-                self.shop.cancel(order)
-                self.require(self.shop.status(order) == REFUND, "an order cannot leave review", order)
         while self.delayed:
             self.deliver_delayed_request()
+        for order, units in self.promised.items():
+            is_kept = order in self.cancelled or units <= self.units(order, with_open=True)
+            self.require(is_kept, "a sale by staff is undone", order)
+        for order in self.carts:
+            if self.shop.status(order) == REVIEW:
+                self.shop.cancel(order)
+                outcome = REFUND if order in self.events else CLOSED
+                self.require(self.shop.status(order) == outcome, "an order cannot leave review", order)
+        refund_calls = self.refund_calls.copy()
+        self.shop.resume()
+        self.require(self.refund_calls == refund_calls, "a completed refund is repeated", "resume")
         self.check_final_statuses()
         for order in self.carts:
-            if self.shop.status(order) == REFUND:
-                self.require(not self.units(order, with_open=True), "a refunded order keeps stock", order)
+            status, is_refunded = self.shop.status(order), self.shop.is_refunded(order)
+            self.require(is_refunded or status != REFUND, "a refund is lost", order)
+            self.require(not is_refunded or (status == REFUND and order in self.events), "a refund is not due", order)
+            if status in (REFUND, CLOSED):
+                self.require(not self.units(order, with_open=True), f"a {status} order keeps stock", order)
             if order not in self.parcels:
                 assert self.send("Cancel", order_id=order).verdict == pb.OK
         for sku, units in self.shelves.items():
@@ -264,6 +330,9 @@ class Story:
         self.outcomes = {}
         self.parcels, self.cancelled = set(), set()
         self.disturbed = set()  # the orders that have a reason not to ship
+        self.promised = {}  # the units of each order that staff have confirmed or sold
+        self.refund_calls = collections.Counter()
+        self.successors, self.first_ids = {}, {}  # see ledger_id
         self.delayed = []
         self.current = self.dispatching = self.protected = None
         for sku, units in SHELVES.items():

@@ -19,7 +19,7 @@ import pages
 import run_page
 import test_shop
 from holdfast.v1 import ledger_pb2 as pb
-from payment_story import GO_TO_PAYMENT, REFUND, REVIEW, SHIP, SHIPPED, Crash
+from payment_story import CLOSED, GO_TO_PAYMENT, REFUND, REVIEW, SHIP, SHIPPED, Crash
 
 from cluster import new_address
 
@@ -60,14 +60,19 @@ class InterruptedLedger:
     def __init__(self, story, client):
         self.story, self.client = story, client
 
+    def send(self, method, fields):
+        if "order_id" in fields:
+            fields = {**fields, "order_id": self.story.ledger_id(fields["order_id"], fields.get("request_id"))}
+        return getattr(self.client, method)(**fields)
+
     def reserve(self, **fields):
         def call(expires):
-            return self.client.reserve(**{**fields, **({"ttl": datetime.timedelta(milliseconds=1)} if expires else {})})
+            return self.send("reserve", {**fields, **({"ttl": datetime.timedelta(milliseconds=1)} if expires else {})})
 
         return self.story.call_ledger(lambda: self.story.reserve(fields["order_id"], call))
 
     def __getattr__(self, method):
-        return lambda **fields: self.story.call_ledger(lambda: getattr(self.client, method)(**fields))
+        return lambda **fields: self.story.call_ledger(lambda: self.send(method, fields))
 
 
 class InterruptedDatabase:
@@ -98,9 +103,24 @@ class Guide:
         self.db = names["db"]
         names["db"] = InterruptedDatabase(story, self.db)
         names["ledger"] = InterruptedLedger(story, names["ledger"])
+        names["refund"], names["print"] = story.refund, self.alert
+        self.story, self.alerts = story, set()
         self.code = types.SimpleNamespace(**names)
-        self.begin_checkout, self.cancel, self.resume = self.code.begin_checkout, self.code.cancel, self.code.resume
-        self.give_up = self.code.give_up
+        self.begin_checkout, self.cancel, self.give_up = self.code.begin_checkout, self.code.cancel, self.code.give_up
+
+    def alert(self, _prefix, order, problem):
+        if isinstance(problem, Exception):
+            raise problem
+        self.alerts.add(order)
+
+    def resume(self):
+        self.code.resume()
+        if self.story.is_calm:
+            for order in self.story.carts:
+                self.story.require(self.status(order) != REVIEW or order in self.alerts, "a review has no alert", order)
+
+    def is_refunded(self, order):
+        return self.story.refund_calls[order] > 0
 
     def status(self, order):
         row = self.db.execute("SELECT status FROM orders WHERE id = ?", [order]).fetchone()
@@ -131,6 +151,13 @@ class ReleasedGuide(Guide):
         checkout["ledger"] = outbox["ledger"] = InterruptedLedger(story, outbox["ledger"])
         self.code = types.SimpleNamespace(**{**checkout, **outbox})
         self.db = self.code.db
+
+    def status(self, order):
+        status = super().status(order)
+        return REFUND if status == "refund" else status
+
+    def is_refunded(self, order):
+        return self.status(order) == REFUND  # that release left the refund to the shop
 
     def begin_checkout(self, order, cart):
         with self.db:
@@ -163,7 +190,7 @@ class GoShop(grpc.GenericRpcHandler):
     name = "go"
     is_reentrant = False  # it locks an order during its calls
     STATUSES = types.MappingProxyType(
-        {"ready to ship": SHIP, "shipped": SHIPPED, "refunded": REFUND, "in review": REVIEW}
+        {"ready to ship": SHIP, "shipped": SHIPPED, "refunded": REFUND, "in review": REVIEW, "cancelled": CLOSED}
     )
 
     def __init__(self, test, cluster, story):
@@ -190,10 +217,13 @@ class GoShop(grpc.GenericRpcHandler):
         def call(expires=False):
             if expires:
                 request.ttl.FromMilliseconds(1)
+            if order:
+                request.order_id = self.story.ledger_id(order, getattr(request, "request_id", None))
             return self.story.ledger.call(method, request)
 
+        order = getattr(request, "order_id", "")
         try:
-            reserve = functools.partial(self.story.reserve, getattr(request, "order_id", ""), call)
+            reserve = functools.partial(self.story.reserve, order, call)
             return self.story.call_ledger(reserve if method == "Reserve" else call).SerializeToString()
         except (Crash, Exception) as error:
             self.proxy_errors += [] if isinstance(error, Crash) else [error]
@@ -204,10 +234,13 @@ class GoShop(grpc.GenericRpcHandler):
         path = self.shop.data / "orders" / order
         return json.loads(path.read_text()) if path.exists() else {"Status": None}
 
+    def is_refunded(self, order):
+        return (self.shop.data / "refunds" / f"pay-{order}").exists()
+
     def status(self, order):
         row = self.row(order)
         if row["Status"] in ("shipped", "refunded"):
-            assert (self.shop.data / "refunds" / f"pay-{order}").exists() == (row["Status"] == "refunded"), row
+            assert self.is_refunded(order) == (row["Status"] == "refunded"), row
         return self.STATUSES.get(row["Status"], row["Status"])
 
     def resume(self):

@@ -3,6 +3,7 @@
 
 import itertools
 import sys
+from unittest import mock
 
 import pages
 
@@ -23,7 +24,8 @@ STORIES = 200 if test_mode.FULL else 25
 MAX_STORIES_FOR_A_BUG = 1000
 SITUATIONS = (
     *("crash", "interleaving", "delayed request", "expiry", "resale", "staff: Cancel", "staff: Release"),
-    *("event after ship", "event after shipped", "event after refund", "shipped", "refund", "review"),
+    *("event after ship", "event after shipped", "event after refunded", "shipped", "refunded", "review"),
+    *("staff: Confirm", "staff: Deduct", "expiry between actions", "expiry within an action"),
 )
 
 
@@ -74,15 +76,30 @@ class Bugs(Case):
 
     def test_trusting_the_deduct_at_dispatch(self):
         edit = ("        if is_intact(order_id):", "        if True:")
-        self.check({"unsold units are dispatched"}, Guide, AT_DISPATCH, edit)
+        # Staff must release a line just before the Deduct, which is rare among all the other actions.
+        with mock.patch.multiple(
+            Story,
+            shop_actions=property(lambda story: [story.new_order, story.pay, story.dispatch]),
+            ledger_actions=property(lambda story: [story.staff if story.dispatching else story.restock]),
+        ):
+            self.check({"unsold units are dispatched"}, Guide, AT_DISPATCH, edit)
 
     def test_giving_up_a_paid_order(self):
-        edit = (
-            'if change(order_id, "new", "closed"):\n'
-            "        ledger.release_all(order_id=order_id, unless_confirmed=True).raise_for_verdict()",
-            "ledger.release_all(order_id=order_id)",
-        )
+        edit = ('change(order_id, "new", "releasing")', "ledger.release_all(order_id=order_id)")
         self.check({"a paid order is lost"}, Guide, AT_DISPATCH, edit)
+
+    def test_giving_up_a_confirmed_order(self):
+        self.check({"a sale by staff is undone"}, Guide, AT_PAYMENT, (", unless_confirmed=True", ""))
+
+    def test_a_payment_that_cancels_an_order_in_review(self):
+        edit = ("ELSE status", "WHEN 'review' THEN 'cancelling' ELSE status")
+        self.check({"a sale by staff is undone"}, Guide, AT_PAYMENT, edit)
+
+    def test_a_refund_that_does_not_reach_the_provider(self):
+        self.check({"a refund is lost"}, Guide, AT_PAYMENT, ("        refund(order_id)\n", ""))
+
+    def test_resuming_without_refunds(self):
+        self.check({"resuming leaves an order unfinished"}, Guide, AT_PAYMENT, ("'refund', 'review'", "'review'"))
 
     def test_a_refund_without_a_cancel(self):
         edit = ("ledger.cancel(order_id=order_id).raise_for_verdict()", "pass")
