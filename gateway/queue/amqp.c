@@ -32,6 +32,8 @@
 struct amqp_message {
     struct broker_message message;
     char *content_type;
+    char *message_id; /* message.id and message.type may instead come from headers of any length */
+    char *type;
     amqp_pool_t pool;
     amqp_table_t headers;
 };
@@ -88,6 +90,8 @@ static void free_message(struct broker_message *message)
     free(message->id);
     free(message->sender);
     free(amqp_message->content_type);
+    free(amqp_message->message_id);
+    free(amqp_message->type);
     empty_amqp_pool(&amqp_message->pool);
     free(amqp_message);
 }
@@ -147,6 +151,9 @@ static void copy_properties(struct amqp_message *amqp_message,
         copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0 ? properties->type
                                                       : cloud_event_attribute(properties, "type"));
     amqp_message->message.sender = copy_text(cloud_event_attribute(properties, "source"));
+    amqp_message->message_id =
+        copy_text((flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0 ? properties->message_id : none);
+    amqp_message->type = copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0 ? properties->type : none);
     amqp_message->content_type =
         copy_text((flags & AMQP_BASIC_CONTENT_TYPE_FLAG) != 0 ? properties->content_type : none);
     if ((flags & AMQP_BASIC_HEADERS_FLAG) != 0 &&
@@ -370,8 +377,8 @@ static bool dead_letter(struct broker *connection, const struct broker_message *
                   AMQP_BASIC_MESSAGE_ID_FLAG | AMQP_BASIC_TYPE_FLAG,
         .headers = {count, entries},
         .content_type = text(amqp_message->content_type),
-        .message_id = text(message->id),
-        .type = text(message->type),
+        .message_id = text(amqp_message->message_id),
+        .type = text(amqp_message->type),
     };
     if (!fits_frame(&properties)) {
         properties.headers.num_entries = added_count;

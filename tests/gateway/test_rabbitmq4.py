@@ -37,6 +37,13 @@ class Overtaking(overtaking_cases.Overtaking):
         self.assertEqual([key for key, _ in shop.hear(5)], ["StockDeducted"] + ["StockReturned"] * 4)
         self.assertEqual(self.stock_of(self.product), (98, 0))
 
+    def test_a_dead_letter_keeps_its_properties_despite_long_cloud_event_headers(self):
+        shop = self.start()
+        headers = {"cloudEvents_id": "i" * 300, "cloudEvents_type": "t" * 300}
+        shop.send("OrderCreated", "not JSON", headers=headers, message_id="original")
+        _, _, kept, message_id = wait_until(shop.take_unreadable, "there is no dead letter", 30)
+        self.assertEqual(({name: kept[name] for name in headers}, message_id), (headers, "original"))
+
     def test_the_order_service_decides_about_a_payment_that_waited_in_the_broker(self):
         shop = self.start()
         self.gateway.stop()
