@@ -24,7 +24,8 @@ TAILQ_HEAD(entry_list, late_entry);
 struct late_orders {
     const struct expiry_options *options;
     uv_mutex_t lock; /* protects all following members */
-    struct entry_list due;
+    struct entry_list due_payments;
+    struct entry_list due; /* the orders without a payment event */
     struct entry_list postponed;
     void *by_id; /* a tree of <search.h> */
     size_t count;
@@ -64,17 +65,24 @@ static void move_to(struct entry_list *list, struct late_entry *entry)
 {
     unlink_entry(entry);
     entry->list = list;
-    if (entry->order.has_payment) {
-        TAILQ_INSERT_HEAD(list, entry, link);
-    } else {
-        TAILQ_INSERT_TAIL(list, entry, link);
-    }
+    TAILQ_INSERT_TAIL(list, entry, link);
+}
+
+static void make_due(struct late_orders *orders, struct late_entry *entry)
+{
+    move_to(entry->order.has_payment ? &orders->due_payments : &orders->due, entry);
+}
+
+static struct late_entry *first_due(const struct late_orders *orders)
+{
+    return TAILQ_FIRST(TAILQ_EMPTY(&orders->due_payments) ? &orders->due : &orders->due_payments);
 }
 
 struct late_orders *late_orders_new(const struct expiry_options *options)
 {
     struct late_orders *orders = memory_zalloc(sizeof *orders);
     orders->options = options;
+    TAILQ_INIT(&orders->due_payments);
     TAILQ_INIT(&orders->due);
     TAILQ_INIT(&orders->postponed);
     if (uv_mutex_init(&orders->lock) != 0) {
@@ -129,17 +137,22 @@ void late_orders_add_payment(struct late_orders *orders, const char *order_id)
     entry->order.has_payment = true;
     entry->must_repeat = is_taken;
     if (!is_taken) {
-        move_to(&orders->due, entry);
+        make_due(orders, entry);
     }
     uv_mutex_unlock(&orders->lock);
 }
 
-bool late_orders_contains(struct late_orders *orders, const char *order_id)
+enum late_progress late_orders_progress(struct late_orders *orders, const char *order_id)
 {
     uv_mutex_lock(&orders->lock);
-    bool is_found = find(orders, order_id) != NULL;
+    const struct late_entry *entry = find(orders, order_id);
+    enum late_progress progress = LATE_DONE;
+    if (entry != NULL) {
+        bool is_due = entry->list != NULL && entry->list != &orders->postponed;
+        progress = is_due ? LATE_QUEUED : LATE_RUNNING;
+    }
     uv_mutex_unlock(&orders->lock);
-    return is_found;
+    return progress;
 }
 
 size_t late_orders_count(struct late_orders *orders)
@@ -157,10 +170,10 @@ bool late_orders_advance(struct late_orders *orders, int64_t now_ms)
     for (struct late_entry *entry = TAILQ_FIRST(&orders->postponed); entry != NULL; entry = next) {
         next = TAILQ_NEXT(entry, link);
         if (entry->due_ms <= now_ms) {
-            move_to(&orders->due, entry);
+            make_due(orders, entry);
         }
     }
-    bool has_due = !TAILQ_EMPTY(&orders->due);
+    bool has_due = first_due(orders) != NULL;
     uv_mutex_unlock(&orders->lock);
     return has_due;
 }
@@ -168,7 +181,7 @@ bool late_orders_advance(struct late_orders *orders, int64_t now_ms)
 bool late_orders_take(struct late_orders *orders, struct late_order *order)
 {
     uv_mutex_lock(&orders->lock);
-    struct late_entry *entry = TAILQ_FIRST(&orders->due);
+    struct late_entry *entry = first_due(orders);
     if (entry != NULL) {
         unlink_entry(entry);
         *order = entry->order;
@@ -184,7 +197,7 @@ void late_orders_finish(struct late_orders *orders, const struct late_order *ord
     struct late_entry *entry = find(orders, order->id);
     if (entry->must_repeat) {
         entry->must_repeat = false;
-        move_to(&orders->due, entry);
+        make_due(orders, entry);
     } else if (again_ms != 0) {
         entry->order = *order;
         entry->due_ms = again_ms;

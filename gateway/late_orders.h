@@ -39,9 +39,16 @@ uint64_t late_orders_answer_ms(const struct late_orders *orders);
  * Returns false if the queue is full. */
 bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
                      int64_t now_ms);
-/* Puts the order first, for a check that begins after this call. Its window begins now. */
+/* Queues a check that begins after this call, behind earlier payments but before all other orders.
+ * The order's window begins now. */
 void late_orders_add_payment(struct late_orders *orders, const char *order_id);
-bool late_orders_contains(struct late_orders *orders, const char *order_id);
+
+enum late_progress {
+    LATE_QUEUED,  /* the check is due, and waits for a worker */
+    LATE_RUNNING, /* it is in progress, or pauses before another attempt */
+    LATE_DONE,    /* the order is not in the queue */
+};
+enum late_progress late_orders_progress(struct late_orders *orders, const char *order_id);
 size_t late_orders_count(struct late_orders *orders);
 
 /* Makes the postponed orders that are due available. Returns true if any order can be taken. */

@@ -3,7 +3,7 @@
  * (expiry/late_check.h) and payment events (queue/executor.h) share these steps.
  *
  * All gateways use one request id for an order. The ledger therefore decides only once, and an
- * order that was reported as lost is not sold later, after its refund.
+ * order whose units were gone is not sold later, after its refund.
  *
  * Threads: any. The functions that take a client block.
  */
@@ -29,6 +29,16 @@ hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *opti
 hf_verdict late_payment_was_reacquired(hf_client *client, const hf_call_options *options,
                                        const hf_order *order, bool *is_reacquired);
 
+/* Sets *is_sold if units of a reacquired order were deducted afterwards. Returns the verdict of the
+ * read that this needs. */
+hf_verdict late_payment_was_sold(hf_client *client, const hf_call_options *options,
+                                 const hf_order *order, bool *is_sold);
+
+/* Returns true if late_payment_reacquire has written this row. */
+bool late_payment_is_reacquisition(const hf_history_row *row);
+
+/* Logs and counts a reacquired order that keeps units although the shop has cancelled it. */
+void late_payment_report_cancelled_sale(const char *order_id);
 /* Logs and counts a paid order that does not get its units. */
 void late_payment_report_loss(const char *order_id, const char *reason);
 void late_payment_write_metrics(struct metrics_text *text);

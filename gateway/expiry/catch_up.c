@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 #include "expiry/check.h"
+#include "late_payment.h"
 
 /* The shortest hold is due for 3.75 s (schedule.h), so a longer gap than this can miss it. */
 #define GAP_MS 3000
@@ -85,7 +86,9 @@ static bool queue_expired(struct catch_up *catch_up, const hf_history *page)
         if (row->log_index <= catch_up->search_index) {
             return false;
         }
-        if (row->op == HF_OP_EXPIRE && late_orders_covers(catch_up->orders, row->order_id) &&
+        /* A reacquired order may lack its second answer, and have expired before the window. */
+        bool needs_check = row->op == HF_OP_EXPIRE || late_payment_is_reacquisition(row);
+        if (needs_check && late_orders_covers(catch_up->orders, row->order_id) &&
             !late_orders_add(catch_up->orders, row->order_id, row->time_ms, now_ms)) {
             add_gap(catch_up, catch_up->search_index);
         }

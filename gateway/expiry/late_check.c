@@ -3,6 +3,7 @@
 
 #include "daemon/log.h"
 #include "late_payment.h"
+#include "order_scope.h"
 
 /* The pause after a check without a result doubles from the first value to the second. */
 #define FIRST_PAUSE_MS   1000
@@ -20,6 +21,7 @@ enum step {
 struct late_check {
     const struct expiry_worker *worker;
     const char *order_id;
+    bool has_payment;
     hf_order *order; /* as last read */
     struct error problem;
 };
@@ -28,9 +30,11 @@ struct late_check {
 static bool read_order(struct late_check *check)
 {
     hf_free(check->order);
-    hf_verdict verdict =
-        hf_get_order(check->worker->client, check->order_id, &call_options, &check->order);
-    return verdict > 0 || verdict == HF_DENIED ||
+    hf_client *client = check->worker->client;
+    hf_verdict verdict = hf_get_order(client, check->order_id, &call_options, &check->order);
+    return verdict > 0 ||
+           (verdict == HF_DENIED &&
+            order_is_out_of_scope(client, &call_options, check->order_id)) ||
            error_set(&check->problem, "cannot read the order: %s", check->order->message);
 }
 
@@ -40,40 +44,94 @@ static bool ask(struct late_check *check, struct expiry_answer *answer)
                       (int64_t)check->worker->options->timeout_ms, answer, &check->problem);
 }
 
-/* The second step, for an order that is no longer expired. `undo` is the command for the answer
- * "release". */
-static enum step settle(struct late_check *check, hf_command_kind undo)
+static enum step fail_history(struct late_check *check, hf_verdict verdict)
 {
-    hf_client *client = check->worker->client;
-    struct expiry_answer answer;
-    bool is_reacquired;
-    hf_verdict verdict =
-        late_payment_was_reacquired(client, &call_options, check->order, &is_reacquired);
-    if (verdict < 0) {
-        error_set(&check->problem, "cannot read the order's history: %s", hf_verdict_text(verdict));
-        return STEP_FAILED;
+    error_set(&check->problem, "cannot read the order's history: %s", hf_verdict_text(verdict));
+    return STEP_FAILED;
+}
+
+/* Deducts or releases the held units, if any. Returns false if the call should be repeated. */
+static bool end_hold(struct late_check *check, hf_command_kind kind)
+{
+    if (check->order->state != HF_STATE_ACTIVE) {
+        return true;
     }
-    if (!is_reacquired) {
-        return STEP_DONE; /* an order that the shop has confirmed is never released here */
-    }
-    if (!ask(check, &answer)) {
-        return STEP_FAILED;
-    }
-    if (answer.action != EXPIRY_DEDUCT && answer.action != EXPIRY_RELEASE) {
-        return STEP_DONE;
-    }
-    hf_request request = HF_REQUEST(answer.action == EXPIRY_DEDUCT ? HF_DEDUCT : undo);
+    hf_request request = HF_REQUEST(kind);
     request.command.order_id = check->order_id;
     request.command.reason = EXPIRY_REASON;
     hf_result *result;
-    verdict = hf_call_request(client, &request, &call_options, &result);
+    hf_verdict verdict = hf_call_request(check->worker->client, &request, &call_options, &result);
     error_set(&check->problem, "%s: %s", hf_verdict_name(verdict), result->message);
     hf_free(result);
     if (verdict > 0 && verdict != HF_OK) {
         log_warning("late_check", LOG_TEXT("message", "the answer's action was refused"),
                     LOG_TEXT("order", check->order_id), LOG_TEXT("reason", check->problem.text));
     }
-    return verdict > 0 ? STEP_DONE : STEP_FAILED;
+    return verdict > 0;
+}
+
+static bool has_units(const hf_order *order)
+{
+    return order->verdict == HF_OK &&
+           (order->state == HF_STATE_ACTIVE || order->state == HF_STATE_DEDUCTED);
+}
+
+/* Releases the reacquired units of a cancelled order, and reports those that it keeps. */
+static enum step give_back(struct late_check *check)
+{
+    if (!end_hold(check, HF_RELEASE) || !read_order(check)) {
+        return STEP_FAILED;
+    }
+    if (!has_units(check->order)) {
+        return STEP_DONE;
+    }
+    bool is_sold;
+    hf_verdict verdict =
+        late_payment_was_sold(check->worker->client, &call_options, check->order, &is_sold);
+    if (verdict < 0) {
+        return fail_history(check, verdict);
+    }
+    if (is_sold || check->order->state == HF_STATE_ACTIVE) {
+        late_payment_report_cancelled_sale(check->order_id);
+    }
+    return STEP_DONE;
+}
+
+/* The second step, for an order that is no longer expired. */
+static enum step settle(struct late_check *check)
+{
+    if (!has_units(check->order)) {
+        return STEP_DONE;
+    }
+    bool is_reacquired;
+    hf_verdict verdict = late_payment_was_reacquired(check->worker->client, &call_options,
+                                                     check->order, &is_reacquired);
+    if (verdict < 0) {
+        return fail_history(check, verdict);
+    }
+    if (!is_reacquired) {
+        return STEP_DONE; /* an order that the shop has confirmed is never released here */
+    }
+    struct expiry_answer answer;
+    if (!ask(check, &answer)) {
+        return STEP_FAILED;
+    }
+    if (answer.action == EXPIRY_RELEASE) {
+        return give_back(check);
+    }
+    return answer.action != EXPIRY_DEDUCT || end_hold(check, HF_DEDUCT) ? STEP_DONE : STEP_FAILED;
+}
+
+static void report_refused_payment(const struct late_check *check, enum expiry_action action)
+{
+    if (action == EXPIRY_RELEASE) {
+        log_warning("cancelled order paid", LOG_TEXT("order", check->order_id),
+                    LOG_TEXT("message", "the order service answers release, so the payment event "
+                                        "takes no units"));
+    } else {
+        late_payment_report_loss(
+            check->order_id, "a payment event has arrived, but the order service answers expire");
+    }
 }
 
 static enum step check_expired(struct late_check *check)
@@ -82,8 +140,14 @@ static enum step check_expired(struct late_check *check)
     if (!ask(check, &answer)) {
         return STEP_FAILED;
     }
+    if (answer.action == EXPIRY_EXTEND) {
+        return STEP_STILL_PAYING;
+    }
     if (answer.action != EXPIRY_CONFIRM && answer.action != EXPIRY_DEDUCT) {
-        return answer.action == EXPIRY_EXTEND ? STEP_STILL_PAYING : STEP_DONE;
+        if (check->has_payment) {
+            report_refused_payment(check, answer.action);
+        }
+        return STEP_DONE;
     }
     hf_verdict verdict =
         late_payment_reacquire(check->worker->client, &call_options, check->order, &check->problem);
@@ -94,10 +158,7 @@ static enum step check_expired(struct late_check *check)
         late_payment_report_loss(check->order_id, check->problem.text);
         return STEP_DONE;
     }
-    /* A payment event may deduct the units before the second answer, so Release would not do. */
-    bool has_units = check->order->verdict == HF_OK && (check->order->state == HF_STATE_ACTIVE ||
-                                                        check->order->state == HF_STATE_DEDUCTED);
-    return has_units ? settle(check, HF_CANCEL) : STEP_DONE;
+    return settle(check);
 }
 
 static enum step run(struct late_check *check)
@@ -105,14 +166,13 @@ static enum step run(struct late_check *check)
     if (!read_order(check)) {
         return STEP_FAILED;
     }
-    if (late_payment_is_expired(check->order)) {
+    const hf_order *order = check->order;
+    if (late_payment_is_expired(order)) {
         return check_expired(check);
     }
-    if (check->order->verdict != HF_OK || check->order->state != HF_STATE_ACTIVE) {
-        return STEP_DONE;
-    }
-    return check->order->expires_at_ms == HF_NEVER_EXPIRES_MS ? settle(check, HF_RELEASE)
-                                                              : STEP_STILL_HELD;
+    bool is_held = order->verdict == HF_OK && order->state == HF_STATE_ACTIVE &&
+                   order->expires_at_ms != HF_NEVER_EXPIRES_MS;
+    return is_held ? STEP_STILL_HELD : settle(check);
 }
 
 static int64_t next_pause_ms(struct late_order *order)
@@ -125,15 +185,20 @@ static int64_t next_pause_ms(struct late_order *order)
 int64_t late_check(const struct expiry_worker *worker, struct late_order *order, int64_t window_ms,
                    bool *is_abandoned)
 {
-    struct late_check check = {.worker = worker, .order_id = order->id};
+    struct late_check check = {
+        .worker = worker, .order_id = order->id, .has_payment = order->has_payment};
     enum step step = run(&check);
     int64_t now_ms = expiry_now_ms();
     if (step == STEP_STILL_HELD) {
         order->expired_at_ms = check.order->expires_at_ms;
     }
+    int64_t end_ms = order->expired_at_ms + window_ms;
+    if (step != STEP_DONE && now_ms >= end_ms && order->has_payment &&
+        (!has_units(check.order) || late_payment_is_expired(check.order))) {
+        late_payment_report_loss(order->id, "the late check had no result within the window");
+    }
     hf_free(check.order);
 
-    int64_t end_ms = order->expired_at_ms + window_ms;
     bool has_failed = step == STEP_FAILED && !order_service_is_cancelled(worker->service);
     *is_abandoned = has_failed && now_ms >= end_ms;
     if (*is_abandoned) {

@@ -9,7 +9,9 @@
  *    shows that, and decides whether the units are released, deducted or left confirmed. Any later
  *    cancellation finds the units in the ledger.
  *
- * A check that was interrupted between the steps resumes at the second one, on any gateway.
+ * A check that was interrupted between the steps resumes at the second one, on any gateway. That
+ * includes an order that a payment event has deducted meanwhile. If it was cancelled, it is
+ * reported and not returned, because its units may have shipped.
  */
 #ifndef GATEWAY_EXPIRY_LATE_CHECK_H
 #define GATEWAY_EXPIRY_LATE_CHECK_H

@@ -18,7 +18,8 @@ struct delivery {
     bool is_wait_over;      /* the event no longer waits for its order or for lines */
     bool awaits_late_check; /* it waits for that, and not for its order or for lines */
     bool had_late_check;
-    uint64_t wait_ends_ms;           /* on the executor's clock; set with has_waited */
+    bool is_late_check_done; /* the check has ended, and has reported the order if necessary */
+    uint64_t wait_ends_ms;   /* on the executor's clock; set with has_waited */
     struct line_differences missing; /* see struct event_outcome */
 
     /* The outcome. At most one of these is set. */

@@ -12,15 +12,14 @@
 #include "late_payment.h"
 #include "operation_log.h"
 #include "order_repeats.h"
+#include "order_scope.h"
 
 /* A longer time between two runs is an outage, in which the missing event could not arrive. */
 #define MAX_CLOCK_STEP_MS 1000
 /* The maximum number of waiting orders that are looked up in one pass, before their last chance. */
 #define LOOKUPS_PER_POLL 100
-/* The expiry checker looks for new late orders once a second. */
-#define LATE_CHECK_BEGINS_MS 2000
-/* An order that does not exist, and is therefore within every scope. */
-#define PROBE_ORDER "holdfast-gateway-probe"
+/* Time for a late check's pauses and calls to the ledger. */
+#define LATE_CHECK_MARGIN_MS 2000
 
 static const hf_call_options call_options = {.timeout_ms = EVENT_CALL_TIMEOUT_MS};
 
@@ -73,21 +72,6 @@ static void begin_wait(struct executor *executor, struct delivery *delivery)
 
 /* ---- reading orders ---- */
 
-static hf_verdict try_reading(const struct executor *executor, const char *order_id)
-{
-    hf_order *order;
-    hf_verdict verdict = hf_get_order(executor->worker->client, order_id, &call_options, &order);
-    hf_free(order);
-    return verdict;
-}
-
-/* After a denial, tells an order that is partly outside the token's scope from a token that does
- * not work. The order is read again, because the token may have been renewed meanwhile. */
-static bool is_out_of_scope(const struct executor *executor, const char *order_id)
-{
-    return try_reading(executor, PROBE_ORDER) > 0 && try_reading(executor, order_id) == HF_DENIED;
-}
-
 /* Reads an order, and retries until the cluster answers. The verdict is HF_OK, HF_ORDER_NOT_FOUND,
  * HF_DENIED for an order outside the token's scope, or HF_INVALID_ARGUMENT for an invalid id.
  * Returns NULL if it was interrupted. */
@@ -99,7 +83,8 @@ static hf_order *read_order(struct executor *executor, const char *order_id)
         hf_verdict verdict =
             hf_get_order(executor->worker->client, order_id, &call_options, &order);
         if (verdict > 0 || verdict == HF_INVALID_ARGUMENT ||
-            (verdict == HF_DENIED && is_out_of_scope(executor, order_id))) {
+            (verdict == HF_DENIED &&
+             order_is_out_of_scope(executor->worker->client, &call_options, order_id))) {
             return order;
         }
         ok = wait_for_cluster(executor, order->message);
@@ -235,8 +220,8 @@ static hf_order *reacquire(struct executor *executor, hf_order *order, struct er
 static void await_late_check(struct executor *executor, struct delivery *delivery)
 {
     const struct worker *worker = executor->worker;
-    /* Even without --events-wait, the check needs time to begin and to get its answers. */
-    uint64_t wait_ms = late_orders_answer_ms(worker->late_orders) + LATE_CHECK_BEGINS_MS;
+    /* Even without --events-wait, the check needs time to get its answers. */
+    uint64_t wait_ms = late_orders_answer_ms(worker->late_orders) + LATE_CHECK_MARGIN_MS;
     wait_ms = wait_ms > worker->options->wait_ms ? wait_ms : worker->options->wait_ms;
     late_orders_add_payment(worker->late_orders, delivery->event.subject);
     delivery->awaits_late_check = true;
@@ -268,12 +253,15 @@ static bool handle_late_payment(struct executor *executor, size_t at, hf_result 
         return false;
     }
     bool has_moved_on = order->verdict == HF_OK && !late_payment_is_expired(order);
+    bool is_reported = delivery->is_late_check_done && late_payment_is_expired(order);
     hf_free(order);
     if (has_moved_on && delivery->stage != STAGE_REACQUIRED) {
         delivery->stage = STAGE_REACQUIRED;
         return execute_range(executor, at, 1);
     }
-    late_payment_report_loss(event->subject, why.text);
+    if (!is_reported) {
+        late_payment_report_loss(event->subject, why.text);
+    }
     finish(executor, take(executor, at),
            (struct event_outcome){.result = result, .is_provisional = true});
     return true;
@@ -521,11 +509,31 @@ static void end_wait(struct executor *executor, struct waiting_order *order)
     if (order->is_ready && first->missed_order && first->stage == STAGE_FIRST) {
         first->stage = STAGE_ORDER_FOUND;
     }
+    first->is_late_check_done = first->awaits_late_check && order->is_ready;
     first->awaits_late_check = false;
     for (struct delivery *each = first; !order->is_ready && each != NULL; each = each->next) {
         each->is_wait_over = true;
     }
     waiting_end(&executor->waiting, order, &executor->received);
+}
+
+/* The time in the queue of late checks does not count, so that a backlog fails no payment. */
+static void poll_late_check(struct executor *executor, struct waiting_order *order,
+                            uint64_t step_ms)
+{
+    struct delivery *first = order->deliveries.first;
+    enum late_progress progress = late_orders_progress(executor->worker->late_orders, order->id);
+    order->is_ready = progress == LATE_DONE;
+    first->wait_ends_ms += progress == LATE_QUEUED ? step_ms : 0;
+    if (order->is_ready || executor->clock_ms >= first->wait_ends_ms) {
+        end_wait(executor, order);
+    }
+}
+
+bool executor_is_full(const struct executor *executor)
+{
+    const struct waiting *waiting = &executor->waiting;
+    return waiting_is_over_limit(waiting) && waiting->oldest->deliveries.first->awaits_late_check;
 }
 
 /* Moves the deliveries whose wait is over back to `received`. */
@@ -536,23 +544,27 @@ static bool end_waits(struct executor *executor)
     if (now_ms - executor->polled_ms < BROKER_POLL_MS / 2 && !waiting_is_over_limit(waiting)) {
         return true;
     }
+    const uint64_t step_ms = now_ms - executor->polled_ms;
     executor->polled_ms = now_ms;
     int lookups = 0;
     struct waiting_order *newer;
     for (struct waiting_order *order = waiting->oldest; order != NULL; order = newer) {
         newer = order->newer;
         const struct delivery *first = order->deliveries.first;
+        if (first->awaits_late_check) {
+            poll_late_check(executor, order, step_ms);
+            continue;
+        }
         uint64_t age_ms = now_ms - order->since_ms;
         uint64_t pause_ms = now_ms - order->checked_ms;
-        bool must_end = now_ms >= first->wait_ends_ms || waiting_is_over_limit(waiting);
+        bool must_end = now_ms >= first->wait_ends_ms ||
+                        (order == waiting->oldest && waiting_is_over_limit(waiting));
         if (!must_end && pause_ms < BROKER_POLL_MS) {
             continue;
         }
         /* The pauses between lookups grow with the age. */
         bool is_due = must_end || (pause_ms >= age_ms / 4 && lookups < LOOKUPS_PER_POLL);
-        if (first->awaits_late_check) {
-            order->is_ready = !late_orders_contains(executor->worker->late_orders, order->id);
-        } else if (is_due && !order->is_ready) {
+        if (is_due && !order->is_ready) {
             lookups++;
             if (!look_up(executor, order)) {
                 return false;

@@ -46,6 +46,9 @@ struct executor {
  * it was interrupted; the executor must then be cleared. */
 bool executor_run(struct executor *executor);
 
+/* Returns true if no more events may be received until late checks have made room. */
+bool executor_is_full(const struct executor *executor);
+
 /* Frees all deliveries. */
 void executor_clear(struct executor *executor);
 

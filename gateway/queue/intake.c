@@ -124,6 +124,10 @@ static bool keep_alive(void *context)
  * limits. */
 static bool receive_batch(struct intake *intake, struct error *error)
 {
+    if (executor_is_full(&intake->executor)) {
+        worker_pause(intake->worker, BROKER_POLL_MS);
+        return broker_keep_alive(intake->source, error);
+    }
     size_t bytes = 0;
     for (size_t count = 0; count < EVENT_BATCH && bytes < EVENT_BATCH_BYTES; count++) {
         struct broker_message *message;

@@ -9,8 +9,8 @@
 
 #include "delivery.h"
 
-/* Beyond either limit, the oldest order stops waiting. The bytes are those of the message bodies.
- */
+/* Beyond either limit, the oldest order stops waiting, unless it awaits a late check (see
+ * executor_is_full). The bytes are those of the message bodies. */
 #define WAITING_MAX_EVENTS 10000
 #define WAITING_MAX_BYTES  (16u << 20)
 

@@ -473,7 +473,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "gateway {{ $labels.instance }} found a paid order whose hold has expired, and which has no units"
-          description: "Refund it, or find stock for it. The log event `paid order lost` has the order."
+          description: "Find stock for it, or refund it once the order service answers `release`. The log event `paid order lost` has the order."
+
+      - alert: HoldfastCancelledOrderSold
+        expr: >-
+          increase(holdfast_gateway_sold_cancelled_orders_total[1h]) > 0
+          or (holdfast_gateway_sold_cancelled_orders_total > 0 and time() - process_start_time_seconds < 3600)
+        labels: {severity: warning}
+        annotations:
+          summary: "gateway {{ $labels.instance }} found a cancelled order that is sold after a late check"
+          description: "Return the units that have not shipped. The log event `cancelled order sold` has the order."
 
       - alert: HoldfastLateChecksAbandoned
         expr: increase(holdfast_gateway_expiry_abandoned_late_checks_total[1h]) > 0

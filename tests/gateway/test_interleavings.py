@@ -2,7 +2,7 @@
 """In any order of its calls, messages and expiry checks, an order is sold once or returned once, and each reply says which.
 
 Each API plays every pair of steps, random longer sequences, and steps that race. Every order has its own product.
-`Outages` also draws two gateways, and outages that outlast a hold.
+`Outages` also draws two gateways, outages that outlast a hold, and an order service that fails.
 """
 
 import collections
@@ -222,7 +222,9 @@ class LateOrder:
         self.id = new_order(CHECKED)
         self.product = shop.new_product(UNITS)
         self.paid = chance.choice(["deduct", "deduct", "confirm", None])  # the order service's answer
-        self.is_cancelled = self.is_resold = False
+        self.is_cancelled = self.is_resold = self.was_cancelled_unasked = False
+        self.questions = 0  # the late ones so far
+        self.failing_question = chance.choice([None, None, 1, 2])
         # The phases: before the expiry, after it, and while the gateways recover.
         self.phases = [[], [], []]
         payments = chance.choices(["OrderPaid", "OrderConfirmed"], k=chance.randrange(3)) if self.paid else []
@@ -230,8 +232,15 @@ class LateOrder:
         for step in (*payments, *endings, *chance.choice([[], [], ["resell"]])):
             self.phases[chance.randrange(3)].append(step)
 
+    def answer(self, request):
+        if request.question.get("expired"):
+            self.questions += 1
+            if self.questions == self.failing_question:
+                return request.reply(503, b"")
+        return request.act("release" if self.is_cancelled else self.paid or "expire")
+
     def place(self):
-        self.shop.answers[self.id] = self.paid or "expire"
+        self.shop.answers[self.id] = self.answer
         self.shop.hold(self.id, self.product, UNITS, self.HOLD_S)
 
     def play(self, phase):
@@ -241,7 +250,7 @@ class LateOrder:
                 self.is_resold = self.shop.ledger.Reserve(request).verdict == ledger_pb2.OK
             elif step.startswith("cancel"):
                 self.is_cancelled = True
-                self.shop.answers[self.id] = "release"
+                self.was_cancelled_unasked = self.questions == 0 and self.shop.state(self.id) == "EXPIRED"
                 if step == "cancel by event":
                     self.shop.publish("OrderCanceled", order_id=self.id)
                 else:
@@ -249,7 +258,7 @@ class LateOrder:
             else:
                 self.shop.publish(step, order_id=self.id)
 
-    def check(self, reported, had_no_gateway):
+    def check(self, reported, reported_as_sold, had_no_gateway):
         """Returns how the order has ended."""
         state = self.shop.state(self.id)
         rows = [row for row in history_of(self.shop, str(self.product)) if row.order_id == self.id]
@@ -257,7 +266,9 @@ class LateOrder:
         story = f"{self.id} is {state} after {self.paid}, {self.phases}"
         assert sales <= 1, story
         if self.is_cancelled or not self.paid:
-            assert state in ("EXPIRED", "RELEASED", "RETURNED"), story
+            # A cancellation that follows the answer "paid" can be overtaken by the payment event.
+            assert state in ("EXPIRED", "RELEASED", "RETURNED") or self.id in reported_as_sold, story
+            assert not (sales and (self.was_cancelled_unasked or not self.paid)), story
             was_cancelled_first = not any(step.startswith("cancel") for step in self.phases[2])
             assert not (sales and had_no_gateway and was_cancelled_first), story
             return "cancelled" if self.is_cancelled else "unpaid"
@@ -306,7 +317,8 @@ class Outages(harness.TestCase):
                     pass
             self.settle(shop, both)
             reported = {line["order"] for gateway in both for line in gateway.log_events("paid order lost")}
-            ends.update(order.check(reported, affected is both) for order in orders)
+            sold = {line["order"] for gateway in both for line in gateway.log_events("cancelled order sold")}
+            ends.update(order.check(reported, sold, affected is both) for order in orders)
         print(dict(ends))
         self.assertEqual(set(ends), {"sold", "reported", "cancelled", "unpaid"})
 

@@ -2,6 +2,7 @@
 """Paid orders whose holds have expired, because the gateway, the order service or the payment event was late."""
 
 import threading
+import time
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
@@ -11,9 +12,10 @@ from holdfast.v1 import ledger_pb2
 from shops import CHECKED, EVENTS, Shop, new_order, outage
 from test_access import AccessCase
 
-from cluster import history_of
+from cluster import history_of, set_stock
 
 PENDING = "expiry_pending_late_checks"
+CANCELLED_SALES = "sold_cancelled_orders_total"
 LONGER_THAN_A_GAP_S = 4
 
 
@@ -110,6 +112,50 @@ class Outages(ShopCase):
     def answer_only_while_expired(self, request):
         request.act("deduct" if self.shop.state(request.question["order_id"]) == "EXPIRED" else "")
 
+    def test_a_cancelled_order_that_is_sold_before_the_second_answer_is_reported(self):
+        shop = self.open()
+        with outage("down", shop.gateway):
+            order = self.expired(self.answer_only_while_expired)
+        shop.logged("late_check", order=order)
+        shop.ledger.Deduct(ledger_pb2.DeductRequest(order_id=order))
+        shop.answers[order] = "release"
+        shop.wait_for_metric(CANCELLED_SALES, 1)
+        shop.logged("cancelled order sold", order=order)
+        with outage("down", shop.gateway):
+            pass
+        shop.wait_for_metric(CANCELLED_SALES, 1)
+        self.assertEqual(shop.stock(self.product), (0, 0))
+        with outage("down", shop.gateway):
+            self.cancel(order)
+        shop.wait_for_metric(PENDING, 0)
+        self.assertEqual(shop.metric(CANCELLED_SALES), 0)
+
+    def test_a_cancelled_order_that_is_sold_during_the_second_question_is_reported(self):
+        def answer(request):
+            if shop.state(order) == "EXPIRED":
+                request.act("deduct")
+            else:
+                shop.ledger.Deduct(ledger_pb2.DeductRequest(order_id=order))
+                request.act("release")
+
+        shop = self.open()
+        with outage("down", shop.gateway):
+            order = self.expired(answer)
+        shop.logged("cancelled order sold", order=order)
+        self.assertEqual(shop.stock(self.product), (0, 0))
+
+    def test_the_second_answer_does_not_restock_an_earlier_shipment(self):
+        shop, order, answers = self.open(), new_order(CHECKED), iter(["confirm"])
+        shop.answers[order] = lambda request: request.act(next(answers, "release"))
+        with outage("down", shop.gateway):
+            shop.hold(order, self.product, 2, LONGER_THAN_A_GAP_S)
+            shipped = [{"sku": str(self.product), "quantity": 1}]
+            shop.ledger.Deduct(ledger_pb2.DeductRequest(order_id=order, lines=shipped, request_id=order))
+            harness.wait_until(lambda: shop.stock(self.product) == (1, 0), "the rest does not expire", 60, 0.1)
+        shop.wait_for_metric(PENDING, 0)
+        self.assertEqual((shop.metric("reacquired_orders_total"), shop.metric(CANCELLED_SALES)), (1, 0))
+        self.assertEqual(shop.stock(self.product), (1, 0))
+
     def test_an_order_that_the_shop_has_reacquired_is_left_alone(self):
         shop = self.open()
         with outage("down", shop.gateway):
@@ -166,9 +212,65 @@ class PaymentEvents(ShopCase):
         shop = self.open(events="OrderPaid = deduct reacquire=yes\n")
         cancelled = self.expired("release")
         self.assertEqual((self.pay(cancelled), shop.stock(self.product)), ("ORDER_EXPIRED", (2, 0)))
+        shop.logged("cancelled order paid", order=cancelled)
+        unknown = self.expired("expire")
+        self.assertEqual((self.pay(unknown), self.lost()), ("ORDER_EXPIRED", {unknown}))
         paid = self.expired("confirm")
         self.assertEqual([self.pay(paid), self.pay(paid)], ["StockDeducted"] * 2)
         self.assertEqual(shop.stock(self.product), (0, 0))
+
+    def expired_backlog(self, count, answer):
+        product, orders = self.shop.new_product(count), [new_order(CHECKED) for _ in range(count)]
+        for order in orders:
+            self.shop.hold(order, product, 1, 1)
+        self.shop.wait_for_state("EXPIRED", *orders)
+        with outage("down", self.shop.gateway):  # so that no later search finds these orders
+            pass
+        self.shop.wait_for_metric(PENDING, 0)
+        self.shop.service.requests.clear()
+        self.shop.answers |= dict.fromkeys(orders, answer)
+        return orders
+
+    def check_all_sold(self, orders):
+        self.assertEqual([self.shop.results(order, 1) for order in orders], [["StockDeducted"]] * len(orders))
+        self.assertEqual(self.lost(), set())
+
+    def test_a_backlog_that_outlasts_the_wait_is_served_in_order(self):
+        def answer_slowly(request):
+            time.sleep(0.4)  # 24 answers take longer than the wait of 6 s
+            request.act("confirm")
+
+        shop = self.open("--events-wait", "0", "--expiry-check-timeout", "2s", "--expiry-check-concurrency", "1")
+        orders = self.expired_backlog(12, answer_slowly)
+        for order in orders:
+            shop.publish("OrderPaid", order_id=order)
+        self.check_all_sold(orders)
+        self.assertEqual(list(dict.fromkeys(shop.service.asked())), orders)
+
+    def test_a_backlog_beyond_the_limit_of_waiting_events_fails_no_payment(self):
+        def answer_when_full(request):
+            is_full.wait()
+            request.act("confirm")
+
+        is_full, padding = threading.Event(), "x" * 1_000_000
+        self.addCleanup(is_full.set)
+        shop = self.open()
+        orders = self.expired_backlog(19, answer_when_full)
+        for count, order in enumerate(orders, 1):
+            shop.publish("OrderPaid", order_id=order, padding=padding)
+            shop.wait_for_metric("waiting_events", min(count, 17))  # the 17th exceeds 16 MiB
+        is_full.set()
+        self.check_all_sold(orders)
+
+    def test_a_lost_order_is_sold_after_the_steps_in_the_runbook(self):
+        shop = self.open()
+        order = self.expired()
+        shop.hold("resale", self.product, 2, 3600)
+        shop.answers[order] = "deduct"
+        self.assertEqual((self.pay(order), self.lost()), ("ORDER_EXPIRED", {order}))
+        shop.ledger.SetStock(set_stock(str(self.product), 4, new_order()))
+        shop.ledger.Confirm(ledger_pb2.ConfirmRequest(order_id=order, reacquire=True, request_id=order))
+        self.assertEqual((self.pay(order), shop.stock(self.product)), ("StockDeducted", (2, 2)))
 
     def test_a_confirmation_and_its_duplicate(self):
         shop = self.open()
@@ -230,6 +332,25 @@ class ScopedToken(AccessCase):
             shop.hold(order, shop.new_product(2), 2, 1)
             shop.answers[order] = "deduct"
             shop.wait_for_state("EXPIRED", order)
+        shop.wait_for_state("DEDUCTED", order)
+
+    def test_a_token_that_does_not_work_drops_no_order(self):
+        self.set_user("renewed", ledger_pb2.Grant(role=ledger_pb2.Grant.SELL))
+        token, valid = harness.WORK.new("token") / "token", self.add_token("renewed")
+        token.write_text(valid)
+        shop = Shop(self, "--token-file", token)
+        order = new_order(CHECKED)
+        with outage("down", shop.gateway):
+            shop.hold(order, shop.new_product(2), 2, 1)
+            shop.answers[order] = "extend"
+            shop.wait_for_state("EXPIRED", order)
+        harness.wait_until(lambda: order in shop.service.asked(), "the order service is not asked", 30)
+        token.write_text("hf_" + "unknown" * 7)
+        shop.wait_for_metric("expiry_scan_failing", 1)
+        shop.gateway.clock.set(1800)  # the next question is due
+        shop.logged("late_check", order=order, level="warning")
+        shop.answers[order] = "deduct"
+        token.write_text(valid)
         shop.wait_for_state("DEDUCTED", order)
 
 
