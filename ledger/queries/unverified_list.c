@@ -121,7 +121,7 @@ static void examine_level(struct search *search, struct stock_key key)
     search->work += SCAN_COST + LOOKUP_COST;
     int64_t date_ms =
         is_date_check ? last_passed_ms(search, &level.record, &found.expires) : INT64_MAX;
-    if (!level.found || date_ms <= level.record.observed.lots_counted_ms) {
+    if (!level.found || date_ms <= 0) {
         return;
     }
     record_cache_clear(&ledger->cache);

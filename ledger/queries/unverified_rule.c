@@ -32,6 +32,14 @@ struct change {
     uint32_t balance;
     bool is_unscanned;
     bool is_set;
+    bool guesses_blocked; /* blocked units left in a movement with an assumed lot */
+};
+
+/* The units outside the lots that an observation found, or that a correction offset. */
+struct difference {
+    int64_t time_ms;
+    int64_t units;
+    bool is_observation;
 };
 
 struct inquiry {
@@ -40,8 +48,10 @@ struct inquiry {
     const struct stock_record *stock;
     int64_t date_ms;
     struct buffer changes;
+    struct buffer differences;
     uint32_t rows; /* a row with several lots counts once for each */
     uint32_t next_attempt_rows;
+    int64_t guess_ms; /* when the row that was read last was booked, if it has an assumed lot */
     /* From the corrections that were booked after the current row: */
     int64_t first_corrected_ms;
     uint64_t undone_import; /* the hash of an import's id */
@@ -74,28 +84,50 @@ static int64_t time_of_change(const struct history_record *row, int64_t units)
     return is_undo(row) ? 0 : occurred_ms(row);
 }
 
+static bool is_counted(const struct inquiry *inquiry, const struct history_record *row)
+{
+    return row->occurred_ms != 0 && row->occurred_ms <= inquiry->stock->observed.lots_counted_ms;
+}
+
+static bool has_assumed_lot(const struct history_record *row)
+{
+    struct lot_units item;
+    for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item);) {
+        if (item.is_assumed != 0 && item.quantity != 0) {
+            return !PLANTED(GUESS_PASSES_FOR_SCAN);
+        }
+    }
+    return false;
+}
+
 /* Returns whether units moved with an assumed lot or none after the last count by lot. */
 static bool is_unscanned(const struct inquiry *inquiry, const struct history_record *row,
                          int64_t without_lot)
 {
-    struct lot_units item;
-    bool is_assumed = false;
-    bool is_counted =
-        row->occurred_ms != 0 && row->occurred_ms <= inquiry->stock->observed.lots_counted_ms;
-    if (row->op == HISTORY_CORRECTION || is_counted) {
-        return false;
+    return !history_op_is_correction(row->op) && !is_counted(inquiry, row) &&
+           (without_lot != 0 || has_assumed_lot(row));
+}
+
+/* Takes the row of an observation or correction. */
+static void add_difference(struct inquiry *inquiry, const struct history_record *row,
+                           int64_t without_lot)
+{
+    const struct difference difference = {.time_ms = occurred_ms(row),
+                                          .units = without_lot,
+                                          .is_observation = row->op != HISTORY_CORRECTION};
+    if (is_undo(row)) {
+        inquiry->undone_import = hash128_of(row->import_id).low;
+        return;
     }
-    for (struct reader in = reader_of(row->lots); lot_units_next(&in, &item);) {
-        is_assumed = is_assumed || (item.is_assumed != 0 && item.quantity != 0);
-    }
-    if (!history_op_is_correction(row->op)) {
-        return without_lot != 0 || (is_assumed && !PLANTED(GUESS_PASSES_FOR_SCAN));
-    }
-    /* A difference outside the lots shows unreported movements, unless they were reported late, or
-     * the import was undone. */
     bool is_undone =
         row->import_id.len != 0 && hash128_of(row->import_id).low == inquiry->undone_import;
-    return without_lot != 0 && inquiry->first_corrected_ms > occurred_ms(row) && !is_undone;
+    if (is_undone || is_counted(inquiry, row)) {
+        return;
+    }
+    buffer_append(&inquiry->differences, &difference, sizeof difference);
+    if (!difference.is_observation) {
+        inquiry->first_corrected_ms = smaller(inquiry->first_corrected_ms, difference.time_ms);
+    }
 }
 
 static void add_change(struct inquiry *inquiry, const struct history_record *row,
@@ -103,8 +135,20 @@ static void add_change(struct inquiry *inquiry, const struct history_record *row
 {
     change.time_ms = time_of_change(row, change.units);
     change.is_set = row->op == HISTORY_SET;
-    if (change.units != 0 || change.is_unscanned) {
+    if (change.units != 0 || change.is_unscanned || change.guesses_blocked) {
         buffer_append(&inquiry->changes, &change, sizeof change);
+    }
+}
+
+/* The correction just before a movement may carry the movement's change of `blocked`. */
+static void add_guess(struct inquiry *inquiry, const struct history_record *row)
+{
+    bool is_guess = row->op == HISTORY_CORRECTION
+                        ? row->time_ms == inquiry->guess_ms
+                        : !is_counted(inquiry, row) && has_assumed_lot(row);
+    inquiry->guess_ms = is_guess && row->op != HISTORY_CORRECTION ? row->time_ms : 0;
+    if (is_guess && row->blocked_after < row->blocked_before) {
+        add_change(inquiry, row, (struct change){.guesses_blocked = true});
     }
 }
 
@@ -129,12 +173,45 @@ static void add_row(struct inquiry *inquiry, const struct history_record *row)
                (struct change){.units = without_lot,
                                .balance = UNASSIGNED,
                                .is_unscanned = is_unscanned(inquiry, row, without_lot)});
+    add_guess(inquiry, row);
     inquiry->rows += items > 1 ? items - 1 : 0;
-    if (is_undo(row)) {
-        inquiry->undone_import = hash128_of(row->import_id).low;
-    } else if (row->op == HISTORY_CORRECTION) {
-        inquiry->first_corrected_ms = smaller(inquiry->first_corrected_ms, occurred_ms(row));
+    if (history_op_is_correction(row->op)) {
+        add_difference(inquiry, row, without_lot);
     }
+}
+
+/* ---- unreported movements ---- */
+
+/* Sorts the oldest first, and corrections before the observations of their instant. */
+static int compare_differences(const void *first, const void *second)
+{
+    const struct difference *a = first;
+    const struct difference *b = second;
+    return a->time_ms != b->time_ms ? (a->time_ms > b->time_ms) - (a->time_ms < b->time_ms)
+                                    : a->is_observation - b->is_observation;
+}
+
+/* Returns the time of the last observation that lowered `unassigned` by more than late movements
+ * explain, or -1. A movement's correction belongs to the first observation that followed the
+ * movement. A rise may only clear a lot's deficit; any other remains in `unassigned` until units
+ * leave it. */
+static int64_t last_unexplained_ms(struct inquiry *inquiry)
+{
+    struct difference *differences = (void *)inquiry->differences.data;
+    size_t count = inquiry->differences.len / sizeof *differences;
+    int64_t last_ms = -1;
+    int64_t units = 0;
+    if (count > 1) {
+        qsort(differences, count, sizeof *differences, compare_differences);
+    }
+    for (size_t i = 0; i < count; i++) {
+        units = clamp(units + differences[i].units, -BALANCE_MAX, BALANCE_MAX);
+        if (differences[i].is_observation) {
+            last_ms = differences[i].units < 0 && units < 0 ? differences[i].time_ms : last_ms;
+            units = 0;
+        }
+    }
+    return last_ms;
 }
 
 /* ---- going back in time ---- */
@@ -190,6 +267,8 @@ static void try_to_decide(struct inquiry *inquiry, int64_t known_ms, bool is_fin
     enum unverified_reason reason =
         stock->on_hand != stock->in_lots ? UNVERIFIED_UNASSIGNED : UNVERIFIED_NO;
     int64_t undone_ms = INT64_MAX; /* `shelf` is as it was just before this time */
+    int64_t unexplained_ms = last_unexplained_ms(inquiry);
+    int64_t date_ms = inquiry->date_ms;
     if (count > 1) {
         qsort(changes, count, sizeof *changes, compare_changes);
     }
@@ -198,7 +277,7 @@ static void try_to_decide(struct inquiry *inquiry, int64_t known_ms, bool is_fin
                         changes[i].time_ms >= stock->observed.lots_counted_ms;
         /* A SetStock may omit blocked lots, so its 0 does not show that the shelf is empty. */
         if (shelf.stocked == 0 && (has_more ? !changes[i].is_set : is_final)) {
-            decide(inquiry, undone_ms < inquiry->date_ms ? reason : UNVERIFIED_NO);
+            decide(inquiry, undone_ms < date_ms ? reason : UNVERIFIED_NO);
             return;
         }
         if (!has_more) {
@@ -207,13 +286,20 @@ static void try_to_decide(struct inquiry *inquiry, int64_t known_ms, bool is_fin
         undone_ms = changes[i].time_ms;
         for (; i < count && changes[i].time_ms == undone_ms; i++) {
             add_units(&shelf, changes[i].balance, -changes[i].units);
-            if (changes[i].is_unscanned && reason == UNVERIFIED_NO) {
+            if ((changes[i].is_unscanned || undone_ms <= unexplained_ms) &&
+                reason == UNVERIFIED_NO) {
                 reason = UNVERIFIED_UNSCANNED;
             }
+            /* If the guess was wrong, those units are on sale, and no new date will show it. */
+            date_ms = changes[i].guesses_blocked ? INT64_MAX : date_ms;
         }
     }
     bool is_complete = known_ms < stock->observed.lots_counted_ms;
-    if (is_complete || (reason != UNVERIFIED_NO && undone_ms < inquiry->date_ms)) {
+    if (date_ms <= stock->observed.lots_counted_ms) {
+        if (is_complete || is_final) {
+            decide(inquiry, UNVERIFIED_NO);
+        }
+    } else if (is_complete || (reason != UNVERIFIED_NO && undone_ms < date_ms)) {
         decide(inquiry, reason);
     } else if (is_final) {
         decide(inquiry, reason != UNVERIFIED_NO ? reason : UNVERIFIED_NO_HISTORY);
@@ -237,7 +323,9 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     if (history_op_moves_units(row.op)) {
         add_row(inquiry, &row);
     }
-    if (inquiry->rows >= inquiry->next_attempt_rows) {
+    /* A correction may belong to any observation that was booked since its time. */
+    bool knows_observations = row.time_ms < inquiry->first_corrected_ms;
+    if (inquiry->rows >= inquiry->next_attempt_rows && knows_observations) {
         inquiry->next_attempt_rows = 2 * inquiry->rows;
         try_to_decide(inquiry, row.time_ms, false);
     }
@@ -248,7 +336,6 @@ enum unverified_reason ledger_why_unverified(struct ledger *ledger, const struct
                                              int64_t date_ms, uint32_t *work)
 {
     const struct stock_record *stock = &lots->level->record;
-    assert(date_ms > stock->observed.lots_counted_ms);
     if (date_ms == INT64_MAX && stock->on_hand != stock->in_lots) {
         return UNVERIFIED_UNASSIGNED;
     }
@@ -272,6 +359,7 @@ enum unverified_reason ledger_why_unverified(struct ledger *ledger, const struct
         try_to_decide(&inquiry, stock->created_ms <= purged_ms ? purged_ms : -1, true);
     }
     buffer_free(&inquiry.changes);
+    buffer_free(&inquiry.differences);
     *work += inquiry.rows;
     return inquiry.reason;
 }

@@ -8,8 +8,8 @@
 #include "ledger/unverified.h"
 
 /* Returns why the stock level is unverified. Returns UNVERIFIED_NO if it is not, or if it was
- * empty at or after date_ms. date_ms must be later than its last count by lot; INT64_MAX ignores
- * dates. Adds the number of history rows that it has read to *work. */
+ * counted by lot or empty at or after date_ms, and no blocked units were assumed to leave since.
+ * INT64_MAX ignores dates. Adds the number of history rows that it has read to *work. */
 enum unverified_reason ledger_why_unverified(struct ledger *ledger, const struct level_lots *lots,
                                              int64_t date_ms, uint32_t *work);
 

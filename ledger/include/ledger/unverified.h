@@ -21,7 +21,8 @@ enum unverified_reason {
 struct unverified_filter {
     struct lot_filter levels; /* `lot` is ignored */
     /* Selects the levels with sellable units in which a date of the SKU has passed since they were
-     * last counted by lot or empty. */
+     * last counted by lot or empty. An earlier date suffices if blocked units were assumed to
+     * leave since. */
     bool is_date_check;
     int64_t now_ms; /* the ledger's time is used if that is later */
 };

@@ -4,7 +4,8 @@
  *
  * - A shelf that has recalled units on sale is listed as unverified, and one that has expired units
  *   on sale is on the date check. Only the three limits in docs/guides/lots.md are exempt.
- * - A shelf is on the date check only if a date has passed since its last count by lot.
+ * - A shelf is on the date check only if a date has passed since its last count by lot, or if
+ *   the ledger may since have assumed that blocked units left.
  * - If every movement and observation names its lots, no shelf is unverified.
  */
 #include "ledger/unverified.h"
@@ -23,6 +24,9 @@ struct record {
     unsigned scan_percent;
     struct exemptions exemptions[MAX_SHELVES];
     int64_t counted_ms[MAX_SHELVES];
+    /* Since then, an unscanned departure exceeded the sellable units, or may have been late, or a
+     * scanned one included unlabeled units. */
+    bool may_guess_blocked[MAX_SHELVES];
     bool has_several_lots[MAX_EPISODES];
     bool has_partly_arrived[MAX_EPISODES];
 };
@@ -55,31 +59,19 @@ static bool report_moved(struct shop *shop, struct episode *episode, struct requ
     return is_scanned;
 }
 
-static bool has_unreported_arrival(const struct shop *shop, const struct shelf *shelf)
+/* Reports a departure, and returns whether it was scanned. */
+static bool report_departure(struct shop *shop, struct episode *episode, struct request request)
 {
-    for (const struct job *job = shop->jobs; job != NULL; job = job->next) {
-        const struct ledger_command *command = &job->request.command;
-        bool is_arrival = command->kind == LEDGER_RETURN_ORDER ||
-                          command->kind == LEDGER_RECEIVE_TRANSFER ||
-                          (command->kind == LEDGER_ADJUST_STOCK && command->quantity > 0);
-        const struct shelf *site = job->request.site;
-        if (command->kind == LEDGER_TRANSFER
-                ? bytes_equal(site->sku, shelf->sku) && command->to_warehouse == shelf->warehouse
-                : is_arrival && site == shelf) {
-            return true;
-        }
-    }
-    return false;
+    const struct stock_record stock = shop_stock_level(shop, episode->shelf);
+    bool lacks_units = stock_sellable(&stock) < parcel_total(episode->moved);
+    bool is_scanned = report_moved(shop, episode, request);
+    record_of(shop)->may_guess_blocked[shelf_index(shop, episode->shelf)] |=
+        is_scanned ? episode->moved.units[UNLABELED] > 0 : lacks_units || shop->plan.max_delay != 0;
+    return is_scanned;
 }
 
-/* Unless they scan everything, pickers wait until the shelf's arrivals are reported. The ledger
- * could otherwise assume that they took expired units, and no new date would bring a check. */
 static int64_t pick(struct shop *shop, struct episode *episode)
 {
-    struct shelf *shelf = episode->shelf;
-    if (!shop_has_trait(shop, TRUE_LOTS) && has_unreported_arrival(shop, shelf)) {
-        return 0;
-    }
     int64_t units = take_units(shop, episode, 2 * shop->plan.usual_units, "pick");
     for (uint32_t lot = 0; lot < LOT_COUNT; lot++) {
         int64_t of_lot = episode->away.units[lot];
@@ -133,7 +125,7 @@ static void sell(struct shop *shop, struct episode *sale)
 {
     int64_t units = pick(shop, sale);
     if (units > 0) {
-        (void)report_moved(shop, sale, order_request(LEDGER_DEDUCT_NOW, sale, units));
+        (void)report_departure(shop, sale, order_request(LEDGER_DEDUCT_NOW, sale, units));
     }
     if (units > 0 && chance(sale, 30)) {
         shop_continue(shop, sale, 20, take_return);
@@ -160,12 +152,12 @@ static void ship_transfer(struct shop *shop, struct episode *transfer)
         return;
     }
     if (!is_direct) {
-        (void)report_moved(shop, transfer, request);
+        (void)report_departure(shop, transfer, request);
         shop_continue(shop, transfer, 15, receive_transfer);
         return;
     }
     move_units(shop, transfer, other, GOOD, units, "arrival");
-    if (!report_moved(shop, transfer, request)) {
+    if (!report_departure(shop, transfer, request)) {
         note_unscanned_arrival(shop, transfer, other);
     }
 }
@@ -183,7 +175,7 @@ static void write_off(struct shop *shop, struct episode *loss)
 {
     int64_t units = pick(shop, loss);
     if (units > 0) {
-        (void)report_moved(shop, loss, level_request(LEDGER_ADJUST_STOCK, loss->shelf, -units));
+        (void)report_departure(shop, loss, level_request(LEDGER_ADJUST_STOCK, loss->shelf, -units));
     }
 }
 
@@ -202,6 +194,7 @@ static void count(struct shop *shop, struct episode *episode)
         state_lots(&line, shelf, shelf_lots(shelf));
         record_of(shop)->exemptions[shelf_index(shop, shelf)] = (struct exemptions){0};
         record_of(shop)->counted_ms[shelf_index(shop, shelf)] = shop->now_ms;
+        record_of(shop)->may_guess_blocked[shelf_index(shop, shelf)] = false;
     }
     send_or_fail(shop, count_request(LEDGER_OPEN_COUNT, episode, 0));
     send_or_fail(shop, line);
@@ -314,8 +307,9 @@ static void check_shelves(struct shop *shop, struct job *job)
     shop_tick(shop);
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         check_blocked_units(shop, shelf);
-        if (!has_date_passed(shop, shelf, record->counted_ms[shelf_index(shop, shelf)]) &&
-            is_listed(shop, shelf, true)) {
+        size_t index = shelf_index(shop, shelf);
+        int64_t since_ms = record->may_guess_blocked[index] ? 0 : record->counted_ms[index];
+        if (!has_date_passed(shop, shelf, since_ms) && is_listed(shop, shelf, true)) {
             story_fail(shop->story, SHELF_FORMAT " is on the date check, but no date has passed",
                        SHELF_ARGUMENTS(shelf));
         }

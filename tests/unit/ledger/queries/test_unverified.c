@@ -108,6 +108,54 @@ static const struct fixture_case cases[] = {
               "set A 99 as-of=-1m import=j => OK ...\n"
               "undo j => OK ...\n"
               "unverified => none\n"},
+    {"a late scan explains only its own units",
+     TWO_LOTS "set A 29 as-of=-2m import=i => OK ...\n"
+              "set A 19 as-of=-1m import=j => OK ...\n"
+              "sell o A=1 lot=L1 occurred=-30m => OK ...\n"
+              "lots A => L1=9 L2=10\n"
+              "unverified => A@1:19:unscanned\n"},
+    {"a late scan explains only the next total",
+     TWO_LOTS "set A 17 as-of=-20m import=i => OK ...\n"
+              "set A 20 as-of=-10m import=j => OK ...\n"
+              "sell o A=3 lot=L1 occurred=-30m => OK ...\n"
+              "adjust A +3 lot=L2 occurred=-25m => OK ...\n"
+              "unverified => A@1:20:unscanned\n"},
+    {"a feed by lot that clears a deficit leaves a stock level verified",
+     TWO_LOTS "sell o A=11 lot=L1 force occurred=-20m => OK ...\n"
+              "set A 10 lot=L2:10 as-of=-10m import=i => OK ...\n"
+              "adjust A +1 lot=L1 occurred=-30m => OK ...\n"
+              "unverified => none\n"},
+    {"late scans explain several totals", TWO_LOTS "set A 17 as-of=-20m import=i => OK ...\n"
+                                                   "set A 20 as-of=-10m import=j => OK ...\n"
+                                                   "sell o A=3 lot=L1 occurred=-30m => OK ...\n"
+                                                   "adjust A +3 lot=L2 occurred=-15m => OK ...\n"
+                                                   "unverified => none\n"},
+    {"the date check doubts that expired units left, until the next count",
+     "set A 6 lot=L1:6:10d => OK ...\n"
+     "wait 11d\n"
+     "open c => OK ...\n"
+     "submit c A=6 lot=L1:6 => OK ...\n"
+     "post c => OK ...\n"
+     "wait 1h\n"
+     "sell o A=5 force => OK ...\n"
+     "adjust A +5 lot=L2:5:20d => OK ...\n"
+     "date-check => A@1:5:unscanned:2001-09-19\n"
+     "wait 1h\n"
+     "open d => OK ...\n"
+     "submit d A=6 lot=L1:1 lot=L2:5 => OK ...\n"
+     "post d => OK ...\n"
+     "sell p A=1 => OK ...\n"
+     "date-check => none\n"},
+    {"the date check doubts a sale of expired units that leaves a shortfall",
+     "set A 0 => OK ...\n"
+     "lot A L1 expires=1d => OK\n"
+     "wait 2d\n"
+     "adjust A +6 lot=L1 => OK ...\n"
+     "wait 1h\n"
+     "sell o A=8 force => OK ...\n"
+     "wait 1h\n"
+     "adjust A +8 lot=L2:8:20d occurred=-90m => OK ...\n"
+     "date-check => A@1:6:unscanned:2001-09-10\n"},
     {"the date check has one visit for each date",
      GUESSED "date-check => none\n"
              "wait 10d\n"
