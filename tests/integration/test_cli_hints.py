@@ -63,7 +63,7 @@ class Pasting(ImportCase):
             self.do("stock adjust --reason RECEIVE --lot L2 --expires 2099-02-01", name, 5)
             self.do("order sell", name, f"{name}=2")
             self.paste(self.do("lot block", name, "L1"), "stock mark", name)
-            self.assertEqual(self.levels("inspection")[name], 2)
+            self.assertEqual(self.levels("inspection")[name], 5)
 
     def test_a_lot_that_resembles_a_recalled_one(self):
         for name in NAMES:
@@ -77,7 +77,7 @@ class Pasting(ImportCase):
             self.do("stock set --lot L$1 --expires 2099-01-01", name, 5)
             self.do("stock adjust --reason RECEIVE --lot L2 --expires 2099-02-01", name, 5)
             self.do("order sell", name, f"{name}=2")
-            self.paste(self.do("lot block", name, "L$1"), "stock mark", "--trace-id=L$1")
+            self.paste(self.do("lot block", name, "L$1"), "stock mark", name)
             self.do("count open", name, name)
             self.do("count submit --lot L$1=5 --lot L2=3", name, f"{name}=8")
             self.paste(self.do("count post", name), "stock mark", name)

@@ -63,6 +63,26 @@ class Unverified(FeedCase):
         self.assertNotIn("Date check", self.do("order sell next A=1", "report expiring"))
         self.assertIn("unverified", self.do("lot list"))
 
+    def test_a_new_date_or_shelf_life_names_the_shelves_that_the_date_check_misses(self):
+        self.stock_two_lots()
+        self.do("count open c A", "count submit c A=20 --lot L1=10 --lot L2=10", "count post c")
+        self.assertNotIn("unverified", self.do("stock policy A --min-shelf-life 1d"))
+        self.do("order sell till A=10")
+        warning = "A is unverified in warehouse 1, so units that are now too old may stay on sale"
+        self.assertNotIn("unverified", self.do(f"lot put A L1 --expires {day(10)}"))
+        self.assertIn(warning, self.do("stock policy A --min-shelf-life 20d"))
+        for days in (9, -3):
+            self.assertIn(warning, self.do(f"lot put A L1 --expires {day(days)}"))
+
+    def test_a_count_that_leaves_units_without_a_lot_keeps_the_quarantine(self):
+        self.stock_two_lots()
+        self.follow_advice(self.do("order sell till A=10", "lot block A L1"))
+        posted = self.do("count open c A", "count submit c A=10 --lot L2=4", "count post c")
+        self.assertIn("keep the quarantine of A", posted)
+        self.assertNotIn("stock mark", posted)
+        self.follow_advice(self.do("count open d A", "count submit d A=10 --lot L1=6 --lot L2=4", "count post d"))
+        self.assertEqual(self.levels("available"), {"A": 4})
+
     def test_a_file_has_either_the_lots_or_the_date_check(self):
         self.sell_before_expiry()
         lots = self.holdfast("report", "expiring", "-")

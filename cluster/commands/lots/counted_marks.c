@@ -90,7 +90,12 @@ static void note_level(struct cli *cli, const hf_v1_stock *stock)
 {
     int64_t units = marks_without_lot(cli, stock);
     int64_t quarantined = units > 0 && stock->inspection > 0 ? quarantined_units(cli, stock) : 0;
-    if (quarantined > 0) {
+    if (quarantined > 0 && may_be_unverified(cli, stock->sku, stock->warehouse)) {
+        cli_note(cli,
+                 "warning: keep the quarantine of %s, because it may still have recalled units "
+                 "under another lot or none. Count it again, and give the lot of every unit",
+                 stock->sku);
+    } else if (quarantined > 0) {
         cli_note(cli,
                  "%s was marked for inspection in a recall, and is now counted by lot. To lift the "
                  "marks:",

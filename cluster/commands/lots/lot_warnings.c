@@ -149,6 +149,13 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
     if (request->command.kind == HF_BLOCK_LOT) {
         note_unverified_in_recall(cli, request->command.sku, 0);
     }
+    if (request->command.kind == HF_PUT_LOT && request->expires_at_ms != 0) {
+        note_unverified_after_date_change(cli, request->command.sku, 0, request->expires_at_ms);
+    }
+    if (request->command.kind == HF_SET_POLICY && request->min_shelf_life_ms > 0 &&
+        result->stock != NULL) {
+        note_unverified_after_date_change(cli, request->command.sku, result->stock->warehouse, 0);
+    }
     if (request->command.kind == HF_POST_COUNT && result->count != NULL &&
         (request->command.line_count != 0 || result->count->posted == result->count->counted)) {
         note_counted_marks(cli, request->count_id);

@@ -30,6 +30,7 @@ hf_verdict visit_unverified(struct cli *cli, hf_v1_list_unverified_stock_request
         cli_note(cli, "warning: cannot tell which stock levels are unverified (%s); %s",
                  hf_verdict_name(verdict),
                  verdict == HF_UNSUPPORTED ? "upgrade the nodes, or count all of them by lot"
+                 : query.date_check        ? "run holdfast report expiring --date-check later"
                                            : "run holdfast lot list --unverified later");
     }
     return verdict;
@@ -85,4 +86,58 @@ void note_unverified_in_recall(struct cli *cli, const char *sku, uint32_t wareho
     const hf_v1_list_unverified_stock_request query = {
         .size = sizeof query, .sku = sku, .warehouse = warehouse};
     (void)visit_unverified(cli, query, note_level, &(struct recall){.cli = cli});
+}
+
+static void mark_found(void *context, const hf_v1_unverified_stock *level)
+{
+    (void)level;
+    *(bool *)context = true;
+}
+
+bool may_be_unverified(struct cli *cli, const char *sku, uint32_t warehouse)
+{
+    const hf_v1_list_unverified_stock_request query = {
+        .size = sizeof query, .sku = sku, .warehouse = warehouse};
+    bool is_found = false;
+    return visit_unverified(cli, query, mark_found, &is_found) != HF_OK || is_found;
+}
+
+struct date_change {
+    struct cli *cli;
+    int64_t expires_ms; /* 0 if a minimum shelf life has changed */
+};
+
+/* Returns true if the minimum shelf life cannot be read. */
+static bool is_too_old(struct cli *cli, const hf_v1_unverified_stock *level, int64_t expires_ms)
+{
+    const hf_stock_key key = {.sku = level->sku, .warehouse = level->warehouse};
+    const hf_v1_batch_get_stock_request query = {
+        .size = sizeof query, .keys = &key, .keys_count = 1};
+    hf_v1_batch_get_stock_response *levels;
+    hf_verdict verdict = CLI_CALL(cli, hf_v1_batch_get_stock(cli->client, &query, NULL, &levels));
+    const hf_v1_stock *stock =
+        verdict == HF_OK && levels->stocks_count == 1 ? levels->stocks[0]->stock : NULL;
+    bool is_old = stock == NULL || expires_ms - stock->min_shelf_life_ms <= clock_wall_ms();
+    hf_free(levels);
+    return is_old;
+}
+
+static void note_dates(void *context, const hf_v1_unverified_stock *level)
+{
+    const struct date_change *change = context;
+    if (level->sellable > 0 &&
+        (change->expires_ms == 0 || is_too_old(change->cli, level, change->expires_ms))) {
+        cli_note(change->cli,
+                 "warning: %s is unverified in warehouse %" PRIu32 ", so units that are now too "
+                 "old may stay on sale. Count it by lot, even if the date check does not list it",
+                 level->sku, level->warehouse);
+    }
+}
+
+void note_unverified_after_date_change(struct cli *cli, const char *sku, uint32_t warehouse,
+                                       int64_t expires_ms)
+{
+    const hf_v1_list_unverified_stock_request query = {
+        .size = sizeof query, .sku = sku, .warehouse = warehouse};
+    (void)visit_unverified(cli, query, note_dates, &(struct date_change){cli, expires_ms});
 }

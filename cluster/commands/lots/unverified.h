@@ -22,5 +22,12 @@ const char *unverified_reason_text(const hf_v1_unverified_stock *level);
 /* Lists the SKU's unverified stock levels that have sellable units, each with a command that
  * quarantines them. Warehouse 0 means all. */
 void note_unverified_in_recall(struct cli *cli, const char *sku, uint32_t warehouse);
+/* Lists those that may sell units that a lot's new date makes too old, because the date check
+ * misses a date before their last count by lot. Pass expires_ms 0 for a new minimum shelf life. */
+void note_unverified_after_date_change(struct cli *cli, const char *sku, uint32_t warehouse,
+                                       int64_t expires_ms);
+
+/* Returns true if the stock level is unverified, or if the read fails. */
+bool may_be_unverified(struct cli *cli, const char *sku, uint32_t warehouse);
 
 #endif
