@@ -280,7 +280,8 @@ class ShopFiles(LotCase):
         content = "sku,on_hand\nA1,32.9\nA2,5\nA3,0.5\nA4,2.9999999999999996\n"
         self.assert_stops(content, "use --round-down")
         messages = self.assert_imports(content, {"A1": 32, "A2": 5, "A3": 0, "A4": 3}, "--round-down")
-        self.assertIn("lines 2, 4, 5: the quantity is rounded down", messages)
+        self.assertIn("lines 2, 4: the quantity is rounded down", messages)
+        self.assertIn("line 5: the quantity is rounded to the whole number within a millionth", messages)
         self.assert_stops("sku,on_hand\nB,-0.5\n", "is negative", "--round-down")
         self.assert_stops("sku,on_hand\nB,1.200\n", "is ambiguous", "--round-down")
         self.assert_stops("sku,on_hand\nB,3 kg\n", "without a unit", "--round-down")

@@ -123,7 +123,7 @@ static bool take_quantity(struct stock_reader *reader, enum stock_column column,
                                  "is not a whole number; round it, or use a smaller unit, such as "
                                  "grams; to round all fractions down, use --round-down");
     }
-    noted_rows_add(&reader->rounded, file);
+    noted_rows_add(decimal.millionths != 0 ? &reader->rounded : &reader->nearly_whole, file);
     *quantity = decimal.whole;
     return true;
 }
@@ -695,6 +695,8 @@ static void report(const struct stock_reader *reader)
     noted_rows_report(&reader->without_sku, reader->import, "skipped, because the row has no SKU");
     noted_rows_report(&reader->negative, reader->import, "a negative quantity is imported as 0");
     noted_rows_report(&reader->rounded, reader->import, "the quantity is rounded down");
+    noted_rows_report(&reader->nearly_whole, reader->import,
+                      "the quantity is rounded to the whole number within a millionth of it");
     noted_rows_report(&reader->summed, reader->import,
                       "added to an earlier row of the same stock level");
     noted_rows_report(&reader->with_invalid_item, reader->import,

@@ -31,6 +31,7 @@ struct stock_reader {
     struct noted_rows without_sku;
     struct noted_rows negative;
     struct noted_rows rounded;
+    struct noted_rows nearly_whole;
     struct noted_rows warned[2];
     struct noted_rows summed;
     struct noted_rows subtotals;
