@@ -7,6 +7,7 @@ import { readAll } from "../paging.js";
 import { unitsOf } from "../tasks/levels.js";
 import { counted, number } from "../words.js";
 import { DAY_MS, isBlocked, MAX_LOT_ROWS, supportsLots } from "./records.js";
+import { unlessFailed } from "./unverified.js";
 
 /** @typedef {import('../messages.d.ts').LotStock} LotStock */
 
@@ -28,12 +29,15 @@ const KINDS = [
 /** One page bounds the node's work. @param {number} warehouse @param {AbortSignal} signal */
 async function dateCheckLink(warehouse, signal) {
   /** @type {import('../messages.d.ts').ListUnverifiedStockResponse | undefined} */
-  const page = await unlessDenied(read("ListUnverifiedStock", { warehouse, dateCheck: true }, signal));
-  const count = page?.rows.length ?? 0;
-  if (count === 0 && !page?.nextPageToken) {
+  const page = await unlessFailed(read("ListUnverifiedStock", { warehouse, dateCheck: true }, signal));
+  if (!page) {
+    return [" Cannot tell which shelves need a date check."];
+  }
+  const count = page.rows.length;
+  if (count === 0 && !page.nextPageToken) {
     return [];
   }
-  const shelves = `${page?.nextPageToken ? "At least " : ""}${counted(count, "shelf needs", "shelves need")} a date check`;
+  const shelves = `${page.nextPageToken ? "At least " : ""}${counted(count, "shelf needs", "shelves need")} a date check`;
   const link = el("a", { href: href(["lots"], { show: "dates", warehouse }) }, count ? shelves : "Open the date check");
   return [" ", link, "."];
 }

@@ -9,7 +9,7 @@ import { levelNow, shift, subject } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, nameText } from "../words.js";
 import { QUARANTINE_REASON, quarantinedUnits } from "./marks.js";
-import { countButton, readUnverified, reasonText } from "./unverified.js";
+import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "./unverified.js";
 
 /** @typedef {{sku: string, warehouse: number}} Key */
 
@@ -60,7 +60,13 @@ const notice = ({ sku, warehouse }, text, ...buttons) =>
 
 /** What to do about a lot in each stock level of its SKU. @param {import('../messages.d.ts').Lot} lot @param {AbortSignal} signal */
 export async function quarantineNotices({ sku, recalled }, signal) {
-  const [unverified, [{ places }]] = await Promise.all([readUnverified({ sku }, signal), readSums([sku], signal)]);
+  const [unverified, [{ places }]] = await Promise.all([
+    unlessFailed(readUnverified({ sku }, signal)),
+    readSums([sku], signal),
+  ]);
+  if (!unverified) {
+    return [el("p", { class: "caution" }, `${CANNOT_TELL} In a recall, count all of them by lot.`)];
+  }
   const notices = unverified
     .filter(({ sellable }) => recalled && sellable > 0)
     .map((level) =>

@@ -8,7 +8,7 @@ import { inWarehouse } from "../warehouse_names.js";
 import { counted, nameText } from "../words.js";
 import { expiryField } from "./fields.js";
 import { expiryFields, hasExpired, isBlocked, lotLink, lotNow, lotText, readLotStock, statusOf } from "./records.js";
-import { readUnverified } from "./unverified.js";
+import { CANNOT_TELL, readUnverified, unlessFailed } from "./unverified.js";
 
 /** @typedef {import('../forms/task_dialog.js').Change} Change */
 /** @typedef {import('../forms/task_dialog.js').Plan} Plan */
@@ -46,7 +46,8 @@ async function planBlock(shown) {
   }
   const rows = await readLotStock({ sku, lot });
   const uncovered = await uncoveredUnits(rows);
-  const unverified = (await readUnverified({ sku })).filter(({ sellable }) => sellable > 0).length;
+  const levels = await unlessFailed(readUnverified({ sku }));
+  const unverified = (levels ?? []).filter(({ sellable }) => sellable > 0).length;
   return {
     steps: [{ method: "BlockLot", request: { sku, lot } }],
     words: "Block lot",
@@ -55,6 +56,7 @@ async function planBlock(shown) {
       "Shipping of this lot stops at once, in all warehouses. No order is cancelled.",
       uncovered > 0 && `Other lots cannot cover ${counted(uncovered, "reserved unit")}.`,
       rows.some(({ pinned }) => pinned > 0) && "Orders that have pinned this lot must name another one to ship.",
+      !levels && `${CANNOT_TELL} They may keep selling this lot.`,
       unverified > 0 &&
         `${counted(unverified, "stock level is", "stock levels are")} unverified, and may keep selling this lot. The lot's page then offers a quarantine.`,
     ],
@@ -118,6 +120,9 @@ export function correctDate(shown) {
           hasExpired(wanted)
             ? "This date has passed, so the lot cannot be shipped."
             : hasExpired(current) && "The lot will no longer count as expired, and may go back on sale.",
+          Boolean(wanted.expires) &&
+            (!current.expires || wanted.expires < current.expires) &&
+            "The date check can miss an earlier date, so count this SKU's unverified stock levels by lot.",
         ],
         done: notice(shown, wanted.expires ? `expires on ${wanted.expires}` : "does not expire"),
       };

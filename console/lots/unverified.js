@@ -1,4 +1,5 @@
 // The stock levels whose lots may differ from the shelf, as the node lists them, and the count that verifies one.
+import { CallError } from "../calls.js";
 import { openTask } from "../forms/task_dialog.js";
 import { textOf } from "../forms/fields.js";
 import { action } from "../page.js";
@@ -14,6 +15,23 @@ import { MAX_LOT_ROWS } from "./records.js";
 /** @param {{sku: string, warehouse?: number}} filter @param {AbortSignal} [signal] @returns {Promise<UnverifiedStock[]>} */
 export async function readUnverified({ sku, warehouse }, signal) {
   return (await readAll("ListUnverifiedStock", "rows", { sku, warehouse }, MAX_LOT_ROWS, signal)).rows;
+}
+
+export const CANNOT_TELL = "Cannot tell which stock levels are unverified.";
+
+/**
+ * Gives undefined if the read fails, as it does on a node of an earlier release.
+ * @template Reply @param {Promise<Reply>} reply @returns {Promise<Reply | undefined>}
+ */
+export async function unlessFailed(reply) {
+  try {
+    return await reply;
+  } catch (error) {
+    if (error instanceof CallError) {
+      return undefined;
+    }
+    throw error;
+  }
 }
 
 /** @param {UnverifiedStock} level */

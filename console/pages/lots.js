@@ -6,7 +6,7 @@ import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
 import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf, supportsLots } from "../lots/records.js";
 import { writeOffLot } from "../lots/tasks.js";
-import { countButton, readUnverified, reasonText } from "../lots/unverified.js";
+import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "../lots/unverified.js";
 import { action, heading, mark, panel, section } from "../page.js";
 import { mayStock } from "../scope.js";
 import { Table } from "../table.js";
@@ -127,12 +127,13 @@ export function lotsSection(sku) {
     node,
     /** @param {import('../messages.d.ts').Stock | undefined} stock @param {AbortSignal} signal */
     async refresh(stock, signal) {
-      const [rows, [unverified]] = await Promise.all([
+      const [rows, levels] = await Promise.all([
         stock?.hasLots ? readLotStock(stock, signal) : [],
-        stock && supportsLots() ? readUnverified(stock, signal) : [],
+        stock && supportsLots() ? unlessFailed(readUnverified(stock, signal)) : [],
       ]);
       signal.throwIfAborted();
       await table.show(rows);
+      const unverified = levels?.[0];
       const doubt = unverified ? `Unverified: ${reasonText(unverified)}, so the shelf may have other lots. ` : "";
       const shown = `${stock?.warehouse} ${doubt}`;
       if (caution.dataset.shown !== shown) {
@@ -143,6 +144,7 @@ export function lotsSection(sku) {
       fill(
         note,
         "Open a lot to block or trace it.",
+        !levels && ` ${CANNOT_TELL}`,
         shortDated > 0 && " Short-dated units can still be shipped, but are not available for new orders.",
         unassigned > 0 && " Units without a lot never expire and cannot be blocked, so count them by lot.",
       );

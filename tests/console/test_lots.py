@@ -438,6 +438,22 @@ class Rules(LotCase):
         user.press("End quarantine")
         self.previews("early-release", "still unverified")
 
+    def test_a_node_without_the_list_of_unverified_stock_can_block_a_lot(self):
+        user = self.open_dairy(L1=10)
+        refusal = {"code": "unimplemented", "message": "unknown method"}
+        user.page.tab.route("**/*.Ledger/ListUnverifiedStock", lambda route: route.fulfill(status=501, json=refusal))
+        doubt = "Cannot tell which stock levels are unverified"
+        user.visit(STOCK_PAGE, doubt)
+        user.visit("#/overview", "Cannot tell which shelves need a date check")
+        user.visit("#/lot/MILK/L1", doubt)
+        user.press("Block", "header.page")
+        user.fill(reason="RECALL")
+        self.previews("block-without-list", doubt)
+        self.apply("Block lot", "is blocked")
+        self.assertEqual(self.stock().blocked, 10)
+        user.visit("#/lots", "L1")
+        user.page.complaints[:] = [each for each in user.page.complaints if "ListUnverifiedStock" not in each]
+
     def test_the_trace_says_how_a_lot_changed(self):
         user = self.open_dairy(L1=10)
         self.command("BlockLot", sku="MILK", lot="L1")
