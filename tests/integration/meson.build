@@ -186,7 +186,7 @@ foreach each : [
     ['example', 60, 1],
     ['clocks', 120, 1],
     ['clock_steps', 300, 1],
-    ['metrics', 180, 1],
+    ['metrics', 300, 1],
     ['samples', 60, 1],
     ['last_unit', 90, 1],
     ['upgrade', 300, 1],

@@ -215,5 +215,19 @@ class Alerts(harness.TestCase):
             self.prometheus.query(expression.replace("$job", "holdfast").replace("$__rate_interval", "1m"))
 
 
+class HotReads(harness.TestCase):
+    def test_a_product_that_is_read_often_is_reported(self):
+        (node,) = self.open_cluster(1).nodes
+        node.stubs.ledger.SetStock(set_stock("MUG", 1), timeout=seconds(10))
+        request = ledger_pb2.GetAvailabilityRequest(skus=["MUG"])
+        for _ in range(3000):  # one read in 32 is counted
+            node.stubs.ledger.GetAvailability(request, timeout=seconds(10))
+
+        def reported():
+            return samples(read_page(node)).get('holdfast_hot_sku_reads{sku="MUG"}')
+
+        self.assertLess(wait_until(reported, "the SKU is not reported after a minute", 130, pause=1), 6000)
+
+
 if __name__ == "__main__":
     harness.main()
