@@ -235,8 +235,9 @@ const struct subcommand report_expiring_subcommand = {
         "stops.\n\n"
         "The date check follows the lots. It lists the unverified stock levels with sellable "
         "units, if a lot of their SKU has expired or passed the minimum shelf life since they "
-        "were last counted by lot or empty. A file or JSON has either the lots, or with "
-        "--date-check, the date check.\n\n" REPORT_FILE_HELP,
+        "were last counted by lot or empty, or if blocked units were assumed to leave since then. "
+        "A file or JSON has either the lots, or with --date-check, the date "
+        "check.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report expiring --within 14d\n"
                 "holdfast report expiring --date-check --warehouse 2\n",
     .options = OPTIONS(
