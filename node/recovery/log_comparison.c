@@ -115,7 +115,8 @@ static bool count_commands(struct command_count *count, const struct core *core,
     if (count->first_index != first_index || count->last_index != last_index) {
         *count = command_count_of(first_index, last_index);
     }
-    command_count_step(count, core->log);
+    struct error unreadable; /* the advice says "unknown", and the node must stay up to give it */
+    (void)command_count_step(count, core->log, &unreadable);
     if (command_count_is_complete(count)) {
         *commands = count->commands;
     }

@@ -39,20 +39,23 @@ static bool count_entry(struct command_count *count, const struct log_record *re
     return error.text[0] == '\0';
 }
 
-void command_count_step(struct command_count *count, struct log_store *log)
+bool command_count_step(struct command_count *count, struct log_store *log, struct error *error)
 {
     struct log_record records[READ_RECORDS];
     struct buffer memory = {0};
     struct ledger_command_lines lines = {0};
     const uint64_t begin = count->next_index;
     size_t bytes = 0;
+    bool disk_works = true;
     while (!count->has_failed && !command_count_is_complete(count) && bytes < STEP_BYTES &&
            count->next_index - begin < STEP_ENTRIES) {
-        struct error unreadable; /* the scrubber reports a damaged segment */
         uint64_t left = count->last_index - count->next_index + 1;
         size_t read =
             log_store_read(log, count->next_index, left < READ_RECORDS ? left : READ_RECORDS,
-                           STEP_BYTES - bytes, records, &memory, &unreadable);
+                           STEP_BYTES - bytes, records, &memory, error);
+        /* The scrubber reports a damaged segment. */
+        disk_works = read != 0 || error->kind == ERROR_DAMAGED ||
+                     log_store_is_trimmed(log, count->next_index);
         size_t counted = 0;
         while (counted < read && count_entry(count, &records[counted], &lines)) {
             bytes += records[counted++].data.len;
@@ -62,4 +65,5 @@ void command_count_step(struct command_count *count, struct log_store *log)
     }
     ledger_command_lines_free(&lines);
     buffer_free(&memory);
+    return disk_works;
 }

@@ -17,8 +17,9 @@ void discarded_report(struct core *core, uint64_t first_index, uint64_t last_ind
     /* There is time for only one step, because the entries are about to be overwritten. Reading a
      * stalled disk could block the event loop. */
     struct command_count count = command_count_of(first_index, last_index);
-    if (replica_stalled_ms(core->replica) == 0) {
-        command_count_step(&count, core->log);
+    struct error error;
+    if (replica_stalled_ms(core->replica) == 0 && !command_count_step(&count, core->log, &error)) {
+        core_fail(core, &error);
     }
     bool is_exact = command_count_is_complete(&count);
     if (is_exact && count.commands == 0) {

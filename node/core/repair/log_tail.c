@@ -279,7 +279,7 @@ static void update_mark(struct core *core)
 
 /* Returns true if the log is known to lack the last lost entry. That cannot be known if the damage
  * record names no entry, or if a snapshot has replaced it. */
-static bool lacks_lost_entry(const struct core *core, const struct damage *damage)
+static bool lacks_lost_entry(struct core *core, const struct damage *damage)
 {
     const char *reached = strstr(damage->message, REACHED_ENTRY);
     if (reached == NULL) {
@@ -291,14 +291,18 @@ static bool lacks_lost_entry(const struct core *core, const struct damage *damag
         return false;
     }
     uint64_t term = strtoull(rest + strlen(OF_TERM), NULL, 10);
+    if (index > log_store_last_index(core->log)) {
+        return true;
+    }
     struct log_record record;
     struct buffer memory = {0};
-    struct error unreadable;
-    bool lacks = index > log_store_last_index(core->log) ||
-                 (log_store_read(core->log, index, 1, 1, &record, &memory, &unreadable) == 1 &&
-                  record.term != term);
+    struct error error;
+    bool is_read = log_store_read(core->log, index, 1, 1, &record, &memory, &error) == 1;
     buffer_free(&memory);
-    return lacks;
+    if (!is_read && error.kind != ERROR_DAMAGED && !log_store_is_trimmed(core->log, index)) {
+        core_fail(core, &error);
+    }
+    return is_read && record.term != term;
 }
 
 void log_tail_upkeep(struct core *core)
@@ -320,6 +324,9 @@ void log_tail_upkeep(struct core *core)
         core->env.warn(core->env.context, "possible-loss",
                        "this node has caught up and votes again, but the leader may lack its lost "
                        "entries");
+        return;
+    }
+    if (core->failed) {
         return;
     }
     damage_clear(core, DAMAGE_LOG_TAIL);

@@ -49,7 +49,7 @@ static void append_commands(struct log_store *log, uint32_t orders, uint32_t reg
 static struct command_count step_once(struct log_store *log, uint64_t first, uint64_t last)
 {
     struct command_count count = command_count_of(first, last);
-    command_count_step(&count, log);
+    assert_true(command_count_step(&count, log, &(struct error){0}));
     return count;
 }
 
@@ -75,7 +75,7 @@ static void a_long_range_takes_several_steps(void **state)
     }
     struct command_count count = step_once(log, 1, 3000);
     assert_false(command_count_is_complete(&count));
-    command_count_step(&count, log);
+    assert_true(command_count_step(&count, log, &(struct error){0}));
     assert_true(command_count_is_complete(&count));
     assert_int_equal(count.commands, 6000);
 }
