@@ -13410,7 +13410,7 @@ type ListUnverifiedStockRequest struct {
 	SkuPrefix   string      `protobuf:"bytes,5,opt,name=sku_prefix,json=skuPrefix,proto3" json:"sku_prefix,omitempty"` // only SKUs with this prefix
 	Warehouse   uint32      `protobuf:"varint,6,opt,name=warehouse,proto3" json:"warehouse,omitempty"`                 // 0: all warehouses
 	// Only stock levels with sellable units, and only if a lot of the SKU has expired or passed min_shelf_life since they
-	// were last counted by lot or empty.
+	// were last counted by lot or empty, or if blocked units were assumed to leave since then.
 	DateCheck   bool                 `protobuf:"varint,7,opt,name=date_check,json=dateCheck,proto3" json:"date_check,omitempty"`
 	MinLogIndex uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 	MaxAge      *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`

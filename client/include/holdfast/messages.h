@@ -1323,7 +1323,8 @@ typedef struct hf_v1_list_unverified_stock_request {
     const char *sku_prefix; /* only SKUs with this prefix */
     uint32_t warehouse; /* 0: all warehouses */
     /* Only stock levels with sellable units, and only if a lot of the SKU has expired or passed
-     * min_shelf_life since they were last counted by lot or empty. */
+     * min_shelf_life since they were last counted by lot or empty, or if blocked units were
+     * assumed to leave since then. */
     bool date_check;
 } hf_v1_list_unverified_stock_request;
 

@@ -1,7 +1,7 @@
 /*
  * command_table.h - tables of the ledger's commands and fields, with one row for each. The tables
  * determine the bytes of log entries (entry_codec.c), the hash of a request (idempotency.c),
- * validation (command.c), dispatch (ledger.c) and decoding from protobuf
+ * validation (command.c), dispatch (commands/dispatch.c) and decoding from protobuf
  * (node/requests/command_reader.c).
  *
  * The rows of the commands that clients send are generated from ledger.proto and
