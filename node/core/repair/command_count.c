@@ -55,7 +55,8 @@ bool command_count_step(struct command_count *count, struct log_store *log, stru
                            STEP_BYTES - bytes, records, &memory, error);
         /* The scrubber reports a damaged segment. */
         disk_works = read != 0 || error->kind == ERROR_DAMAGED ||
-                     log_store_is_trimmed(log, count->next_index);
+                     log_store_is_trimmed(log, count->next_index) ||
+                     count->next_index > log_store_last_index(log);
         size_t counted = 0;
         while (counted < read && count_entry(count, &records[counted], &lines)) {
             bytes += records[counted++].data.len;
