@@ -22,8 +22,12 @@ from load import Load
 
 def elections(cluster):
     """Returns the times at which a node became the leader, in order."""
-    roles = [event for node in cluster.nodes for event in node.log_events("role")]
-    return sorted(datetime.datetime.fromisoformat(event["time"]) for event in roles if event["state"] == "leader")
+    first_by_term = {}  # a leader logs its role again when it begins a transfer
+    for node in cluster.nodes:
+        for event in node.log_events("role"):
+            if event["state"] == "leader":
+                first_by_term.setdefault(event["term"], datetime.datetime.fromisoformat(event["time"]))
+    return sorted(first_by_term.values())
 
 
 class ClosedPorts(harness.TestCase):
