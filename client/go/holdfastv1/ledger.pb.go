@@ -10254,7 +10254,7 @@ type GetAvailabilityRequest struct {
 	Pool           string               `protobuf:"bytes,3,opt,name=pool,proto3" json:"pool,omitempty"`                     // instead of `warehouses`; requires ledger version 5
 	Channel        string               `protobuf:"bytes,4,opt,name=channel,proto3" json:"channel,omitempty"`               // the sales channel; empty: orders without one. Requires ledger version 5
 	Consistency    Consistency          `protobuf:"varint,5,opt,name=consistency,proto3,enum=holdfast.v1.Consistency" json:"consistency,omitempty"`
-	AllowBackorder bool                 `protobuf:"varint,6,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"` // also return `backorderable`
+	AllowBackorder bool                 `protobuf:"varint,6,opt,name=allow_backorder,json=allowBackorder,proto3" json:"allow_backorder,omitempty"` // also return `backorderable`. A node older than 0.4.0 refuses it
 	MinLogIndex    uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 	MaxAge         *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`
 }
@@ -10358,7 +10358,6 @@ type GetAvailabilityResponse struct {
 	UnknownSkus []string `protobuf:"bytes,2,rep,name=unknown_skus,json=unknownSkus,proto3" json:"unknown_skus,omitempty"` // missing or retired in all of the warehouses; their `available` is 0
 	LogIndex    uint64   `protobuf:"varint,3,opt,name=log_index,json=logIndex,proto3" json:"log_index,omitempty"`
 	// With allow_backorder, one per SKU: how many more units a Reserve with allow_backorder and split_lines would grant.
-	// Empty if the node is older than 0.4.0.
 	Backorderable []int64              `protobuf:"varint,4,rep,packed,name=backorderable,proto3" json:"backorderable,omitempty"`
 	Age           *durationpb.Duration `protobuf:"bytes,10,opt,name=age,proto3" json:"age,omitempty"`
 }

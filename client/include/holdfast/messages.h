@@ -388,7 +388,7 @@ typedef struct hf_v1_get_availability_response {
     const char *const *unknown_skus;
     size_t backorderable_count;
     /* With allow_backorder, one per SKU: how many more units a Reserve with allow_backorder and
-     * split_lines would grant. Empty if the node is older than 0.4.0. */
+     * split_lines would grant. */
     const int64_t *backorderable;
 } hf_v1_get_availability_response;
 
@@ -1137,7 +1137,7 @@ typedef struct hf_v1_get_availability_request {
     const char *pool; /* instead of `warehouses`; requires ledger version 5 */
     /* the sales channel; empty: orders without one. Requires ledger version 5 */
     const char *channel;
-    bool allow_backorder; /* also return `backorderable` */
+    bool allow_backorder; /* also return `backorderable`. A node older than 0.4.0 refuses it */
 } hf_v1_get_availability_request;
 
 /* Returns how many units of each SKU a sales channel can sell, at one log index. */
