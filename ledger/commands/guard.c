@@ -93,7 +93,9 @@ static void report_refusal(struct ledger *ledger, const struct ledger_command *c
     const struct command_guard *guard = &ledger->guard;
     result->verdict = guard->refusal.reason;
     result->message = guard->message;
-    if (has_too_many_lots && command->order_id.len != 0 && command->line_count == 0) {
+    /* In a batch, the lots of the earlier commands count too. */
+    if (has_too_many_lots && !ledger->is_in_batch && command->order_id.len != 0 &&
+        command->line_count == 0) {
         snprintf(ledger->message, sizeof ledger->message,
                  "the stock levels of the order have more than %d lots in total; first deduct, "
                  "release or return some of its lines, by naming them",

@@ -71,6 +71,24 @@ static void an_order_that_has_outgrown_the_limit_is_told_what_to_do(void **state
     fixture_close(&fixture);
 }
 
+static void a_batch_of_orders_that_fit_alone_is_told_to_send_less(void **state)
+{
+    (void)state;
+    struct fixture fixture;
+    struct ledger_result result;
+    fixture_open(&fixture);
+    for_each_sku(&fixture, TOO_MANY, "set", " 128 lots=L:128");
+    assert_int_equal(send_order(&fixture, LEDGER_RESERVE, "first", FITTING, ""), LEDGER_OK);
+    fixture_run(&fixture, "reserve second S0314=1 S0315=1 => OK ...\n"
+                          "& deduct second => BATCH_REFUSED\n"
+                          "& deduct first => LIMIT_EXCEEDED ...\n");
+    fixture_take(&fixture, "batch", &result);
+    assert_int_equal(result.verdict, LEDGER_LIMIT_EXCEEDED);
+    assert_non_null(strstr(fixture.message, "the stock levels of the request"));
+    fixture_run(&fixture, "deduct first => OK ...\n");
+    fixture_close(&fixture);
+}
+
 static void only_new_work_is_refused(void **state)
 {
     (void)state;
@@ -176,6 +194,7 @@ int main(void)
 {
     const struct CMUnitTest others[] = {
         cmocka_unit_test(an_order_that_has_outgrown_the_limit_is_told_what_to_do),
+        cmocka_unit_test(a_batch_of_orders_that_fit_alone_is_told_to_send_less),
         cmocka_unit_test(only_new_work_is_refused),
         cmocka_unit_test(a_count_is_posted_in_pages),
         cmocka_unit_test(pinned_lines_are_limited),
