@@ -158,6 +158,9 @@ int suggest(int argc, char **argv)
             offer_subcommands(argc - 1, argv, argv[argc - 1]);
         }
         subcommand_describe(entry, offer_arguments, &cursor);
+    } else if (argc > 0 && !is_help && argv[0][0] == '-') { /* a global option, or its value */
+        subcommand_describe(&(struct subcommand){.name = ""}, offer_arguments,
+                            &(struct cursor){argc, argv});
     } else if (argc > 0 && name_may_continue) {
         offer_subcommands(argc - 1, argv, argv[argc - 1]);
         if (argc == 1 && !is_help) {

@@ -198,6 +198,7 @@ class Completion(unittest.TestCase):
         (["stock", "list", "-o", "j"], ["json"]), (["cluster", "verify", "--hel"], ["--help"]), (["stock", "get", ""], []), (["nonsense", ""], []),
         (["stock", "get", "--endpoints", ""], []), (["user", "t"], ["token"]), (["user", "token", ""], ["add", "remove"]),
         (["--endpoints", "a:1", "sto"], ["stock"]), (["-o", "json", "--timeout=1s", "stock", "get", "--st"], ["--stale"]), (["--endpoints", ""], []),
+        (["--end"], ["--endpoints"]), (["--endpoints", "a:1", "--ti"], ["--timeout"]), (["-o", "j"], ["json"]),
     )  # fmt: skip
 
     def test_every_verb_and_option(self):
