@@ -26,7 +26,7 @@ except ImportError:
 USER, PASSWORD = "shop", "s3cret:/@word"
 NODE = "holdfast@localhost"  # told to Erlang, too: else RabbitMQ wants a port that nobody uses on any address
 AT_ONCE = 100  # messages that are acknowledged together
-VHOSTS = 20  # each test takes one, and has a broker for itself
+VHOSTS = 32  # each test takes one, and has a broker for itself
 LIMITED_USER = "limited"  # may read and write, but not configure
 # Virtual hosts with quorum queues by default, a consumer timeout of 2 s instead of 30 minutes, and a delivery limit below RabbitMQ 4's 20.
 IMPATIENT_VHOSTS = ("impatient0", "impatient1")
@@ -222,7 +222,9 @@ class Broker:
         wait_until(self.answers, f"RabbitMQ does not answer: see {self.directory}/log", 60, pause=0.1)
 
     def new_place(self):
-        return Place(self, next(self._vhosts))
+        vhost = next(self._vhosts, None)
+        assert vhost is not None, "there are more tests than virtual hosts: raise VHOSTS in rabbitmq.py"
+        return Place(self, vhost)
 
     def impatient_place(self):
         return Place(self, next(self._impatient_left))
