@@ -40,8 +40,8 @@ foreach path : [
     'commands/stock/policy', 'commands/stock/stock_commands',
     'commands/transfers/shipment', 'commands/transfers/transfer',
     'foresight', 'machine',
-    'queries/availability_read', 'queries/changes', 'queries/history', 'queries/query', 'queries/stock_sums',
-    'queries/unverified',
+    'queries/availability_read', 'queries/changes', 'queries/history', 'queries/history_sum_work', 'queries/query',
+    'queries/stock_sums', 'queries/unverified',
   ]
   name = fs.name(path)
   test('ledger-' + name,
