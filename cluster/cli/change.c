@@ -691,11 +691,11 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
     if (cli->output == OUTPUT_JSON) {
         const hf_v1_command_result *message = hf_result_message(result);
         PRINT_JSON(render_result, result, message);
-        return;
-    }
-    print_table(cli, request, result);
-    if (may_create_stocks && result->verdict == HF_OK && !result->replayed) {
-        print_new_stocks(cli, request, result);
+    } else {
+        print_table(cli, request, result);
+        if (may_create_stocks && result->verdict == HF_OK && !result->replayed) {
+            print_new_stocks(cli, request, result);
+        }
     }
     warn_about_result(cli, request, result, hf_result_message(result));
 }

@@ -352,10 +352,13 @@ void warn_about_result(struct cli *cli, const hf_request *request, const hf_resu
                        const hf_v1_command_result *message)
 {
     const hf_command *command = &request->command;
+    stdout_flush();
+    if (result->verdict == HF_OK) {
+        warn_about_unverified_levels(cli, request, message);
+    }
     if (cli->output != OUTPUT_TABLE || result->replayed) {
         return;
     }
-    stdout_flush();
     if (command->kind == HF_ADJUST_STOCK && message->stock != NULL) {
         warn_about_damage(cli, command, result, message->stock);
     }

@@ -3,7 +3,8 @@
  * says what happened, and names the command that was probably intended.
  *
  * Warnings go to stderr, and never change the exit code. Some need an extra read after the command.
- * Those are printed only with table output, and are left out if that read fails.
+ * Most of those are left out if that read fails. JSON output and replays get only the warnings
+ * about unverified stock levels, without which an OK would hide that units may still be on sale.
  */
 #ifndef CLUSTER_WARNINGS_H
 #define CLUSTER_WARNINGS_H

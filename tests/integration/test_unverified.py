@@ -2,6 +2,7 @@
 """What the holdfast command says when the lots in the ledger may differ from the shelf."""
 
 import datetime
+import json
 import shlex
 
 import harness
@@ -39,6 +40,22 @@ class Unverified(FeedCase):
         self.follow_advice(recall)
         self.assertEqual(self.levels("available"), {"A": 0, "A@2": 0})
 
+    def test_json_output_and_replays_name_unverified_levels(self):
+        self.stock_two_lots()
+        self.do("order sell o A=10")
+        batch = self.write("lot block A L2\n")
+        for command, warning in (
+            (f"lot put A L1 --expires {day(-3)} -o json", "too old may stay on sale"),
+            ("stock policy A --min-shelf-life 1h -o json", "too old may stay on sale"),
+            ("lot block A L1 --request-id recall -o json", "warehouse 1 has 10 sellable"),
+        ):
+            run = self.holdfast(*command.split())
+            self.assertEqual(json.loads(run.stdout)["verdict"], "OK")
+            self.assertIn(warning, run.stderr)
+        self.assertRegex(self.do("lot block A L1 --request-id recall"), "(?s)already applied.*has 10 sellable")
+        self.do("stock adjust A +3 --reason FOUND --force")
+        self.assertIn("warehouse 1 has 3 sellable", self.do(f"batch {batch} -o json"))
+
     def test_the_trace_names_a_store_that_gets_a_return_later(self):
         self.stock_two_lots()
         self.do("stock set A 0 --warehouse 2", "order sell o A=10")
@@ -49,7 +66,7 @@ class Unverified(FeedCase):
         self.stock_two_lots(-3)
         self.do("stock transfer A=4 --to 2 --lot L2", "order sell o A=1 --lot L2")
         for command in ("lot list", "report expiring", "lot block A L1", "lot trace A L1"):
-            self.assertNotRegex(self.do(command), "unverified|Date check")
+            self.assertNotRegex(self.do(command), "unverified|Date check|your roles")
 
     def test_the_date_check_lasts_until_a_count_by_lot(self):
         self.sell_before_expiry()

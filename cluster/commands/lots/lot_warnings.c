@@ -143,9 +143,9 @@ static void warn_about_gains(struct cli *cli, const hf_v1_command_result *result
     }
 }
 
-void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_command_result *result)
+void warn_about_unverified_levels(struct cli *cli, const hf_request *request,
+                                  const hf_v1_command_result *result)
 {
-    size_t checked = 0;
     if (request->command.kind == HF_BLOCK_LOT) {
         note_unverified_in_recall(cli, request->command.sku, 0);
     }
@@ -156,6 +156,11 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
         result->stock != NULL) {
         note_unverified_after_date_change(cli, request->command.sku, result->stock->warehouse, 0);
     }
+}
+
+void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_command_result *result)
+{
+    size_t checked = 0;
     if (request->command.kind == HF_POST_COUNT && result->count != NULL &&
         (request->command.line_count != 0 || result->count->posted == result->count->counted)) {
         note_counted_marks(cli, request->count_id);

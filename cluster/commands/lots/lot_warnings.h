@@ -6,6 +6,11 @@
 
 #include "cli/cli.h"
 
+/* After a recall, a new date or a new minimum shelf life, names the unverified stock levels that
+ * may still sell the affected units. The verdict must be OK. */
+void warn_about_unverified_levels(struct cli *cli, const hf_request *request,
+                                  const hf_v1_command_result *result);
+
 /* Warns about likely mistakes, such as an omitted lot or date. The command must have been
  * applied. */
 void warn_about_lots(struct cli *cli, const hf_request *request,

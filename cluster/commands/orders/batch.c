@@ -211,10 +211,15 @@ static bool read_text(struct batch *batch, const char *path)
 
 /* ---- results ---- */
 
-static void print_json(const hf_results *results)
+static void print_json(const struct batch *batch, const hf_results *results)
 {
     for (size_t i = 0; i < results->count; i++) {
         PRINT_JSON(render_result, &results->items[i], hf_result_message_at(results, i));
+    }
+    /* A warning may wait for a read, which must not delay any result. */
+    for (size_t i = 0; i < results->count; i++) {
+        warn_about_result(batch->cli, &batch->requests[i], &results->items[i],
+                          hf_result_message_at(results, i));
     }
 }
 
@@ -288,7 +293,7 @@ static void send(struct batch *batch)
     } else {
         cli->exit_code = exit_code_of(verdict);
         if (cli->output == OUTPUT_JSON) {
-            print_json(results);
+            print_json(batch, results);
         } else {
             print_table(batch, results);
         }
