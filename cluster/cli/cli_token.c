@@ -57,6 +57,14 @@ static bool is_from_file(const struct cli *cli)
     return cli->token_file != NULL && cli_token_source(cli) == cli->token_file;
 }
 
+void cli_note_possible_scope(const struct cli *cli)
+{
+    if (cli_token_source(cli) != NULL || cli->tls.certificate_file != NULL) {
+        cli_note(cli, "if your roles are limited to some warehouses or SKUs, all other stock "
+                      "levels are left out");
+    }
+}
+
 bool cli_load_token(struct cli *cli)
 {
     char line[LINE_BYTES];

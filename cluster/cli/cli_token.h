@@ -10,6 +10,10 @@
 
 /* Returns the name of the file or variable that the token comes from, or NULL if there is none. */
 const char *cli_token_source(const struct cli *cli);
+/* If the caller has a token or a certificate, notes that a scope may have hidden rows. For lists
+ * that would otherwise be taken as complete. The client library does not return a caller's scopes.
+ */
+void cli_note_possible_scope(const struct cli *cli);
 /* Sets the token on the open client. If the token is unreadable or invalid, reports the error and
  * returns false. */
 bool cli_load_token(struct cli *cli);

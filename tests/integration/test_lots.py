@@ -254,6 +254,16 @@ class Roles(LotCase):
             self.assert_fails(DENIED, reader, "ListUnverifiedStock", sku="unseen")
             self.assert_fails(DENIED, reader, "ListUnverifiedStock", sku=self.sku, warehouse=1)
 
+    def test_the_command_line_says_that_a_scope_can_hide_lots(self):
+        name = new_id()
+        self.set_user(name, {"role": "READ", "warehouse": 3})
+        token = {"HOLDFAST_TOKEN": self.add_token(name)}
+        for command in ("report expiring", "report expiring --date-check -o json", f"lot trace {self.sku} soon"):
+            run = harness.holdfast(*command.split(), endpoints=self.node.client_address, environment=token)
+            self.assertEqual(run.returncode, 0, run.stderr)
+            self.assertNotIn(self.sku, run.stdout)
+            self.assertIn("if your roles are limited to some warehouses or SKUs", run.stderr)
+
     def test_changing_a_lot_needs_stock_in_all_warehouses(self):
         lot = {"sku": self.sku, "lot": "soon"}
         owner = self.user("STOCK", (0, self.sku))

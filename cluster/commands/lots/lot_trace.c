@@ -1,4 +1,5 @@
 /* lot_trace.c - `holdfast lot trace`: where the units of a lot came from, and where they went. */
+#include "cli/cli_token.h"
 #include "cli/hint.h"
 #include "cli/subcommand.h"
 #include "lot_options.h"
@@ -93,6 +94,7 @@ static void run_trace(struct cli *cli)
         cli_note(cli,
                  "units that moved without a lot are not traced; to see all movements, run: %s",
                  hint_command("stock history", HINT_OPERANDS(trace.sku), NULL));
+        cli_note_possible_scope(cli);
         note_possible_orders(cli, trace);
         note_unverified_in_recall(cli, trace.sku, trace.warehouse);
     }

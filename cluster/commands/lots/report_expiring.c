@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "cli/cli_token.h"
 #include "cli/kept_text.h"
 #include "cli/subcommand.h"
 #include "commands/reports/report_output.h"
@@ -220,6 +221,10 @@ static void run_expiring(struct cli *cli)
         report_output_run(cli, date_check_columns, write_levels, &check);
     } else if (cli->exit_code == EXIT_CODE_DONE && check.count > 0) {
         append_date_check(cli, &check);
+    }
+    if (cli->exit_code == EXIT_CODE_DONE) {
+        stdout_flush();
+        cli_note_possible_scope(cli);
     }
     buffer_free(&check.levels);
 }
