@@ -716,6 +716,7 @@ void gateway_options_print_help(void)
     printf("holdfast-gateway - serve a shop's existing inventory APIs from a Holdfast "
            "cluster\n\nusage: holdfast-gateway --endpoints HOST:PORT,... [OPTION]...\n\n");
     option_list_print(&list);
-    printf("The log has one JSON object per line. On SIGTERM, the gateway finishes calls in "
+    printf("Durations accept a unit: 500ms, 5m, 1h. A plain number means milliseconds.\n"
+           "The log has one JSON object per line. On SIGTERM, the gateway finishes calls in "
            "progress and exits with status 0.\n");
 }
