@@ -12,6 +12,7 @@ from holdfast.v1.ledger_pb2 import (
 )  # fmt: skip
 
 BUSY_CHANGES = 60000
+BATCH = 1000  # under TSan, a larger entry can take so long to apply that the leader gives way
 AT_ONCE = 2  # LIMIT_VIEW_READS
 
 
@@ -84,8 +85,8 @@ class History(harness.TestCase):
 
     def test_sums_beside_orders(self):
         self.ledger.SetStock(set_stock("sum-busy", 1, request_id="sum-first"))
-        for part in range(BUSY_CHANGES // 10000):
-            changes = [adjust_stock("sum-busy", (-1, 3)[number % 2], f"sum-{part}-{number}") for number in range(10000)]
+        for part in range(BUSY_CHANGES // BATCH):
+            changes = [adjust_stock("sum-busy", (-1, 3)[number % 2], f"sum-{part}-{number}") for number in range(BATCH)]
             results = self.ledger.Execute(execute(*changes), timeout=seconds(60)).results
             self.assertEqual({verdict_name(result.verdict) for result in results}, {"OK"})
         request = SumHistoryRequest(sku="sum-busy")
