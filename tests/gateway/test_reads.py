@@ -10,13 +10,14 @@ from concurrent.futures import ThreadPoolExecutor
 import gateways  # first: it finds grpcio and the stubs
 
 # isort: split
+import grpc
 import harness
 import health_pb2
 import health_pb2_grpc
 import product_service_pb2_grpc
 import test_mode
 from harness import wait_until
-from holdfast.v1.ledger_pb2 import ChangeSettingsRequest, Grant
+from holdfast.v1.ledger_pb2 import STALE, ChangeSettingsRequest, GetStockRequest, Grant
 from product_service_pb2 import CheckInventoryRequest
 from test_access import AccessCase, ask_http
 
@@ -105,10 +106,21 @@ class Reads(AccessCase):
             self.assertEqual([ask_http(gateway.address, path, None)[0] for path in (CHECK, "/health")], [200, 200])
             return gateway.log_events("fail_fast")
 
+        def survivor_knows_its_age():
+            try:
+                request = GetStockRequest(sku="P", consistency=STALE)
+                return survivor.stubs.ledger.GetStock(request, timeout=harness.seconds(10)).HasField("age")
+            except grpc.RpcError as error:
+                self.assertIn("the age of its state is unknown", error.details())
+                return False
+
+        # An earlier test may have just restarted it.
+        frozen, survivor = self.cluster.followers()
+        wait_until(survivor_knows_its_age, "the follower does not know the age of its state")
         gateway = self.start("--read-max-age", "10m", "--fail-fast-after", "10s")
         self.assertEqual(ask_http(gateway.address, CHECK, None)[0], 200)
         self.addCleanup(self.cluster.wait_settled, 60)
-        for node in (self.cluster.leader(), self.cluster.followers()[0]):
+        for node in (self.cluster.leader(), frozen):
             node.pause()
             self.addCleanup(node.resume)
         wait_until(reads_until_commands_fail_fast, "the gateway does not fail fast", 60, pause=0.4)
