@@ -25,8 +25,9 @@ SECOND = "71cdb369404d136074198e8d9f3e9444687abafe"
 THIRD = "5a1dc35398c9985f8ab18aff8017f55fa6e74c36"
 FOURTH = "4cd54ad3d4a4317b33b8bb6a71f1948ba7270356"
 FIFTH = "f2849fab7ba4831915b5629199459dbb04628f16"
+SIXTH = "76e614834497cf13c29346a3a6e0346a5eddfaf2"
 COMMITS = (FIRST, SECOND)
-LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4, FOURTH: 5, FIFTH: 6}
+LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4, FOURTH: 5, FIFTH: 6, SIXTH: 6}
 DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
 JOBS = len(os.sched_getaffinity(0))
@@ -211,8 +212,10 @@ if __name__ == "__main__":
         transcript_of(THIRD)
         transcript_of(FOURTH)
         transcript_of(FIFTH)
+        transcript_of(SIXTH)
         find(FOURTH)
         find(FIFTH)
+        find(SIXTH)
         gateway_of(find(SECOND))
         gateway_of(find(THIRD))
     except unittest.SkipTest as missing:

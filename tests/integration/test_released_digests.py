@@ -95,5 +95,9 @@ class ReleaseF2849fa(Release4cd54ad):
     versions = frozenset({1, 2, 3, 4, 5, 6})
 
 
+class Release76e6148(ReleaseF2849fa):
+    commit = released.SIXTH
+
+
 if __name__ == "__main__":
     sys.exit(harness.skips.run())  # harness.main() would require a built node

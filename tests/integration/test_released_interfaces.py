@@ -259,5 +259,10 @@ class LibraryOfFifth(Library):
     may_grow = MAY_GROW_SINCE_THIRD
 
 
+class LibraryOfSixth(Library):
+    commit = released.SIXTH
+    may_grow = MAY_GROW_SINCE_THIRD
+
+
 if __name__ == "__main__":
     harness.main()

@@ -28,7 +28,7 @@ CORRECTED = {
 }
 # From ledger version 5 on, an outage of over a minute postpones the expiry of a pending adjustment.
 POSTPONED = re.compile("^ends_at$")
-POSTPONING = ("4cd54ad", "f2849fa")
+POSTPONING = ("4cd54ad", "f2849fa", "76e6148")
 
 
 class StoredData(harness.TestCase):
@@ -126,6 +126,10 @@ class StoredData(harness.TestCase):
         fixture = FIXTURES / "f2849fa"
         self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
 
+    def test_backup_of_76e6148(self):
+        fixture = FIXTURES / "76e6148"
+        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
+
     def continue_archive(self, archive, endpoints):
         """Returns the timelines. The archive's last point must be a new command's."""
         archiver = Archiver(endpoints, archive, "--interval", "20ms", "--keep", "30d")
@@ -171,6 +175,12 @@ class StoredData(harness.TestCase):
 
     def test_playground_of_f2849fa_continues_its_archive(self):
         self.check_continued_timeline("f2849fa")
+
+    def test_archive_of_76e6148_is_restored_and_gets_a_second_timeline(self):
+        self.check_second_timeline("76e6148")
+
+    def test_playground_of_76e6148_continues_its_archive(self):
+        self.check_continued_timeline("76e6148")
 
 
 if __name__ == "__main__":
