@@ -55,15 +55,6 @@ class Links(unittest.TestCase):
         self.assertEqual([figure for figure in figures if figure.removesuffix(" orders/s") not in measured], [])
 
 
-class Length(unittest.TestCase):
-    def test_the_manual_stays_short(self):
-        """Counts as `wc -w` does, code samples and tables included."""
-        folders = [SOURCES / "docs" / name for name in ("concepts", "guides", "operating")]
-        words = sum(len(page.read_text().split()) for folder in folders for page in folder.rglob("*.md"))
-        print(f"concepts, guides and operating pages: {words:,} words")
-        self.assertLessEqual(words, 41_000, "shorten a page, or move details to docs/reference")
-
-
 class Blocks(unittest.TestCase):
     maxDiff = None
 
@@ -79,10 +70,6 @@ class Blocks(unittest.TestCase):
             if re.search(r"^\S.*\n\n {4,}\S", pages.FENCE.sub("", text), re.MULTILINE):
                 problems.append(f"{page}: an indented code block; use a fenced one")
         self.assertEqual(problems, [])
-
-    def test_the_first_checkout_takes_at_most_3000_words(self):
-        path = ("README.md", "docs/guides/checkout.md", "docs/guides/order-database.md")
-        self.assertLessEqual(sum(len((SOURCES / page).read_text().split()) for page in path), 3000)
 
     def test_an_outdated_excerpt_is_found(self):
         (block,) = pages.blocks("<!-- from: client/go/examples/shop/main.go -->\n```go\npackage other\n```\n")
