@@ -8,7 +8,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/change.h"
+#include "cli/change_output.h"
 #include "cli/command_time.h"
 #include "cli/hint.h"
 #include "cli/moment.h"

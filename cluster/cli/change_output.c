@@ -1,0 +1,146 @@
+/* change_output.c - see change_output.h. */
+#include "change_output.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "change_text.h"
+#include "commands/counts/count_missing.h"
+#include "commands/stock/warehouse.h"
+#include "output/partial_order.h"
+#include "output/readable.h"
+#include "output/render.h"
+#include "output/tabulate.h"
+#include "output/tabulate_lots.h"
+#include "warnings.h"
+
+/* Prints the stock levels that a transfer created in the destination warehouse, to reveal typos.
+ * This is only a hint, so nothing is printed if the lookup fails. */
+static void print_new_stocks(struct cli *cli, const hf_request *request, const hf_result *result)
+{
+    const hf_command *command = &request->command;
+    hf_stock_list *list;
+    hf_stock_key *keys = memory_alloc(command->line_count * sizeof *keys);
+    for (size_t i = 0; i < command->line_count; i++) {
+        keys[i] = (hf_stock_key){command->lines[i].sku, request->to_warehouse};
+    }
+    hf_verdict verdict =
+        CLI_CALL(cli, hf_get_stocks(cli->client, keys, command->line_count, NULL, &list));
+    struct buffer line = {0};
+    for (size_t i = 0; verdict == HF_OK && i < list->count; i++) {
+        const hf_stock_item *item = &list->items[i];
+        /* The same test as in is_new_stock (change_text.c). */
+        if (item->verdict == HF_OK && item->stock.version == 1 &&
+            item->stock.created_at_ms == item->stock.updated_at_ms &&
+            item->stock.last_index == result->log_index) {
+            buffer_printf(&line, "new stock level in warehouse %" PRIu32 ": ",
+                          item->stock.warehouse);
+            append_name(&line, bytes_of_string(item->stock.sku));
+            cli_print_line(&line);
+        }
+    }
+    buffer_free(&line);
+    hf_free(list);
+    free(keys);
+}
+
+/* Looks up and appends the number of SKUs that a stock count still has to cover. The command's
+ * result omits this number if the count covers a whole warehouse. This is only a hint, so errors
+ * are ignored. */
+static void append_skus_to_count(struct buffer *line, struct cli *cli, const char *count_id)
+{
+    char number[READABLE_BYTES];
+    struct missing_skus missing;
+    struct error ignored;
+    if (count_missing(cli, count_id, false, &missing, &ignored) == HF_OK) {
+        buffer_printf(line, ", SKUs to count: %s", count_missing_text(&missing, number));
+    }
+}
+
+static void print_failed_lines(const hf_v1_command_result *result)
+{
+    struct table table;
+    struct buffer hints = {0};
+    if (result->failed_lines_count == 0) {
+        return;
+    }
+    table_begin(&table, stdout, failed_line_headings);
+    for (size_t i = 0; i < result->failed_lines_count; i++) {
+        const hf_v1_failed_line *line = result->failed_lines[i];
+        tabulate_failed_line(&table, line);
+        if (line->reason == HF_SKU_NOT_FOUND) {
+            warehouse_append_line_hint(&hints, line->sku, line->requested);
+        }
+    }
+    table_end(&table);
+    /* Each hint begins with "; ". Skip those two characters of the first one. */
+    if (hints.len > 0) {
+        printf("%.*s\n", (int)hints.len - 2, (const char *)hints.data + 2);
+    }
+    buffer_free(&hints);
+}
+
+void change_print_line_table(const char *const *headings, const hf_v1_line *const *lines,
+                             size_t count)
+{
+    struct table table;
+    if (count == 0) {
+        return;
+    }
+    table_begin(&table, stdout, headings);
+    for (size_t i = 0; i < count; i++) {
+        tabulate_line(&table, lines[i]);
+    }
+    table_end(&table);
+}
+
+void change_print_lines(const hf_v1_command_result *message)
+{
+    print_failed_lines(message);
+    change_print_line_table(placed_line_headings, message->placed_lines,
+                            message->placed_lines_count);
+    change_print_line_table(backordered_line_headings, message->backordered_lines,
+                            message->backordered_lines_count);
+    print_result_lots(message);
+}
+
+static void print_table(struct cli *cli, const hf_request *request, const hf_result *result)
+{
+    struct table table;
+    struct buffer line = {0};
+    const hf_v1_command_result *message = hf_result_message(result);
+    change_append_outcome(&line, request, result, message);
+    if (request->command.kind == HF_OPEN_COUNT && result->verdict == HF_OK &&
+        message->count != NULL && message->count->lines == 0) {
+        append_skus_to_count(&line, cli, request->count_id);
+    }
+    cli_print_line(&line);
+    buffer_free(&line);
+    change_print_lines(message);
+    if (request->fill != HF_V1_FILL_ALL && message->placed_lines_count > 0) {
+        print_dropped_units(&request->command, message);
+    }
+    if (result->stock != NULL) {
+        table_begin(&table, stdout, stock_headings);
+        tabulate_stock(&table, message->stock);
+        table_end(&table);
+    }
+}
+
+void change_show(struct cli *cli, const hf_request *request, const hf_result *result)
+{
+    bool may_create_stocks =
+        request->command.kind == HF_TRANSFER || request->command.kind == HF_SHIP_TRANSFER;
+    cli->exit_code = exit_code_of(result->verdict);
+    if (cli->output == OUTPUT_JSON) {
+        const hf_v1_command_result *message = hf_result_message(result);
+        PRINT_JSON(render_result, result, message);
+    } else {
+        print_table(cli, request, result);
+        if (may_create_stocks && result->verdict == HF_OK && !result->replayed) {
+            print_new_stocks(cli, request, result);
+        }
+    }
+    warn_about_result(cli, request, result, hf_result_message(result));
+}
