@@ -48,7 +48,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 gate_programs = [
   'max_age',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
-  'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'released_data', 'stored_data',
+  'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'stored_data',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation', 'lots', 'storefront', 'unverified',
 ]
@@ -65,8 +65,8 @@ gate_cases = {
   'possible_loss': ['VotedOnACopy.test_a_crashed_node_logs_the_orders_that_it_discards'],
   'power_cut': ['PowerCut.test_once_at_all_nodes'],
   'recovery_advice': ['TwoReverted.test_the_intact_node_was_killed'],
-  'released_open_work': ['FromThirdRelease.test_open_work'],
-  'released_upgrade': ['FromSecondRelease.test_there_and_back_under_load'],
+  'released_data': ['ReleasedDataOfPrevious'],
+  'released_upgrade': ['FromPreviousRelease.test_there_and_back_under_load'],
   'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
   'step_down': ['ClientPorts.test_a_leader_whose_certificate_names_the_wrong_host_steps_down'],
   'stalled_disk': ['Removal.test_a_removal_cannot_depend_on_a_stalled_disk'],
@@ -243,6 +243,8 @@ foreach name, script : faults_tests
   endforeach
 endforeach
 
+test('released_in_gate', python, args: files('test_released_in_gate.py'), suite: 'scripts', env: integration_environment,
+  depends: integration_stubs, timeout: 60)
 test('stall_rule', python, args: files('test_stall_rule.py'), suite: 'scripts', env: integration_environment, timeout: 60)
 
 if not sanitized

@@ -2,11 +2,13 @@
 """The programs of a release, built from the repository's history: what that release promised is held against them.
 
 A test calls `find()` before it starts anything: it gets the programs, built when they are first wanted, and kept; or it is skipped where this is
-no clone with the whole history. Run by itself this file builds them, so that no test has to wait for it.
+no clone with the whole history. Run by itself this file builds them, so that no test has to wait for it: with --gate, only the
+programs of the previous release and the ledgers of the others.
 
 Each release is built once, into a directory that all build directories share: build/deps/released, or the one named by HOLDFAST_RELEASED.
 """
 
+import argparse
 import fcntl
 import hashlib
 import json
@@ -28,6 +30,7 @@ FIFTH = "f2849fab7ba4831915b5629199459dbb04628f16"
 SIXTH = "76e614834497cf13c29346a3a6e0346a5eddfaf2"
 COMMITS = (FIRST, SECOND)
 LEDGER_VERSIONS = {FIRST: 1, SECOND: 3, THIRD: 4, FOURTH: 5, FIFTH: 6, SIXTH: 6}
+PREVIOUS = list(LEDGER_VERSIONS)[-1]
 DIRECTORY = pathlib.Path(os.environ.get("HOLDFAST_RELEASED") or harness.SOURCES / "build" / "deps" / "released").resolve()
 TARGETS = ("node/holdfastd", "cluster/holdfast", "client/order", "tests/integration/stubs.stamp")
 JOBS = len(os.sched_getaffinity(0))
@@ -125,8 +128,19 @@ def _build(release, targets=TARGETS):
     _run("ninja", "-C", release.build, "-j", JOBS, *targets)
 
 
+def _refuse_in_gate(programs: str) -> None:
+    """Fails even if the programs exist already, so that the gate's result does not depend on an earlier full run."""
+    if os.environ.get("HOLDFAST_PREPARED") == "1":
+        raise RuntimeError(
+            f"a test of the gate asks for {programs}, but the gate builds only the node and the command line of "
+            f"released.PREVIOUS ({PREVIOUS[:7]}). Use those, or move the test to the suite 'full'."
+        )
+
+
 def find(commit=FIRST):
     """The programs of a release. One process builds them, others that want them wait for it."""
+    if commit != PREVIOUS:
+        _refuse_in_gate(f"the programs of release {commit[:7]}")
     release = Release(commit)
     release.directory.mkdir(parents=True, exist_ok=True)
     complete = release.directory / "complete"
@@ -142,6 +156,7 @@ def find(commit=FIRST):
 
 def gateway_of(release):
     """The gateway of a release that `find` has returned. Few tests need it, so it is built on demand."""
+    _refuse_in_gate(f"the gateway of release {release.commit[:7]}")
     with (release.directory / "lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         program = release.build / "gateway" / "holdfast-gateway"
@@ -204,19 +219,21 @@ def difference(was, now, varies, name=""):
     return next(filter(None, found), None)
 
 
+def prepare(gate: bool) -> None:
+    """Builds what the tests of the gate, or of the full suite, ask for."""
+    for commit in LEDGER_VERSIONS:
+        if commit == PREVIOUS or not gate:
+            print(find(commit).directory)
+        if commit != FIRST:  # released_digests takes ledger version 1 from the second release
+            transcript_of(commit)
+        if commit in (SECOND, THIRD) and not gate:
+            gateway_of(find(commit))
+
+
 if __name__ == "__main__":
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--gate", action="store_true", help="build only what the gate needs")
     try:
-        for each in COMMITS:
-            print(find(each).directory)
-        transcript_of(SECOND)
-        transcript_of(THIRD)
-        transcript_of(FOURTH)
-        transcript_of(FIFTH)
-        transcript_of(SIXTH)
-        find(FOURTH)
-        find(FIFTH)
-        find(SIXTH)
-        gateway_of(find(SECOND))
-        gateway_of(find(THIRD))
+        prepare(parser.parse_args().gate)
     except unittest.SkipTest as missing:
         print(f"The tests of earlier releases will be skipped: {missing}")

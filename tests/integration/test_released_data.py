@@ -99,5 +99,9 @@ class ReleasedDataOfSecond(ReleasedData):
     commit = released.SECOND
 
 
+class ReleasedDataOfPrevious(ReleasedData):
+    commit = released.PREVIOUS
+
+
 if __name__ == "__main__":
     harness.main()

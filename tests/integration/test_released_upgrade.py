@@ -334,5 +334,9 @@ class FromFifthRelease(Upgrade, harness.TestCase):
         return self.skus, [f"{sku}-{order}" for sku in self.skus for order in ("held", "rest")]
 
 
+class FromPreviousRelease(FromFifthRelease):
+    commit = released.PREVIOUS
+
+
 if __name__ == "__main__":
     harness.main()

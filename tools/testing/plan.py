@@ -56,9 +56,9 @@ class Part:
     steps: Mapping[str, Sequence[str]] = field(default_factory=dict)  # commands that run before its tests
 
 
-def releases(build: Build) -> dict[str, list[str]]:
+def releases(build: Build, *options: str) -> dict[str, list[str]]:
     """Returns the step that builds the earlier releases. It needs the Python stubs of the given build."""
-    command = ["/usr/bin/python3", "-B", "tests/integration/released.py"]
+    command = ["/usr/bin/python3", "-B", "tests/integration/released.py", *options]
     return {"earlier releases": ["env", f"HOLDFAST_BUILD={build.directory}", *command]}
 
 

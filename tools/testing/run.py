@@ -65,7 +65,7 @@ def run_gate(steps: Steps) -> None:
     if not (
         steps.run(build_step(plan.PLAIN, plain, "layers") | packages)
         and steps.run(build_step(plan.ASAN, sanitized))
-        and steps.run(plan.releases(plan.PLAIN))
+        and steps.run(plan.releases(plan.PLAIN, "--gate"))
     ):
         return
     steps.run({"lint": [*PYTHON, "tools/lint/lint.py", "--changed"]})
