@@ -275,6 +275,12 @@ static void announce(struct playground *playground)
             playground->has_tls ? "s" : "", (int)strcspn(endpoints, ","), endpoints,
             playground->directory.path, playground->is_detached ? "" : " in another terminal");
     suggest_commands(playground);
+    if (!playground->has_access && strcmp(playground->layout.listen_host, PLAYGROUND_HOST) != 0) {
+        fprintf(
+            stderr,
+            "\nWithout --access, any program that reaches these ports can change stock, but the\n"
+            "console refuses changes from outside this machine or container.\n");
+    }
     if (playground->is_detached) {
         fprintf(stderr, "\nTo stop the cluster, run: kill %d\n", (int)getpid());
         playground_detach_finish(&playground->detach);
@@ -304,12 +310,12 @@ static void init_processes(struct playground *playground)
     struct playground_processes *processes = &playground->processes;
     const struct playground_layout *layout = &playground->layout;
     const char *directory = playground->directory.path;
-    playground_nodes_init(playground->nodes, layout->nodes, directory, layout->port);
+    playground_nodes_init(playground->nodes, directory, layout);
     for (int i = 0; i < layout->nodes; i++) {
         processes->all[processes->count++] = &playground->nodes[i].process;
     }
     if (layout->has_gateway) {
-        playground_gateway_init(&playground->gateway, directory, layout->gateway_port);
+        playground_gateway_init(&playground->gateway, directory, layout);
         processes->all[processes->count++] = &playground->gateway.process;
     }
 }
@@ -414,6 +420,9 @@ static bool nodes_given;
 static bool port_given;
 static const char *const node_counts[] = {"1", "3", NULL};
 static int count_choice = 1; /* an index into `node_counts` */
+/* A server has one listen address, and it must include the advertised one. */
+static const char *const listen_hosts[] = {PLAYGROUND_HOST, "0.0.0.0", NULL};
+static int listen_choice; /* an index into `listen_hosts` */
 
 static void run_playground(struct cli *cli)
 {
@@ -424,6 +433,7 @@ static void run_playground(struct cli *cli)
         .port = port_given ? (int)port : 0,
         .has_gateway = has_gateway || gateway_port != 0,
         .gateway_port = (int)gateway_port,
+        .listen_host = listen_hosts[listen_choice],
     };
     if (!playground.is_detached || playground_detach_fork(&playground.detach, cli)) {
         run(&playground, directory, &programs);
@@ -452,6 +462,9 @@ const struct subcommand playground_subcommand = {
         "With --access, the line \"token: TOKEN\" is printed before the ready line. This is the "
         "admin token, which is stored in DIR/admin.token. Use it to log in to the console and to "
         "create users. Give --access and --tls again when you resume a playground.\n\n"
+        "In a container, use --listen 0.0.0.0, and publish the client ports under the same "
+        "numbers, because the nodes still advertise 127.0.0.1. Add --access, or the console "
+        "refuses changes from outside the container.\n\n"
         "With --gateway, the line \"gateway: HOST:PORT\" is printed before the ready line. The "
         "gateway's files are gateway.command, gateway.pid and gateway.log. At startup it reads "
         "additional options from DIR/gateway.conf.\n\n"
@@ -469,6 +482,8 @@ const struct subcommand playground_subcommand = {
             "Directory for data and logs (default: a temporary directory, removed on exit)"),
         NUMBER_OPTION("port", &port, "BASE", 1, UINT16_MAX,
                       "First port to use; each node needs two", .given = &port_given),
+        CHOICE_OPTION("listen", &listen_choice, "HOST", listen_hosts,
+                      "Address of the client and gateway ports: 127.0.0.1 or 0.0.0.0"),
         FLAG_OPTION("detach", &playground.is_detached,
                     "Return when the cluster is ready, and keep it running in the background"),
         FLAG_OPTION("access", &playground.has_access,

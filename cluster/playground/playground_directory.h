@@ -10,6 +10,9 @@
 
 #include "base/error.h"
 
+/* The host of the peer ports, and of all addresses that a playground advertises or prints. */
+#define PLAYGROUND_HOST "127.0.0.1"
+
 struct playground_layout {
     int nodes; /* 0 if not specified */
     int port;  /* the first port; each node needs two; 0 if not specified */
@@ -17,6 +20,8 @@ struct playground_layout {
     /* 0 if not specified. The directory does not record the gateway's settings, because the gateway
      * has no data. */
     int gateway_port;
+    /* The IPv4 address of the client and gateway ports. The directory does not record it. */
+    const char *listen_host;
 };
 
 struct playground_directory {

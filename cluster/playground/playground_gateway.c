@@ -11,11 +11,15 @@
 
 #include "base/shell.h"
 
-void playground_gateway_init(struct playground_gateway *gateway, const char *directory, int port)
+void playground_gateway_init(struct playground_gateway *gateway, const char *directory,
+                             const struct playground_layout *layout)
 {
     playground_process_init(&gateway->process, "the gateway", directory, "gateway",
                             playground_path(directory, "gateway", ".conf"));
-    snprintf(gateway->address, sizeof gateway->address, "127.0.0.1:%d", port);
+    snprintf(gateway->address, sizeof gateway->address, PLAYGROUND_HOST ":%d",
+             layout->gateway_port);
+    snprintf(gateway->listen_address, sizeof gateway->listen_address, "%s:%d", layout->listen_host,
+             layout->gateway_port);
 }
 
 static bool create_configuration_if_missing(const char *path, struct error *error)
@@ -38,7 +42,7 @@ bool playground_gateway_prepare(const struct playground_gateway *gateway, const 
     const char *configuration = gateway->process.identifying_arg;
     struct buffer command_line = {0};
     shell_append_quoted(&command_line, program);
-    buffer_printf(&command_line, " --address %s --endpoints %s --config ", gateway->address,
+    buffer_printf(&command_line, " --address %s --endpoints %s --config ", gateway->listen_address,
                   endpoints);
     shell_append_quoted(&command_line, configuration);
     buffer_append_bytes(&command_line, options);

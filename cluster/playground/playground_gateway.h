@@ -9,16 +9,19 @@
 #ifndef CLUSTER_PLAYGROUND_GATEWAY_H
 #define CLUSTER_PLAYGROUND_GATEWAY_H
 
+#include "playground_directory.h"
 #include "playground_process.h"
 
 struct playground_gateway {
-    char address[32];
+    char listen_address[32];
+    char address[32]; /* on loopback */
     /* The process is recognized by the path of the configuration file on its command line
      * (process.identifying_arg). */
     struct playground_process process;
 };
 
-void playground_gateway_init(struct playground_gateway *gateway, const char *directory, int port);
+void playground_gateway_init(struct playground_gateway *gateway, const char *directory,
+                             const struct playground_layout *layout);
 
 /* Writes the start script, with `options` added to the command line. Also creates the configuration
  * file if it is missing. */

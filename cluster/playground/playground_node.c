@@ -8,9 +8,10 @@
 
 #include "base/shell.h"
 
-void playground_nodes_init(struct playground_node *nodes, int count, const char *directory,
-                           int base_port)
+void playground_nodes_init(struct playground_node *nodes, const char *directory,
+                           const struct playground_layout *layout)
 {
+    int count = layout->nodes;
     assert(count >= 1 && count <= PLAYGROUND_NODES);
     for (int i = 0; i < count; i++) {
         struct playground_node *node = &nodes[i];
@@ -21,9 +22,12 @@ void playground_nodes_init(struct playground_node *nodes, int count, const char 
         snprintf(name, sizeof name, "node-%d", node->id);
         playground_process_init(&node->process, title, directory, name,
                                 playground_path(directory, name, ""));
-        snprintf(node->client_address, sizeof node->client_address, "127.0.0.1:%d", base_port + i);
-        snprintf(node->peer_address, sizeof node->peer_address, "127.0.0.1:%d",
-                 base_port + count + i);
+        int port = layout->port + i;
+        snprintf(node->listen_address, sizeof node->listen_address, "%s:%d", layout->listen_host,
+                 port);
+        snprintf(node->client_address, sizeof node->client_address, PLAYGROUND_HOST ":%d", port);
+        snprintf(node->peer_address, sizeof node->peer_address, PLAYGROUND_HOST ":%d",
+                 port + count);
     }
 }
 
@@ -53,8 +57,11 @@ bool playground_node_prepare(const struct playground_node *node, const char *hol
     shell_append_quoted(&command_line, holdfastd);
     buffer_printf(&command_line, " --id %d --data ", node->id);
     shell_append_quoted(&command_line, data);
-    buffer_printf(&command_line, " --client-address %s --peer-address %s", node->client_address,
+    buffer_printf(&command_line, " --client-address %s --peer-address %s", node->listen_address,
                   node->peer_address);
+    if (strcmp(node->listen_address, node->client_address) != 0) {
+        buffer_printf(&command_line, " --advertise-client %s", node->client_address);
+    }
     buffer_append_bytes(&command_line, options);
     bool ok = playground_process_write_script(&node->process, buffer_bytes(&command_line), error);
     buffer_free(&command_line);

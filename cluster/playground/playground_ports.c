@@ -8,13 +8,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-/* Returns true if a server can listen on this loopback port. Otherwise *failure is the errno. */
-static bool is_free(int port, int *failure)
+/* Returns true if a server can listen on this port. Otherwise *failure is the errno. */
+static bool is_free(const char *host, int port, int *failure)
 {
     struct sockaddr_in address = {
         .sin_family = AF_INET,
         .sin_port = htons((uint16_t)port),
-        .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
+        .sin_addr.s_addr = inet_addr(host),
     };
     int one = 1;
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
@@ -55,7 +55,7 @@ static bool gateway_port_is_free(const struct playground_layout *layout, struct 
                          "another with --gateway-port",
                          port, layout->port, last_port(layout));
     }
-    return is_free(port, &failure) ||
+    return is_free(layout->listen_host, port, &failure) ||
            error_set(error,
                      "cannot use port %d for the gateway: %s; choose another with --gateway-port",
                      port, strerror(failure));
@@ -65,7 +65,8 @@ bool playground_ports_are_free(const struct playground_layout *layout, struct er
 {
     for (int port = layout->port; port <= last_port(layout); port++) {
         int failure;
-        if (!is_free(port, &failure)) {
+        bool is_client_port = port < layout->port + layout->nodes;
+        if (!is_free(is_client_port ? layout->listen_host : PLAYGROUND_HOST, port, &failure)) {
             return error_set(
                 error,
                 "cannot use port %d: %s; ports %d to %d are needed, choose others with --port",

@@ -62,6 +62,7 @@ gate_cases = {
   'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
   'last_unit': ['LastUnit.test_orders_of_two_skus'],
   'log_loss': ['LogLoss.test_zeros_from_a_batch_boundary'],
+  'playground': ['Playground.test_listen'],
   'possible_loss': ['VotedOnACopy.test_a_crashed_node_logs_the_orders_that_it_discards'],
   'power_cut': ['PowerCut.test_once_at_all_nodes'],
   'recovery_advice': ['TwoReverted.test_the_intact_node_was_killed'],

@@ -255,6 +255,35 @@ class Playground(CommandCase):
             self.assertEqual(again.stdout, started.stdout)
             stop()
 
+    def test_listen(self):
+        """A port that is bound to 127.0.0.1 refuses connections to the other loopback addresses."""
+        other = "127.0.0.2"
+
+        def is_open(port):
+            with socket.socket() as probe:
+                return probe.connect_ex((other, port)) == 0
+
+        directory = WORK.new("playground-data")
+        listen = ("--listen", "0.0.0.0")
+        with self.free_base() as base:
+            endpoints = [f"127.0.0.1:{base + number}" for number in range(3)]
+            for options, expected in ((listen, [0, 1, 2, 6]), ((), [])):
+                started, stop = self.detach(base, directory, "--gateway-port", base + 6, *options)
+                self.assertEqual(started.stdout, f"gateway: 127.0.0.1:{base + 6}\nready: {','.join(endpoints)}\n")
+                self.assertEqual([number for number in range(7) if is_open(base + number)], expected)
+                self.assertEqual("Without --access" in started.stderr, bool(options))
+                status = self.run_holdfast("cluster", "status", "-o", "json", endpoints=",".join(endpoints)).stdout
+                self.assertEqual(set(re.findall(r'"client_address":"([^"]+)"', status)), set(endpoints))
+                stop()
+
+            started, stop = self.detach(base, directory, "--gateway-port", base + 6, *listen, "--access", "--tls")
+            self.assertNotIn("Without --access", started.stderr)
+            stop()
+
+            with socket.create_server((other, base + 1)):
+                self.assertIn(f"cannot use port {base + 1}", self.run_holdfast("playground", "--port", base, *listen, status=USAGE).stderr)
+            self.assertIn("0.0.0.0", self.run_holdfast("playground", "--port", base, "--listen", other, status=USAGE).stderr)
+
     def test_access_from_the_environment(self):
         token_file = WORK.new("token") / "admin.token"
         token_file.write_text("a-token-that-is-long-enough-for-an-admin\n")
