@@ -66,11 +66,12 @@ static void append_script(struct buffer *out, const struct playground_process *p
      *
      * To recognize an instance, grep searches its command line for identifying_arg: -z splits the
      * input at NULs, -x and -F match a whole argument literally, and -q and -s suppress all output.
+     * The pattern is not an argument, because grep itself may have a pid of an earlier container.
      */
-    buffer_printf(out, " 2>/dev/null)\nif grep -qszxF -e ");
+    buffer_printf(out, " 2>/dev/null)\nif printf %%s ");
     shell_append_quoted(out, process->identifying_arg);
     buffer_printf(out,
-                  " \"/proc/$pid/cmdline\"; then\n"
+                  " | grep -qszxF -f - \"/proc/$pid/cmdline\"; then\n"
                   "    echo \"%s is already running as process $pid\" >&2\n"
                   "    exit 1\n"
                   "fi\n"

@@ -255,6 +255,15 @@ class Playground(CommandCase):
             self.assertEqual(again.stdout, started.stdout)
             stop()
 
+    def test_a_stale_process_id_that_the_start_script_reuses(self):
+        """A restarted container uses the same few ids again. "self" is the id of whichever process looks it up."""
+        directory = WORK.new("playground-data")
+        (directory / "node-1.pid").write_text("self\n")
+        with self.free_base() as base:
+            started, stop = self.detach(base, directory, "--nodes", 1)
+            self.assertEqual(started.stdout, f"ready: 127.0.0.1:{base}\n")
+            stop()
+
     def test_listen(self):
         """A port that is bound to 127.0.0.1 refuses connections to the other loopback addresses."""
         other = "127.0.0.2"
