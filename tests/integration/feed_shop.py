@@ -1,11 +1,10 @@
-"""Applies and undoes a feed while orders run, and checks every stock level. Shared by a test and bench/feed-scale."""
+"""Applies and undoes a feed while orders run, and checks every stock level."""
 
 import collections
 import contextlib
 import csv
 import datetime
 import json
-import os
 import random
 import threading
 import time
@@ -14,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness  # first: it finds grpcio and the stubs
-from harness import HOLDFAST, WORK, wait_until
+from harness import WORK, wait_until
 
 # mypy takes the folder cluster/ for this module.
 from cluster import Client, Cluster, deduct, reserve, verdict_name  # type: ignore[attr-defined]
@@ -31,12 +30,6 @@ def sku_of(row: int) -> str:
 def observed(row: int) -> int:
     """The feed corrects every second row."""
     return INITIAL + row % 2 * (row % 1000 - 500)
-
-
-def peak_mib(pid: int) -> float:
-    """The peak resident memory of a process."""
-    status = Path(f"/proc/{pid}/status").read_text()
-    return next((int(each.split()[1]) / 1024 for each in status.splitlines() if each.startswith("VmHWM:")), 0)
 
 
 class Shop:
@@ -77,32 +70,12 @@ class Shop:
                 stop.set()
             seller.result()
 
-    def node_seconds(self) -> float:
-        """The node's processor time."""
-        return time.clock_gettime(~self.cluster.leader().process.pid << 3 | 2)
-
-    def run(self, *arguments: object) -> tuple[dict[str, object], dict[str, float]]:
-        """Runs a command, and returns its summary and its cost."""
-        begun, node_before, orders_before = time.monotonic(), self.node_seconds(), self.orders
-        with (self.directory / "messages").open("w") as messages, (self.directory / "output").open("w") as output:
-            command = [HOLDFAST, *arguments, "-o", "json", "--endpoints", self.cluster.endpoints]
-            process = harness.spawn(command, stdout=output, stderr=messages)
-        # The peak that wait4 reports would include this process's memory, from before the exec.
-        memory = 0.0
-        while (ended := os.wait4(process.pid, os.WNOHANG))[0] == 0:
-            memory = peak_mib(process.pid) or memory
-            time.sleep(0.01)
-        process.returncode = os.waitstatus_to_exitcode(ended[1])
-        if process.returncode != 0:
-            raise AssertionError((self.directory / "messages").read_text())
-        cost = {
-            "elapsed s": time.monotonic() - begun,
-            "processor s, command and node": ended[2].ru_utime + ended[2].ru_stime + self.node_seconds() - node_before,
-            "peak MiB, command": memory,
-            "peak MiB, node": peak_mib(self.cluster.leader().process.pid),
-            "orders meanwhile": self.orders - orders_before,
-        }
-        return json.loads((self.directory / "output").read_text()), cost
+    def run(self, *arguments: object) -> dict[str, object]:
+        """Runs a command, and returns its summary."""
+        done = harness.holdfast(*arguments, "-o", "json", endpoints=self.cluster.endpoints, timeout=600)
+        if done.returncode != 0:
+            raise AssertionError(done.stderr)
+        return dict(json.loads(done.stdout))
 
     def write(self, quantities: Iterator[int]) -> Path:
         """Writes a stock list."""
@@ -127,21 +100,18 @@ class Shop:
             raise AssertionError(f"wrong stock levels after the {step}: {(wrong + list(found))[:20]}")
 
 
-def apply_and_undo(cluster: Cluster, rows: int) -> dict[str, float]:
-    """Loads an empty cluster, applies a feed and undoes it. Checks the levels after both, and returns their costs."""
+def apply_and_undo(cluster: Cluster, rows: int) -> None:
+    """Loads an empty cluster, applies a feed and undoes it. Checks the levels after both."""
     shop = Shop(cluster, rows)
     shop.run("import", shop.write(INITIAL for _ in range(rows)))
     as_of = time.time() + 0.02
     path = shop.write(map(observed, range(rows)))
     wait_until(lambda: time.time() > as_of + 0.02, "the clock stands still")
     with shop.selling():
-        summary, feed = shop.run(
-            "import", path, "--as-of", datetime.datetime.fromtimestamp(as_of, datetime.UTC).isoformat()
-        )
+        summary = shop.run("import", path, "--as-of", datetime.datetime.fromtimestamp(as_of, datetime.UTC).isoformat())
     if (summary["lines"], summary["stale"], summary["refused"]) != (rows, 0, 0):
         raise AssertionError(f"the feed did not apply all {rows} rows: {summary}")
     shop.check_levels(map(observed, range(rows)), "feed")
     with shop.selling():
-        _, undo = shop.run("undo", summary["import_id"])
+        shop.run("undo", summary["import_id"])
     shop.check_levels((INITIAL for _ in range(rows)), "undo")
-    return {f"{step}: {name}": value for step, cost in (("feed", feed), ("undo", undo)) for name, value in cost.items()}

@@ -1,8 +1,5 @@
 #!/usr/bin/python3
-"""Applies a feed while orders run, undoes it, and checks every stock level after each step.
-
-It does not check the cost. bench/feed-scale measures how that grows with the number of rows.
-"""
+"""Applies a feed while orders run, undoes it, and checks every stock level after each step."""
 
 import feed_shop
 import harness
