@@ -11,6 +11,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 SOURCES = HERE.parents[1]
+IS_CLONE = (SOURCES / ".git").exists()
 COMPRESSION_LEVEL = int(os.environ.get("HOLDFAST_COMPRESSION_LEVEL", "6"))  # tests use 0
 
 
@@ -37,6 +38,8 @@ def version() -> str:
 
 @functools.cache
 def commit_time() -> int:
+    if not IS_CLONE:  # git archive gives every file the time of the commit
+        return int((SOURCES / "meson.build").stat().st_mtime)
     return int(run("git", "log", "-1", "--format=%ct"))
 
 

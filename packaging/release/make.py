@@ -19,7 +19,7 @@ import client_packages
 import library_sources
 import notices
 import server_packages
-from common import SOURCES, ReleaseError, copy_sources, run, version, write_tarball
+from common import IS_CLONE, SOURCES, ReleaseError, copy_sources, run, version, write_tarball
 
 CHECKSUMS = "SHA256SUMS"
 TARBALL_README = """\
@@ -142,7 +142,8 @@ def make(build: Build, output: Path, parts: list[str]) -> None:
     """Replaces `output` only when all parts are complete."""
     if output.exists() and not (output / CHECKSUMS).exists():
         raise ReleaseError(f"{output} exists and is not a release. Move it away first.")
-    run(SOURCES / "tools/version.py", "--check")
+    if IS_CLONE:  # the check needs Git, and the programs take their version from meson.build alone
+        run(SOURCES / "tools/version.py", "--check")
     with tempfile.TemporaryDirectory() as temporary:
         files = Path(temporary, "release")
         files.mkdir()

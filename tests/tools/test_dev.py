@@ -1,4 +1,7 @@
-"""./dev installs only what a command needs. It runs here on a small project, with a fake package manager."""
+"""./dev installs only what a command needs, and nothing if it cannot work.
+
+It runs here on a small project, with a fake package manager.
+"""
 
 import os
 import pathlib
@@ -31,6 +34,8 @@ class DevCase(unittest.TestCase):
         shutil.copy(SOURCES / "dev", self.directory)
         (self.directory / "meson.build").write_text(PROJECT)
         (self.directory / "meson_options.txt").write_text(OPTIONS)
+        (self.directory / ".git").mkdir()
+        self.write_script("packaging/libraft", '[ -z "$NO_DEBIAN_ARCHIVE" ]')
         for name, text in FAKES.items():
             self.write_script(f"bin/{name}", text)
 
@@ -65,6 +70,51 @@ class NamedTests(DevCase):
             output, installed = self.dev(f"test {arguments}", status)
             self.assertIn(expected, output)
             self.assertNotIn("postgresql", installed)
+
+
+class Systems(DevCase):
+    def assert_refused(self, reason, **variables):
+        for command in ("demo", "build", "test", "deps", "release tarball"):
+            with self.subTest(command):
+                output, installed = self.dev(command, 1, **variables)
+                self.assertIn(reason, output)
+                self.assertIn("docker build -t holdfast .", output)
+                self.assertEqual(installed, set())
+
+    def test_an_old_bash(self):
+        self.write_script("old-bash", "BASH_VERSION='3.2.57(1)-release'")
+        self.assert_refused("bash 3.2.57(1)-release is too old", BASH_ENV=str(self.directory / "old-bash"))
+
+    def test_no_apt(self):
+        path = self.directory / "without-apt"
+        path.mkdir()
+        for name in ("bash", "dirname", "mkdir", "readlink"):
+            (path / name).symlink_to(shutil.which(name))
+        self.assert_refused("apt-get was not found", PATH=str(path))
+
+    def test_packages_that_are_not_available(self):
+        self.assert_refused("lack libisal-dev node-llhttp.", UNAVAILABLE="libisal-dev libllhttp-dev node-llhttp")
+
+    def test_no_source_of_libraft(self):
+        self.assert_refused("lack libraft-dev 0.22.1", UNAVAILABLE="libraft-dev", NO_DEBIAN_ARCHIVE="1")
+
+    def test_the_available_packages_decide(self):
+        alternatives = {"libllhttp-dev", "node-llhttp", "libraft-dev"}
+        self.assertEqual(self.dev("deps")[1] & alternatives, {"libllhttp-dev", "libraft-dev"})
+        self.assertEqual(self.dev("deps", UNAVAILABLE="libllhttp-dev libraft-dev")[1] & alternatives, {"node-llhttp"})
+
+    def test_a_complete_system_needs_no_root(self):
+        self.write_script("bin/dpkg-query", "echo installed")
+        self.write_script("bin/apt-get", "exit 100")
+        self.dev("deps", UNAVAILABLE="libraft-dev")
+
+    def test_no_clone(self):
+        (self.directory / ".git").rmdir()
+        for command in ("test", "test --full", "test quick", "check", "lint", "release"):
+            output, installed = self.dev(command, 1)
+            self.assertIn("requires a Git clone", output)
+            self.assertEqual(installed, set())
+        self.assertIn("gcc", self.dev("deps")[1])
 
 
 if __name__ == "__main__":
