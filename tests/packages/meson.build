@@ -5,4 +5,5 @@ foreach name : ['compose', 'helm', 'helm_safety']
   test(name, python, args: files('test_@0@.py'.format(name)), suite: ['packages', 'integration', 'full'], env: integration_environment,
     depends: [holdfastd, gateway, holdfast, integration_stubs], timeout: 240)
 endforeach
+test('image_sources', python, args: files('test_image_sources.py'), suite: ['packages', 'scripts'], timeout: 60)
 test('library_sources', python, args: files('test_library_sources.py'), suite: ['packages', 'full'], env: integration_environment, timeout: 60)
