@@ -130,6 +130,10 @@ class WholeSale(harness.TestCase):
         request.request_id = uuid.uuid4().hex
         self.assertEqual(self.ledger.call(method, request).verdict, pb.OK)
 
+    def lines_of(self, order, sku):
+        lines = self.ledger.call("GetOrder", get_order(order)).order.lines
+        return [pb.Line(sku=sku, warehouse=each.warehouse, quantity=each.reserved) for each in lines if each.sku == sku]
+
     def state(self, order):
         return self.ledger.call("GetOrder", get_order(order)).order.state
 
@@ -314,6 +318,7 @@ class WholeSale(harness.TestCase):
         for warehouse in (1, 2):
             self.call("SetPolicy", pb.SetPolicyRequest(sku="SOCKS", warehouse=warehouse, lots_required=True))
         self.pay("by-lot", "in review")
+        self.assertEqual(self.approve("by-lot"), 409)  # it is not sold
         self.try_to_ship("by-lot")
         self.cancel("by-lot", "refunded")
 
@@ -346,6 +351,35 @@ class WholeSale(harness.TestCase):
         self.assertEqual(shipped, {"RUNNER": 25, "SOCKS": 70, "LACES": 1})
         for each in self.ledger.call("SumStock", pb.SumStockRequest(skus=list(INITIAL_STOCK))).sums:
             self.assertEqual((each.on_hand, each.reserved), (INITIAL_STOCK[each.sku] - shipped[each.sku], 0))
+
+    def approve(self, order):
+        return self.shop.request(f"/order/approve?id={order}", "")["http"]
+
+    def test_the_rest_ships_after_a_dropped_line(self):
+        self.buy("set", SOCKS=2, LACES=1)
+        self.pay("set")
+        self.assertEqual(self.approve("set"), 409)
+        self.call("ReturnOrder", pb.ReturnOrderRequest(order_id="set", lines=self.lines_of("set", "LACES")))
+        self.try_to_ship("set")
+        self.assertEqual((self.shop.status("set"), self.approve("set")), ("in review", 200))
+
+        # The parcel leaves although the refund fails.
+        refund = self.shop.data / "differences" / "pay-set"
+        refund.mkdir()
+        self.try_to_ship("set")
+        self.assertEqual(self.parcels, {"set"})
+        self.shop.kill()
+        refund.rmdir()
+        self.shop.restart()
+        wait_until(refund.exists, "the difference is refunded")
+        self.assertEqual(json.loads(refund.read_text()), {"LACES": 1})
+        self.assertEqual(list((self.shop.data / "refunds").iterdir()), [])
+
+        self.buy("enlarged", SOCKS=1)
+        self.call("Reserve", pb.ReserveRequest(order_id="enlarged", lines=[line("SOCKS", 2)], mode="SET_LINES"))
+        self.pay("enlarged")
+        self.try_to_ship("enlarged")
+        self.assertEqual((self.approve("enlarged"), self.shop.status("enlarged")), (409, "in review"))
 
     def test_whole_sale(self):
         self.before_the_sale()

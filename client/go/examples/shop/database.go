@@ -20,7 +20,7 @@ type database struct {
 }
 
 func openDatabase(directory string) (*database, error) {
-	for _, table := range []string{"sales", "orders", "refunds"} {
+	for _, table := range []string{"sales", "orders", "refunds", "differences"} {
 		if err := os.MkdirAll(filepath.Join(directory, table), 0o700); err != nil {
 			return nil, err
 		}

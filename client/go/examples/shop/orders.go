@@ -42,6 +42,9 @@ type order struct {
 	CreatedAt time.Time
 	PaymentID string
 	PaidAt    time.Time // when the shop learned of the payment
+
+	Dropped            map[string]int64 // by SKU, the units of Lines that will not ship
+	DifferenceRefunded bool
 }
 
 // checkOut stores the cart as an order, and holds its units. A double click finds the stored order.
@@ -127,17 +130,60 @@ func (s *shop) checkShipment(ctx context.Context, o *order) (status, error) {
 	if reply.GetOrder().GetState() == pb.Order_RETURNED {
 		return refunding, nil
 	}
-	sold := map[string]int64{}
-	for _, line := range reply.GetOrder().GetLines() { // one for each SKU and warehouse
-		sold[line.Sku] += line.Deducted - line.Returned
-	}
+	sold := soldUnits(reply.GetOrder())
 	for _, line := range o.Lines {
-		if sold[line.Sku] != line.Quantity {
-			o.Problem = fmt.Sprintf("the ledger shows %d of %d %s as sold", sold[line.Sku], line.Quantity, line.Sku)
+		if due := line.Quantity - o.Dropped[line.Sku]; sold[line.Sku] != due {
+			o.Problem = fmt.Sprintf("the ledger shows %d of %d %s as sold", sold[line.Sku], due, line.Sku)
 			return inReview, nil
 		}
 	}
 	return shipped, nil
+}
+
+func soldUnits(inLedger *pb.Order) map[string]int64 {
+	sold := map[string]int64{}
+	for _, line := range inLedger.GetLines() { // one for each SKU and warehouse
+		sold[line.Sku] += line.Deducted - line.Returned
+	}
+	return sold
+}
+
+// approve ends a review. The units that the ledger shows as sold will ship, and the others are dropped.
+func (s *shop) approve(ctx context.Context, orderID string) error {
+	return s.update(ctx, orderID, func(o *order) error {
+		if o.Status != inReview || o.PaymentID == "" {
+			return fmt.Errorf("%w: only a paid order in review can be approved", errConflict)
+		}
+		reply, err := s.ledger.GetOrder(ctx, &pb.GetOrderRequest{OrderId: o.ID})
+		if err != nil {
+			return err
+		}
+		if reply.GetOrder().GetState() != pb.Order_DEDUCTED {
+			return fmt.Errorf("%w: the order is not sold; deduct it in the console, or cancel it", errConflict)
+		}
+		if o.Dropped, err = droppedUnits(o.Lines, soldUnits(reply.GetOrder())); err != nil {
+			return err
+		}
+		o.Status, o.Problem = readyToShip, ""
+		return nil
+	})
+}
+
+func droppedUnits(paid []*pb.Line, sold map[string]int64) (map[string]int64, error) {
+	dropped := map[string]int64{}
+	for _, line := range paid {
+		dropped[line.Sku] = line.Quantity
+	}
+	for sku, quantity := range sold {
+		dropped[sku] -= quantity
+		if dropped[sku] < 0 {
+			return nil, fmt.Errorf("%w: more %s are sold than paid for; return the surplus", errConflict, sku)
+		}
+		if dropped[sku] == 0 {
+			delete(dropped, sku)
+		}
+	}
+	return dropped, nil
 }
 
 // update stores a change of an order, and then acts on it. It first completes any interrupted step. Otherwise a

@@ -30,6 +30,12 @@ func (s *shop) completeSteps(ctx context.Context, o *order) error {
 			next, err = s.restock(ctx, o)
 		case refunding:
 			next, err = refunded, s.refund(o.ID, o.PaymentID)
+		case shipped:
+			// A failure must not keep the parcel from leaving. resumeOrders tries again.
+			if err := s.refundDifference(o); err != nil {
+				log.Printf("cannot refund the dropped units of order %s: %v", o.ID, err)
+			}
+			return nil
 		default:
 			return nil
 		}
@@ -146,6 +152,24 @@ func statusWithoutStock(o *order) status {
 		return refunding
 	}
 	return cancelled
+}
+
+// refundDifference refunds the dropped units of a shipped order. Until the order ships, staff can drop more units or
+// cancel it, so the amount is not final.
+func (s *shop) refundDifference(o *order) error {
+	if len(o.Dropped) == 0 || o.DifferenceRefunded {
+		return nil
+	}
+	if err := s.refundPart(o.PaymentID, o.Dropped); err != nil {
+		return err
+	}
+	o.DifferenceRefunded = true
+	return s.db.save("orders", o.ID, o)
+}
+
+// refundPart stands in for a call to the payment provider, with "differences/PAYMENT-ID" as the idempotency key.
+func (s *shop) refundPart(paymentID string, units map[string]int64) error {
+	return s.db.save("differences", paymentID, units)
 }
 
 // refund stands in for a call to the payment provider, with the payment's id as the idempotency key.

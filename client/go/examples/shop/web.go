@@ -63,6 +63,8 @@ func (s *shop) route(w http.ResponseWriter, r *http.Request) (err error) {
 		err = s.cancel(ctx, id)
 	case "POST /order/ship":
 		err = s.ship(ctx, id)
+	case "POST /order/approve":
+		err = s.approve(ctx, id)
 	case "POST /sale/open":
 		nextPage, err = "/", s.setPhase(open)
 	case "POST /sale/close":
