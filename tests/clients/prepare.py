@@ -113,10 +113,10 @@ def node_client():
 
 
 def python_client():
-    """Returns the command of an interpreter that has the package. The package and its example must pass mypy."""
+    """Returns the command of an interpreter that has the package. The package and its examples must pass mypy."""
     python = tools.python_with(*PYTHON_PACKAGES)
     package = CLIENTS / "python"
-    example = package / "examples" / "checkout.py"
+    examples = [package / "examples/checkout.py", *sorted(package.glob("examples/shop/*.py"))]
 
     def build(place):
         ignored = shutil.ignore_patterns("build", "dist", "*.egg-info")
@@ -125,9 +125,9 @@ def python_client():
         offline = ("--no-index", "--disable-pip-version-check", "--no-deps", "--no-build-isolation")
         run(python, "-m", "pip", "install", "--quiet", *offline, "--target", site, copy, directory=place)
         options = ("--config-file", package / "pyproject.toml", "--cache-dir", os.devnull)
-        run(python, "-m", "mypy", *options, "holdfast", example, directory=site)
+        run(python, "-m", "mypy", *options, "holdfast", *examples, directory=site)
 
-    inputs = [*COMMON_INPUTS, package / "src", package / "setup.py", package / "pyproject.toml", example]
+    inputs = [*COMMON_INPUTS, package / "src", package / "setup.py", package / "pyproject.toml", *examples]
     place = tools.compiled("python-client", inputs, build, str(python))
     return ["env", f"PYTHONPATH={place / 'site'}", python, "-B"]
 

@@ -14,6 +14,12 @@ test('manual-samples', python,
 
 # Sanitizers would see nothing in these that other tests miss.
 if not sanitized
+  test('manual-checkouts', python,
+    args: files('test_checkouts.py'),
+    suite: ['manual', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 600)
   test('manual-payment-story', python,
     args: [files('test_payment_story.py'), 'Shops'],
     suite: ['manual', 'integration'],

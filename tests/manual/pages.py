@@ -5,7 +5,7 @@ Every block of commands or code is run by test_samples.py, unless an HTML commen
     <!-- not run: REASON -->    it cannot be run in a test
     <!-- run by: PATH -->       that test runs it
     <!-- compiled by: PATH -->  it is a fragment, which that test compiles
-    <!-- from: PATH -->         it is an exact excerpt of that file, which a test runs
+    <!-- from: PATH -->         it is an exact excerpt of that file or of a class in it, which a test runs
     <!-- file: NAME -->         it is saved under this name for a later block, as is a block of data
 
 `<!-- all samples not run: REASON -->` and `<!-- all samples run by: PATH -->` apply to a whole page.
@@ -70,13 +70,17 @@ def continued_page(page):
     return page.parent / found[1] if found else None
 
 
+def is_excerpt(text, source):
+    return text in source or textwrap.indent(text, "    ") in source
+
+
 def block_problem(block):
     """Why a block is neither run nor properly marked, or None."""
     if block.mark not in ("", *MARKS) or (block.mark and not block.argument):
         return f"invalid mark {block.mark!r}; tests/manual/pages.py lists the marks"
     if block.mark in ("run by", "compiled by", "from") and not (SOURCES / block.argument).is_file():
         return f"{block.argument} does not exist"
-    if block.mark == "from" and block.text not in (SOURCES / block.argument).read_text():
+    if block.mark == "from" and not is_excerpt(block.text, (SOURCES / block.argument).read_text()):
         return f"the block differs from {block.argument}; copy it again"
     if not block.mark and block.language not in RUNNABLE | DATA:
         return f"a block in the language {block.language!r} cannot be run; mark it as tests/manual/pages.py describes"

@@ -14,8 +14,8 @@ from holdfast.v1 import ledger_pb2 as pb
 from cluster import get_order, get_stock, line
 
 SHELVES = {"SOCKS": 4, "LACES": 2}
-CARTS = ({"SOCKS": 1}, {"SOCKS": 2}, {"LACES": 1}, {"SOCKS": 1, "LACES": 1})
-ACTIONS_PER_STORY = 50
+CARTS = ({"SOCKS": 1}, {"SOCKS": 2}, {"LACES": 1}, {"SOCKS": 1, "LACES": 1}, {"SOCKS": 2, "LACES": 1})
+ACTIONS_PER_STORY = 60
 CRASH_CHANCE, INTERLEAVING_CHANCE, DELAY_CHANCE, EXPIRY_CHANCE = 0.04, 0.1, 0.5, 0.3
 CHANCE_BEFORE_CALL = 0.4  # of an interleaving, while the shop's request is on the network
 SHIP, SHIPPED, REFUND, REVIEW, CLOSED = "ship", "shipped", "refunded", "review", "closed"
@@ -99,10 +99,12 @@ class Story:
             self.disturbed.add(order)
         return reply
 
-    def refund(self, order):
-        """The provider's refund, for which the order id is the idempotency key."""
+    def refund(self, order, idempotency_key, units=None):
+        """The provider's refund of some units, or else of the whole payment."""
         self.interrupt()
         self.refund_calls[order] += 1
+        first = self.refunds[order].setdefault(idempotency_key, units)
+        self.require(first == units, "two refunds have the same key", order)
         self.interrupt()
 
     # ---- actions that go through the shop ----
@@ -158,7 +160,7 @@ class Story:
         try:
             may_leave = self.shop.dispatch(order)
         except Crash:  # the warehouse finds a shipped order without a parcel
-            if self.shop.status(order) == SHIPPED and order not in self.parcels:
+            if self.shop.status(order) == SHIPPED and self.unsent(order):
                 self.send_parcel(order)
             raise
         finally:
@@ -166,11 +168,13 @@ class Story:
         if may_leave:
             self.send_parcel(order)
 
+    def unsent(self, order):
+        return collections.Counter(self.shop.cart(order)) - self.sent[order]
+
     def send_parcel(self, order):
-        self.require(order not in self.parcels, "an order is dispatched twice", order)
-        self.require(self.units(order, with_open=False) == self.sessions[order], "unsold units are dispatched", order)
-        self.parcels.add(order)
-        self.take_from_shelves(self.sessions[order], order)
+        self.require(self.unsent(order), "an order is dispatched twice", order)
+        self.require(self.units(order, with_open=False) == self.shop.cart(order), "unsold units are dispatched", order)
+        self.take_from_shelves(self.unsent(order), order)
 
     def dispatch(self):
         if order := self.pick(self.events):
@@ -185,35 +189,87 @@ class Story:
     def resume(self):
         self.shop.resume()
 
+    def review(self):
+        if order := self.pick([order for order in self.events if self.shop.status(order) == REVIEW]):
+            self.end_review(order)
+
+    def end_review(self, order):
+        """Staff follow "End a review" in the guide. Returns the status that the order should then have."""
+        if order in self.events and self.random.random() < 0.7:
+            self.send("Confirm" if self.shop.deducts_at_dispatch else "Deduct", order_id=order)
+            if self.units(order, with_open=True) - self.sent[order]:
+                self.seen["review: approve"] += 1
+                self.shop.approve(order)
+                return SHIP
+        self.cancelled.add(order)
+        if not self.sent[order]:
+            self.seen["review: cancel"] += 1
+            self.shop.cancel(order)
+            return REFUND if order in self.events else CLOSED
+        self.send("Release", order_id=order)
+        for sku, quantity in (self.units(order, with_open=False) - self.sent[order]).items():
+            assert self.send("ReturnOrder", order_id=order, lines=[line(sku, quantity)]).verdict == pb.OK
+        self.seen["review: mark as shipped"] += 1
+        self.shop.mark_shipped(order)
+        return SHIPPED
+
     # ---- actions in the ledger alone ----
 
     def take_from_shelves(self, cart, order):
         self.shelves.subtract(cart)
-        self.require(min(self.shelves[sku] for sku in cart) >= 0, "a unit is dispatched twice", order)
+        self.sent[order].update(cart)
+        self.require(all(self.shelves[sku] >= 0 for sku in cart), "a unit is dispatched twice", order)
+
+    def take_back(self, method, order, **lines):
+        """Staff take units from an order, but restock none that may have left. Returns whether they did."""
+        if order == self.protected or self.shop.status(order) == SHIPPED or (self.sent[order] and method != "Release"):
+            return False
+        if self.send(method, order_id=order, **lines).verdict != pb.OK:
+            return False
+        self.disturbed.add(order)
+        self.promised.pop(order, None)
+        return True
 
     def staff(self):
-        order = self.pick(self.sessions)
-        if order is None or order == self.protected or self.shop.status(order) == SHIPPED:
-            return
-        method = self.random.choice(["Cancel", "Release", "ReturnOrder"])
-        lines = {} if method == "Cancel" else {"lines": [line(self.random.choice(list(self.sessions[order])), 1)]}
-        if self.send(method, order_id=order, **lines).verdict == pb.OK:
+        if order := self.pick(self.sessions):
+            method = self.random.choice(["Cancel", "Release", "ReturnOrder"])
+            lines = {} if method == "Cancel" else {"lines": [line(self.random.choice(list(self.sessions[order])), 1)]}
+            self.seen[f"staff: {method}"] += self.take_back(method, order, **lines)
+
+    def pick_line(self):
+        """Picks an order of several lines that is ready to ship, and one of its lines."""
+        ready = [order for order in self.events if len(self.sessions[order]) > 1 and self.shop.status(order) == SHIP]
+        order = self.pick(ready)
+        return order, order and line(*self.random.choice(list(self.sessions[order].items())))
+
+    def drop_line(self):
+        order, dropped = self.pick_line()
+        if order:
+            method = "Release" if self.shop.deducts_at_dispatch else "ReturnOrder"
+            self.seen["dropped line"] += self.take_back(method, order, lines=[dropped])
+
+    def sell(self, method, order, **lines):
+        """Staff confirm or deduct. The shop may undo that only if it is asked to cancel. Returns whether they did."""
+        sold = self.units(order, with_open=False)
+        if self.send(method, order_id=order, **lines).verdict != pb.OK:
+            return False
+        self.promised[order] = self.units(order, with_open=method == "Confirm")
+        if method == "Deduct":
             self.disturbed.add(order)
-            self.promised.pop(order, None)
-            self.seen[f"staff: {method}"] += 1
+        if self.shop.deducts_at_dispatch:
+            self.take_from_shelves(self.units(order, with_open=False) - sold, order)
+        return True
 
     def staff_sale(self):
-        """Staff confirm an order, or deduct all or part of it. The shop may undo that only if it is asked to cancel."""
-        order = self.pick(self.sessions)
-        if order is None:
-            return
-        one_unit = {"lines": [line(next(iter(self.sessions[order])), 1)]}
-        method, lines = self.random.choice([("Confirm", {}), ("Confirm", {}), ("Deduct", {}), ("Deduct", one_unit)])
-        if self.send(method, order_id=order, **lines).verdict == pb.OK:
-            self.promised[order] = self.units(order, with_open=method == "Confirm")
-            self.seen[f"staff: {method}"] += 1
-            if method == "Deduct":
-                self.disturbed.add(order)
+        if order := self.pick(self.sessions):
+            unit = {"lines": [line(next(iter(self.sessions[order])), 1)]}
+            method, lines = self.random.choice([("Confirm", {}), ("Confirm", {}), ("Deduct", {}), ("Deduct", unit)])
+            self.seen[f"staff: {method}"] += self.sell(method, order, **lines)
+
+    def ship_part(self):
+        order, part = self.pick_line()
+        if order:
+            self.seen["partial shipment"] += self.sell("Deduct", order, lines=[part])
 
     def expire(self):
         """Lets a complete hold expire now.
@@ -256,15 +312,14 @@ class Story:
 
     @property
     def shop_actions(self):
-        return [self.second_tab, self.give_up, self.cancel, self.resume] + [self.new_order, self.pay, self.dispatch] * 3
+        rare = [self.second_tab, self.give_up, self.cancel, self.resume, self.review]
+        return rare + [self.new_order, self.pay, self.dispatch] * 3
 
     @property
     def ledger_actions(self):
-        return [self.resell, self.restock, self.deliver_delayed_request] + [
-            self.staff,
-            self.staff_sale,
-            self.expire,
-        ] * 2
+        frequent = [self.staff, self.staff_sale, self.expire, self.drop_line]
+        frequent += [self.ship_part] if self.shop.deducts_at_dispatch else []
+        return [self.resell, self.restock, self.deliver_delayed_request] + frequent * 2
 
     def act(self, actions):
         self.depth += 1
@@ -283,18 +338,17 @@ class Story:
                 self.require(self.outcomes.setdefault(order, status) == status, "an order has two outcomes", order)
 
     def finish(self):
-        """Lets everybody complete their work, and checks the books."""
+        """Lets everybody complete their work."""
         self.shop.resume()
         for order in self.carts:
             self.require(self.shop.status(order) not in UNFINISHED, "resuming leaves an order unfinished", order)
-        for order in self.events:
-            self.deliver(order)
+        for order in [order for order in self.carts if order in self.events or self.sent[order]]:
+            self.deliver(order)  # a customer who has received goods pays in the end
             self.dispatch_order(order)
             status = self.shop.status(order)
             self.seen[status] += 1
             self.require(status in (SHIPPED, REFUND, REVIEW), "a paid order has no outcome", order)
             self.require(status == SHIPPED or order in self.disturbed, "a paid order is lost", order)
-            self.require((status == SHIPPED) == (order in self.parcels), "a parcel has no shipped order", order)
         while self.delayed:
             self.deliver_delayed_request()
         for order, units in self.promised.items():
@@ -302,9 +356,14 @@ class Story:
             self.require(is_kept, "a sale by staff is undone", order)
         for order in self.carts:
             if self.shop.status(order) == REVIEW:
-                self.shop.cancel(order)
-                outcome = REFUND if order in self.events else CLOSED
+                outcome = self.end_review(order)
+                if outcome == SHIP:
+                    self.dispatch_order(order)
+                    outcome = SHIPPED
                 self.require(self.shop.status(order) == outcome, "an order cannot leave review", order)
+        self.shop.resume()
+
+    def check_books(self):
         refund_calls = self.refund_calls.copy()
         self.shop.resume()
         self.require(self.refund_calls == refund_calls, "a completed refund is repeated", "resume")
@@ -315,7 +374,12 @@ class Story:
             self.require(not is_refunded or (status == REFUND and order in self.events), "a refund is not due", order)
             if status in (REFUND, CLOSED):
                 self.require(not self.units(order, with_open=True), f"a {status} order keeps stock", order)
-            if order not in self.parcels:
+            self.require((status == SHIPPED) == bool(self.sent[order]), "a parcel has no shipped order", order)
+            missing = status == SHIPPED and collections.Counter(self.sessions[order]) - self.sent[order]
+            due = [missing] if missing else []
+            self.require(self.shop.partial_refunds(order) == due, "a difference is not refunded exactly", order)
+            self.seen["refunded difference"] += len(due)
+            if status != SHIPPED:
                 assert self.send("Cancel", order_id=order).verdict == pb.OK
         for sku, units in self.shelves.items():
             stock = self.ledger.call("GetStock", get_stock(sku)).stock
@@ -328,10 +392,12 @@ class Story:
         self.sessions = {}  # the cart of each order that went to payment
         self.events = {}  # the number of the last event of each paid order
         self.outcomes = {}
-        self.parcels, self.cancelled = set(), set()
+        self.sent = collections.defaultdict(collections.Counter)  # the units that have left for each order
+        self.cancelled = set()
         self.disturbed = set()  # the orders that have a reason not to ship
         self.promised = {}  # the units of each order that staff have confirmed or sold
         self.refund_calls = collections.Counter()
+        self.refunds = collections.defaultdict(dict)  # of each order, by idempotency key
         self.successors, self.first_ids = {}, {}  # see ledger_id
         self.delayed = []
         self.current = self.dispatching = self.protected = None
@@ -343,3 +409,4 @@ class Story:
             self.act(self.shop_actions + self.ledger_actions)
         self.is_calm = True
         self.finish()
+        self.check_books()

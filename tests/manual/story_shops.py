@@ -1,5 +1,6 @@
-"""The shops that payment_story.py drives: the manual's samples as they are printed, and the example shop in Go."""
+"""The shops that payment_story.py drives: the manual's two checkouts, and the example shop in Go."""
 
+import collections
 import concurrent.futures
 import contextlib
 import datetime
@@ -56,6 +57,22 @@ def run_samples(test, cluster, blocks):
     return names
 
 
+def open_shop(test, cluster, program, edit=None):
+    """Returns an instance of the class `program`, with a new database. `edit` replaces a text, to plant a bug."""
+    paths = [pages.SOURCES / f"client/python/examples/shop/{name}.py" for name in ("orders", "shop", "dispatch_shop")]
+    assert edit is None or sum(path.read_text().count(edit[0]) for path in paths) == 1, edit
+    names = {}
+    for path in paths:
+        source = path.read_text().replace(*edit) if edit else path.read_text()
+        module = sys.modules[path.stem] = types.ModuleType(path.stem)
+        exec(compile(source, path, "exec"), vars(module))
+        names.update(vars(module))
+    orders = names["Orders"](harness.WORK.new("shop") / "shop.db")
+    orders.write("PRAGMA synchronous = OFF")
+    test.addCleanup(orders.db.close)
+    return names[program](test.enterContext(holdfast.Client(cluster.endpoints, timeout=harness.seconds(10))), orders)
+
+
 class InterruptedLedger:
     def __init__(self, story, client):
         self.story, self.client = story, client
@@ -71,44 +88,38 @@ class InterruptedLedger:
 
         return self.story.call_ledger(lambda: self.story.reserve(fields["order_id"], call))
 
+    def list_history_iter(self, **fields):
+        return self.story.call_ledger(lambda: list(self.send("list_history_iter", fields)))
+
     def __getattr__(self, method):
         return lambda **fields: self.story.call_ledger(lambda: self.send(method, fields))
 
 
-class InterruptedDatabase:
-    def __init__(self, story, db):
-        self.story, self.db = story, db
-
-    def execute(self, *arguments):
-        cursor = self.db.execute(*arguments)
-        rows = cursor.fetchall()
-        self.story.interrupt()
-        return types.SimpleNamespace(
-            rowcount=cursor.rowcount, fetchall=lambda: rows, fetchone=lambda: rows[0] if rows else None
-        )
-
-
 class Guide:
-    """The program of one or more guides. `edit` replaces a text in it, to plant a bug."""
+    """A checkout of the manual. The story can interrupt it after each SQL statement, and around each call."""
 
     name = "guide"
     is_reentrant = True
 
-    def __init__(self, test, cluster, story, guides, edit=None):
-        text = "".join((pages.SOURCES / "docs/guides" / guide).read_text() for guide in guides)
-        names = run_samples(test, cluster, python_blocks(text))
-        if edit is not None:
-            (function,) = (part for block in python_blocks(text) for part in block.split("\n\n\n") if edit[0] in part)
-            exec(function.replace(*edit), names)
-        self.db = names["db"]
-        names["db"] = InterruptedDatabase(story, self.db)
-        names["ledger"] = InterruptedLedger(story, names["ledger"])
-        names["refund"], names["print"] = story.refund, self.alert
+    def __init__(self, test, cluster, story, program, edit=None):
         self.story, self.alerts = story, set()
-        self.code = types.SimpleNamespace(**names)
-        self.begin_checkout, self.cancel, self.give_up = self.code.begin_checkout, self.code.cancel, self.code.give_up
+        self.deducts_at_dispatch = program == "DispatchShop"
+        self.code = code = open_shop(test, cluster, program, edit)
+        self.db = code.orders.db
+        code.orders.read, code.orders.write = self.interrupted(code.orders.read), self.interrupted(code.orders.write)
+        code.ledger = InterruptedLedger(story, code.ledger)
+        code.send_refund, code.alert = story.refund, self.alert
+        self.begin_checkout, self.cancel, self.give_up = code.begin_checkout, code.cancel, code.give_up
 
-    def alert(self, _prefix, order, problem):
+    def interrupted(self, execute):
+        def execute_and_interrupt(statement, **values):
+            result = execute(statement, **values)
+            self.story.interrupt()
+            return result
+
+        return execute_and_interrupt
+
+    def alert(self, order, problem):
         if isinstance(problem, Exception):
             raise problem
         self.alerts.add(order)
@@ -120,14 +131,28 @@ class Guide:
                 self.story.require(self.status(order) != REVIEW or order in self.alerts, "a review has no alert", order)
 
     def is_refunded(self, order):
-        return self.story.refund_calls[order] > 0
+        return None in self.story.refunds[order].values()
+
+    def partial_refunds(self, order):
+        return [units for units in self.story.refunds[order].values() if units is not None]
+
+    def cart(self, order):
+        return json.loads(self.db.execute("SELECT cart FROM orders WHERE id = ?", [order]).fetchone()[0])
 
     def status(self, order):
         row = self.db.execute("SELECT status FROM orders WHERE id = ?", [order]).fetchone()
         return row and row[0]
 
     def pay(self, order, event):
-        self.code.on_payment_succeeded({"id": event, "order_id": order})
+        self.code.on_payment_succeeded(order)
+
+    def approve(self, order):
+        with contextlib.suppress(ValueError):  # the story checks the status that results
+            self.code.approve(order)
+
+    def mark_shipped(self, order):
+        with contextlib.suppress(ValueError):
+            self.code.mark_shipped(order)
 
     def dispatch(self, order):
         try:
@@ -138,6 +163,8 @@ class Guide:
 
 class ReleasedGuide(Guide):
     """The checkout and the outbox of release 0.3.0, put together as their text says."""
+
+    deducts_at_dispatch = False
 
     def __init__(self, test, cluster, story):
         def blocks(guide):
@@ -150,7 +177,13 @@ class ReleasedGuide(Guide):
         )
         checkout["ledger"] = outbox["ledger"] = InterruptedLedger(story, outbox["ledger"])
         self.code = types.SimpleNamespace(**{**checkout, **outbox})
-        self.db = self.code.db
+        self.story, self.db = story, self.code.db
+
+    def cart(self, order):
+        return self.story.sessions[order]
+
+    def approve(self, order):
+        self.cancel(order)  # that release had no other way out of a review
 
     def status(self, order):
         status = super().status(order)
@@ -189,6 +222,7 @@ class GoShop(grpc.GenericRpcHandler):
 
     name = "go"
     is_reentrant = False  # it locks an order during its calls
+    deducts_at_dispatch = False
     STATUSES = types.MappingProxyType(
         {"ready to ship": SHIP, "shipped": SHIPPED, "refunded": REFUND, "in review": REVIEW, "cancelled": CLOSED}
     )
@@ -237,6 +271,15 @@ class GoShop(grpc.GenericRpcHandler):
     def is_refunded(self, order):
         return (self.shop.data / "refunds" / f"pay-{order}").exists()
 
+    def partial_refunds(self, order):
+        path = self.shop.data / "differences" / f"pay-{order}"
+        return [json.loads(path.read_text())] if path.exists() else []
+
+    def cart(self, order):
+        row = self.row(order)
+        ordered = collections.Counter({each["sku"]: each["quantity"] for each in row["Lines"]})
+        return ordered - collections.Counter(row["Dropped"])
+
     def status(self, order):
         row = self.row(order)
         if row["Status"] in ("shipped", "refunded"):
@@ -279,6 +322,9 @@ class GoShop(grpc.GenericRpcHandler):
 
     def give_up(self, order):
         self.request(f"/order/give-up?id={order}")
+
+    def approve(self, order):
+        self.request(f"/order/approve?id={order}")
 
     def dispatch(self, order):
         return self.request(f"/order/ship?id={order}")["http"] == 200

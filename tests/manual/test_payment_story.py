@@ -18,15 +18,16 @@ from story_shops import GoShop, Guide, ReleasedGuide  # noqa: E402
 
 from cluster import Client  # noqa: E402
 
-AT_PAYMENT = ("checkout.md", "order-database.md")
-AT_DISPATCH = ("deduct-at-dispatch.md",)
+AT_PAYMENT, AT_DISPATCH = "Shop", "DispatchShop"
 STORIES = 200 if test_mode.FULL else 25
 MAX_STORIES_FOR_A_BUG = 1000
 SITUATIONS = (
     *("crash", "interleaving", "delayed request", "expiry", "resale", "staff: Cancel", "staff: Release"),
     *("event after ship", "event after shipped", "event after refunded", "shipped", "refunded", "review"),
     *("staff: Confirm", "staff: Deduct", "expiry between actions", "expiry within an action"),
+    *("dropped line", "review: approve", "review: cancel", "refunded difference"),
 )
+SITUATIONS_AT_DISPATCH = ("partial shipment", "review: mark as shipped")
 
 
 class Case(harness.TestCase):
@@ -46,7 +47,8 @@ class Shops(Case):
             story.play(seed)
             self.assertEqual(dict(story.violations), {})
         print(f"{STORIES} stories: {dict(sorted(story.seen.items()))}", flush=True)
-        self.assertEqual([each for each in SITUATIONS if story.seen[each] == 0], [])
+        situations = SITUATIONS + (SITUATIONS_AT_DISPATCH if story.shop.deducts_at_dispatch else ())
+        self.assertEqual([each for each in situations if story.seen[each] == 0], [])
 
     def test_deducting_at_payment(self):
         self.check(Guide, AT_PAYMENT)
@@ -72,10 +74,11 @@ class Bugs(Case):
         self.check({"a unit is dispatched twice"}, ReleasedGuide)
 
     def test_dispatch_without_a_comparison(self):
-        self.check({"a unit is dispatched twice"}, Guide, AT_PAYMENT, ("if is_intact(order_id):", "if True:"))
+        edit = ("if self.secured_units(order) == order.cart:\n            return", "if True:\n            return")
+        self.check({"a unit is dispatched twice"}, Guide, AT_PAYMENT, edit)
 
     def test_trusting_the_deduct_at_dispatch(self):
-        edit = ("        if is_intact(order_id):", "        if True:")
+        edit = (" and self.secured_units(order) == order.cart", "")
         # Staff must release a line just before the Deduct, which is rare among all the other actions.
         with mock.patch.multiple(
             Story,
@@ -85,29 +88,51 @@ class Bugs(Case):
             self.check({"unsold units are dispatched"}, Guide, AT_DISPATCH, edit)
 
     def test_giving_up_a_paid_order(self):
-        edit = ('change(order_id, "new", "releasing")', "ledger.release_all(order_id=order_id)")
+        edit = (
+            'if order.status == "new":\n            self.orders.update(order, status="releasing")',
+            "self.ledger.release_all(order_id=order_id)",
+        )
         self.check({"a paid order is lost"}, Guide, AT_DISPATCH, edit)
 
     def test_giving_up_a_confirmed_order(self):
         self.check({"a sale by staff is undone"}, Guide, AT_PAYMENT, (", unless_confirmed=True", ""))
 
     def test_a_payment_that_cancels_an_order_in_review(self):
-        edit = ("ELSE status", "WHEN 'review' THEN 'cancelling' ELSE status")
+        edit = ("self.after_payment(order)", '"cancelling" if order.status == "review" else self.after_payment(order)')
         self.check({"a sale by staff is undone"}, Guide, AT_PAYMENT, edit)
 
     def test_a_refund_that_does_not_reach_the_provider(self):
-        self.check({"a refund is lost"}, Guide, AT_PAYMENT, ("        refund(order_id)\n", ""))
+        edit = ("self.send_refund(order.id, idempotency_key=order.id)", "pass")
+        self.check({"a refund is lost"}, Guide, AT_PAYMENT, edit)
 
     def test_resuming_without_refunds(self):
-        self.check({"resuming leaves an order unfinished"}, Guide, AT_PAYMENT, ("'refund', 'review'", "'review'"))
+        self.check({"resuming leaves an order unfinished"}, Guide, AT_PAYMENT, ("'refunded'", "'refunded', 'refund'"))
 
     def test_a_refund_without_a_cancel(self):
-        edit = ("ledger.cancel(order_id=order_id).raise_for_verdict()", "pass")
+        edit = ("self.ledger.cancel(order_id=order.id).raise_for_verdict()", "pass")
         self.check({"a refunded order keeps stock"}, Guide, AT_PAYMENT, edit)
 
     def test_a_webhook_that_ignores_the_stored_result(self):
-        edit = ('if order["status"] == "paid":', 'if order["paid_at"]:')
+        comment = "  # in case the order is unknown"
+        edit = (comment, "\n        if (order := self.orders.load(order_id)).paid_at: self.sell(order)")
         self.check({"a stored result is decided again"}, Guide, AT_PAYMENT, edit)
+
+    def test_an_approval_that_keeps_the_cart(self):
+        self.check({"an order cannot leave review"}, Guide, AT_PAYMENT, (", cart=units", ""))
+
+    def test_resuming_without_differences(self):
+        self.check({"a difference is not refunded exactly"}, Guide, AT_PAYMENT, ("charged != cart", "FALSE"))
+
+    def test_cancelling_shipped_units(self):
+        edit = ('self.deduct_reasons(order) != {"SHOP_DISPATCH"}', "False")
+        self.check({"the ledger differs from the shelf"}, Guide, AT_DISPATCH, edit)
+
+    def test_dispatching_what_staff_have_shipped(self):
+        edit = ('"SHOP_DISPATCH" in self.deduct_reasons(order) and ', "")
+        self.check({"an order is dispatched twice"}, Guide, AT_DISPATCH, edit)
+
+    def test_updates_without_optimistic_locking(self):
+        self.check({"an order has two outcomes"}, Guide, AT_PAYMENT, (" AND version = :version", ""))
 
 
 if __name__ == "__main__":

@@ -91,18 +91,20 @@ class Samples(harness.TestCase):
     def test_the_checkout_guide_by_way_of_the_python_client(self):
         self.check("README.md", "client/python/README.md", "docs/guides/checkout.md")
 
-    def check_payments(self, guide, function):
-        page = harness.WORK.new("page") / guide
-        shutil.copy(pages.SOURCES / "docs/guides/checkout.md", page.parent)
-        cases = f"```python\nimport payment_cases\npayment_cases.{function}(globals())\n```\n"
-        page.write_text((pages.SOURCES / "docs/guides" / guide).read_text() + cases)
+    def test_the_checkouts_start_afresh_without_their_databases(self):
+        guides = [f"docs/guides/{guide}.md" for guide in ("checkout", "order-database", "deduct-at-dispatch")]
+        removal = harness.WORK.new("page") / "removal.md"
+        removal.write_text("```python\nimport os\nos.remove('shop.db')\nos.remove('dispatch.db')\n```\n")
+        self.check(*guides, removal, *guides)
+
+    def test_each_checkout_runs_as_a_program_and_can_run_again(self):
+        page = harness.WORK.new("page") / "programs.md"
+        commands = [
+            f"PYTHONPATH=.python {sys.executable} -B client/python/examples/shop/{name}.py    # => dispatch: True\n"
+            for name in ("shop", "dispatch_shop")
+        ]
+        page.write_text(f"```sh\n{''.join(commands * 2)}```\n")
         self.check(page)
-
-    def test_hard_cases_of_deducting_at_payment(self):
-        self.check_payments("order-database.md", "check_deduct_at_payment")
-
-    def test_hard_cases_of_deducting_at_dispatch(self):
-        self.check_payments("deduct-at-dispatch.md", "check_deduct_at_dispatch")
 
     def test_curl_does_not_retry(self):
         """Without a majority, a node answers 503. A retry would print a warning, and wait."""
