@@ -12,6 +12,7 @@
 #include <sys/stat.h>
 
 #include "base/bytes.h"
+#include "base/read_permission.h"
 #include "base/shown_path.h"
 
 #define NAME_CHARACTERS  "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._"
@@ -302,6 +303,10 @@ bool s3_config_load(const char *destination, struct s3_config *config, struct er
         return false;
     }
     config->bucket_url = make_bucket_url(config, bucket);
+    bool has_tls = strncmp(config->bucket_url, "https:", strlen("https:")) == 0;
+    if (has_tls && !check_read_permission(config->ca_bundle, error)) {
+        return false;
+    }
     config->prefix = memory_zalloc(strlen(prefix) + 1);
     /* Turn "/PREFIX" into "PREFIX/". */
     if (prefix[0] != '\0') {

@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "base/read_permission.h"
 #include "broker_protocol.h"
 
 static const struct broker_protocol *const protocols[] = {&amqp_protocol, &kafka_protocol,
@@ -70,7 +71,10 @@ void broker_message_free(struct broker_message *message)
 struct broker *broker_open(const struct broker_address *address,
                            const struct broker_topology *topology, struct error *error)
 {
-    return address->protocol->open(address, topology, error);
+    bool is_readable = check_read_permission(address->tls.authorities, error) &&
+                       check_read_permission(address->tls.certificate, error) &&
+                       check_read_permission(address->tls.key, error);
+    return is_readable ? address->protocol->open(address, topology, error) : NULL;
 }
 
 bool broker_queue_was_idle(const struct broker *broker)

@@ -1,4 +1,5 @@
-/* watched_file.c - detects changes to a file by its inode, size and modification time. */
+/* watched_file.c - detects changes to a file by its inode, size and change time. Unlike the
+ * modification time, that also shows when an unreadable file gets another owner or mode. */
 #include "daemon/watched_file.h"
 
 #include <errno.h>
@@ -13,7 +14,7 @@
 static bool is_same(const struct stat *a, const struct stat *b)
 {
     return a->st_dev == b->st_dev && a->st_ino == b->st_ino && a->st_size == b->st_size &&
-           a->st_mtim.tv_sec == b->st_mtim.tv_sec && a->st_mtim.tv_nsec == b->st_mtim.tv_nsec;
+           a->st_ctim.tv_sec == b->st_ctim.tv_sec && a->st_ctim.tv_nsec == b->st_ctim.tv_nsec;
 }
 
 /* Reads the whole file, but stops once it has read more than `max_bytes` bytes. */

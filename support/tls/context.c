@@ -17,6 +17,7 @@
 
 #include "authorities.h"
 #include "base/bytes.h"
+#include "base/read_permission.h"
 #include "base/shown_path.h"
 #include "verify.h"
 
@@ -38,6 +39,10 @@ static bool stat_file(const char *path, struct file_stamp *stamp, struct error *
     }
     if (!S_ISREG(status.st_mode)) {
         return error_set(error, "%s: not a regular file", path);
+    }
+    /* An unreadable file gets no stamp, so it is loaded as soon as its permissions are fixed. */
+    if (!check_read_permission(path, error)) {
+        return false;
     }
     *stamp = (struct file_stamp){
         .device = status.st_dev,
