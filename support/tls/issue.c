@@ -9,6 +9,7 @@
 #include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
+#include <time.h>
 
 #define DAY_S (24L * 60 * 60)
 /* Certificates are backdated by a day to tolerate wrong clocks, including those set to the wrong
@@ -178,6 +179,16 @@ static bool read_authority(const struct tls_pair *authority, X509 **certificate,
     }
     if (X509_check_ca(*certificate) == 0) {
         return error_set(error, "the certificate is not a CA certificate");
+    }
+    const ASN1_TIME *expiry = X509_get0_notAfter(*certificate);
+    struct tm date;
+    if (X509_cmp_current_time(expiry) < 0 && ASN1_TIME_to_tm(expiry, &date) == 1) {
+        char day[32];
+        strftime(day, sizeof day, "%Y-%m-%d", &date);
+        return error_set(error,
+                         "the CA certificate expired on %s; create a new CA in another directory "
+                         "with `holdfast cert ca --dir DIR`, and replace all certificates",
+                         day);
     }
     return X509_check_private_key(*certificate, *key) == 1 ||
            fail(error, "the CA key does not match the CA certificate");

@@ -72,19 +72,41 @@ static void describe_unknown_issuer(struct error *why, const X509 *certificate,
         issuer);
 }
 
-static void describe_refusal(struct error *why, int verify_error, const X509 *certificate,
+/* Names the certificate that failed verification: the peer's own, or that of a CA above it. */
+static void name_refused_certificate(const X509_STORE_CTX *store, const struct tls_session *session,
+                                     struct error *name)
+{
+    int depth = X509_STORE_CTX_get_error_depth(store);
+    if (depth == 0) {
+        error_set(name, "the peer's certificate");
+        return;
+    }
+    char *subject = format_subject(X509_STORE_CTX_get_current_cert(store));
+    bool is_from_peer = depth < X509_STORE_CTX_get_num_untrusted(store);
+    const char *other = is_from_peer ? NULL : session_other_authorities(session);
+    error_set(name, "the CA certificate '%.100s' in %s%s%s", subject != NULL ? subject : "",
+              is_from_peer ? "the peer's chain" : session_authorities(session),
+              other != NULL ? " or " : "", other != NULL ? other : "");
+    free(subject);
+}
+
+static void describe_refusal(struct error *why, const X509_STORE_CTX *store,
                              const struct tls_session *session)
 {
+    int verify_error = X509_STORE_CTX_get_error(store);
+    const X509 *certificate = X509_STORE_CTX_get_current_cert(store);
     char day[64];
+    struct error refused;
     struct buffer names = {0};
+    name_refused_certificate(store, session, &refused);
     switch (verify_error) {
     case X509_V_ERR_CERT_HAS_EXPIRED:
         format_day(X509_get0_notAfter(certificate), day, sizeof day);
-        error_set(why, "the peer's certificate expired on %s and must be replaced", day);
+        error_set(why, "%s expired on %s and must be replaced", refused.text, day);
         return;
     case X509_V_ERR_CERT_NOT_YET_VALID:
         format_day(X509_get0_notBefore(certificate), day, sizeof day);
-        error_set(why, "the peer's certificate is not valid before %s; check the clocks", day);
+        error_set(why, "%s is not valid before %s; check the clocks", refused.text, day);
         return;
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
     case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
@@ -107,7 +129,7 @@ static void describe_refusal(struct error *why, int verify_error, const X509 *ce
                        "certificate and clients a client certificate");
         return;
     default:
-        error_set(why, "the peer's certificate was rejected (%s)",
+        error_set(why, "%s was rejected (%s)", refused.text,
                   X509_verify_cert_error_string(verify_error));
     }
 }
@@ -151,8 +173,7 @@ int verify_certificate(int preverify_ok, X509_STORE_CTX *store)
     struct tls_session *session = SSL_get_app_data(ssl);
     X509 *certificate = X509_STORE_CTX_get_current_cert(store);
     if (preverify_ok == 0) {
-        describe_refusal(session_refusal(session), X509_STORE_CTX_get_error(store), certificate,
-                         session);
+        describe_refusal(session_refusal(session), store, session);
         return 0;
     }
     bool is_leaf = X509_STORE_CTX_get_error_depth(store) == 0; /* the leaf rather than a CA */
@@ -209,7 +230,7 @@ static const char *message_of(int reason)
     case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
         return "the peer does not trust the CA of our certificate";
     case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
-        return "the peer reports that our certificate has expired";
+        return "the peer reports that our certificate has expired, or that its CA has";
     case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
     case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
     case SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE:

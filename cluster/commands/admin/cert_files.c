@@ -79,7 +79,7 @@ bool cert_files_read_authority(const char *directory, struct tls_pair *authority
     if (!cert_files_paths(directory, CERT_AUTHORITY, &paths, error)) {
         return false;
     }
-    if (!file_exists(paths.key)) {
+    if (access(paths.key, F_OK) != 0 && errno == ENOENT) {
         return error_set(error,
                          "%s not found; create a CA with `holdfast cert ca`, or use --dir to "
                          "select an existing one",
@@ -108,7 +108,9 @@ bool cert_files_make(const char *directory, const char *name,
         return error_set(error, "%s already exists; to replace it, use --overwrite", created->key);
     }
     bool done = cert_files_read_authority(directory, &authority, error) &&
-                tls_issue(spec, &authority, &pair, error) && write_pair(created, &pair, error);
+                (tls_issue(spec, &authority, &pair, error) ||
+                 error_wrap(error, "cannot sign with %s/" CERT_AUTHORITY ".crt", directory)) &&
+                write_pair(created, &pair, error);
     tls_pair_free(&authority);
     tls_pair_free(&pair);
     return done;
