@@ -1,4 +1,4 @@
-# promtool test rules errors.rules.test.yml: the alerts on failed calls, failed expiry checks and shortfalls.
+# promtool test rules errors.rules.test.yml: the alerts on failed or denied calls, failed expiry checks and shortfalls.
 rule_files:
   - holdfast.rules.yml
 
@@ -23,6 +23,23 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="HoldfastErrorRate", job="six-percent"}', value: 1}
+
+  - name: denied calls count if they last
+    interval: 1m
+    input_series:
+      - {series: 'holdfast_calls_denied_total{job="checkout", kind="command", status="UNAUTHENTICATED"}', values: "0+1x30"}
+      - {series: 'holdfast_calls_denied_total{job="storefront", kind="read", status="UNAUTHENTICATED"}', values: "0+60x30"}
+      - {series: 'holdfast_calls_denied_total{job="lost-role", kind="command", status="PERMISSION_DENIED"}', values: "0+60x30"}
+      - {series: 'holdfast_calls_denied_total{job="healthy", kind="command", status="UNAUTHENTICATED"}', values: "3x30"}
+      - {series: 'holdfast_calls_denied_total{job="burst", kind="command", status="UNAUTHENTICATED"}', values: "0x26 500x3"}
+      - {series: 'holdfast_calls_denied_total{job="consoles", kind="read", status="PERMISSION_DENIED"}', values: "0+60x30"}
+    promql_expr_test:
+      - expr: 'count by (alertname, job) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="HoldfastCallsDenied", job="checkout"}', value: 1}
+          - {labels: '{alertname="HoldfastCallsDenied", job="storefront"}', value: 1}
+          - {labels: '{alertname="HoldfastCallsDenied", job="lost-role"}', value: 1}
 
   - name: expiry checks fail if answers keep missing, or if no gateway can list the holds
     interval: 1m

@@ -272,10 +272,10 @@ groups:
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="OVERCOMMITTED"}[1h])) > 0
         labels: {severity: warning}
         annotations:
-          summary: "more units are reserved than are on hand"
+          summary: "more units are reserved than are sellable"
           description: >-
-            A count or a forced SetStock reduced on_hand below the reserved quantity. List the SKUs with holdfast stock
-            list --overcommitted, and their orders with holdfast order list --sku SKU.
+            Causes include a count, a feed, damage, a forced sale, and a lot that expired or was recalled. List the SKUs
+            with holdfast stock list --overcommitted, and their orders with holdfast order list --sku SKU.
 
       - alert: HoldfastUnusualMovement
         expr: max by (job) (increase(holdfast_stock_changes_total{kind="UNUSUAL"}[1h])) > 0
@@ -372,6 +372,20 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fail"
           description: "The dashboard shows the statuses and instances. Run holdfast cluster status, and read the logs."
+
+      # Not a share of all calls, because a storefront's reads would hide a checkout whose token has expired.
+      # Reads without permission are normal: the console tries them to find out what a user may see.
+      - alert: HoldfastCallsDenied
+        expr: >-
+          sum by (job, status) (rate(holdfast_calls_denied_total{status="UNAUTHENTICATED"}[5m])
+          or rate(holdfast_calls_denied_total{kind="command"}[5m])) > 0.01
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "calls to {{ $labels.job }} keep failing with {{ $labels.status }}"
+          description: >-
+            A client's token may have expired, or its user may lack a role. The audit log has the client's address and
+            the reason, and holdfast user list shows when tokens expire.
 
       - alert: HoldfastSlow
         expr: >-

@@ -99,9 +99,23 @@ void call_send(struct rpc_call *call, const struct answer_fields *head, struct b
     }
 }
 
+static void count_if_denied(const struct rpc_call *call, enum rpc_status status)
+{
+    const struct call_target *target = call->target;
+    bool is_command = target != NULL && target->method.handler != NULL && !target->method.reads;
+    struct denied_calls *denied =
+        is_command ? &call->registry->denied_commands : &call->registry->denied_reads;
+    if (status == RPC_UNAUTHENTICATED) {
+        denied->unauthenticated++;
+    } else if (status == RPC_PERMISSION_DENIED) {
+        denied->permission_denied++;
+    }
+}
+
 void call_answer_failure(struct rpc_call *call, enum rpc_status status, int http_status,
                          const char *status_message, const struct header_list *metadata)
 {
+    count_if_denied(call, status);
     if (!call->session->disconnected) {
         call->protocol->fail(call, status, http_status, status_message, metadata);
     }

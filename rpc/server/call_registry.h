@@ -23,6 +23,12 @@ struct call_target {
     char etag[40]; /* the page's ETag, including quotes */
 };
 
+/* A stream that outlives its token is not counted, because that is part of every rotation. */
+struct denied_calls {
+    uint64_t unauthenticated;
+    uint64_t permission_denied;
+};
+
 struct call_registry {
     struct rpc_server_limits limits; /* with defaults applied */
     struct call_target *targets;     /* hash table keyed by path, with open addressing */
@@ -62,6 +68,8 @@ struct call_registry {
     uint64_t now_ms;
     struct deadline_queue deadlines;
     struct rpc_server_stats stats;
+    struct denied_calls denied_commands;
+    struct denied_calls denied_reads; /* including pages and unknown paths */
     struct rpc_call *free_calls;
     size_t free_count;
     size_t references;              /* one for the owner and one for each call in use */

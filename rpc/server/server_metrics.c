@@ -2,6 +2,17 @@
 #include "base/metrics_text.h"
 #include "call_registry.h"
 
+static void write_denied(struct metrics_text *text, const char *kind,
+                         const struct denied_calls *denied)
+{
+    metric_label(text, "kind", kind);
+    metric_label(text, "status", rpc_status_name(RPC_UNAUTHENTICATED));
+    metric_number(text, denied->unauthenticated);
+    metric_label(text, "kind", kind);
+    metric_label(text, "status", rpc_status_name(RPC_PERMISSION_DENIED));
+    metric_number(text, denied->permission_denied);
+}
+
 void call_registry_write_metrics(const struct call_registry *registry, struct metrics_text *text)
 {
     const struct rpc_server_stats *stats = &registry->stats;
@@ -27,5 +38,10 @@ void call_registry_write_metrics(const struct call_registry *registry, struct me
                    "Calls rejected for lack of capacity. Excludes callers' own limits and "
                    "oversized requests.",
                    stats->calls_overloaded);
+    metric_begin(text, METRIC_COUNTER, "holdfast_calls_denied_total",
+                 "Commands and reads denied for lack of valid credentials or of a permission. "
+                 "Excludes streams that had already started.");
+    write_denied(text, "command", &registry->denied_commands);
+    write_denied(text, "read", &registry->denied_reads);
     metric_gauge(text, "holdfast_streams", "Open server streams.", stats->streams);
 }
