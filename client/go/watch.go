@@ -31,6 +31,8 @@ type watch struct {
 	failed  int                      // attempts since the last event
 	resume  time.Time                // the earliest time for the next attempt
 
+	mayReauthenticate bool // an event has arrived since the last denial
+
 	// The current attempt; events is nil if there is none. A stream does not count as a call in flight, so its node may
 	// be removed from the endpoints. The stream then resumes on another node.
 	events grpc.ClientStream
@@ -131,6 +133,7 @@ func (w *watch) receive(event *holdfastv1.WatchEvent) error {
 func (w *watch) keep(event *holdfastv1.WatchEvent) {
 	w.request.Position = event.Position
 	w.request.FromOldest = false
+	w.mayReauthenticate = true
 	if w.failed > 0 {
 		w.failed = 0
 		w.client.heard(w.node)
@@ -178,7 +181,9 @@ func (w *watch) giveUp(err error) {
 	w.failed++
 	last, refusal := classify(statusCode(err), evidence{isSent: true, isMarked: isNodesOwn(err, trailer)})
 	w.resume = time.Now().Add(w.client.pauseAfter(w.failed, toldPause(last, trailer), math.MaxInt64))
-	if last == refused {
+	if refusal == ErrDenied && w.mayReauthenticate { // the token may have been rotated since the stream was opened
+		w.mayReauthenticate = false
+	} else if last == refused {
 		w.ended = w.failure(refusal, err)
 	}
 	// A node that drops a slow consumer, or that has too many consumers, has not failed.

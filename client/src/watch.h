@@ -68,7 +68,8 @@ struct hf_watch {
     uv_timer_t timer; /* ends a retry pause, or detects a silent node */
     struct rpc_request *call;
     size_t endpoint;
-    uint32_t attempts; /* number of failed attempts since the last event */
+    uint32_t attempts;       /* number of failed attempts since the last event */
+    bool may_reauthenticate; /* true if an event has arrived since the last denial */
     uint64_t attempt_began_ms;
     uint64_t last_message_ms;
     struct buffer position; /* position of the last event received, NUL-terminated */

@@ -6,7 +6,8 @@
  *
  * The stream ends permanently if the application closes the watch or the client. It also ends on an
  * error that every node would return, such as an invalid request or a position from which it cannot
- * resume.
+ * resume. A stream that was being served is reopened once after a denial, because the client's
+ * token may have been rotated.
  */
 #include "watch.h"
 
@@ -104,6 +105,7 @@ static void on_message(void *context, struct rpc_request *request, struct bytes 
     buffer_clear(&watch->position);
     buffer_append(&watch->position, event->position, strlen(event->position) + 1);
     watch->last_message_ms = uv_now(watch->timer.loop);
+    watch->may_reauthenticate = true;
     if (watch->attempts > 0) {
         endpoints_answered(&background_dispatch(watch->background)->connections.endpoints,
                            watch->endpoint);
@@ -165,7 +167,10 @@ static void on_done(void *context, const struct rpc_outcome *outcome)
     if (watch->state == STREAM_ENDED) {
         return;
     }
-    if (last.class == ATTEMPT_REFUSED) {
+    if (last.class == ATTEMPT_REFUSED && last.refusal == HF_DENIED && watch->may_reauthenticate) {
+        watch->may_reauthenticate = false;
+        schedule_retry(watch, 0, node_address, cause);
+    } else if (last.class == ATTEMPT_REFUSED) {
         end(watch, outcome->status == RPC_OUT_OF_RANGE ? HF_OUT_OF_RANGE : last.refusal, cause);
     } else {
         bool is_overloaded = last.class == ATTEMPT_OVERLOADED;

@@ -191,6 +191,8 @@ class Node(grpc.GenericRpcHandler):
         self.knows_max_age = True  # if not, it also lacks GetAvailability
         self.probes = []  # (path, metadata) of each health check and Status call
         self.turned_away = 0  # requests that were meant for another node or cluster
+        self.watch_denials = {}  # {authorization header: the Step that ends its watches}
+        self.events_sent = 0
         self._cluster = cluster
         self._steps = []
         self._generation = 0
@@ -326,20 +328,24 @@ class Node(grpc.GenericRpcHandler):
         limit = None if step.what == "answer" else step.events
         ledger = self._cluster.ledger
         position = attempt.message.position
+        caller = attempt.metadata.get("authorization")
         if position and attempt.message.from_oldest:
             context.abort(grpc.StatusCode.INVALID_ARGUMENT, "position and from_oldest cannot both be set")
         with ledger.changed:
             at = int(position.rpartition("-")[2]) if position else 0 if attempt.message.from_oldest else len(ledger.events)
         while limit != 0:
             with ledger.changed:
-                while at == len(ledger.events) and context.is_active() and not self._cluster.ended:
+                while at == len(ledger.events) and context.is_active() and not self._cluster.ended and caller not in self.watch_denials:
                     ledger.changed.wait(0.05)
+                if caller in self.watch_denials:
+                    self._fail(self.watch_denials[caller], context)
                 if at == len(ledger.events):
                     return
                 event = ledger.events[at]
             at += 1
             limit = limit and limit - 1
             yield event.SerializeToString()
+            self.events_sent += 1
         if step.what == "reply":
             yield step.body
             step = UNAVAILABLE

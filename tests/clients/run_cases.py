@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """run_cases.py [--only WORD] [--list] DRIVER-COMMAND...
 
-Holds a client package to the cases that all of them pass (cases.py, cluster_cases.py), through its driver (driver.py has what the two say to each other). Several
+Holds a client package to the cases that all of them pass (cases.py, cluster_cases.py, token_cases.py), through its driver (driver.py has what the two say to each other). Several
 cases run side by side, each with fake nodes of its own and a driver that serves it alone meanwhile: most only wait. Exit status: 0 all passed, 1 not.
 """
 
@@ -18,13 +18,14 @@ import harness  # noqa: E402, F401
 import cases  # noqa: E402
 import cluster_cases  # noqa: E402
 import skips  # noqa: E402
+import token_cases  # noqa: E402
 from driver import Driver  # noqa: E402
 
 SIDE_BY_SIDE = 3  # two for the cases that take long, and one for the others; each costs the start of a driver
 
 
 def all_cases(word):
-    found = [test for module in (cases, cluster_cases) for suite in unittest.defaultTestLoader.loadTestsFromModule(module) for test in suite]
+    found = [test for module in (cases, cluster_cases, token_cases) for suite in unittest.defaultTestLoader.loadTestsFromModule(module) for test in suite]
     return [test for test in found if word in test.id()]
 
 

@@ -19,6 +19,7 @@ import prepare
 import programs
 import skips
 from driver import Driver
+from secured_node import SecuredNode
 
 from cluster import get_stock
 
@@ -85,10 +86,42 @@ class Checkout:
         self.assertEqual(self.driver.ask(close=True).outcome().outcome, "ok")
         self.assertEqual(self.driver.close(), 0)
 
-    def test_bounded_staleness(self):
-        command = [sys.executable, prepare.HERE / "run_cases.py", "--only", "BoundedStaleness", *self.driver_command()]
+    def run_cases(self, name):
+        command = [sys.executable, prepare.HERE / "run_cases.py", "--only", name, *self.driver_command()]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_bounded_staleness(self):
+        self.run_cases("BoundedStaleness")
+
+    def test_token_rotation(self):
+        self.run_cases("TokenRotation")
+
+    def test_token_rotation_on_a_real_node(self):
+        command = self.driver_command()
+        node = SecuredNode(self)
+        token_file = node.directory / "consumer.token"
+        old = node.add_token("consumer", "stock")
+        token_file.write_text(old)
+        self.driver = Driver(command)
+        self.addCleanup(self.driver.close)
+        opened = self.driver.ask(open={"endpoints": node.address, "tokenFile": str(token_file)})
+        self.assertEqual(opened.outcome().outcome, "ok")
+        self.call("SetStock", sku="BEFORE", onHand="10")
+        request = {"watch": {"fromOldest": True}, "timeoutMs": int(harness.seconds(CALL_SECONDS) * 1000)}
+        watch = self.driver.ask(**request, events=2)
+        node.wait_for_streams(1)
+
+        token_file.write_text(node.add_token("consumer", "stock"))
+        self.call("GetStock", sku="BEFORE")  # the C driver reloads the file
+        node.revoke("consumer", old)
+        node.wait_for_denied_watches(1)
+        node.run("stock", "set", "AFTER", 10)
+
+        outcome = watch.outcome()
+        self.assertEqual(outcome.outcome, "answer", outcome)
+        self.assertEqual(outcome.events, self.driver.ask(**request, events=2).outcome().events)
+        self.assertEqual(node.denied_calls(), {})
 
 
 class C(Checkout, harness.TestCase):

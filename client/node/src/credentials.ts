@@ -19,7 +19,7 @@ export interface TlsOptions {
 /** A token, or a function that returns the current one and is called before each attempt. */
 export type Token = string | (() => string | Promise<string>);
 
-const LOOK_AGAIN_MS = 1000;
+export const LOOK_AGAIN_MS = 1000;
 
 /** What a function makes of files, and makes anew where they have changed. */
 class Loaded<T> {

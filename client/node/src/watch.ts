@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { status, type ClientReadableStream } from "@grpc/grpc-js";
+import { LOOK_AGAIN_MS } from "./credentials";
 import { learn, presentToken, WORDS, type Nodes } from "./dispatch";
 import { HoldfastError, wordsOf } from "./errors";
 import type { WatchEvent } from "./generated/holdfast/v1/ledger";
@@ -105,11 +106,13 @@ export async function* follow(nodes: Nodes, request: object, patienceMs: number,
   let next = request;
   let attempts = 0;
   let failingSince = 0;
+  let mayReauthenticate = false; // an event has arrived since the last denial
   for (;;) {
     let end: StreamEnd | undefined;
     try {
       for await (const event of readFrom(nodes, next, signal)) {
         attempts = 0;
+        mayReauthenticate = true;
         next = { ...request, position: event.position, fromOldest: false };
         yield event;
         if (signal.aborted) {
@@ -122,7 +125,11 @@ export async function* follow(nodes: Nodes, request: object, patienceMs: number,
       }
       end = error;
     }
-    if (end !== undefined && !signal.aborted) {
+    if (end?.failure === "denied" && mayReauthenticate) {
+      // The token may have been rotated since the stream was opened. Wait until a token file is no longer cached.
+      mayReauthenticate = false;
+      await sleep(LOOK_AGAIN_MS, undefined, { signal }).catch(() => undefined); // an abort is handled below
+    } else if (end !== undefined && !signal.aborted) {
       const now = performance.now();
       attempts++;
       failingSince = attempts === 1 ? now : failingSince;

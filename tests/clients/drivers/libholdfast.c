@@ -442,6 +442,22 @@ static void begin_watch(json_t *id, json_t *line)
 
 /* ---- life ---- */
 
+static json_t *token_file; /* NULL if the client has none */
+
+/* The library reads no token file, so the application has to. */
+static void reload_token(void)
+{
+    char token[256];
+    if (token_file == NULL) {
+        return;
+    }
+    FILE *file = fopen(json_string_value(token_file), "re");
+    if (file == NULL || fscanf(file, "%255s", token) != 1 || fclose(file) != 0 ||
+        hf_client_set_token(client, token) != HF_OK) {
+        give_up("cannot load the token in", json_string_value(token_file));
+    }
+}
+
 static void open_client(json_t *id, json_t *line)
 {
     json_t *open = json_object_get(line, "open");
@@ -454,6 +470,8 @@ static void open_client(json_t *id, json_t *line)
         say(json_incref(id), failure(HF_INVALID_ARGUMENT, hf_last_error()));
         return;
     }
+    token_file = json_incref(json_object_get(open, "tokenFile"));
+    reload_token();
     if (json_is_false(json_object_get(open, "leaderHints"))) {
         hf_client_set_leader_hints(client, false);
     }
@@ -465,6 +483,8 @@ static void close_client(void)
 {
     hf_client_close(client);
     client = NULL;
+    json_decref(token_file);
+    token_file = NULL;
     while (watch_count > 0) {
         pthread_join(watches[--watch_count].thread, NULL);
     }
@@ -480,6 +500,7 @@ int main(void)
         if (json_object_get(line, "open") != NULL) {
             open_client(id, line);
         } else if (json_object_get(line, "call") != NULL) {
+            reload_token();
             begin_call(id, line);
         } else if (json_object_get(line, "watch") != NULL) {
             begin_watch(id, line);

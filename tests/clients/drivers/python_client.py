@@ -27,7 +27,8 @@ OUTCOMES = [
 
 
 def keywords(options):
-    return {"leader_hints" if name == "leaderHints" else name: value for name, value in options.items()}
+    names = {"leaderHints": "leader_hints", "tokenFile": "token_file"}
+    return {names.get(name, name): value for name, value in options.items()}
 
 
 def say(number, **line):

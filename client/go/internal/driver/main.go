@@ -25,6 +25,7 @@ type line struct {
 	ID   int
 	Open *struct {
 		Endpoints, Token string
+		TokenFile        string
 		LeaderHints      *bool
 	}
 	Call string
@@ -123,6 +124,9 @@ func (d *driver) open(asked line) {
 	options := holdfast.Options{DisableLeaderHints: asked.Open.LeaderHints != nil && !*asked.Open.LeaderHints}
 	if asked.Open.Token != "" {
 		options.Token = holdfast.Token(asked.Open.Token)
+	}
+	if asked.Open.TokenFile != "" {
+		options.Token = holdfast.TokenFile(asked.Open.TokenFile)
 	}
 	client, err := holdfast.Open(asked.Open.Endpoints, options)
 	if err != nil {

@@ -226,11 +226,13 @@ class Following:
         self.request = type(request)()
         self.request.CopyFrom(request)
         self._failures = 0
+        self._may_reauthenticate = False  # an event has arrived since the last denial
         self.last_failure = "no node has failed"
 
     def heard(self, event: Any) -> None:
         self.request.position = event.position
         self.request.from_oldest = False  # a node takes one of the two
+        self._may_reauthenticate = True
         self._failures = 0
 
     def steps(self) -> Generator[Union[Pause, Attempt], Optional[End], None]:
@@ -245,7 +247,9 @@ class Following:
             self._places.learn(place, Report.of(end.metadata), has_failed)
             if end.code is grpc.StatusCode.OUT_OF_RANGE:
                 raise errors.OutOfRange(end.words)
-            if end.code in REFUSALS:
+            if REFUSALS.get(end.code) is errors.Denied and self._may_reauthenticate:
+                self._may_reauthenticate = False  # the token may have been rotated since the stream was opened
+            elif end.code in REFUSALS:
                 raise REFUSALS[end.code](end.words)
             if has_failed:
                 self._places.failed(place, began)

@@ -40,6 +40,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
     private int wanted;
     private int failures;
     private boolean isServed;
+    private boolean mayReauthenticate; // an event has arrived since the last denial
     private String lastFailure = "no node has responded";
     private long heardAtMs = Nodes.nowMs();
     private long askedAtMs;
@@ -209,6 +210,7 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         wanted--;
         failures = 0;
         isServed = true;
+        mayReauthenticate = true;
         heardAtMs = Nodes.nowMs();
         request = request.toBuilder().setPosition(event.getPosition()).setFromOldest(false).build();
         notifyAll();
@@ -237,7 +239,9 @@ public final class Watch implements Iterator<WatchEvent>, AutoCloseable {
         if (end != null) {
             return;
         }
-        if (how.kind == Kind.REFUSED) {
+        if (how.reason == Reason.DENIED && mayReauthenticate) {
+            mayReauthenticate = false; // the token may have been rotated since the stream was opened
+        } else if (how.kind == Kind.REFUSED) {
             end(HoldfastException.of(how.reason, false, request, ended.address() + ": " + how.words));
             return;
         }

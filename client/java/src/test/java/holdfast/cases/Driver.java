@@ -25,6 +25,7 @@ import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -94,6 +95,9 @@ public final class Driver {
         HoldfastClient.Builder builder = HoldfastClient.builder().endpoints(options.get("endpoints").getAsString());
         if (options.has("token")) {
             builder.token(options.get("token").getAsString());
+        }
+        if (options.has("tokenFile")) {
+            builder.tokenFile(Path.of(options.get("tokenFile").getAsString()));
         }
         if (options.has("leaderHints")) {
             builder.leaderHints(options.get("leaderHints").getAsBoolean());
