@@ -12,6 +12,7 @@
 #include <strings.h>
 
 #include "base/limits.h"
+#include "cli/cli_token.h"
 #include "cli/subcommand.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -26,6 +27,7 @@
 struct watch_run {
     struct cli *cli;
     struct table table;
+    hf_watch *watch;
     hf_watch_options options;
     hf_history_op ops[LIMIT_WATCHED];
     int64_t exit_after; /* the number of events to show; 0 means no limit */
@@ -33,7 +35,8 @@ struct watch_run {
     bool is_served;           /* true while a node serves the feed */
     uint64_t outage_start_ns; /* when the outage began, while is_served is false */
     bool reported_outage;
-    char *position; /* the position of the last event; "" before the first */
+    bool may_reload_token; /* true if the feed was served since the last denial */
+    char *position;        /* the position of the last event; "" before the first */
 };
 
 static volatile sig_atomic_t is_interrupted;
@@ -148,15 +151,36 @@ static bool keep_waiting(struct watch_run *run, const hf_event *event)
     return true;
 }
 
-static bool poll_event(struct watch_run *run, hf_watch *watch)
+static bool open_watch(struct watch_run *run, const hf_watch_options *options)
+{
+    hf_watch_close(run->watch);
+    run->watch = hf_watch_open(run->cli->client, options);
+    return run->watch != NULL || cli_fail(run->cli, EXIT_CODE_USAGE, "%s", hf_last_error());
+}
+
+/* libholdfast does not read the token file, which may have a new token by now. */
+static bool resume_with_current_token(struct watch_run *run)
+{
+    hf_watch_options options = run->options;
+    options.position = run->position;
+    options.from_oldest = false;
+    run->may_reload_token = false;
+    cli_reload_token(run->cli);
+    return open_watch(run, &options);
+}
+
+static bool poll_event(struct watch_run *run)
 {
     hf_event *event;
     bool keep_going = true;
-    hf_verdict verdict = hf_watch_next(watch, POLL_MS, &event);
+    hf_verdict verdict = hf_watch_next(run->watch, POLL_MS, &event);
     if (verdict == HF_OK) {
         run->is_served = true;
         run->reported_outage = false;
+        run->may_reload_token = true;
         show(run, event);
+    } else if (verdict == HF_DENIED && run->may_reload_token) {
+        keep_going = resume_with_current_token(run);
     } else if (verdict == HF_UNREACHABLE) {
         if (run->is_served) {
             run->outage_start_ns = clock_now_ns();
@@ -174,9 +198,7 @@ static bool poll_event(struct watch_run *run, hf_watch *watch)
 static void follow(struct watch_run *run)
 {
     const struct sigaction stop_action = {.sa_handler = on_signal};
-    hf_watch *watch = hf_watch_open(run->cli->client, &run->options);
-    if (watch == NULL) {
-        cli_fail(run->cli, EXIT_CODE_USAGE, "%s", hf_last_error());
+    if (!open_watch(run, &run->options)) {
         return;
     }
     sigaction(SIGINT, &stop_action, NULL);
@@ -188,14 +210,14 @@ static void follow(struct watch_run *run)
     run->table.widths[1] = strlen("RECOVERED"); /* OP */
     run->table.widths[2] = 12;                  /* SKU */
     while (is_interrupted == 0 && !ferror(stdout)) {
-        if (!poll_event(run, watch)) {
+        if (!poll_event(run)) {
             break;
         }
         if (run->exit_after != 0 && run->shown >= run->exit_after) {
             break;
         }
     }
-    hf_watch_close(watch);
+    hf_watch_close(run->watch);
     table_free(&run->table);
     if (run->position[0] != '\0') {
         stdout_flush();
