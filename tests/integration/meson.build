@@ -46,7 +46,7 @@ crowd = executable('crowd', 'crowd.c', dependencies: [rpc_dep, uv])
 
 # The gate runs these programs whole. All others are in the suite 'full'.
 gate_programs = [
-  'max_age',
+  'max_age', 'credentials',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'stored_data',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
@@ -130,6 +130,7 @@ foreach each : [
     ['order_edits', 60, 1],
     ['stop', 120, 2],
     ['tls', 120, 2],
+    ['credentials', 240, 1],
     ['access', 120, 2],
     ['scopes', 90, 1],
     ['allocation', 90, 1],
