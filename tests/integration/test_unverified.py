@@ -40,6 +40,30 @@ class Unverified(FeedCase):
         self.follow_advice(recall)
         self.assertEqual(self.levels("available"), {"A": 0, "A@2": 0})
 
+    def test_a_recall_names_every_store_that_has_the_lot_on_its_books(self):
+        self.stock_two_lots()
+        self.do("stock transfer A=6 --to 2 --lot L1", "order sell till A=1@2", "stock transfer A=3 --to 3 --lot L2")
+        for command in ("lot block A L1", "lot block A L1 -o json", "lot trace A L1"):
+            notes = self.holdfast(*command.split()).stderr
+            self.assertRegex(notes, "off their shelves:\n.*warehouse 1: 4 on hand\n.*warehouse 2: 5 on hand\n")
+            self.assertNotIn("warehouse 3", notes)
+        self.assertNotIn("off their shelves", self.do("lot trace A L2"))
+        self.assertNotIn("on their books", self.do(f"lot put A L3 --expires {day(300)}", "lot block A L3"))
+
+    def test_the_morning_list_begins_with_the_expired_lots_on_the_books(self):
+        self.sell_before_expiry()
+        self.assertEqual(self.holdfast("report", "expiring", "--date-check").stderr, "")
+        self.do(f"stock set B 10 --as-of 9d --lot OLD --expires {day(-3)}")
+        self.do("order sell till-2 B=4 --occurred-at 8d --force")
+        self.assertRegex(self.do("report expiring --within 0d"), "(?s)B OLD 1 6 expired.*Date check.*1 A 10")
+        check = self.holdfast("report", "expiring", "-", "--date-check")
+        self.assertEqual(check.stdout, f"warehouse,sku,sellable,expires\n1,A,10,{day(-3)}\n")
+        self.assertRegex(check.stderr, "on the books, such as OLD of B in warehouse 1.*--within 0d")
+        for elsewhere in ("--warehouse 2", "--sku-prefix A"):
+            self.assertNotIn("warning", self.do(f"report expiring --date-check {elsewhere}"))
+        self.do("stock adjust B -6 --lot OLD --reason EXPIRED")
+        self.assertNotIn("warning", self.do("report expiring --date-check"))
+
     def test_json_output_and_replays_name_unverified_levels(self):
         self.stock_two_lots()
         self.do("order sell o A=10")

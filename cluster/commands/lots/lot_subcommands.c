@@ -41,9 +41,9 @@ const struct subcommand lot_block_subcommand = {
     .summary = "Recall or quarantine a lot in all warehouses. Shipping stops at once.",
     .details = "The units stay on hand, and can be moved or written off with --lot. No order is "
                "cancelled: other lots cover the holds, or the stock level is overcommitted. To "
-               "find the orders that got the lot, use lot trace. The command lists the SKU's "
-               "unverified stock levels, which may have the lot too, and says how to quarantine "
-               "them.",
+               "find the orders that got the lot, use lot trace. The command lists the "
+               "warehouses that have the lot on their books. It also lists the SKU's unverified "
+               "stock levels, which may have it too, and says how to quarantine them.",
     .examples = "holdfast lot block milk L1 --reason RECALL\n",
     .id = {"the SKU", &request.command.sku},
     .check = take_lot,

@@ -1,4 +1,5 @@
 /* lot_trace.c - `holdfast lot trace`: where the units of a lot came from, and where they went. */
+#include "booked_lots.h"
 #include "cli/cli_token.h"
 #include "cli/hint.h"
 #include "cli/subcommand.h"
@@ -96,6 +97,7 @@ static void run_trace(struct cli *cli)
                  hint_command("stock history", HINT_OPERANDS(trace.sku), NULL));
         cli_note_possible_scope(cli);
         note_possible_orders(cli, trace);
+        note_warehouses_with_lot(cli, trace.sku, trace.lot, trace.warehouse);
         note_unverified_in_recall(cli, trace.sku, trace.warehouse);
     }
 }
@@ -111,7 +113,8 @@ const struct subcommand lot_trace_subcommand = {
                "shipment without --lot or --scan is listed under the lot that the ledger assumed, "
                "if any. Orders that took units without a lot while this one was in stock are "
                "listed as possible, on standard error. So are the SKU's unverified stock levels "
-               "with sellable units, any of which may have this lot.",
+               "with sellable units, any of which may have this lot. The warehouses that have it "
+               "on their books are named there too.",
     .examples = "holdfast lot trace milk L1\n",
     .options = OPTIONS(
         WAREHOUSE_OPTION("warehouse", &trace.warehouse, "Show only this warehouse (default: all)")),

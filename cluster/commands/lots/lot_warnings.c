@@ -5,6 +5,7 @@
 #include <ctype.h>
 
 #include "base/limits.h"
+#include "booked_lots.h"
 #include "cli/hint.h"
 #include "counted_marks.h"
 #include "unverified.h"
@@ -147,6 +148,7 @@ void warn_about_unverified_levels(struct cli *cli, const hf_request *request,
                                   const hf_v1_command_result *result)
 {
     if (request->command.kind == HF_BLOCK_LOT) {
+        note_warehouses_with_lot(cli, request->command.sku, request->lot, 0);
         note_unverified_in_recall(cli, request->command.sku, 0);
     }
     if (request->command.kind == HF_PUT_LOT && request->expires_at_ms != 0) {

@@ -7,7 +7,8 @@
 #include "cli/cli.h"
 
 /* After a recall, a new date or a new minimum shelf life, names the unverified stock levels that
- * may still sell the affected units. The verdict must be OK. */
+ * may still sell the affected units. A recall also names the warehouses that have the lot on their
+ * books. The verdict must be OK. */
 void warn_about_unverified_levels(struct cli *cli, const hf_request *request,
                                   const hf_v1_command_result *result);
 

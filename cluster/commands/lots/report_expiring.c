@@ -4,6 +4,7 @@
  */
 #include <stdlib.h>
 
+#include "booked_lots.h"
 #include "cli/cli_token.h"
 #include "cli/kept_text.h"
 #include "cli/subcommand.h"
@@ -219,6 +220,8 @@ static void run_expiring(struct cli *cli)
         cli_fail_call(cli, verdict, "the date check is incomplete", NULL);
     } else if (cli->exit_code == EXIT_CODE_DONE && date_check_only) {
         report_output_run(cli, date_check_columns, write_levels, &check);
+        stdout_flush();
+        note_expired_lots(cli, filter.sku_prefix, filter.warehouse);
     } else if (cli->exit_code == EXIT_CODE_DONE && check.count > 0) {
         append_date_check(cli, &check);
     }
@@ -238,13 +241,12 @@ const struct subcommand report_expiring_subcommand = {
         "DAYS LEFT is 0 in a lot's last 24 hours, and negative afterwards. If you use a minimum "
         "shelf life, add it to --within to see lots before their shipping "
         "stops.\n\n"
-        "The date check follows the lots. It lists the unverified stock levels with sellable "
-        "units, if a lot of their SKU has expired or passed the minimum shelf life since they "
-        "were last counted by lot or empty, or if blocked units were assumed to leave since then. "
-        "A file or JSON has either the lots, or with --date-check, the date "
-        "check.\n\n" REPORT_FILE_HELP,
+        "The date check follows the lots. It lists the shelves that may have more expired "
+        "units than the books show, because units moved without a scan. Count those by lot. "
+        "For a morning walk, use --within 0d, which shows both lists. A file or JSON has either "
+        "the lots, or with --date-check, the date check.\n\n" REPORT_FILE_HELP,
     .examples = "holdfast report expiring --within 14d\n"
-                "holdfast report expiring --date-check --warehouse 2\n",
+                "holdfast report expiring --within 0d --warehouse 2\n",
     .options = OPTIONS(
         DURATION_OPTION("within", &within_ms, 0, LIMIT_SHELF_LIFE_MS,
                         "How far to look ahead; 0d shows only expired lots", .needs_unit = true),
