@@ -3,13 +3,15 @@
  * all reports have arrived:
  *
  * - A shelf that has recalled units on sale is listed as unverified, and one that has expired units
- *   on sale is on the date check. Only the three limits in docs/guides/lots.md are exempt.
+ *   on sale is on the date check. Only the limits in docs/guides/lots.md are exempt.
+ * - A shelf that has expired units, on sale or not, is on the morning list, within the same limits.
  * - A shelf is on the date check only if a date has passed since its last count by lot, or if
  *   the ledger may since have assumed that blocked units left.
  * - If every movement and observation names its lots, no shelf is unverified.
  */
 #include "ledger/unverified.h"
 #include "episodes/episodes.h"
+#include "ledger/lot_queries.h"
 
 enum { PURPOSE_UNVERIFIED = 1300, LAST_STEP = 70 };
 
@@ -282,6 +284,61 @@ static void check_blocked_units(struct shop *shop, const struct shelf *shelf)
     }
 }
 
+static bool note_first_expiry(void *context, const struct lot_stock *stock, struct bytes cursor)
+{
+    int64_t *first_ms = context;
+    (void)cursor;
+    for (uint32_t i = 0; i < stock->count; i++) {
+        if (stock->lots[i].balance.quantity > 0 && stock->lots[i].record.expires_ms != 0) {
+            *first_ms = minimum(*first_ms, stock->lots[i].record.expires_ms);
+        }
+    }
+    return true;
+}
+
+/* Makes the two reads of `holdfast report expiring`, with the minimum shelf life as --within. */
+static bool is_on_morning_list(struct shop *shop, const struct shelf *shelf)
+{
+    const struct lot_filter filter = {.sku = shelf->sku, .warehouse = shelf->warehouse};
+    struct buffer cursor = {0};
+    struct error error;
+    int64_t first_ms = INT64_MAX;
+    if (!ledger_list_lot_stock(shop->ledger, &filter, bytes_of(NULL, 0), note_first_expiry,
+                               &first_ms, &cursor, &error)) {
+        story_fail(shop->story, "listing lots failed: %s", error.text);
+    }
+    buffer_free(&cursor);
+    return first_ms <= shop->now_ms + shelf->min_shelf_life_ms || is_listed(shop, shelf, true);
+}
+
+/* A till sells whatever is on the shelf, so it does not suffice that the ledger blocks the units.
+ */
+static void check_morning_list(struct shop *shop, const struct shelf *shelf)
+{
+    const struct exemptions *exemptions = &record_of(shop)->exemptions[shelf_index(shop, shelf)];
+    const struct stock_record stock = shop_stock_level(shop, shelf);
+    const struct parcel booked = shop_lots(shop, shelf).quantity;
+    for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
+        int64_t units = shelf->lots[GOOD].units[lot];
+        if (units == 0 || shipping_ends_ms(shop, shelf, lot) > shop->now_ms) {
+            continue;
+        }
+        bool is_exempt = exemptions->got_unscanned_remainder ||
+                         units <= exemptions->expired_arrivals.units[lot] ||
+                         stock_sellable(&stock) == 0;
+        if (is_on_morning_list(shop, shelf)) {
+            shop->story->totals->compared += booked.units[lot] == 0;
+        } else if (is_exempt && booked.units[lot] == 0) {
+            shop->story->totals->not_compared++;
+        } else {
+            story_fail(shop->story,
+                       SHELF_FORMAT " has the expired lot %" PRIu32
+                                    ", but is not on the morning list",
+                       SHELF_ARGUMENTS(shelf), lot);
+        }
+    }
+}
+
 static bool has_date_passed(struct shop *shop, const struct shelf *shelf, int64_t since_ms)
 {
     bool has_passed = false;
@@ -307,6 +364,7 @@ static void check_shelves(struct shop *shop, struct job *job)
     shop_tick(shop);
     for (const struct shelf *shelf = shop->shelves; shelf < shelves_end(shop); shelf++) {
         check_blocked_units(shop, shelf);
+        check_morning_list(shop, shelf);
         size_t index = shelf_index(shop, shelf);
         int64_t since_ms = record->may_guess_blocked[index] ? 0 : record->counted_ms[index];
         if (!has_date_passed(shop, shelf, since_ms) && is_listed(shop, shelf, true)) {
