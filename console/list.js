@@ -54,6 +54,7 @@ export class List {
     });
     this.node.hidden = false;
     this.#hasAll = all;
+    this.table.setPartial(next !== "");
     this.#hasPages = next !== "" || !(all || this.isAtBeginning);
     if (all) {
       const caution = `Only the first ${number(count)} rows of this list are sorted and filtered.`;

@@ -33,6 +33,8 @@ import { number, time } from "./words.js";
 
 /** Rows that are rendered at first, and added by "Show more". */
 const ROWS_AT_ONCE = 200;
+const NO_MATCH = "No rows match the filter.";
+const NO_MATCH_YET = "No match so far. Only the first rows of this list were searched.";
 const collator = new Intl.Collator("en", { numeric: true });
 
 /** @param {Value} value */
@@ -86,7 +88,7 @@ export class Table {
     this.heads = this.columns.map((column) => this.#head(column));
     this.body = el("tbody", { role: "rowgroup", onclick: (event) => this.#follow(event) });
     this.empty = el("p", { class: "empty", hidden: true }, whenEmpty);
-    this.noMatch = el("p", { class: "empty", hidden: true }, "No rows match the filter.");
+    this.noMatch = el("p", { class: "empty", hidden: true }, NO_MATCH);
     this.more = el("button", { type: "button", class: "more", hidden: true, onclick: () => this.#showMore() });
     this.table = el(
       "table",
@@ -115,6 +117,11 @@ export class Table {
     ]);
     this.saver = exports.node;
     this.saveButton = exports.button;
+  }
+
+  /** @param {boolean} isPartial the table has only the first rows of its list, so a filter can miss some */
+  setPartial(isPartial) {
+    fill(this.noMatch, isPartial ? NO_MATCH_YET : NO_MATCH);
   }
 
   get isArranged() {

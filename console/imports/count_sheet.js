@@ -125,11 +125,15 @@ async function planSubmission(form, data) {
 
 /** @param {FileForm} form */
 export async function submitCountSheet(form) {
-  /** @type {{rows: import('../messages.d.ts').Count[]}} */
-  const { rows } = await readAll("ListCounts", "counts", {}, MAX_COUNTS_READ);
+  /** @type {{rows: import('../messages.d.ts').Count[], next: string}} */
+  const { rows, next } = await readAll("ListCounts", "counts", {}, MAX_COUNTS_READ);
   const open = rows.filter(({ state }) => state === "OPEN");
   if (open.length === 0) {
-    throw new Slip("No count is open. Open one on the Counts page first.");
+    throw new Slip(
+      next === ""
+        ? "No count is open. Open one on the Counts page first."
+        : `None of the first ${number(MAX_COUNTS_READ)} counts is open. For a later one, use holdfast count submit --file.`,
+    );
   }
   form.fixed = { "as-of": "now" }; // only for showing the file, until the user has entered the time
   await form.read();

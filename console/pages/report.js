@@ -121,6 +121,7 @@ export function reportPage(address, again) {
     await table.show(report.rows);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
+    table.setPartial(Boolean(report.nextPageToken));
     const notice = report.totals && kind.notice?.(report.totals);
     fill(status, incompleteNotice(report), notice && el("p", { class: "trouble warn" }, notice));
     fill(

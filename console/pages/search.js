@@ -1,5 +1,5 @@
 // One search for SKUs, names, barcodes, orders, transfers and lots. Every lookup uses an index of the ledger, except
-// that a part of an order's id is looked for in the latest changes, and a lot in one page of lots.
+// that a part of an order's id is looked for in the latest changes, and a lot in the first pages of lots.
 import { href, stockHref } from "../address.js";
 import { CallError, read } from "../calls.js";
 import { itemColumn } from "../columns.js";
@@ -29,6 +29,9 @@ const MAX_ID_BYTES = 255;
 const MAX_ORDERS = 20;
 const MIN_ID_PART = 3;
 const RECENT_CHANGES = 2000;
+/** The node examines 10,000 lots for each page. */
+const MAX_LOT_PAGES = 10;
+const MAX_LOTS = 100;
 
 /** What the user's role does not cover, or the node cannot search for, is not found. @template T @param {Promise<T>} lookup */
 async function ifPossible(lookup) {
@@ -64,10 +67,10 @@ async function findOrder(orderId, signal) {
 /** The ids of the orders in the latest changes, newest first. @param {AbortSignal} signal */
 async function recentOrderIds(signal) {
   const request = { allSkus: true, newestFirst: true };
-  /** @type {{rows: import('../messages.d.ts').HistoryRow[]} | undefined} */
+  /** @type {{rows: import('../messages.d.ts').HistoryRow[], next: string} | undefined} */
   const changes = await ifPossible(readAll("ListHistory", "rows", request, RECENT_CHANGES, signal));
   const ofOrders = changes?.rows.filter((row) => row.orderId !== "" && pageOf(row) === "order") ?? [];
-  return [...new Set(ofOrders.map(({ orderId }) => orderId))];
+  return { ids: [...new Set(ofOrders.map(({ orderId }) => orderId))], hasMore: Boolean(changes?.next) };
 }
 
 /** @param {string} transferId @param {AbortSignal} [signal] */
@@ -127,12 +130,24 @@ async function findSkus(text, signal) {
   return { sums: await readSums(skus.slice(0, MAX_SKUS), signal), hasMore };
 }
 
+/** The lots of any SKU that have this name. @param {string} lot @param {AbortSignal} signal */
+async function lotsNamed(lot, signal) {
+  const rows = [];
+  let pageToken = "";
+  let pages = 0;
+  do {
+    /** @type {import('../messages.d.ts').ListLotsResponse | undefined} */
+    const page = await ifPossible(read("ListLots", { lot, pageToken, pageSize: MAX_LOTS - rows.length }, signal));
+    rows.push(...(page?.lots ?? []));
+    pageToken = page?.nextPageToken ?? "";
+  } while (pageToken !== "" && ++pages < MAX_LOT_PAGES && rows.length < MAX_LOTS);
+  return { rows, hasMore: pageToken !== "" };
+}
+
 /** @param {string[]} names @param {AbortSignal} signal */
 async function findLots(names, signal) {
-  /** @param {string} lot @returns {Promise<import('../messages.d.ts').ListLotsResponse>} */
-  const firstPage = (lot) => read("ListLots", { lot }, signal);
-  const pages = supportsLots() ? await Promise.all(names.map((lot) => ifPossible(firstPage(lot)))) : [];
-  return { rows: pages.flatMap((page) => page?.lots ?? []), hasMore: pages.some((page) => page?.nextPageToken) };
+  const lists = supportsLots() ? await Promise.all(names.map((lot) => lotsNamed(lot, signal))) : [];
+  return { rows: lists.flatMap(({ rows }) => rows), hasMore: lists.some(({ hasMore }) => hasMore) };
 }
 
 /** @type {import('../table.js').Column<StockSum>[]} */
@@ -159,15 +174,16 @@ export function searchPage(address) {
   const sections = ["SKUs", "Orders", "Transfers", "Lots"].map((title, i) => section(title, [], tables[i].node));
   const summary = el("p", { class: "note", role: "status" });
   sections.forEach((each) => (each.hidden = true));
-  /** Read once, because the page refreshes with every key. @type {string[] | undefined} */
+  /** Read once, because the page refreshes with every key. @type {{ids: string[], hasMore: boolean} | undefined} */
   let recent;
 
   /** @param {string[]} ids spellings of the text @param {AbortSignal} signal */
   async function findOrders(ids, signal) {
     const part = (ids[0] ?? "").trim().toLowerCase();
-    const searched = part.length >= MIN_ID_PART ? (recent ??= await recentOrderIds(signal)) : [];
-    const containing = searched.filter((each) => each.toLowerCase().includes(part)).slice(0, MAX_ORDERS);
-    return Promise.all([...new Set([...ids, ...containing])].map((each) => findOrder(each, signal)));
+    const searched = part.length >= MIN_ID_PART ? (recent ??= await recentOrderIds(signal)) : undefined;
+    const containing = searched?.ids.filter((each) => each.toLowerCase().includes(part)).slice(0, MAX_ORDERS) ?? [];
+    const found = await Promise.all([...new Set([...ids, ...containing])].map((each) => findOrder(each, signal)));
+    return { rows: found.flatMap((order) => order ?? []), hasMore: searched?.hasMore };
   }
 
   return {
@@ -186,7 +202,7 @@ export function searchPage(address) {
       await Promise.all([
         skus.show(found.sums),
         lots.show(foundLots.rows),
-        orders.show(foundOrders.flatMap((order) => order ?? [])),
+        orders.show(foundOrders.rows),
         transfers.show(foundTransfers.flatMap((transfer) => transfer ?? [])),
       ]);
       signal.throwIfAborted();
@@ -195,13 +211,16 @@ export function searchPage(address) {
         "Enter the start of a SKU or of a word in a name, a part of a recent order's id, or a whole barcode, lot or transfer reference.";
       const more = found.hasMore && " Only the first SKUs are shown. Type more to narrow the search.";
       const isEmpty = sections.every((each) => each.hidden);
+      const none = foundLots.hasMore || foundOrders.hasMore ? "No match so far for “" : "Nothing matches “";
       fill(
         summary,
         text === ""
           ? advice
           : isEmpty
-            ? ["Nothing matches “", name(text), `”. ${label?.problem ?? advice}`]
+            ? [none, name(text), `”. ${label?.problem ?? advice}`]
             : ["Results for “", name(text), "”.", more],
+        foundLots.hasMore && " Only the first lots were searched.",
+        foundOrders.hasMore && isEmpty && " Older orders were searched only by their whole id.",
         text !== "" && [" ", el("a", { href: href(["orders"], { state: "any", find: text }) }, "Look in older orders")],
         foundLots.hasMore && [" ", el("a", { href: href(["lots"], { show: "all", lot: text }) }, "Look in all lots")],
       );

@@ -147,6 +147,8 @@ export function transfersPage(address, again) {
       if (sku) {
         const { found, isPartial } = await transfersOf(sku, Number(address.query.get("warehouse") ?? 0), signal);
         partial.hidden = !isPartial;
+        table.setPartial(isPartial);
+        fill(table.empty, isPartial ? "No match so far." : table.whenEmpty);
         await table.show(found);
       } else {
         await list.show("ListTransfers", "transfers", { closed: address.query.get("state") === "closed" }, signal);
