@@ -12,7 +12,7 @@ console_files = custom_target('console_files', output: 'console_files.c', comman
     'imports/file_lots.js',
     'imports/imports.css', 'imports/questions.js', 'imports/stock_value.js', 'imports/upload.js', 'imports/wording.js',
     'lots/counts.js', 'lots/fields.js', 'lots/lots.css', 'lots/policies.js', 'lots/preview.js', 'lots/records.js',
-    'lots/attention.js', 'lots/picking.js', 'scanning/input_method.js',
+    'lots/attention.js', 'lots/expired.js', 'lots/likely_lots.js', 'lots/picking.js', 'scanning/input_method.js',
     'lots/marks.js', 'lots/possible_orders.js', 'lots/quarantine.js', 'lots/unverified.js',
     'lots/rows.js', 'lots/tasks.js', 'pages/lot.js', 'pages/lots.js',
     'pages/approvals.js', 'pages/changes.js', 'pages/counts.js', 'pages/imports.js', 'pages/nodes.js', 'pages/order.js',

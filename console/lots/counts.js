@@ -18,7 +18,9 @@ async function previewLine({ sku, quantity, lots }, warehouse, hasLots, addedTo)
     );
   }
   if (!byLot) {
-    const caution = hasLots && `${nameText(sku)} is counted without lots, so only its units without a lot change.`;
+    const caution =
+      hasLots &&
+      `${nameText(sku)} is counted without lots, so only its units without a lot change. A total does not finish a date check.`;
     return { fields: {}, changes: [], cautions: [caution] };
   }
   const { changes, cautions } = await previewLots(

@@ -24,6 +24,9 @@ export function enteredLots(entries, keys) {
       throw new Slip(`A lot of ${nameText(sku)} has no name. Enter it, or remove that row.`);
     }
     const texts = keys.map((key, i) => quantityText(entries, key, row)?.trim() || (i === 0 ? "" : "0"));
+    if (texts[0] === "") {
+      throw new Slip(`Lot ${nameText(lot)} of ${nameText(sku)} has no quantity. Enter it, or 0 if there are no units.`);
+    }
     const values = texts.map((text) => enteredQuantity(text, `Quantity of ${nameText(sku)}, lot ${nameText(lot)}`));
     return { lot, expires, values };
   });

@@ -46,16 +46,19 @@ export function reasonText({ reason, unassigned }) {
   }
 }
 
+/** Marks a count whose purpose is to verify lots. */
+export const LOT_CHECK = "LOT_CHECK";
+
 /** @param {{sku: string, warehouse: number}} level */
 function countByLot({ sku, warehouse }) {
   openTask({
     title: `Count ${nameText(sku)}${inWarehouse(warehouse)} by lot`,
     fields: [countIdField()],
-    reasons: ["LOT_CHECK"],
-    reason: "LOT_CHECK",
+    reasons: [LOT_CHECK],
+    reason: LOT_CHECK,
     skipsForm: true,
     async plan(data) {
-      const plan = await planCount(textOf(data, "id"), warehouse, [sku], false);
+      const plan = await planCount(textOf(data, "id"), warehouse, [sku], false, { lots: sku });
       return { ...plan, cautions: ["Scan or enter every lot on the shelf, including expired and recalled ones."] };
     },
   });

@@ -8,7 +8,9 @@ import { Slip } from "../forms/fields.js";
 import { LineEditor } from "../forms/lines.js";
 import { itemLabel } from "../items.js";
 import { List } from "../list.js";
+import { listLikelyLots } from "../lots/likely_lots.js";
 import { lotsColumn } from "../lots/records.js";
+import { LOT_CHECK } from "../lots/unverified.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { Draft } from "../scanning/draft.js";
 import { Table } from "../table.js";
@@ -19,6 +21,10 @@ import { change, counted, name, nameText, number, time, word } from "../words.js
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').Count} Count */
 /** @typedef {import('../messages.d.ts').CountedLine} CountedLine */
+
+const ADVICE = "Each scan counts one unit. To enter a total, edit the quantity. Include reserved and damaged units.";
+const LOT_CHECK_ADVICE =
+  "Enter the quantity of each lot, or 0 if it is gone, and add any other lot that you find. Include expired, reserved and damaged units. A total without lots does not finish the check.";
 
 /** @param {Count} count */
 const stateMark = ({ state }) => mark(word(state), state === "OPEN" ? "good" : "");
@@ -94,11 +100,7 @@ function entryForm(count) {
     },
   });
   editor.scanner.toggleAttribute("data-takes-keys");
-  const advice = el(
-    "p",
-    { class: "note" },
-    "Each scan counts one unit. To enter a total, edit the quantity. Include reserved and damaged units.",
-  );
+  const advice = el("p", { class: "note" }, count.reason === LOT_CHECK ? LOT_CHECK_ADVICE : ADVICE);
   return {
     editor,
     node: section("Enter quantities", [el("div", { class: "tools" }, submit, post)], advice, editor.node),
@@ -203,6 +205,10 @@ export function countPage(address, again) {
       fill(head, count ? factsOf(count) : el("p", {}, "Count not found. It may have been purged."));
       cancel.hidden = count?.state !== "OPEN";
       if (count && parts === undefined) {
+        const sku = address.query.get("lots");
+        if (sku && count.state === "OPEN" && !count.totals?.counted) {
+          await listLikelyLots(draftOf(count), { sku, warehouse: count.warehouse }, signal);
+        }
         parts = countParts(count, address, again);
         fill(body, parts.entry, parts.lines);
       }

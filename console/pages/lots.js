@@ -4,6 +4,7 @@ import { el, fill } from "../dom.js";
 import { choice, filterForm, warehouseChoice } from "../filter.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
+import { expiredPart } from "../lots/expired.js";
 import { DAY_MS, hasExpired, lotLink, readLotStock, statusOf, supportsLots } from "../lots/records.js";
 import { writeOffLot } from "../lots/tasks.js";
 import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "../lots/unverified.js";
@@ -206,14 +207,17 @@ export function lotsPage(address, again) {
     again,
   );
   const dates = new List(address, new Table("Date check", dateCheckColumns, keyText, ""), again);
+  const expired = expiredPart(lotStockTable("Expired lots", ["Status", "Days left", "Ship by"]));
   const advice = el("p", { class: "note" }, DATE_CHECK_ADVICE);
   expiring.table.sortBy("Expires", 1);
   const { form, days, warehouse, lot } = filters(address, again);
   const [tools, body] = [el("span"), el("div")];
 
+  const chosenWarehouse = () => Number(address.query.get("warehouse") ?? 0);
+
   /** The list, the filter and the text for no rows. @returns {[List, object, string]} */
   function view() {
-    const place = { warehouse: Number(address.query.get("warehouse") ?? 0) };
+    const place = { warehouse: chosenWarehouse() };
     switch (address.query.get("show")) {
       case "expiring":
         return [
@@ -256,12 +260,15 @@ export function lotsPage(address, again) {
       const request = { skuPrefix: address.query.get("sku") ?? "", ...ofLot, ...filter };
       const [method, part] =
         list === records ? ["ListLots", "lots"] : [list === dates ? "ListUnverifiedStock" : "ListLotStock", "rows"];
-      await list.show(method, part, request, signal);
+      await Promise.all([
+        list.show(method, part, request, signal),
+        list === dates && expired.refresh({ skuPrefix: request.skuPrefix, warehouse: chosenWarehouse() }, signal),
+      ]);
       signal.throwIfAborted();
-      fill(list.table.empty, whenEmpty);
+      fill(list.table.empty, list === dates && !expired.node.hidden ? "No other shelf needs a date check." : whenEmpty);
       advice.hidden = dates.table.rows.length === 0;
       if (!body.contains(list.node)) {
-        fill(body, list === dates && advice, list.node);
+        fill(body, list === dates && [expired.node, advice], list.node);
         fill(tools, list.table.saver);
       }
     },

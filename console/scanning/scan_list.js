@@ -296,9 +296,9 @@ export class ScanList {
     }
     const [name, expires] = [label.lot, this.options.lots === "dated" ? expiryOf(label) : ""];
     const lots = lotEntries(entries, lineKey).map(({ lot }) => lot);
-    const found =
-      lots.find((lot) => lot.name === "") ?? lots.find((lot) => lot.name === name && lot.expires === expires);
-    return { lineKey, lot: { row: found?.row ?? newId(), name, expires } };
+    const unnamed = lots.find((lot) => lot.name === "");
+    const own = lots.find((lot) => lot.name === name && (expires === "" || lot.expires === expires));
+    return { lineKey, lot: unnamed || !own ? { row: unnamed?.row ?? newId(), name, expires } : own };
   }
 
   /** @param {Scan} scan @param {Match} match */

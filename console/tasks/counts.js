@@ -50,9 +50,10 @@ export const countIdField = () => field("Name of the count", "id", { required: t
  * @param {string} countId @param {number} warehouse
  * @param {string[] | null} skus null: the whole warehouse
  * @param {boolean} strict
+ * @param {Record<string, string>} [query] for the count's page, which opens afterwards
  * @returns {Promise<Plan>}
  */
-export async function planCount(countId, warehouse, skus, strict) {
+export async function planCount(countId, warehouse, skus, strict, query = {}) {
   if (skus?.length === 0) {
     throw new Slip("There are no SKUs to count.");
   }
@@ -70,7 +71,7 @@ export async function planCount(countId, warehouse, skus, strict) {
     words: skus ? `Open count of ${counted(skus.length, "SKU")}` : "Open count",
     changes: [[`Count of ${skus ? "some" : "all"} SKUs in ${warehouseName(warehouse)}`, "", "open"], ...lines],
     done() {
-      location.hash = href(["count", countId]);
+      location.hash = href(["count", countId], query);
       return ["Count ", countLink(countId), " is open. Sales continue while you count."];
     },
     refused: ({ verdict }) =>

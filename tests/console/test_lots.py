@@ -85,6 +85,11 @@ class LotCase(ShopCase):
         self.user.visit("#/transfer/po-1", "MILK")
         self.user.press("Receive", "header.page")
 
+    def sees_lot_rows(self, *rows):
+        values = "[...row.querySelectorAll('input')].map((input) => input.value)"
+        shown = f"[...document.querySelectorAll('.lot-row')].map((row) => {values})"
+        self.user.page.wait(f"JSON.stringify({shown}) === JSON.stringify({json.dumps(rows)})")
+
     def listed_lots(self, *lots):
         cells = "[...document.querySelectorAll('main td[data-head=Lot]')].map((cell) => cell.textContent)"
         self.user.page.wait(f"{cells}.join() === {json.dumps(','.join(lots))}")
@@ -311,20 +316,31 @@ class Desktop(LotCase):
         self.inspect("date-check")
         user.press("Count by lot")
         self.confirm("Open count of 1 SKU", "is open")
-        user.enter("YOGURT")
-        for lot, units in (("OLD", 6), ("NEW", 4)):
-            user.activate("[aria-label='Add a lot of YOGURT']")
-            self.edit_lot(lot, None, units)
+        user.sees("A total without lots does not finish the check")
+        self.sees_lot_rows(["OLD", old, ""], ["NEW", DATES["L2"], ""])
+        self.inspect("count-by-lot")
+        for row, units in ((1, 6), (2, 4)):
+            user.type(f".lot-row:nth-child({row}) input.number", units)
         user.press("Submit 1 SKU")
         self.confirm("Submit 1 SKU", "Submitted 1 SKU")
         user.press("Review and post")
         self.confirm("Post 1 difference", "was posted")
-        user.visit("#/lots?show=expiring", "OLD")
+        user.visit("#/lots?show=dates", "No other shelf needs a date check")
         user.press("Write off")
         self.apply("Write off 6", "4 on hand now")
-        user.choose("Date check", "main")
         user.sees("No shelf needs a date check")
         self.assertEqual(self.call("GetStock", **level).stock.available, 4)
+
+    def test_the_date_check_begins_with_the_expired_lots_on_the_books(self):
+        user = self.open_dairy(L1=5)
+        user.visit("#/lots?show=dates", "No shelf needs a date check")
+        self.assertNotIn("have expired", user.page.text("main"))
+        self.receive("OLD", 10, in_days(-2), MUNICH)
+        self.command("DeductNow", orderId="till", lines=milk(4, MUNICH), force=True)
+        user.visit("#/lots?show=dates", "Take them off the shelf")
+        self.listed_lots("OLD")
+        self.inspect("expired")
+        user.visit("#/lots?show=dates&warehouse=1", "No shelf needs a date check")
 
     def test_a_count_by_lot_finds_swapped_lots(self):
         user = self.open_dairy(L1=2, L2=5)
@@ -407,6 +423,42 @@ class Rules(LotCase):
         self.apply("Write off 2", "applied only once")
         self.assertEqual((self.lots(), self.stock().damaged), ({"L1": 1}, 0))
         user.page.complaints[:] = [text for text in user.page.complaints if "ERR_CONNECTION_RESET" not in text]
+
+    def test_a_count_by_lot_lists_the_likely_lots_of_many(self):
+        user = self.open_dairy(L1=5)
+        dates = {f"D{days}": in_days(days) for days in (-90, -5, -4, -3, -2, 2, 3, 4, 5)}
+        for lot, expires in dates.items():
+            self.command("PutLot", sku="MILK", lot=lot, expires=expires)
+        self.command("BlockLot", sku="MILK", lot="D-90")
+        self.command("DeductNow", orderId="till", lines=milk(4))
+        user.visit(STOCK_PAGE, "Unverified")
+        user.press("Count by lot")
+        self.confirm("Open count of 1 SKU", "is open")
+        others = [[lot, expires, ""] for lot, expires in dates.items() if lot not in ("D-5", "D5")]
+        self.sees_lot_rows(*others, ["L1", DATES["L1"], ""])
+        user.scan(f"(01){GTIN}(10)L1")  # a label without a date counts in the same row
+        user.sees("Read: lot L1")
+        user.visit(user.page.run("location.hash"), "Enter quantities")
+        self.sees_lot_rows(*others, ["L1", DATES["L1"], "1"])
+        user.press("Submit and post")
+        user.sees("Lot D-90 of MILK has no quantity", "dialog")
+        user.press("Close", "dialog")
+        for row in range(1, len(others) + 1):
+            user.type(f".lot-row:nth-child({row}) input.number", 0)
+        user.press("Submit and post")
+        user.press("Submit 1 SKU", "dialog .preview")
+        self.confirm("Post 0 differences", "was posted")
+        self.assertEqual(self.lots(), {"L1": 1})
+        self.assertEqual(len(self.call("ListUnverifiedStock").rows), 0)
+
+    def test_an_ordinary_count_takes_a_total(self):
+        user = self.open_dairy(L1=1)
+        self.command("OpenCount", countId="fridge", warehouse=HAMBURG)
+        user.visit("#/count/fridge", "To enter a total, edit the quantity")
+        user.enter("MILK")
+        user.press("Submit 1 SKU")
+        user.sees("A total does not finish a date check", "dialog .preview")
+        self.confirm("Submit 1 SKU", "Submitted 1 SKU")
 
     def test_a_scan_passes_an_input_method(self):
         user = self.open_dairy()
