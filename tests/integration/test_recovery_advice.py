@@ -14,7 +14,7 @@ import harness  # first: it finds grpcio and the stubs
 # isort: split
 import test_mode
 from harness import seconds, wait_until
-from recovery import pages, run
+from recovery import PAGE, pages, run
 from test_duplicate_node import copy_of
 from test_log_loss import BATCH_LENGTH_OFFSET, LogLossCase, marked_index, status_of
 from test_reverted_directory import own_sequence, stored_sequence
@@ -197,6 +197,13 @@ class AdviceCase(LogLossCase):
             chosen = max(branches, key=lambda branch: (int(branch[2]), int(branch[1])))
         return self.cluster.nodes[int(chosen[0]) - 1]
 
+    def assert_manual_quotes_the_advice(self, beginning):
+        """Compares a sample of the recovery page, apart from its numbers, paths, line breaks and omissions."""
+        (sample,) = (block.text for block in pages.blocks(PAGE.read_text()) if block.text.startswith(beginning))
+        parts = [re.escape(" ".join(part.split())) for part in sample.split("...")]
+        pattern = re.sub(r"\d+", r"\\d+", ".*".join(parts)).replace("/var/lib/holdfast", ".*")
+        self.assertRegex(" ".join(self.advice.split()), pattern)
+
     def assert_named_nodes_lack_nothing(self, shown):
         reachable = {node.id for node in self.running()}
         for named in map(int, NAMED.findall(shown)):
@@ -297,6 +304,7 @@ class TwoReverted(AdviceCase):
         self.assertNotRegex(self.advice, NAMED)
         self.assertRegex(self.advice, r"Node 1 has entries \d+ to \d+, which node 2 lacks .{14,16} client commands: 21")
         self.assertRegex(self.advice, r"Node 2 has entries \d+ to \d+, which node 1 lacks .{14,16} client commands: 3")
+        self.assert_manual_quotes_the_advice("ALARM")
         self.assertIn("keep their directories", intact.log_path.read_text())
 
     def test_the_intact_node_was_stopped(self):
@@ -347,6 +355,7 @@ class LostTail(AdviceCase):
         branches = {int(node): (int(term), commands) for node, _, term, commands in BRANCH.findall(self.advice)}
         self.assertEqual((branches[deposed.id][1], branches[survivor.id][1]), ("4", "2"))
         self.assertGreater(branches[survivor.id][0], branches[deposed.id][0])
+        self.assert_manual_quotes_the_advice("DAMAGE")
         self.assertEqual(self.running(), [survivor])
         self.assertEqual([self.exists(order) for order in ("paid-0", "unanswered-0")], [True, False])
         self.assertEqual(self.list_lost_orders(deposed.data, cluster_id), {f"unanswered-{each}" for each in range(4)})
