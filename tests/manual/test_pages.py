@@ -46,13 +46,44 @@ class Links(unittest.TestCase):
         missing = [line for line in found.stdout.splitlines() if not (SOURCES / line.rpartition(":")[2]).exists()]
         self.assertEqual(missing, [])
 
+
+def numbers_in(text):
+    """A range, such as 0.4–0.6, counts as one number."""
+    return set(re.findall(r"(?<!\w)\d+(?:[.,–]\d+)*", text))
+
+
+def unmeasured_figures(rows, performance):
+    """The numbers in each row that the linked section lacks. A row without a link uses that of the row above."""
+    parts = re.split(r"^(## .*)", performance, flags=re.MULTILINE)
+    sections = {
+        anchor: body
+        for heading, body in zip(parts[1::2], parts[2::2], strict=True)
+        for anchor in pages.anchors(heading + body)
+    }
+    section, missing = "", []
+    for row in rows:
+        if link := re.search(r"performance\.md#([\w-]+)", row):
+            section = sections[link[1]]
+        missing += sorted(numbers_in(row) - numbers_in(section))
+    return missing
+
+
+class Figures(unittest.TestCase):
     def test_the_readme_quotes_the_performance_page(self):
-        figures = re.findall(
-            r"performance\.md.* \| ([\d.,–]+ \S+) \|$", (SOURCES / "README.md").read_text(), re.MULTILINE
-        )
-        self.assertGreater(len(figures), 0)
-        measured = (SOURCES / "docs/internals/performance.md").read_text()
-        self.assertEqual([figure for figure in figures if figure.removesuffix(" orders/s") not in measured], [])
+        tables = re.findall(r"(?:^\|.*\n)+", (SOURCES / "README.md").read_text(), re.MULTILINE)
+        (table,) = (each for each in tables if "performance.md#" in each)
+        rows = table.splitlines()[2:]
+        self.assertTrue(all(map(numbers_in, rows)), table)
+        self.assertEqual(unmeasured_figures(rows, (SOURCES / "docs/internals/performance.md").read_text()), [])
+
+    def test_a_wrong_figure_is_found_in_any_row(self):
+        performance = "## One\n4,050 a second, 33 ms, 3.1 times\n## Two\n0.4–0.6 s, 35 ms\n"
+        rows = [
+            "| [a](performance.md#one) | 4,050/s, p99 35 ms |",
+            "| b | 3 times |",
+            "| [c](performance.md#two) | 35 |",
+        ]
+        self.assertEqual(unmeasured_figures(rows, performance), ["35", "3"])
 
 
 class Blocks(unittest.TestCase):
