@@ -20,6 +20,8 @@ enum { PURPOSE_UNVERIFIED = 1300, LAST_STEP = 70 };
 struct exemptions {
     bool got_unscanned_remainder;   /* of a partly arrived line with several lots */
     struct parcel expired_arrivals; /* unscanned */
+    /* A feed omitted blocked units that were not booked to their lot, so they left the books. */
+    bool lost_units_in_feed;
 };
 
 struct record {
@@ -212,11 +214,14 @@ static void feed(struct shop *shop, struct episode *episode)
     row.command.import_id = bytes_of_string(episode->id);
     if (chance(episode, 60) || shop_has_trait(shop, TRUE_LOTS)) {
         bool omits_blocked = chance(episode, 50);
+        const struct parcel booked = shop_lots(shop, shelf).quantity;
         state_lots(&row, shelf, shelf_lots(shelf));
         for (uint32_t lot = FIRST_LOT; lot < LOT_COUNT; lot++) {
             if (omits_blocked && is_blocked(shop, shelf, lot)) {
                 row.lots.is_listed[lot] = false;
                 row.command.quantity -= row.lots.parcel.units[lot];
+                record_of(shop)->exemptions[shelf_index(shop, shelf)].lost_units_in_feed |=
+                    row.lots.parcel.units[lot] > booked.units[lot];
             }
         }
     }
@@ -323,7 +328,7 @@ static void check_morning_list(struct shop *shop, const struct shelf *shelf)
         if (units == 0 || shipping_ends_ms(shop, shelf, lot) > shop->now_ms) {
             continue;
         }
-        bool is_exempt = exemptions->got_unscanned_remainder ||
+        bool is_exempt = exemptions->got_unscanned_remainder || exemptions->lost_units_in_feed ||
                          units <= exemptions->expired_arrivals.units[lot] ||
                          stock_sellable(&stock) == 0;
         if (is_on_morning_list(shop, shelf)) {
