@@ -97,9 +97,6 @@ static struct ledger *new_ledger(struct ledger_store store, uint16_t version_kno
 /* Loads the cached state from the store. On failure, closes the ledger and returns NULL. */
 static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
 {
-    ledger_load_to_cover(ledger);
-    ledger_load_quota_due(ledger);
-    ledger_load_lot_due(ledger);
     if (!ledger_load_times(ledger, error) || !load_clock(ledger, error) ||
         !load_digest(ledger, error) || !ledger_load_settings(ledger, error) ||
         !ledger_load_users(ledger, error) || !ledger_load_trimmed(ledger, error) ||
@@ -117,13 +114,16 @@ struct ledger *ledger_open_knowing(struct ledger_store store, uint16_t version_k
 {
     struct ledger *ledger = new_ledger(store, version_known);
     ledger_load_due(ledger);
+    ledger_load_to_cover(ledger);
+    ledger_load_quota_due(ledger);
+    ledger_load_lot_due(ledger);
     return load_ledger(ledger, error);
 }
 
 struct ledger *ledger_open_read_only(struct ledger_store store, uint16_t version_known,
                                      struct error *error)
 {
-    /* The times that ledger_load_due would find stay 0. Queries use them only as lower bounds. */
+    /* The queues are not read, so the due times stay 0. Queries use them only as lower bounds. */
     return load_ledger(new_ledger(store, version_known), error);
 }
 
@@ -137,6 +137,11 @@ struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error)
     ledger->first_expiry_hold_ms = given_up->first_before_try.expiry_hold_ms;
     ledger->first_purge_ms = given_up->first_before_try.purge_ms;
     ledger->first_confirmed_ms = given_up->first_before_try.confirmed_ms;
+    ledger->queues = given_up->first_before_try.queues;
+    ledger->to_cover_from = given_up->first_before_try.to_cover_from;
+    ledger->has_to_cover = ledger->to_cover_from.len != 0;
+    ledger_load_quota_due(ledger);
+    ledger_load_lot_due(ledger);
     return load_ledger(ledger, error);
 }
 
@@ -325,6 +330,8 @@ bool ledger_try(struct ledger *ledger, uint64_t index, struct bytes entry, uint3
     ledger->first_before_try.expiry_hold_ms = ledger->first_expiry_hold_ms;
     ledger->first_before_try.purge_ms = ledger->first_purge_ms;
     ledger->first_before_try.confirmed_ms = ledger->first_confirmed_ms;
+    ledger->first_before_try.queues = ledger->queues;
+    ledger->first_before_try.to_cover_from = ledger->to_cover_from;
     bool applied = ledger_apply(ledger, index, entry, visit, context, error);
     ledger->max_touched = 0;
     *gave_up = ledger->gave_up;

@@ -147,6 +147,7 @@ ledger_sources = files(
   'records/key.c',
   'records/key_cache.c',
   'records/lot_record.c',
+  'records/queues.c',
   'records/record.c',
   'records/record_cache.c',
   'records/stock_parts.c',

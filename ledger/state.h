@@ -18,6 +18,7 @@
 #include "ledger/versions.h"
 #include "numbers.h"
 #include "records/key_cache.h"
+#include "records/queues.h"
 #include "records/record_cache.h"
 #include "records/stored_times.h"
 #include "slots.h"
@@ -141,12 +142,15 @@ struct ledger {
      * while first_confirmed_changed is set. */
     int64_t first_confirmed_ms;
     bool first_confirmed_changed;
-    /* The values of first_expiry_hold_ms, first_purge_ms and first_confirmed_ms at the start of
-     * ledger_try, which applies an entry with a limit on its work. ledger_reopen restores them. */
+    struct queues queues;
+    /* The positions in the queues at the start of ledger_try, which applies an entry with a limit
+     * on its work. ledger_reopen restores them. */
     struct {
         int64_t expiry_hold_ms;
         int64_t purge_ms;
         int64_t confirmed_ms;
+        struct queues queues;
+        struct ledger_key to_cover_from;
     } first_before_try;
     struct key_cache disabled_keys; /* the keys of disabled warehouses */
     struct key_cache pending_keys;  /* the keys of pending adjustments; may include decided ones */

@@ -524,9 +524,9 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
         }
         from_key = key_after(&from, cursor);
     }
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_ADJUSTMENT, from_key,
-                                   bytes_of(NULL, 0), list_adjustment_visit, &list, error) &&
-           !list.failed &&
+    ledger_scan(ledger, LEDGER_KIND_ADJUSTMENT, from_key, bytes_of(NULL, 0), list_adjustment_visit,
+                &list);
+    return ledger_take_error(ledger, error) && !list.failed &&
            (list.superseded < LIMIT_WAITING_ADJUSTMENTS || list_indexed_adjustments(&list));
 }
 

@@ -100,18 +100,13 @@ enum { EXPIRY_ROWS = 128 };
 struct expiry_rows {
     struct buffer *keys;
     uint32_t count;
-    int64_t before_hold_ms; /* collect only the orders that expire before this hold time */
-    bool more;              /* the batch is full, and more rows follow */
+    bool more; /* the batch is full, and more rows follow */
 };
 
 static bool visit_expiry(void *context, struct bytes key, struct bytes value)
 {
     struct expiry_rows *rows = context;
-    struct reader in = reader_of(key);
     (void)value;
-    if ((int64_t)read_u64_be(&in) >= rows->before_hold_ms) {
-        return false;
-    }
     rows->more = rows->count == EXPIRY_ROWS;
     if (!rows->more) {
         write_bytes16(rows->keys, key);
@@ -152,22 +147,19 @@ static bool examine_expiry_rows(struct order_list *list, struct bytes rows)
 
 static bool list_open(struct order_list *list, struct bytes from)
 {
-    const struct ledger_store *store = &list->ledger->store;
     struct buffer next = {0};
     struct expiry_rows rows = {.keys = &list->ledger->due, .more = true};
-    /* Expiry rows are keyed by hold time, a clock that stops during outages. The filter uses ledger
-     * time, which is converted by subtracting credits_ms, the total time for which that clock has
-     * stopped. */
-    rows.before_hold_ms = list->filter->expires_before_ms == 0
-                              ? INT64_MAX
-                              : list->filter->expires_before_ms - list->ledger->clock.credits_ms;
-    /* A listing of only confirmed orders skips ahead to the oldest of them. Their expiry rows sort
-     * last, because the time in their keys is ORDER_CONFIRMED_ROWS_MS plus the time of
-     * confirmation. */
+    struct ledger_key end;
+    struct bytes to = {NULL, 0};
+    if (list->filter->expires_before_ms != 0) {
+        /* The filter uses ledger time, but expiry rows are keyed by hold time. */
+        int64_t hold_ms = list->filter->expires_before_ms - list->ledger->clock.credits_ms;
+        to = ledger_key_bytes(ledger_key_due_from(&end, LEDGER_KIND_EXPIRY, larger(hold_ms, 0)));
+    }
+    /* The expiry rows of confirmed orders sort last, because the time in their keys is
+     * ORDER_CONFIRMED_ROWS_MS plus the time of confirmation. */
     struct ledger_key confirmed;
-    int64_t first_ms = list->ledger->first_confirmed_ms;
-    ledger_key_due_from(&confirmed, LEDGER_KIND_EXPIRY,
-                        ORDER_CONFIRMED_ROWS_MS + (first_ms != INT64_MAX ? first_ms : 0));
+    ledger_key_due_from(&confirmed, LEDGER_KIND_EXPIRY, ORDER_CONFIRMED_ROWS_MS);
     if (list->filter->confirmed_only && bytes_compare(from, ledger_key_bytes(&confirmed)) < 0) {
         from = ledger_key_bytes(&confirmed);
     }
@@ -177,8 +169,8 @@ static bool list_open(struct order_list *list, struct bytes from)
         buffer_clear(rows.keys);
         rows.count = 0;
         rows.more = false;
-        if (!store->ops->scan(store->store, LEDGER_KIND_EXPIRY, buffer_bytes(&next),
-                              bytes_of(NULL, 0), visit_expiry, &rows, list->error)) {
+        ledger_scan(list->ledger, LEDGER_KIND_EXPIRY, buffer_bytes(&next), to, visit_expiry, &rows);
+        if (!ledger_take_error(list->ledger, list->error)) {
             list->failed = true;
             break;
         }

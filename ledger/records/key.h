@@ -57,6 +57,15 @@ struct ledger_key {
     uint8_t data[1 + LIMIT_ID_BYTES + 1 + 4 + 8 + LIMIT_LOT_BYTES];
 };
 
+/* Special values of a LOT_DUE row's time. A row with the time 0 or 1 is due at once. It covers a
+ * range, from the row's stock level to the last stock level of the SKU or of the ledger. Real times
+ * begin at LOT_DUE_FIRST_TIME_MS. */
+enum {
+    LOT_DUE_REST_OF_SKU = 0,    /* a lot was recalled, unblocked or given another date */
+    LOT_DUE_REST_OF_LEDGER = 1, /* ledger time was set back */
+    LOT_DUE_FIRST_TIME_MS = 2,
+};
+
 /* The names of META records. */
 #define LEDGER_META_CLOCK    "clock"
 #define LEDGER_META_DIGEST   "digest"

@@ -36,7 +36,13 @@ bool ledger_get_copy(struct ledger *ledger, const struct ledger_key *key, struct
 void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from, struct bytes to,
                  store_visit visit, void *context)
 {
-    if (!ledger_failed(ledger)) {
+    if (ledger_failed(ledger)) {
+        return;
+    }
+    if (first_queue_of(kind) != QUEUE_NONE) {
+        const struct queue_scan scan = {kind, from, to, visit, context};
+        queues_scan(&ledger->queues, ledger->store, &scan, &ledger->error);
+    } else {
         ledger->store.ops->scan(ledger->store.store, kind, from, to, visit, context,
                                 &ledger->error);
     }
@@ -82,6 +88,17 @@ bool ledger_find_first_key(struct ledger *ledger, const struct ledger_key *from,
     ledger_key_of(found, ledger_key_kind(from), bytes_of(NULL, 0));
     ledger_scan(ledger, ledger_key_kind(from), ledger_key_bytes(from), to, copy_key, found);
     return ledger_key_bytes(found).len != 0;
+}
+
+/* ---- changes of the store ---- */
+
+static inline void put_record(struct ledger *ledger, enum ledger_kind kind, struct bytes key,
+                              struct bytes value)
+{
+    if (first_queue_of(kind) != QUEUE_NONE) {
+        queues_note_put(&ledger->queues, kind, key);
+    }
+    ledger->store.ops->put(ledger->store.store, kind, key, value, &ledger->error);
 }
 
 /* ---- undo log ---- */
@@ -138,7 +155,7 @@ static void restore_old_value(struct ledger *ledger, struct bytes entry)
     key = bytes_of(key.data + 1, key.len - 1);
     invalidate_cache(ledger, kind);
     if (found) {
-        store->ops->put(store->store, kind, key, value, &ledger->error);
+        put_record(ledger, kind, key, value);
     } else {
         store->ops->remove(store->store, kind, key, &ledger->error);
     }
@@ -177,8 +194,7 @@ void ledger_put(struct ledger *ledger, const struct ledger_key *key, const struc
 {
     struct hash128 hash = ledger_record_hash(key, value);
     if (begin_write(ledger, key)) {
-        ledger->store.ops->put(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
-                               value, &ledger->error);
+        put_record(ledger, ledger_key_kind(key), ledger_key_bytes(key), value);
     }
     if (before != NULL && !PLANTED(DIGEST_KEEPS_REPLACED)) {
         ledger->state.digest = hash128_subtract(ledger->state.digest, *before);

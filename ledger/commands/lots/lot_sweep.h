@@ -13,15 +13,6 @@
 
 #include "state.h"
 
-/* Special values of a LOT_DUE row's time. A row with the time 0 or 1 is due at once. It covers a
- * range, from the row's stock level to the last stock level of the SKU or of the ledger. Real times
- * begin at LOT_DUE_FIRST_TIME_MS. */
-enum {
-    LOT_DUE_REST_OF_SKU = 0,    /* a lot was recalled, unblocked or given another date */
-    LOT_DUE_REST_OF_LEDGER = 1, /* ledger time was set back */
-    LOT_DUE_FIRST_TIME_MS = 2,
-};
-
 /* Updates the stock level's totals, and writes a LOT history row if they change. `command` supplies
  * the row's actor and reason, and may be NULL. */
 void ledger_refresh_lots(struct ledger *ledger, struct stock_slot *level,

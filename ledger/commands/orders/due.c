@@ -74,13 +74,12 @@ static bool due_scan_visit(void *context, struct bytes key, struct bytes value)
     return true;
 }
 
-/* Collects the due rows of a kind. `first_ms` is a lower bound of their times. The scan starts
- * there, so that it need not step over the deleted rows of earlier sweeps. */
+/* Collects the due rows of a kind. `first_ms` is a lower bound of the times in their queue. */
 static void scan_due(struct ledger *ledger, enum ledger_kind kind, int64_t first_ms,
                      struct due_scan *scan)
 {
     struct ledger_key from;
-    ledger_key_due_from(&from, kind, first_ms);
+    queues_skip_to(&ledger->queues, ledger_key_due_from(&from, kind, first_ms));
     scan->latest_ms =
         kind == LEDGER_KIND_EXPIRY ? ORDER_CONFIRMED_ROWS_MS + LIMIT_TIME_MS : LIMIT_DUE_MS;
     buffer_clear(scan->keys);
