@@ -13,7 +13,7 @@
 #include "ledger/store.h"
 
 /* Number of windows: one for each queue of the ledger, and some for readers of the change feed. */
-#define WINDOWS        8
+#define WINDOWS        12
 #define WINDOW_BYTES   (32u << 10)
 #define WINDOW_RECORDS 256u
 /*
@@ -25,11 +25,12 @@
 
 struct read_ahead_window {
     struct buffer from;    /* start key; empty if the window is unused */
+    struct buffer end;     /* exclusive upper bound of the scans that it serves */
     struct buffer records; /* length-prefixed keys and values */
     /* The offset of each record in `records`. */
     uint32_t starts[WINDOW_RECORDS];
     size_t count;
-    bool is_last; /* the database has no later record of this kind */
+    bool is_last; /* the database has no later record before `end` */
     uint64_t last_used;
 };
 
@@ -53,6 +54,7 @@ void read_ahead_free(struct read_ahead *ahead)
 {
     for (size_t i = 0; i < WINDOWS; i++) {
         buffer_free(&ahead->windows[i].from);
+        buffer_free(&ahead->windows[i].end);
         buffer_free(&ahead->windows[i].records);
     }
     rocksdb_readoptions_destroy(ahead->options);
@@ -68,7 +70,8 @@ void read_ahead_invalidate(struct read_ahead *ahead)
 
 bool read_ahead_has_kind(uint8_t kind)
 {
-    return kind == LEDGER_KIND_EXPIRY || kind == LEDGER_KIND_PURGE || kind == LEDGER_KIND_CHANGES;
+    return kind == LEDGER_KIND_EXPIRY || kind == LEDGER_KIND_PURGE || kind == LEDGER_KIND_CHANGES ||
+           kind == LEDGER_KIND_QUOTA_DUE || kind == LEDGER_KIND_LOT_DUE;
 }
 
 /* ---- windows ---- */
@@ -85,11 +88,11 @@ static struct bytes key_at(const struct read_ahead_window *window, size_t place)
     return read_bytes32(&record);
 }
 
-/* Returns whether the window can serve a seek to `key`: it is in use, has the key's kind (the first
- * byte), and its range includes the key. */
-static bool covers(const struct read_ahead_window *window, struct bytes key)
+/* Returns whether the window can serve a scan from `key` to `end`. */
+static bool covers(const struct read_ahead_window *window, struct bytes key, struct bytes end)
 {
     return window->from.len > 0 && window->from.data[0] == key.data[0] &&
+           bytes_equal(buffer_bytes(&window->end), end) &&
            bytes_compare(buffer_bytes(&window->from), key) <= 0 &&
            (window->is_last || bytes_compare(key, key_at(window, window->count - 1)) <= 0);
 }
@@ -112,8 +115,9 @@ static void fill(struct read_ahead_cursor *cursor)
     struct read_ahead_window *window = cursor->window;
     uint8_t kind = window->from.data[0];
     size_t limit = kind == LEDGER_KIND_EXPIRY ? WINDOW_EXPIRY_RECORDS : WINDOW_RECORDS;
-    const char next_kind = (char)(kind + 1);
-    rocksdb_readoptions_set_iterate_upper_bound(ahead->options, &next_kind, 1);
+    /* Beyond the end lies another queue, which may begin with any number of tombstones. */
+    rocksdb_readoptions_set_iterate_upper_bound(ahead->options, (const char *)window->end.data,
+                                                window->end.len);
     rocksdb_iterator_t *iterator = rocksdb_create_iterator(ahead->db, ahead->options);
     rocksdb_iter_seek(iterator, (const char *)window->from.data, window->from.len);
     buffer_clear(&window->records);
@@ -145,7 +149,6 @@ static void move_cursor(struct read_ahead_cursor *cursor, size_t place)
         struct reader record = record_at(cursor->window, place);
         cursor->key = read_bytes32(&record);
         cursor->value = read_bytes32(&record);
-        cursor->is_valid = bytes_compare(cursor->key, cursor->end) < 0;
     }
 }
 
@@ -170,13 +173,13 @@ void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes e
 {
     assert(from.len > 0 && read_ahead_has_kind(from.data[0]));
     struct read_ahead_window *oldest = &ahead->windows[0];
-    *cursor = (struct read_ahead_cursor){.owner = ahead, .end = end};
+    *cursor = (struct read_ahead_cursor){.owner = ahead};
     for (size_t i = 0; i < WINDOWS && cursor->window == NULL; i++) {
         struct read_ahead_window *window = &ahead->windows[i];
         if (window->last_used < oldest->last_used) {
             oldest = window;
         }
-        if (covers(window, from)) {
+        if (covers(window, from, end)) {
             cursor->window = window;
         }
     }
@@ -184,6 +187,8 @@ void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes e
         cursor->window = oldest;
         buffer_clear(&oldest->from);
         buffer_append_bytes(&oldest->from, from);
+        buffer_clear(&oldest->end);
+        buffer_append_bytes(&oldest->end, end);
         fill(cursor);
     }
     cursor->window->last_used = ++ahead->seeks;

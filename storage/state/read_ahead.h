@@ -2,7 +2,7 @@
  * read_ahead.h - caches the records at the front of the ledger's queues. The cache reflects only
  * RocksDB's files, and not the newer changes in the memtables.
  *
- * Expiry, purging and the change feed each take a few records from the front of a queue for every
+ * The sweeps and the change feed each take a few records from the front of a queue for every
  * log entry. A RocksDB iterator seeks in every overlapping file before it returns anything, which
  * costs as much as reading a hundred records in sequence. Keeping an iterator open would avoid the
  * seeks, but would pin files that compaction has replaced, so the records are copied instead.
@@ -35,15 +35,14 @@ bool read_ahead_has_kind(uint8_t kind);
 struct read_ahead_cursor {
     struct read_ahead *owner;
     struct read_ahead_window *window;
-    struct bytes end; /* exclusive upper bound */
-    size_t place;     /* index of the record in the window */
+    size_t place; /* index of the record in the window */
     bool is_valid;
     struct bytes key;
     struct bytes value;
     char *failure; /* RocksDB's error message or NULL; freed by the caller */
 };
 
-/* Places the cursor at the first record at or after `from`. `end` must outlive the cursor. */
+/* Places the cursor at the first record at or after `from`. The cursor stops before `end`. */
 void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes end,
                      struct read_ahead_cursor *cursor);
 void read_ahead_next(struct read_ahead_cursor *cursor);

@@ -393,8 +393,7 @@ static int compare_next(const struct walk *walk)
  * visitor returns false. */
 static void merge(struct walk *walk, store_visit visit, void *context)
 {
-    bool should_continue = true;
-    while (should_continue && (walk->has_change || has_file_record(walk))) {
+    while (walk->has_change || has_file_record(walk)) {
         int order = compare_next(walk);
         if (order > 0) {
             if (!visit(context, file_key(walk), file_value(walk))) {
@@ -404,8 +403,9 @@ static void merge(struct walk *walk, store_visit visit, void *context)
             advance_file_record(walk);
             continue;
         }
-        if (!walk->change.removed) {
-            should_continue = visit(context, record_key(&walk->change), walk->change.value);
+        if (!walk->change.removed &&
+            !visit(context, record_key(&walk->change), walk->change.value)) {
+            return;
         }
         if (order == 0) {
             advance_file_record(walk);
