@@ -153,7 +153,7 @@ struct ledger {
         struct ledger_key to_cover_from;
     } first_before_try;
     struct key_cache disabled_keys; /* the keys of disabled warehouses */
-    struct key_cache pending_keys;  /* the keys of pending adjustments; may include decided ones */
+    struct key_cache pending_keys;  /* the keys of pending adjustments */
     /* The import record that was read last. It is cached because every command of an import needs
      * it. */
     struct {

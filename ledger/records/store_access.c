@@ -13,6 +13,15 @@
 
 #include "base/planted.h"
 
+/* Returns NULL if the kind has no cache. */
+static inline struct key_cache *key_cache_of(struct ledger *ledger, enum ledger_kind kind)
+{
+    if (kind == LEDGER_KIND_DISABLED) {
+        return &ledger->disabled_keys;
+    }
+    return kind == LEDGER_KIND_PENDING ? &ledger->pending_keys : NULL;
+}
+
 /* ---- reading ---- */
 
 bool ledger_get(struct ledger *ledger, const struct ledger_key *key, struct bytes *value)
@@ -39,7 +48,12 @@ void ledger_scan(struct ledger *ledger, enum ledger_kind kind, struct bytes from
     if (ledger_failed(ledger)) {
         return;
     }
-    if (first_queue_of(kind) != QUEUE_NONE) {
+    struct key_cache *cache = key_cache_of(ledger, kind);
+    if (cache != NULL) {
+        if (key_cache_load(cache, ledger->store, kind, &ledger->error)) {
+            key_cache_scan(cache, from, to, visit, context);
+        }
+    } else if (first_queue_of(kind) != QUEUE_NONE) {
         const struct queue_scan scan = {kind, from, to, visit, context};
         queues_scan(&ledger->queues, ledger->store, &scan, &ledger->error);
     } else {
@@ -95,10 +109,22 @@ bool ledger_find_first_key(struct ledger *ledger, const struct ledger_key *from,
 static inline void put_record(struct ledger *ledger, enum ledger_kind kind, struct bytes key,
                               struct bytes value)
 {
-    if (first_queue_of(kind) != QUEUE_NONE) {
+    struct key_cache *cache = key_cache_of(ledger, kind);
+    if (cache != NULL) {
+        key_cache_update(cache, key, true);
+    } else if (first_queue_of(kind) != QUEUE_NONE) {
         queues_note_put(&ledger->queues, kind, key);
     }
     ledger->store.ops->put(ledger->store.store, kind, key, value, &ledger->error);
+}
+
+static inline void remove_record(struct ledger *ledger, enum ledger_kind kind, struct bytes key)
+{
+    struct key_cache *cache = key_cache_of(ledger, kind);
+    if (cache != NULL) {
+        key_cache_update(cache, key, false);
+    }
+    ledger->store.ops->remove(ledger->store.store, kind, key, &ledger->error);
 }
 
 /* ---- undo log ---- */
@@ -132,20 +158,8 @@ void ledger_release_savepoint(struct ledger *ledger)
     ledger->undo.is_open = false;
 }
 
-static void invalidate_cache(struct ledger *ledger, enum ledger_kind kind)
-{
-    if (kind == LEDGER_KIND_DISABLED) {
-        key_cache_invalidate(&ledger->disabled_keys);
-    } else if (kind == LEDGER_KIND_PENDING) {
-        key_cache_invalidate(&ledger->pending_keys);
-    } else if (kind == LEDGER_KIND_IMPORT) {
-        ledger->cached_import.tag = 0;
-    }
-}
-
 static void restore_old_value(struct ledger *ledger, struct bytes entry)
 {
-    const struct ledger_store *store = &ledger->store;
     struct reader in = reader_of(entry);
     struct bytes key = read_bytes16(&in);
     bool found = read_u8(&in) != 0;
@@ -153,11 +167,13 @@ static void restore_old_value(struct ledger *ledger, struct bytes entry)
     assert(!in.failed && key.data != NULL && key.len > 0); /* log_old_value wrote this entry */
     enum ledger_kind kind = (enum ledger_kind)key.data[0];
     key = bytes_of(key.data + 1, key.len - 1);
-    invalidate_cache(ledger, kind);
+    if (kind == LEDGER_KIND_IMPORT) {
+        ledger->cached_import.tag = 0;
+    }
     if (found) {
         put_record(ledger, kind, key, value);
     } else {
-        store->ops->remove(store->store, kind, key, &ledger->error);
+        remove_record(ledger, kind, key);
     }
 }
 
@@ -216,8 +232,7 @@ void ledger_overwrite(struct ledger *ledger, const struct ledger_key *key, struc
 void ledger_remove(struct ledger *ledger, const struct ledger_key *key, struct hash128 before)
 {
     if (begin_write(ledger, key)) {
-        ledger->store.ops->remove(ledger->store.store, ledger_key_kind(key), ledger_key_bytes(key),
-                                  &ledger->error);
+        remove_record(ledger, ledger_key_kind(key), ledger_key_bytes(key));
     }
     ledger->state.digest = hash128_subtract(ledger->state.digest, before);
 }

@@ -75,11 +75,15 @@ bool ledger_load_disabled(struct ledger *ledger, struct error *error)
 
 bool ledger_is_disabled(struct ledger *ledger, uint32_t warehouse)
 {
+    if (!ledger->state.has_disabled_warehouse) {
+        return false;
+    }
+    /* Unlike a get, a scan of this kind is served from memory. */
     struct ledger_key row;
-    return ledger->state.has_disabled_warehouse &&
-           key_cache_has_prefix(
-               ledger, &ledger->disabled_keys, LEDGER_KIND_DISABLED,
-               ledger_key_bytes(ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse)));
+    struct ledger_key found;
+    ledger_key_warehouse(&row, LEDGER_KIND_DISABLED, warehouse);
+    return ledger_find_first_key(ledger, &row, bytes_of(NULL, 0), &found) &&
+           bytes_equal(ledger_key_bytes(&found), ledger_key_bytes(&row));
 }
 
 static void set_enabled(struct ledger *ledger, const struct ledger_command *command, bool enabled)
@@ -92,7 +96,6 @@ static void set_enabled(struct ledger *ledger, const struct ledger_command *comm
     } else {
         ledger_put_row(ledger, &row);
     }
-    key_cache_invalidate(&ledger->disabled_keys);
     /* After enabling this warehouse, look in the store for another one that is still disabled. */
     ledger->state.has_disabled_warehouse = !enabled || ledger_has_any(ledger, LEDGER_KIND_DISABLED);
     if (ledger_has(ledger, FEATURE_AVAILABILITY_HISTORY)) {

@@ -110,8 +110,7 @@ static struct reader list_pending(struct ledger *ledger, const struct stock_key 
     if (level == NULL) {
         ledger_scan(ledger, LEDGER_KIND_PENDING, bytes_of(NULL, 0), bytes_of(NULL, 0),
                     collect_number, &numbers);
-    } else if (key_cache_has_prefix(ledger, &ledger->pending_keys, LEDGER_KIND_PENDING,
-                                    ledger_key_bytes(ledger_key_stock(&first, *level)))) {
+    } else {
         ledger_key_pending(&first, *level, 0);
         ledger_key_pending(&end, *level, UINT64_MAX);
         ledger_scan(ledger, LEDGER_KIND_PENDING, ledger_key_bytes(&first), ledger_key_bytes(&end),
@@ -456,7 +455,6 @@ void ledger_add_pending(struct ledger *ledger, const struct ledger_command *comm
     ledger_explain_adjustment(ledger, &(struct request_record){0}, result);
     if (record.from.index != 0) {
         ledger_put_row(ledger, ledger_key_pending(&key, level->key, result->adjustment));
-        key_cache_invalidate(&ledger->pending_keys);
     }
     ledger_key_adjustment(&key, result->adjustment);
     struct buffer *value = ledger_encode_buffer(ledger);
