@@ -3,8 +3,7 @@
  * searches read the changes in log order (change_search.c).
  *
  * One call examines a bounded number of rows, whether or not they match, and returns the cursor of
- * the last row examined. The cursor for one stock level is a type letter followed by the row's key,
- * as in lookups.c.
+ * the last row examined. The cursor for one stock level is a type letter followed by the row's key.
  *
  * A search fails on a storage error or an invalid cursor.
  */

@@ -187,13 +187,7 @@ struct cursor {
     uint8_t data[sizeof(struct ledger_key) + 1];
 };
 
-enum {
-    STOCK_CURSOR = 's',
-    HISTORY_CURSOR = 'h',
-    WAREHOUSE_CURSOR = 'w',
-    TRANSFER_CURSOR = 't',
-    ADJUSTMENT_CURSOR = 'j'
-};
+enum { STOCK_CURSOR = 's', WAREHOUSE_CURSOR = 'w', TRANSFER_CURSOR = 't', ADJUSTMENT_CURSOR = 'j' };
 
 static struct bytes make_cursor(struct cursor *cursor, uint8_t list_type, struct bytes key)
 {
@@ -528,69 +522,4 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
                 &list);
     return ledger_take_error(ledger, error) && !list.failed &&
            (list.superseded < LIMIT_WAITING_ADJUSTMENTS || list_indexed_adjustments(&list));
-}
-
-struct history_list {
-    const struct ledger *ledger;
-    ledger_history_visit visit;
-    void *context;
-    struct cursor cursor;
-    struct error *error;
-    bool failed;
-};
-
-static bool list_history_visit(void *context, struct bytes key, struct bytes value)
-{
-    struct history_list *list = context;
-    struct stock_key level;
-    uint64_t index;
-    uint32_t sub;
-    struct history_record row;
-    if (!ledger_key_read_history(key, &level, &index, &sub)) {
-        list->failed = true;
-        return ledger_contradiction(list->error, "invalid history key");
-    }
-    if (!stored_history_decode(&list->ledger->times, value, &row, list->error)) {
-        list->failed = true;
-        return false;
-    }
-    row.index = index;
-    row.sub = sub;
-    return list->visit(list->context, &row, make_cursor(&list->cursor, HISTORY_CURSOR, key));
-}
-
-/* Returns whether the cursor refers to a history row of this stock level. */
-static bool is_history_cursor(struct bytes cursor, struct stock_key level)
-{
-    struct stock_key cursor_level;
-    uint64_t index;
-    uint32_t sub;
-    return cursor.data[0] == HISTORY_CURSOR &&
-           ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1), &cursor_level, &index,
-                                   &sub) &&
-           stock_compare(cursor_level, level) == 0;
-}
-
-bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                         struct bytes cursor, ledger_history_visit visit, void *context,
-                         struct error *error)
-{
-    struct history_list list = {
-        .ledger = ledger, .visit = visit, .context = context, .error = error};
-    const struct stock_key level = {sku, ledger_warehouse(warehouse)};
-    if (cursor.len != 0 && !is_history_cursor(cursor, level)) {
-        return refuse_cursor(error);
-    }
-    if (!is_valid_id(sku)) {
-        return true;
-    }
-    struct ledger_key begin;
-    ledger_key_history_begin(&begin, level);
-    struct ledger_key end;
-    ledger_key_history_end(&end, level);
-    struct cursor from = {0};
-    struct bytes from_key = cursor.len != 0 ? key_after(&from, cursor) : ledger_key_bytes(&begin);
-    return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY, from_key,
-                                   ledger_key_bytes(&end), list_history_visit, &list, error) &&
-           !list.failed;
 }

@@ -4,6 +4,7 @@
  */
 #include <inttypes.h>
 
+#include "level_history.h"
 #include "lots.h"
 #include "state.h"
 
@@ -374,8 +375,8 @@ bool model_compare_history(const struct model *model, struct ledger *ledger, str
 {
     warehouse = ledger_warehouse(warehouse);
     struct history_walk walk = {state_stock(model, sku, warehouse), 0, error, true};
-    if (!ledger_list_history(ledger, sku, warehouse, bytes_of(NULL, 0), walk_history, &walk,
-                             error)) {
+    if (!level_history_list(ledger, sku, warehouse, bytes_of(NULL, 0), walk_history, &walk,
+                            error)) {
         return false;
     }
     uint32_t rows = walk.stock != NULL ? walk.stock->changes.count : 0;

@@ -4,7 +4,7 @@ model_sources = files('adjustments.c', 'allocation_form.c', 'compare_allocation.
   'compare_lots.c', 'lot_calendar.c', 'lot_choices.c', 'lot_form.c', 'lot_guesses.c', 'lot_lists.c', 'lot_movements.c', 'lot_names.c', 'lot_pins.c', 'lot_shelves.c', 'lot_sightings.c',
   'observations.c', 'savepoint.c', 'sightings.c', 'undo.c', 'unusual.c',
   'return_order.c', 'rules.c', 'settings.c', 'shipments.c', 'state.c', 'stocks.c', 'times.c', 'users.c', 'waiting.c')
-model_lib = static_library('model', model_sources,
+model_lib = static_library('model', model_sources, include_directories: '../lib',
   dependencies: [ledger_dep, math])
 model_dep = declare_dependency(link_with: model_lib, include_directories: '.', dependencies: [ledger_dep, math])
 

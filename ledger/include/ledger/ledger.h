@@ -314,8 +314,6 @@ bool ledger_check_stock_shortages(struct ledger *ledger, const struct ledger_com
  * ERROR_ARGUMENT. */
 typedef bool (*ledger_stock_visit)(void *context, struct bytes sku, uint32_t warehouse,
                                    const struct stock_record *stock, struct bytes cursor);
-typedef bool (*ledger_history_visit)(void *context, const struct history_record *row,
-                                     struct bytes cursor);
 typedef bool (*ledger_warehouse_visit)(void *context, uint32_t number,
                                        const struct warehouse_record *warehouse,
                                        struct bytes cursor);
@@ -346,9 +344,6 @@ bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes 
 bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
                                  struct bytes cursor, ledger_stock_visit visit, void *context,
                                  struct error *error);
-bool ledger_list_history(struct ledger *ledger, struct bytes sku, uint32_t warehouse,
-                         struct bytes cursor, ledger_history_visit visit, void *context,
-                         struct error *error);
 
 /* Gets a count (a stocktake), whether it is open or closed. */
 bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count_record *count,

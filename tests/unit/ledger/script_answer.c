@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "level_history.h"
 #include "script_allocation.h"
 #include "script_lots.h"
 
@@ -357,14 +358,14 @@ static bool add_history_row(void *context, const struct history_record *row, str
     return true;
 }
 
-static void ask_history(struct fixture *fixture, struct words *words, ledger_history_visit add_row,
+static void ask_history(struct fixture *fixture, struct words *words, level_history_visit add_row,
                         struct text *answer)
 {
     struct error error;
     uint32_t warehouse;
     struct bytes sku = words_sku(words, words_next(words), &warehouse);
     assert_true(
-        ledger_list_history(fixture->ledger, sku, warehouse, TEXT(""), add_row, answer, &error));
+        level_history_list(fixture->ledger, sku, warehouse, TEXT(""), add_row, answer, &error));
 }
 
 static bool add_lot_row(void *context, const struct history_record *row, struct bytes cursor)

@@ -7,6 +7,7 @@
 #include <stdio.h>
 
 #include "base/limits.h"
+#include "level_history.h"
 
 static const char stocked[] = "set A 10           => OK 10/0 v1\n"
                               "set A@2 20         => OK 20/0 v1\n"
@@ -242,8 +243,8 @@ static void list_history(struct fixture *fixture, struct bytes sku, uint32_t war
     buffer_append_bytes(&cursor, buffer_bytes(&page->cursor));
     page->text[0] = '\0';
     page->rows_left = rows;
-    assert_true(ledger_list_history(fixture->ledger, sku, warehouse, buffer_bytes(&cursor),
-                                    add_history_row, page, &error));
+    assert_true(level_history_list(fixture->ledger, sku, warehouse, buffer_bytes(&cursor),
+                                   add_history_row, page, &error));
     buffer_free(&cursor);
 }
 
@@ -307,8 +308,7 @@ static void a_row_says_who_and_why(void **state)
                                      .lines = &line,
                                      .line_count = 1};
     fixture_apply(&fixture, &command, NULL, NULL);
-    assert_true(
-        ledger_list_history(fixture.ledger, TEXT("A"), 1, TEXT(""), note_row, text, &error));
+    assert_true(level_history_list(fixture.ledger, TEXT("A"), 1, TEXT(""), note_row, text, &error));
     assert_string_equal(text, "3 o  anna web gift t1 7");
     struct order_record order;
     bool found;
@@ -318,8 +318,7 @@ static void a_row_says_who_and_why(void **state)
     assert_int_equal(order.created_ms, FIXTURE_START_MS + 7);
     /* What expires was nobody's act. */
     fixture_run(&fixture, "wait 31m\ntick\n");
-    assert_true(
-        ledger_list_history(fixture.ledger, TEXT("A"), 1, TEXT(""), note_row, text, &error));
+    assert_true(level_history_list(fixture.ledger, TEXT("A"), 1, TEXT(""), note_row, text, &error));
     assert_string_equal(text, "6 o      1860007");
     fixture_close(&fixture);
 }
@@ -344,20 +343,20 @@ static void foreign_cursors_are_refused(void **state)
         ledger_list_stock(ledger, TEXT(""), history_cursor, add_stock_row, &ignored, &error));
     assert_int_equal(strncmp(error.text, "invalid page token", 18), 0);
     assert_false(
-        ledger_list_history(ledger, TEXT("A"), 1, stock_cursor, add_history_row, &ignored, &error));
+        level_history_list(ledger, TEXT("A"), 1, stock_cursor, add_history_row, &ignored, &error));
     assert_int_equal(strncmp(error.text, "invalid page token", 18), 0);
     /* another stock's */
-    assert_false(ledger_list_history(ledger, TEXT("B"), 1, history_cursor, add_history_row,
-                                     &ignored, &error));
-    assert_false(ledger_list_history(ledger, TEXT("A"), 2, history_cursor, add_history_row,
-                                     &ignored, &error));
+    assert_false(level_history_list(ledger, TEXT("B"), 1, history_cursor, add_history_row, &ignored,
+                                    &error));
+    assert_false(level_history_list(ledger, TEXT("A"), 2, history_cursor, add_history_row, &ignored,
+                                    &error));
     for (size_t len = 1; len < stock_cursor.len; len++) {
         assert_false(ledger_list_stock(ledger, TEXT(""), bytes_of(stock_cursor.data, len),
                                        add_stock_row, &ignored, &error));
     }
     for (size_t len = 1; len < history_cursor.len; len++) {
-        assert_false(ledger_list_history(ledger, TEXT("A"), 1, bytes_of(history_cursor.data, len),
-                                         add_history_row, &ignored, &error));
+        assert_false(level_history_list(ledger, TEXT("A"), 1, bytes_of(history_cursor.data, len),
+                                        add_history_row, &ignored, &error));
     }
     uint8_t junk[1000];
     memset(junk, 's', sizeof junk);
