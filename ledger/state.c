@@ -25,3 +25,14 @@ unsigned ledger_version(const struct ledger *ledger)
 {
     return ledger->clock.ledger_version != 0 ? ledger->clock.ledger_version : LEDGER_VERSION_FIRST;
 }
+
+void ledger_history_start(const struct ledger *ledger, struct ledger_key *key,
+                          struct stock_key level, uint64_t index, uint32_t sub)
+{
+    const struct ledger_position purged = ledger->history_progress.last;
+    if (ledger_position_is_before(purged, (struct ledger_position){index, sub})) {
+        ledger_key_history(key, level, index, sub);
+    } else {
+        ledger_key_history(key, level, purged.index, purged.sub + 1);
+    }
+}

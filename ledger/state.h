@@ -266,6 +266,11 @@ static inline bool ledger_failed(const struct ledger *ledger)
     return ledger->error.text[0] != '\0';
 }
 
+/* Builds the lower bound for a scan of a stock level's history from the position (index, sub). The
+ * bound lies after the purged rows, which the store might otherwise have to step over. */
+void ledger_history_start(const struct ledger *ledger, struct ledger_key *key,
+                          struct stock_key level, uint64_t index, uint32_t sub);
+
 /* Moves the storage error to `error`. Returns true if there was none. */
 bool ledger_take_error(struct ledger *ledger, struct error *error);
 

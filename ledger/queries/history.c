@@ -123,7 +123,7 @@ bool ledger_search_stock(struct history_search *search, struct bytes cursor)
         }
     }
     struct ledger_key first;
-    ledger_key_history(&first, STOCK_KEY_OF(filter), from.index, from.sub);
+    ledger_history_start(search->ledger, &first, STOCK_KEY_OF(filter), from.index, from.sub);
     struct ledger_key end;
     ledger_key_history(&end, STOCK_KEY_OF(filter), to.index, to.sub);
     void *handle = search->ledger->store.store;

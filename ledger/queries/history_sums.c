@@ -154,7 +154,8 @@ static bool sum_batch(struct sum_query *sums)
     for (sums->at = 0; is_batch_open(sums);) {
         struct ledger_key from;
         struct ledger_key end;
-        ledger_key_history(&from, sums->levels[sums->at].level, sums->bounds.before + 1, 0);
+        ledger_history_start(sums->walk.ledger, &from, sums->levels[sums->at].level,
+                             sums->bounds.before + 1, 0);
         ledger_key_history_end(&end, sums->levels[sums->count - 1].level);
         sums->skipped = 0;
         if (!store->ops->scan(store->store, LEDGER_KIND_HISTORY, ledger_key_bytes(&from),

@@ -55,7 +55,7 @@ static bool compute_past_stock(struct ledger *ledger, struct stock_key level,
     }
     struct first_row first = {.stock = stock, .error = error};
     struct ledger_key from;
-    ledger_key_history(&from, level, bounds->before + 1, 0);
+    ledger_history_start(ledger, &from, level, bounds->before + 1, 0);
     struct ledger_key end;
     ledger_key_history_end(&end, level);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,

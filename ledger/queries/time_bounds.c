@@ -72,7 +72,7 @@ static bool run_probe(struct probe *probe, uint64_t from, uint64_t to)
         return ledger_list_changes(ledger, &at, on_change, probe, probe->error);
     }
     struct ledger_key first;
-    ledger_key_history(&first, STOCK_KEY_OF(probe), from, 0);
+    ledger_history_start(ledger, &first, STOCK_KEY_OF(probe), from, 0);
     struct ledger_key end;
     ledger_key_history(&end, STOCK_KEY_OF(probe), to, 0);
     return ledger->store.ops->scan(ledger->store.store, LEDGER_KIND_HISTORY,

@@ -347,7 +347,7 @@ enum unverified_reason ledger_why_unverified(struct ledger *ledger, const struct
                               .first_corrected_ms = INT64_MAX};
     struct ledger_key first;
     struct ledger_key end;
-    ledger_key_history_begin(&first, lots->level->key);
+    ledger_history_start(ledger, &first, lots->level->key, 0, 0);
     ledger_key_history_end(&end, lots->level->key);
     if (!ledger_failed(ledger)) {
         ledger->store.ops->scan_back(ledger->store.store, LEDGER_KIND_HISTORY,

@@ -92,7 +92,7 @@ struct late_movements report_find_late_movements(struct report_scan *scan,
         return search.found;
     }
     search.version = stock.version;
-    ledger_key_history(&from, query->level, 0, 0);
+    ledger_history_start(scan->ledger, &from, query->level, 0, 0);
     ledger_key_history_end(&to, query->level);
     report_scan_check(scan, store->ops->scan_back(store->store, LEDGER_KIND_HISTORY,
                                                   ledger_key_bytes(&from), ledger_key_bytes(&to),

@@ -338,7 +338,7 @@ static void read_history(struct level_scan *walk)
     const struct batch_level *last = &walk->levels[walk->count - 1];
     struct ledger_key from;
     struct ledger_key to;
-    ledger_key_history(&from, STOCK_KEY_OF(first), walk->first_index, 0);
+    ledger_history_start(scan->ledger, &from, STOCK_KEY_OF(first), walk->first_index, 0);
     ledger_key_history_end(&to, STOCK_KEY_OF(last));
     walk->skipped = 0;
     walk->wants_seek = false;

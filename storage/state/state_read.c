@@ -467,6 +467,9 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
                        store_visit visit, void *context, struct error *error)
 {
     assert(range->kind < UINT8_MAX);
+    if (range->to.len > 0 && bytes_compare(range->from, range->to) >= 0) {
+        return true; /* RocksDB does not define an iterator whose bounds are reversed */
+    }
     set_key(&reader->key, range->kind, range->from);
     /* An empty `to` means no upper bound, so the scan ends where the next kind begins. */
     if (range->to.len > 0) {

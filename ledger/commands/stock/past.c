@@ -143,7 +143,7 @@ static void scan_rows(struct ledger *ledger, const struct stock_slot *level, str
     const struct store_ops *ops = ledger->store.ops;
     struct ledger_key first;
     struct ledger_key end;
-    ledger_key_history(&first, level->key, (uint64_t)from.index, (uint32_t)from.sub);
+    ledger_history_start(ledger, &first, level->key, (uint64_t)from.index, (uint32_t)from.sub);
     ledger_key_history_end(&end, level->key);
     if (!ledger_failed(ledger)) {
         (backward ? ops->scan_back : ops->scan)(ledger->store.store, LEDGER_KIND_HISTORY,
