@@ -150,7 +150,7 @@ bool ledger_list_counts(struct ledger *ledger, struct bytes cursor, ledger_count
 
 enum {
     BATCH_SKUS = 128,
-    SKU_LOOKUP_COST = 5 /* a SKU lookup costs as much as scanning this many records */
+    LOOKUP_COST = 5 /* a lookup costs as much as scanning this many records */
 };
 
 /* The state of a line listing. SKUs are collected in batches before their lines and stock levels
@@ -166,9 +166,9 @@ struct line_list {
     struct buffer cursor;
     uint32_t found;    /* SKUs in the current batch */
     uint32_t examined; /* records examined in total */
-    /* The cost of processing lots, as an equivalent number of records. The page ends when either
-     * this or `examined` reaches LIMIT_PAGE_RECORDS. */
-    uint32_t lot_cost;
+    /* The cost of reading lots and history, as an equivalent number of records. The page ends when
+     * either this or `examined` reaches LIMIT_PAGE_RECORDS. */
+    uint32_t review_cost;
     bool more;  /* there may be SKUs after `last` */
     bool ended; /* the visitor stopped the listing */
     bool failed;
@@ -194,7 +194,7 @@ static bool collect_sku(void *context, struct bytes key, struct bytes value)
     if (level.warehouse == list->count.warehouse) {
         write_bytes16(&list->skus, level.sku);
         list->found++;
-        list->examined += SKU_LOOKUP_COST;
+        list->examined += LOOKUP_COST;
     }
     buffer_clear(&list->last);
     buffer_append_bytes(&list->last, level.sku);
@@ -280,7 +280,7 @@ static void compare_lots(struct line_list *list, struct stock_slot *level,
         line->is_stale =
             !ledger_preview_counted_lots(list->ledger, level, &line->line, &line->lot_differences);
     }
-    list->lot_cost +=
+    list->review_cost +=
         lot_list_page_cost(line->line.lots) + lot_list_page_cost(line->lot_differences);
 }
 
@@ -301,10 +301,8 @@ static bool visit_line(struct line_list *list, struct bytes sku)
     if (line.line.is_by_lot) {
         compare_lots(list, level, &line);
     }
-    if (level->record.has_lots != 0) {
-        /* ledger->touched is a running total of the ledger's work. */
-        list->lot_cost += ledger->touched - touched_before;
-    }
+    /* ledger->touched counts the lots and history rows that were read, mostly by lookups. */
+    list->review_cost += (ledger->touched - touched_before) * LOOKUP_COST;
     if (!ledger_take_error(ledger, list->error)) {
         return false;
     }
@@ -323,10 +321,10 @@ static bool visit_batch(struct line_list *list)
         if (!visit_line(list, sku)) {
             return false;
         }
-        if (list->lot_cost >= LIMIT_PAGE_RECORDS) { /* end the page within the batch */
+        if (list->review_cost >= LIMIT_PAGE_RECORDS) { /* end the page within the batch */
             buffer_clear(&list->last);
             buffer_append_bytes(&list->last, sku);
-            list->examined += list->lot_cost;
+            list->examined += list->review_cost;
             list->more = true;
             break;
         }
