@@ -211,7 +211,9 @@ bool memtables_commit(struct memtables *memtables, const struct overlay *changes
     newest->applied_index = applied_index;
     memtables->has_dropped = false;
     drop_flushed(memtables);
-    if (overlay_bytes(table->changes) >= memtables->full_bytes) {
+    /* Tombstones are so small that they can fill the hash table before the memory. */
+    if (overlay_bytes(table->changes) >= memtables->full_bytes ||
+        overlay_is_crowded(table->changes)) {
         while (newest->count == STATE_WRITE_BUFFERS && !memtables->failed) {
             pthread_cond_wait(&memtables->flushed, &memtables->mutex);
             drop_flushed(memtables);

@@ -397,6 +397,12 @@ size_t overlay_count(const struct overlay *overlay)
     return overlay->count;
 }
 
+bool overlay_is_crowded(const struct overlay *overlay)
+{
+    size_t capacity = overlay->min_slots / 2;
+    return overlay->count >= capacity - capacity / 16;
+}
+
 size_t overlay_bytes(const struct overlay *overlay)
 {
     return overlay->memory.bytes + table_bytes(overlay->slot_count) +

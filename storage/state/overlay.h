@@ -70,6 +70,9 @@ enum overlay_found overlay_find(const struct overlay *overlay, const struct over
 void overlay_prefetch_tag(const struct overlay *overlay, uint64_t hash);
 
 size_t overlay_count(const struct overlay *overlay);
+/* Returns true shortly before the hash table outgrows its initial size. Growing it rehashes every
+ * entry at once. */
+bool overlay_is_crowded(const struct overlay *overlay);
 /* Returns the memory used by the changes and the hash table. */
 size_t overlay_bytes(const struct overlay *overlay);
 

@@ -15,8 +15,9 @@
 
 #include "overlay_entry.h"
 
-/* Maximum number of unsorted entries, and maximum combined size of two runs in a regular merge. */
-#define MAX_SORT_ITEMS   4096u
+/* Maximum number of unsorted entries, and maximum combined size of two runs in a regular merge.
+ * ORDER_RUNS runs of half this size hold the largest memtable, even if it has only one kind. */
+#define MAX_SORT_ITEMS   16384u
 #define INITIAL_CAPACITY 64u
 /* If the runs hold fewer items than this, the common prefix is chosen again (unsort_if_few). */
 #define MIN_ITEMS_TO_KEEP_PREFIX 256u

@@ -3,7 +3,7 @@
  * memory. Each kind of record has its own index. Insertion is nearly free. "Order" in these names
  * means sort order, and a "walk" is an iteration over a key range.
  *
- * New entries are appended to an unsorted list. When the list has a few thousand entries, or when a
+ * New entries are appended to an unsorted list. When the list has many thousand entries, or when a
  * walk begins, it is sorted into an array called a "run". Small runs of similar size are merged. If
  * all keys of a new run follow those of the previous run, the two runs are simply concatenated.
  * This is typical for keys that begin with a timestamp.
