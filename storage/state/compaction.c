@@ -6,6 +6,7 @@
  */
 #include "compaction.h"
 
+#include <assert.h>
 #include <inttypes.h>
 #include <pthread.h>
 #include <stdatomic.h>
@@ -14,6 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "applied_record.h"
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "storage/state_db.h"
@@ -36,10 +38,17 @@
  * whenever the target size changes. */
 #define FILES_PER_COMPACTION 25u
 
+/* A file that compaction has written is compacted again, into the next level, if this many of
+ * DELETION_WINDOW consecutive keys are tombstones. That selects the deleted parts of queues, which
+ * slow scans down. Tombstones that are scattered among live records are not worth a rewrite. */
+#define DELETION_TRIGGER 3840u
+#define DELETION_WINDOW  4096u
+
 struct compaction {
     rocksdb_compactionfilter_t *filter;
     atomic_uint records_per_pause;
     uint64_t file_bytes; /* the target file size last set in RocksDB */
+    int64_t suggested_s; /* the time of the last suggestion; 0 before the first check */
 };
 
 /* ---- the thread ---- */
@@ -119,6 +128,25 @@ static void nothing_to_free(void *context)
     (void)context;
 }
 
+/* ---- suggested compactions ---- */
+
+void compaction_suggest_if_due(struct compaction *compaction, rocksdb_t *db, int64_t now_s)
+{
+    if (compaction->suggested_s == 0 || now_s < compaction->suggested_s) {
+        compaction->suggested_s = now_s; /* the node has started, or its clock was set back */
+    }
+    if (now_s - compaction->suggested_s < COMPACTION_INTERVAL_S || throttle_level0_files(db) == 0) {
+        return;
+    }
+    compaction->suggested_s = now_s;
+    /* Every flushed file has an applied index, so this range selects all of level 0. */
+    const char first = APPLIED_INDEX_KIND;
+    const char end = APPLIED_INDEX_KIND + 1;
+    char *message = NULL;
+    rocksdb_suggest_compact_range(db, &first, 1, &end, 1, &message);
+    assert(message == NULL); /* it only marks files in memory */
+}
+
 /* ---- file size ---- */
 
 uint64_t compaction_file_bytes(uint64_t state_bytes)
@@ -161,6 +189,8 @@ struct compaction *compaction_new(rocksdb_options_t *options)
     rocksdb_options_set_compaction_filter(options, compaction->filter);
     compaction->file_bytes = STATE_MIN_FILE_BYTES;
     rocksdb_options_set_target_file_size_base(options, compaction->file_bytes);
+    rocksdb_options_add_compact_on_deletion_collector_factory(options, DELETION_WINDOW,
+                                                              DELETION_TRIGGER);
     start_thread();
     return compaction;
 }

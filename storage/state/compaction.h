@@ -8,8 +8,8 @@
  * Compaction's output files are kept small, because a disk may stall while a large file is removed.
  * Their target size grows only as the state (the database) grows.
  *
- * Threads: the committing thread calls compaction_set_backlog, and the thread that flushes
- * memtables calls compaction_update_file_size.
+ * Threads: the committing thread calls compaction_set_backlog and compaction_suggest_if_due, and
+ * the thread that flushes memtables calls compaction_update_file_size.
  *
  * Ownership: this object must outlive every database that is opened with its options.
  */
@@ -32,6 +32,12 @@ void compaction_set_backlog(struct compaction *compaction, unsigned long level0_
 /* Returns the number of records between pauses for this number of level-0 files. 0 means no
  * pauses. */
 unsigned compaction_records_per_pause(unsigned long level0_files);
+
+/* Has RocksDB compact level 0 in the background, at most once in COMPACTION_INTERVAL_S. At a shop's
+ * ordinary pace, RocksDB's own triggers would take weeks, during which scans step over every
+ * deleted record. Call it regularly, with the Unix time. */
+#define COMPACTION_INTERVAL_S (INT64_C(4) * 3600)
+void compaction_suggest_if_due(struct compaction *compaction, rocksdb_t *db, int64_t now_s);
 
 /* Raises the size of compaction's output files to suit the state's size. Call it at startup and as
  * the state grows. Returns NULL, or RocksDB's error message if the option could not be stored. */

@@ -22,6 +22,7 @@
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/statvfs.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "applied_record.h"
@@ -568,6 +569,9 @@ bool state_db_check(struct state_db *db, struct error *error)
         return error_set(error, "cannot get the status of the state database %s", db->path);
     }
     if (failures == 0) {
+        struct timespec now;
+        clock_gettime(CLOCK_REALTIME, &now);
+        compaction_suggest_if_due(db->compaction, db->db, now.tv_sec);
         return true;
     }
     db->failed = true;

@@ -22,8 +22,8 @@
 /* Polling interval. RocksDB has no callback for a finished compaction. */
 #define POLL_INTERVAL_US 10000u
 
-/* Returns the number of level-0 files. RocksDB provides this property only as text. */
-static unsigned long level0_files(rocksdb_t *db)
+/* RocksDB provides this property only as text. */
+unsigned long throttle_level0_files(rocksdb_t *db)
 {
     char *text = rocksdb_property_value(db, "rocksdb.num-files-at-level0");
     assert(text != NULL);
@@ -68,7 +68,7 @@ void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes)
     if (throttle->bytes < STEP_BYTES && throttle->since_us != 0) {
         return;
     }
-    throttle->level0_files = level0_files(db);
+    throttle->level0_files = throttle_level0_files(db);
     uint64_t wait_us =
         throttle_delay_us(throttle->level0_files, throttle->bytes, now_us() - throttle->since_us);
     /* The first exempt_bytes after startup are not throttled, so that the log replays quickly. */
@@ -85,7 +85,7 @@ void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes)
 
 void throttle_await_compaction(rocksdb_t *db)
 {
-    while (level0_files(db) >= THROTTLE_STOP_FILES) {
+    while (throttle_level0_files(db) >= THROTTLE_STOP_FILES) {
         uint64_t failures = 0;
         if (rocksdb_property_int(db, "rocksdb.background-errors", &failures) != 0 ||
             failures != 0) {

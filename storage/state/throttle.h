@@ -44,6 +44,7 @@ void throttle_commit(struct throttle *throttle, rocksdb_t *db, size_t bytes);
  * the last `took_us` microseconds. */
 uint64_t throttle_delay_us(unsigned long files, size_t bytes, uint64_t took_us);
 
+unsigned long throttle_level0_files(rocksdb_t *db);
 /* Waits until there are fewer than THROTTLE_STOP_FILES level-0 files, or compaction has failed. */
 void throttle_await_compaction(rocksdb_t *db);
 

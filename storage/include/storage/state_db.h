@@ -69,7 +69,8 @@ struct ledger_store state_db_store(struct state_db *db);
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error);
 /* Returns false if a flush or a compaction has failed in the background. Nothing is written after
  * that. A failed flush is also reported by the next commit, but this function may be the only one
- * to report a failed compaction. */
+ * to report a failed compaction. Call it regularly, because it also starts the periodic compaction.
+ */
 bool state_db_check(struct state_db *db, struct error *error);
 /* Discards all changes since the last commit. */
 void state_db_rollback(struct state_db *db);
