@@ -39,7 +39,7 @@ foreach path : [
     'commands/stock/history_notes', 'commands/stock/observation', 'commands/stock/undo_import',
     'commands/stock/policy', 'commands/stock/stock_commands',
     'commands/transfers/shipment', 'commands/transfers/transfer',
-    'foresight', 'machine',
+    'ageing', 'foresight', 'machine', 'records/scans',
     'queries/availability_read', 'queries/changes', 'queries/history', 'queries/history_sum_work', 'queries/query',
     'queries/stock_sums', 'queries/unverified',
   ]
