@@ -6,16 +6,21 @@
 #include "ledger/allocation.h"
 #include "records/store_access.h"
 
-/* Steps through the records of one kind. Each step is a scan of its own, so the caller may read
- * other records in between. */
+enum { BATCH_RECORDS = 128 };
+
+/* Steps through the records of one kind. They are copied in batches, so the caller may read other
+ * records between two steps. */
 struct record_walk {
     struct ledger *ledger;
     enum ledger_kind kind;
-    struct buffer from; /* the smallest key that the next record can have */
-    struct bytes end;   /* the upper bound of the keys; empty for none */
+    struct buffer from;  /* the smallest key that the next record can have */
+    struct bytes end;    /* the upper bound of the keys; empty for none */
+    struct buffer batch; /* length-prefixed keys and values */
+    uint32_t batch_count;
+    struct reader unread; /* the rest of the batch */
     /* The current record. Its cursor is the kind's letter followed by the key. */
     struct buffer cursor;
-    struct buffer value;
+    struct bytes value;
 };
 
 static struct bytes key_of(struct bytes cursor)
@@ -51,27 +56,37 @@ static bool begin_walk(struct record_walk *walk, struct bytes first, struct byte
     return true;
 }
 
-/* Scan callback. Copies the first record into the walk, and returns false to stop the scan. */
 static bool take_record(void *context, struct bytes key, struct bytes value)
 {
     struct record_walk *walk = context;
-    write_u8(&walk->cursor, (uint8_t)walk->kind);
-    buffer_append_bytes(&walk->cursor, key);
-    buffer_append_bytes(&walk->value, value);
-    return false;
+    write_bytes16(&walk->batch, key);
+    write_bytes32(&walk->batch, value);
+    return ++walk->batch_count < BATCH_RECORDS;
+}
+
+static bool next_batch(struct record_walk *walk)
+{
+    bool was_last = walk->batch_count != 0 && walk->batch_count < BATCH_RECORDS;
+    if (was_last ||
+        (walk->end.len != 0 && bytes_compare(buffer_bytes(&walk->from), walk->end) >= 0)) {
+        return false;
+    }
+    buffer_clear(&walk->batch);
+    walk->batch_count = 0;
+    ledger_scan(walk->ledger, walk->kind, buffer_bytes(&walk->from), walk->end, take_record, walk);
+    walk->unread = reader_of(buffer_bytes(&walk->batch));
+    return walk->batch_count != 0 && !ledger_failed(walk->ledger);
 }
 
 static bool next_record(struct record_walk *walk)
 {
+    if (reader_left(&walk->unread) == 0 && !next_batch(walk)) {
+        return false;
+    }
     buffer_clear(&walk->cursor);
-    buffer_clear(&walk->value);
-    if (walk->end.len != 0 && bytes_compare(buffer_bytes(&walk->from), walk->end) >= 0) {
-        return false;
-    }
-    ledger_scan(walk->ledger, walk->kind, buffer_bytes(&walk->from), walk->end, take_record, walk);
-    if (walk->cursor.len == 0) {
-        return false;
-    }
+    write_u8(&walk->cursor, (uint8_t)walk->kind);
+    buffer_append_bytes(&walk->cursor, read_bytes16(&walk->unread));
+    walk->value = read_bytes32(&walk->unread);
     continue_after(walk, buffer_bytes(&walk->cursor));
     return true;
 }
@@ -80,7 +95,7 @@ static bool end_walk(struct record_walk *walk, struct error *error)
 {
     buffer_free(&walk->from);
     buffer_free(&walk->cursor);
-    buffer_free(&walk->value);
+    buffer_free(&walk->batch);
     return ledger_take_error(walk->ledger, error);
 }
 
@@ -96,8 +111,7 @@ static bool visit_quotas(const struct record_walk *walk, ledger_quota_visit visi
         return false;
     }
     ledger_read_stock(ledger, level, &stock);
-    return !ledger_failed(ledger) &&
-           quota_table_decode(buffer_bytes(&walk->value), &table, &ledger->error) &&
+    return !ledger_failed(ledger) && quota_table_decode(walk->value, &table, &ledger->error) &&
            visit(context, level, &stock.record, &table, cursor);
 }
 
@@ -138,7 +152,7 @@ bool ledger_list_pools(struct ledger *ledger, struct bytes cursor, ledger_pool_v
     while (wants_more && next_record(&walk)) {
         struct bytes at = buffer_bytes(&walk.cursor);
         struct pool_record pool;
-        wants_more = pool_record_decode(buffer_bytes(&walk.value), &pool, &ledger->error) &&
+        wants_more = pool_record_decode(walk.value, &pool, &ledger->error) &&
                      visit(context, key_of(at), &pool, at);
     }
     return end_walk(&walk, error);

@@ -7,6 +7,7 @@
 #include "ledger/lot_queries.h"
 
 #include "commands/lots/level_lots.h"
+#include "commands/lots/lot_sweep.h"
 #include "records/store_access.h"
 #include "records/stored_times.h"
 
@@ -22,6 +23,7 @@ struct lot_search {
     struct buffer *cursor; /* identifies the last record examined */
     uint32_t examined;     /* the work so far: records read, plus the costs of scans and lookups */
     bool has_more;         /* the search stopped because `examined` reached its limit */
+    bool is_stopped;       /* the visitor stopped a trace */
     union {
         ledger_lot_visit lot;
         ledger_lot_stock_visit stock;
@@ -60,32 +62,42 @@ static void set_prefix(struct lot_search *search)
     }
 }
 
+static bool refuse_cursor(struct error *error)
+{
+    return error_refuse(error, ERROR_ARGUMENT,
+                        "invalid page token for this list; omit it to start from the first page");
+}
+
 static bool begin_search(struct lot_search *search, struct bytes cursor, struct error *error)
 {
     buffer_clear(search->cursor);
     if (cursor.len != 0 && (cursor.len < 2 || cursor.len >= sizeof((struct ledger_key *)0)->data ||
                             cursor.data[0] != search->kind)) {
-        return error_refuse(
-            error, ERROR_ARGUMENT,
-            "invalid page token for this list; omit it to start from the first page");
+        return refuse_cursor(error);
     }
     buffer_append_bytes(search->cursor, cursor);
     set_prefix(search);
     return true;
 }
 
-/* Scans the records after the cursor. `visit` must begin by calling examine(). */
-static void scan(struct lot_search *search, store_visit visit)
+/* Scans the records of the range that follow the cursor. `visit` must begin by calling examine().
+ */
+static void scan_range(struct lot_search *search, struct bytes from, struct bytes to,
+                       store_visit visit)
 {
-    struct bytes from = buffer_bytes(&search->prefix);
     struct buffer successor = {0};
     if (search->cursor->len != 0 && bytes_compare(cursor_key(search), from) >= 0) {
         buffer_append_bytes(&successor, cursor_key(search));
         write_u8(&successor, 0);
         from = buffer_bytes(&successor);
     }
-    ledger_scan(search->ledger, search->kind, from, bytes_of(NULL, 0), visit, search);
+    ledger_scan(search->ledger, search->kind, from, to, visit, search);
     buffer_free(&successor);
+}
+
+static void scan(struct lot_search *search, store_visit visit)
+{
+    scan_range(search, buffer_bytes(&search->prefix), bytes_of(NULL, 0), visit);
 }
 
 /* Moves the cursor to a record. Returns false if the search ends before that record. */
@@ -264,9 +276,24 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     }
     search->examined += lot_list_page_cost(row.lots);
     row.lots = find_item(row.lots, search->filter->lot);
-    return row.lots.len == 0 || !matches_warehouse(search->filter, level.warehouse) ||
-           search->visit.row(search->context, level.sku, level.warehouse, &row,
-                             buffer_bytes(search->cursor));
+    search->is_stopped =
+        row.lots.len != 0 && !search->visit.row(search->context, level.sku, level.warehouse, &row,
+                                                buffer_bytes(search->cursor));
+    return !search->is_stopped;
+}
+
+/* Each stock level has a scan of its own, because its purged rows lie between its history and that
+ * of the previous level. Returns false if the page has ended. */
+static bool trace_level(struct lot_search *search, struct stock_key level)
+{
+    struct ledger_key first;
+    struct ledger_key end;
+    ledger_history_start(search->ledger, &first, level, 0, 0);
+    ledger_key_history_end(&end, level);
+    search->examined += 2 * NEW_SCAN_COST;
+    scan_range(search, ledger_key_bytes(&first), ledger_key_bytes(&end), visit_row);
+    /* The cursor also moves past a level without rows, so that every page makes progress. */
+    return !search->is_stopped && examine(search, ledger_key_bytes(&end));
 }
 
 bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter, struct bytes cursor,
@@ -279,9 +306,22 @@ bool ledger_trace_lot(struct ledger *ledger, const struct lot_filter *filter, st
                                 .cursor = next_cursor,
                                 .visit.row = visit,
                                 .context = context};
+    struct stock_key level = {filter->sku, 1};
+    struct ledger_position at;
+    struct error why;
+    if (cursor.len != 0 && !(ledger_key_read_history(bytes_of(cursor.data + 1, cursor.len - 1),
+                                                     &level, &at.index, &at.sub) &&
+                             bytes_equal(level.sku, filter->sku))) {
+        return refuse_cursor(error);
+    }
     if (!begin_search(&search, cursor, error)) {
         return false;
     }
-    scan(&search, visit_row);
+    level = (struct stock_key){filter->sku,
+                               filter->warehouse != 0 ? filter->warehouse : level.warehouse};
+    bool has_level = ledger_id_check("sku", filter->sku, &why);
+    while (has_level && trace_level(&search, level)) {
+        has_level = filter->warehouse == 0 && ledger_next_level_of_sku(ledger, &level);
+    }
     return end_search(&search, error);
 }

@@ -6,6 +6,8 @@
 
 #include <stdio.h>
 
+#include "ledger/allocation.h"
+#include "ledger/lot_queries.h"
 #include "level_history.h"
 
 /* Enough rows for each sweep to span several entries. */
@@ -287,6 +289,52 @@ static void history_is_read_from_the_last_purged_row(void **state)
     assert_int_equal(traces.passed, 0);
 }
 
+/* Most stock levels have no rows left, so the trace must page through them without any. */
+static void a_lot_is_traced_without_the_purged_rows(void **state)
+{
+    (void)state;
+    const struct lot_filter filter = {.sku = BYTES_LITERAL("milk"), .lot = BYTES_LITERAL("a")};
+    repeat(ROWS, "set milk@1$ 5 lot=a:5 => OK...\n");
+    repeat(ROWS / 2, "set other $ => OK...\n");
+    sweep_after("wait 3h\nsettings history_retention=1h => OK\n");
+    fixture_run(&fixture, "sell first milk@100000=1 => OK...\nsell last milk@101199=1 => OK...\n");
+    traces.passed = 0;
+    int rows = 0;
+    int pages = 0;
+    struct level_history_visitor visitor = {count_row, &rows};
+    struct buffer cursor = {0};
+    do {
+        struct buffer next = {0};
+        assert_true(ledger_trace_lot(fixture.ledger, &filter, buffer_bytes(&cursor),
+                                     level_history_forward, &visitor, &next, &error));
+        buffer_free(&cursor);
+        cursor = next;
+    } while (++pages < 10 && cursor.len != 0);
+    buffer_free(&cursor);
+    assert_in_range(pages, 2, 9);
+    assert_int_equal(rows, 2);
+    assert_int_equal(traces.passed, 0);
+}
+
+static bool count_quotas(void *count, struct stock_key level, const struct stock_record *stock,
+                         const struct quota_table *table, struct bytes cursor)
+{
+    (void)level, (void)stock, (void)table, (void)cursor;
+    return ++*(int *)count > 0;
+}
+
+static void quotas_are_listed_without_a_scan_for_each(void **state)
+{
+    (void)state;
+    const struct bytes none = {NULL, 0};
+    int levels = 0;
+    repeat(300, QUOTA);
+    uint64_t calls_before = memory_store_calls(fixture.store);
+    assert_true(ledger_list_quotas(fixture.ledger, none, none, count_quotas, &levels, &error));
+    assert_int_equal(levels, 300);
+    assert_in_range(memory_store_calls(fixture.store) - calls_before, 300, 300 + FEW);
+}
+
 static void reopening_keeps_the_positions_in_the_queues(void **state)
 {
     (void)state;
@@ -357,6 +405,8 @@ int main(void)
         TRACED(a_feed_that_awaits_approval_ignores_decided_adjustments),
         TRACED(open_orders_are_listed_without_the_finished_ones),
         TRACED(history_is_read_from_the_last_purged_row),
+        TRACED(a_lot_is_traced_without_the_purged_rows),
+        TRACED(quotas_are_listed_without_a_scan_for_each),
         TRACED(reopening_keeps_the_positions_in_the_queues),
         TRACED(a_page_of_count_lines_is_charged_for_its_history),
     };
