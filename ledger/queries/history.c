@@ -13,6 +13,8 @@
 #include "ledger/lot_queries.h"
 
 enum { HISTORY_CURSOR = 'h' };
+/* A search in log order looks each row up, which costs as much as scanning five. */
+enum { LOOKED_UP_ROWS_PER_PAGE = LIMIT_PAGE_RECORDS / 5 };
 
 /* ---- row filtering, shared by both kinds of search ---- */
 
@@ -153,7 +155,7 @@ bool ledger_find_changes(struct ledger *ledger, const struct ledger_history_filt
         .visit = visit,
         .context = context,
         .next_cursor = next_cursor,
-        .max_examined = has_sku ? LIMIT_PAGE_RECORDS : LIMIT_LISTED_LINES,
+        .max_examined = has_sku ? LIMIT_PAGE_RECORDS : LOOKED_UP_ROWS_PER_PAGE,
         .error = error,
     };
     effective.until_ms = filter->until_ms != 0 ? filter->until_ms : INT64_MAX;

@@ -199,8 +199,7 @@ static void a_search_looks_at_so_many_rows_at_a_time(void **state)
     for (int back = 0; back < 2; back++) {
         struct found found = {.count = 0};
         struct ledger_history_filter filter = {.actor = TEXT("first"), .newest_first = back == 1};
-        assert_int_equal(find(&fixture, &filter, &found),
-                         LIMIT_PAGE_RECORDS / LIMIT_LISTED_LINES + 1);
+        assert_int_equal(find(&fixture, &filter, &found), LIMIT_PAGE_RECORDS / 2000 + 1);
         assert_string_equal(found.text, "A@1:set ");
         filter.sku = TEXT("A");
         assert_int_equal(find(&fixture, &filter, &found), 2);
