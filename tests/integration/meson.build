@@ -102,6 +102,7 @@ foreach each : [
     ['released_interfaces', 600, 1],
     ['released_consumers', 600, 1],
     ['released_lots', 600, 1],
+    ['released_sweeps', 600, 1],
     ['recall', 240, 1],
     ['lots', 120, 1],
     ['released_data', 600, 1],

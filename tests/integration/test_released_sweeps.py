@@ -1,0 +1,103 @@
+#!/usr/bin/python3
+"""Release 76e6148 finds due rows by their time, and today's ledger by the heads of its queues.
+
+In one cluster, both must store the same for sweeps that span many entries and are interrupted.
+"""
+
+import itertools
+import json
+import time
+import uuid
+
+import harness  # first: it finds grpcio and the stubs
+import released
+
+# isort: split
+from holdfast.v1 import ledger_pb2 as api
+
+from cluster import Client
+
+SKUS = [f"sku-{i:04}" for i in range(3000)]
+
+
+class MixedCluster(harness.TestCase):
+    def execute(self, commands, **options):
+        reply = self.client.call("Execute", api.ExecuteRequest(commands=commands, **options), timeout=120)
+        return [api.Verdict.Name(result.verdict) for result in reply.results]
+
+    def for_each_sku(self, kind, fields_of):
+        for first in range(0, len(SKUS), 200):
+            commands = [
+                {kind: {"request_id": str(uuid.uuid4()), **fields_of(sku)}} for sku in SKUS[first : first + 200]
+            ]
+            self.assertEqual(set(self.execute(commands)), {"OK"})
+
+    def schedule(self):
+        """Returns the time at which each SKU's quota starts, and its lot, hold and purchase limit end."""
+        began = time.time()
+        self.for_each_sku("set_stock", lambda sku: {"sku": sku, "on_hand": 100})
+        due = {"seconds": int(time.time() + 10 * (time.time() - began)) + 20}
+        date = time.strftime("%Y-%m-%d", time.gmtime(due["seconds"] - 1))
+        # Several lots in each stock level spread their sweep over 60 entries.
+        lots = [{"lot": lot, "quantity": 1, "expires": date, "expires_at": due} for lot in "abcdefgh"]
+        delivery = {"warehouse": 2, "on_hand": 8, "lots": lots}  # the other sweeps would refresh lots in warehouse 1
+        self.for_each_sku("set_stock", lambda sku: {"sku": sku, **delivery})
+        self.for_each_sku("put_quota", lambda sku: {"sku": sku, "channel": "app", "quantity": 2, "starts_at": due})
+        self.for_each_sku(
+            "reserve",
+            lambda sku: {
+                "order_id": sku,
+                "lines": [{"sku": sku, "quantity": 1}],
+                "ttl": {"seconds": due["seconds"] - int(time.time())},
+                "purchase_limits": [{"key": sku, "maximum": 1, "until": due}],
+            },
+        )
+        return due
+
+    def lot_rows(self, sku, due):
+        return self.client.call("ListHistory", api.ListHistoryRequest(sku=sku, warehouse=2, since=due)).rows
+
+    def refuse_batch(self, number):
+        """Removes and restores a quota's row, and touches so many lines that ledger_try gives up."""
+        commands = [
+            {"remove_quota": {"sku": SKUS[-1], "channel": "app"}},
+            {"release": {"order_id": "large"}},
+            {"deduct": {"order_id": "unknown"}},
+        ]
+        request = api.ExecuteRequest(commands=commands, atomic=True, request_id=f"refused-{number}")
+        result = self.client.call("Execute", request, timeout=120).results[-1]
+        self.assertEqual(result.verdict, api.ORDER_NOT_FOUND)
+        return result.log_index
+
+    def test_interrupted_sweeps(self):
+        cluster = self.new_cluster(3, election_timeout_ms=5000)
+        cluster.nodes[0].program = released.find(released.SIXTH).holdfastd
+        cluster.start()
+        cluster.wait_newest_version()
+        self.client = Client([cluster.leader().client_address], attempt_timeout=60)
+        self.addCleanup(self.client.close)
+        restarted = next(node for node in cluster.followers() if node is not cluster.nodes[0])
+        due = self.schedule()
+        lines = [{"sku": sku, "quantity": 1} for sku in SKUS[:1500]]
+        self.assertEqual(self.execute([{"reserve": {"order_id": "large", "lines": lines, "confirm": True}}]), ["OK"])
+
+        first_row, *_ = harness.wait_until(lambda: self.lot_rows(SKUS[0], due), "the sweeps do not begin", 120)
+        numbers = itertools.count()
+        refused_index = self.refuse_batch(next(numbers))
+        harness.wait_until(lambda: restarted.status(30).applied_index >= refused_index, "a follower is behind")
+        self.assertEqual(restarted.terminate(), 0)
+        restarted.start()
+        while not (last_rows := self.lot_rows(SKUS[-1], due)):  # this sweep is the longest
+            self.refuse_batch(next(numbers))
+        cluster.wait_ready(120)
+        self.assertLess(first_row.log_index, refused_index)
+        self.assertIn(restarted.log_events("started")[-1]["applied"], range(refused_index, last_rows[-1].log_index))
+
+        cluster.wait_equal_digests(120)
+        run = harness.holdfast("cluster", "verify", "-o", "json", endpoints=cluster.endpoints)
+        result = json.loads(run.stdout.splitlines()[-1])
+        self.assertEqual((result["verdict"], result["nodes"]), ("EQUAL", 3))
+
+
+if __name__ == "__main__":
+    harness.main()
