@@ -9,3 +9,18 @@ test('order_load', python,
   timeout: 90)
 
 test('pauses', python, args: files('test_pauses.py'), suite: 'scripts', timeout: 10)
+
+# ./dev endurance aged, and a few days of it as a test. A sanitized node cannot preload the probe.
+if not sanitized
+  aged_tools = [
+    shared_library('loop_probe', 'loop_probe.c'),
+    executable('compact-state', 'compact_state.c', include_directories: storage_private, dependencies: storage_dep),
+  ]
+  alias_target('aged-tools', aged_tools)
+  test('aged_short', python,
+    args: files('test_aged.py'),
+    suite: 'integration',
+    env: gate_environment,
+    depends: [holdfastd, holdfast, aged_tools, integration_stubs],
+    timeout: 300)
+endif
