@@ -158,15 +158,18 @@ class Story:
     def dispatch_order(self, order):
         outer, self.dispatching = self.dispatching, order
         try:
-            may_leave = self.shop.dispatch(order)
-        except Crash:  # the warehouse finds a shipped order without a parcel
-            if self.shop.status(order) == SHIPPED and self.unsent(order):
+            if self.shop.dispatch(order):
                 self.send_parcel(order)
+        except Crash:
+            self.crashed_dispatches.add(order)
             raise
         finally:
             self.dispatching = outer
-        if may_leave:
-            self.send_parcel(order)
+            # The warehouse looks for a shipped order without a parcel only when no other packer is working on it.
+            if order in self.crashed_dispatches and order != outer:
+                self.crashed_dispatches.remove(order)
+                if self.shop.status(order) == SHIPPED and self.unsent(order):
+                    self.send_parcel(order)
 
     def unsent(self, order):
         return collections.Counter(self.shop.cart(order)) - self.sent[order]
@@ -393,7 +396,7 @@ class Story:
         self.events = {}  # the number of the last event of each paid order
         self.outcomes = {}
         self.sent = collections.defaultdict(collections.Counter)  # the units that have left for each order
-        self.cancelled = set()
+        self.cancelled, self.crashed_dispatches = set(), set()
         self.disturbed = set()  # the orders that have a reason not to ship
         self.promised = {}  # the units of each order that staff have confirmed or sold
         self.refund_calls = collections.Counter()
