@@ -4,7 +4,7 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 #include "expiry/check.h"
-#include "late_payment.h"
+#include "expiry/late_payment.h"
 
 /* The shortest hold is due for 3.75 s (schedule.h), so a longer gap than this can miss it. */
 #define GAP_MS 3000

@@ -12,7 +12,7 @@
 
 #include "base/bytes.h"
 #include "base/error.h"
-#include "late_orders.h"
+#include "expiry/late_orders.h"
 
 /* Set the first three members, and zero the others. */
 struct catch_up {

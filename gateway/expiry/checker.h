@@ -12,8 +12,8 @@
 #include <uv.h>
 
 #include "base/metrics_text.h"
+#include "expiry/late_orders.h"
 #include "expiry/order_service.h"
-#include "late_orders.h"
 
 /* File descriptors that one checking thread may need: for its connection and for name lookups. */
 #define EXPIRY_DESCRIPTORS_PER_THREAD 8

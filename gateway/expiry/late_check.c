@@ -2,7 +2,7 @@
 #include "expiry/late_check.h"
 
 #include "daemon/log.h"
-#include "late_payment.h"
+#include "expiry/late_payment.h"
 #include "order_scope.h"
 
 /* The pause after a check without a result doubles from the first value to the second. */

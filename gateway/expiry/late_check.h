@@ -17,7 +17,7 @@
 #define GATEWAY_EXPIRY_LATE_CHECK_H
 
 #include "expiry/check.h"
-#include "late_orders.h"
+#include "expiry/late_orders.h"
 
 /* Blocks until the check has finished, and updates `order`. Returns the time at which to check
  * again, or 0. Sets *is_abandoned if the window has ended without a result. */

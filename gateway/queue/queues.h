@@ -12,7 +12,7 @@
 #include "base/metrics_text.h"
 #include "broker.h"
 #include "event_rows.h"
-#include "late_orders.h"
+#include "expiry/late_orders.h"
 #include "leader_watch.h"
 
 struct queue_options {

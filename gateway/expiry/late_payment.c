@@ -1,5 +1,5 @@
 /* late_payment.c - see late_payment.h. */
-#include "late_payment.h"
+#include "expiry/late_payment.h"
 
 #include <inttypes.h>
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* late_orders.c - see late_orders.h. */
-#include "late_orders.h"
+#include "expiry/late_orders.h"
 
 #include <search.h>
 #include <stdlib.h>
