@@ -1,6 +1,8 @@
-/* batch_failure.h - the message of a blocking batch call that failed. */
+/* batch_failure.h - interprets a blocking call that failed. */
 #ifndef GATEWAY_BATCH_FAILURE_H
 #define GATEWAY_BATCH_FAILURE_H
+
+#include <string.h>
 
 #include "holdfast/holdfast.h"
 
@@ -11,6 +13,14 @@
 static inline const char *batch_failure_message(const hf_results *results)
 {
     return results->count > 0 ? results->items[0].message : hf_last_error();
+}
+
+/* Returns true if the nodes or the ledger version are too old for a valid command. HF_REFUSED can
+ * also mean a read-only ledger, which is worth waiting for. */
+static inline bool failure_is_unsupported(hf_verdict verdict, const char *message)
+{
+    return verdict == HF_INVALID_ARGUMENT || verdict == HF_UNSUPPORTED ||
+           (verdict == HF_REFUSED && strstr(message, "needs ledger version") != NULL);
 }
 
 #endif

@@ -561,6 +561,7 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     gateway->tracer = tracer_open(loop, "holdfast-gateway", options->address);
     gateway_apply_options(gateway, options);
     jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = loop,
+                                                   .client = gateway->client,
                                                    .options = options->services,
                                                    .leader = &gateway->leader,
                                                    .changed = finish_stop_if_idle,

@@ -22,6 +22,7 @@
 #include "caller_cache.h"
 #include "daemon/log.h"
 #include "event_time.h"
+#include "expiry/late_call.h"
 #include "failure_log.h"
 #include "message_strings.h"
 #include "operation_log.h"
@@ -53,8 +54,9 @@ struct job {
     uint64_t deadline_at_ms;                   /* deadline of the call, on uv_hrtime's clock */
     job_answer answer;                         /* the callback that was passed to job_send */
     job_stocks stocks;                         /* the callback that was passed to job_read */
-    hf_command command;                        /* the command of job_send, without its lines */
+    hf_request request;                        /* the request of job_send, without its lines */
     hf_results *results;                       /* its results */
+    hf_result *second_result;                  /* of a payment that was sent again */
     job_answer next_step;                      /* the callback that was passed to job_continue */
     bool is_blocking;                          /* the job runs in the thread pool */
     unsigned restarts;
@@ -236,6 +238,7 @@ static void deliver(struct job *job)
     }
     buffer_free(&job->reply);
     hf_free(job->results);
+    hf_free(job->second_result);
     protobuf_c_message_free_unpacked(job->input, NULL);
     for (struct memory *memory = job->memory; memory != NULL;) {
         struct memory *next = memory->next;
@@ -349,17 +352,58 @@ void job_log_warnings(const struct job *job, const hf_results *results)
     }
 }
 
-hf_result job_resolve(struct job *job, const hf_command *command, const hf_result *result)
+static hf_result send_again(struct job *job, hf_request request)
 {
-    const hf_result resolved =
-        order_repeat_resolve(job_client(job), job_options(job), command, result);
+    assert(job->second_result == NULL);
+    const char *key = job_key(job);
+    if (key != NULL) { /* the ledger has stored the refusal under the key */
+        struct hash128 hash = hash128_of(bytes_of_string(key));
+        request.command.request_id =
+            job_text(job, "late-call-%016llx%016llx", (unsigned long long)hash.high,
+                     (unsigned long long)hash.low);
+    }
+    hf_verdict verdict =
+        hf_call_request(job->client, &request, job_options(job), &job->second_result);
+    (void)verdict; /* it is also in the result */
+    return order_repeat_resolve(job->client, job_options(job), &request.command,
+                                job->second_result);
+}
+
+static hf_result resolve_late_payment(struct job *job, const hf_request *request, hf_result refusal)
+{
+    enum late_call decision = late_call_decide(job->jobs->owner.client, job->client,
+                                               job_options(job), request->command.order_id);
+    if (decision == LATE_CALL_EXPIRED) {
+        return refusal;
+    }
+    if (decision == LATE_CALL_REACQUIRED) {
+        hf_result result = send_again(job, *request);
+        /* A concurrent duplicate of the call may have left its own refusal under that id. */
+        if (result.verdict != HF_ORDER_EXPIRED) {
+            return result;
+        }
+    }
+    refusal.verdict = HF_UNREACHABLE;
+    refusal.message = "cannot determine yet whether the order gets its units. Retry the call";
+    refusal.failed_line_count = 0;
+    return refusal;
+}
+
+hf_result job_resolve(struct job *job, const hf_request *request, const hf_result *result)
+{
+    const hf_command *command = &request->command;
+    hf_result resolved = order_repeat_resolve(job_client(job), job_options(job), command, result);
+    if (resolved.verdict == HF_ORDER_EXPIRED &&
+        (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM)) {
+        resolved = resolve_late_payment(job, request, resolved);
+    }
     failure_log(job->method->method->name, command, &resolved);
     return resolved;
 }
 
 static void answer_repeat(struct job *job, const hf_results *results)
 {
-    const hf_result resolved = job_resolve(job, &job->command, &results->items[0]);
+    const hf_result resolved = job_resolve(job, &job->request, &results->items[0]);
     job->answer(job, &(hf_results){.verdict = resolved.verdict, .count = 1, .items = &resolved});
 }
 
@@ -368,10 +412,10 @@ static void on_results(void *user, hf_results *results)
     struct job *job = user;
     job->results = results;
     job_log_warnings(job, results);
-    if (order_may_be_repeat(&job->command, &results->items[0])) {
+    if (order_may_be_repeat(&job->request.command, &results->items[0])) {
         job_continue(job, answer_repeat);
     } else {
-        failure_log(job->method->method->name, &job->command, &results->items[0]);
+        failure_log(job->method->method->name, &job->request.command, &results->items[0]);
         job->answer(job, results);
     }
 }
@@ -430,9 +474,9 @@ void job_send(struct job *job, const hf_request *request, job_answer answer)
         return;
     }
     job->answer = answer;
-    job->command = *command;
-    job->command.lines = NULL;
-    job->command.line_count = 0;
+    job->request = copy;
+    job->request.command.lines = NULL;
+    job->request.command.line_count = 0;
     int refusal = hf_submit_requests(job->client, &copy, 1, job_options(job), on_results, job);
     if (refusal != 0) {
         job_refuse(job, (hf_verdict)refusal, hf_last_error());

@@ -19,6 +19,7 @@
 
 struct jobs_owner {
     uv_loop_t *loop;
+    hf_client *client; /* has the gateway's own identity */
     struct service_options options;
     struct leader_watch *leader;
     void (*changed)(void *context); /* called after a job has ended */

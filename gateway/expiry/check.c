@@ -23,6 +23,9 @@
 
 #include "base/hash.h"
 #include "daemon/log.h"
+#include "expiry/answers.h"
+#include "expiry/late_payment.h"
+#include "order_scope.h"
 
 static const hf_call_options call_options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
 
@@ -41,6 +44,7 @@ struct check {
     const struct expiry_worker *worker;
     const hf_order *order; /* the order as it was read when the check began */
     struct error problem;  /* why no answer was applied */
+    struct expiry_findings findings;
 };
 
 int64_t expiry_now_ms(void)
@@ -76,7 +80,7 @@ static enum expiry_outcome outcome_of_read(const hf_order *order)
     if (is_temporary(order->verdict)) {
         return OUTCOME_INTERRUPTED;
     }
-    bool has_expired = order->verdict == HF_OK && order->state == HF_STATE_EXPIRED;
+    bool has_expired = order->verdict == HF_OK && late_payment_has_expired_units(order);
     return has_expired ? OUTCOME_MISSED : OUTCOME_CHANGED;
 }
 
@@ -191,10 +195,46 @@ static int64_t extension_ttl_ms(const struct expiry_options *options, int64_t re
     return requested_ms > shortest_ms ? requested_ms : shortest_ms;
 }
 
+/* Declines an order that has expired during its question, because its late check may have begun. */
+static hf_verdict decline_if_same_hold(struct check *check)
+{
+    hf_client *client = check->worker->client;
+    hf_order *now;
+    hf_verdict verdict = hf_get_order(client, check->order->order_id, &call_options, &now);
+    error_set(&check->problem, "%s", now->message);
+    if (late_payment_is_expired(now) && now->expires_at_ms == check->order->expires_at_ms) {
+        verdict = late_payment_decline(client, &call_options, now, &check->problem);
+    }
+    hf_free(now);
+    return verdict;
+}
+
+/* Records the answer, so that no late check asks about this hold. */
+static enum expiry_outcome leave_to_expire(struct check *check)
+{
+    hf_verdict verdict =
+        answers_record(check->worker->client, &call_options, check->order, &check->problem);
+    if (verdict > 0 && verdict != HF_OK) {
+        verdict = decline_if_same_hold(check);
+    }
+    if (is_temporary(verdict)) {
+        return OUTCOME_INTERRUPTED;
+    }
+    /* A user who may read the order but not change it cannot reacquire it either. */
+    bool lacks_role = verdict == HF_DENIED &&
+                      order_try_reading(check->worker->client, &call_options, PROBE_ORDER) > 0;
+    check->findings.is_unrecorded = verdict < 0 && !lacks_role;
+    return OUTCOME_LEFT_TO_EXPIRE;
+}
+
 static enum expiry_outcome apply(struct check *check, const struct expiry_answer *answer)
 {
-    enum expiry_outcome outcome = OUTCOME_LEFT_TO_EXPIRE;
-    if (answer->action == EXPIRY_EXPIRE || !verify_unchanged(check, &outcome)) {
+    check->findings.is_paid = answer->action == EXPIRY_CONFIRM || answer->action == EXPIRY_DEDUCT;
+    if (answer->action == EXPIRY_EXPIRE) {
+        return leave_to_expire(check);
+    }
+    enum expiry_outcome outcome = OUTCOME_CHANGED;
+    if (!verify_unchanged(check, &outcome)) {
         return outcome;
     }
     hf_request request = HF_REQUEST(actions[answer->action].kind);
@@ -217,7 +257,7 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
      * an earlier release rejects it as unknown. Let the hold expire instead: an expiry also ends a
      * hold only if the order is unconfirmed. */
     if ((verdict == HF_REFUSED || verdict == HF_INVALID_ARGUMENT) && request.unless_confirmed) {
-        return OUTCOME_LEFT_TO_EXPIRE;
+        return leave_to_expire(check);
     }
     return is_temporary(verdict) ? OUTCOME_INTERRUPTED : extend_automatically(check);
 }
@@ -247,7 +287,7 @@ static void log_outcome(const char *order_id, enum expiry_outcome outcome, const
 }
 
 enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id,
-                                 int64_t expires_at_ms)
+                                 int64_t expires_at_ms, struct expiry_findings *findings)
 {
     hf_order *order = NULL;
     hf_verdict verdict = hf_get_order(worker->client, order_id, &call_options, &order);
@@ -262,6 +302,7 @@ enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char 
         outcome = OUTCOME_SKIPPED;
     }
     log_outcome(order_id, outcome, check.problem.text);
+    *findings = check.findings;
     hf_free(order);
     return outcome;
 }

@@ -35,6 +35,12 @@ enum expiry_outcome {
     OUTCOME_COUNT
 };
 
+/* What a check leaves to the hold's late check. */
+struct expiry_findings {
+    bool is_paid;       /* the answer was "confirm" or "deduct", even if it could not be applied */
+    bool is_unrecorded; /* the hold is left to expire, but the ledger did not take the answer */
+};
+
 /* What a thread needs to check holds. */
 struct expiry_worker {
     const struct expiry_options *options;
@@ -54,6 +60,6 @@ bool expiry_ask(const struct expiry_worker *worker, const hf_order *order, bool 
 /* Checks the order's hold, unless its expiry time is no longer `expires_at_ms`. Blocks until the
  * check has finished. Logs a warning if the outcome needs attention. */
 enum expiry_outcome expiry_check(const struct expiry_worker *worker, const char *order_id,
-                                 int64_t expires_at_ms);
+                                 int64_t expires_at_ms, struct expiry_findings *findings);
 
 #endif

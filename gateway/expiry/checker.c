@@ -155,15 +155,20 @@ static void check_late_order(struct expiry_checker *checker, const struct expiry
     uv_mutex_unlock(&checker->lock);
 }
 
-static void finish_hold(struct expiry_checker *checker, struct due_hold *hold,
-                        enum expiry_outcome outcome)
+static void check_hold(struct expiry_checker *checker, const struct expiry_worker *worker,
+                       struct due_hold *hold)
 {
+    struct expiry_findings findings;
+    enum expiry_outcome outcome =
+        expiry_check(worker, hold->order_id, hold->expires_at_ms, &findings);
     bool will_expire = outcome == OUTCOME_LEFT_TO_EXPIRE || outcome == OUTCOME_GIVEN_UP;
     bool is_unanswered =
         outcome == OUTCOME_GIVEN_UP || outcome == OUTCOME_MISSED || outcome == OUTCOME_INTERRUPTED;
     struct late_orders *late_orders = checker->config.late_orders;
-    if (is_unanswered && late_orders_covers(late_orders, hold->order_id) &&
-        !late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, expiry_now_ms())) {
+    if ((is_unanswered || findings.is_unrecorded) &&
+        late_orders_covers(late_orders, hold->order_id) &&
+        !late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, findings.is_paid,
+                         expiry_now_ms())) {
         checker->has_dropped_hold = true;
     }
     uv_mutex_lock(&checker->lock);
@@ -191,7 +196,7 @@ static void run_worker(void *context)
     struct late_order late;
     for (enum work work; (work = take_work(checker, &hold, &late)) != WORK_NONE;) {
         if (work == WORK_HOLD) {
-            finish_hold(checker, &hold, expiry_check(&worker, hold.order_id, hold.expires_at_ms));
+            check_hold(checker, &worker, &hold);
         } else {
             check_late_order(checker, &worker, &late);
         }

@@ -2,6 +2,7 @@
 #include "expiry/late_check.h"
 
 #include "daemon/log.h"
+#include "expiry/answers.h"
 #include "expiry/late_payment.h"
 #include "order_scope.h"
 
@@ -22,6 +23,7 @@ struct late_check {
     const struct expiry_worker *worker;
     const char *order_id;
     bool has_payment;
+    enum late_stage stage;
     hf_order *order; /* as last read */
     struct error problem;
 };
@@ -134,7 +136,60 @@ static void report_refused_payment(const struct late_check *check, enum expiry_a
     }
 }
 
-static enum step check_expired(struct late_check *check)
+/* Makes sure that no later start or gap sells the order, or asks about it. */
+static enum step record_answer(struct late_check *check)
+{
+    hf_client *client = check->worker->client;
+    check->stage = LATE_RECORD;
+    bool ok = late_payment_decline(client, &call_options, check->order, &check->problem) > 0 &&
+              answers_record(client, &call_options, check->order, &check->problem) > 0;
+    return ok ? STEP_DONE : STEP_FAILED;
+}
+
+/* Returns true, and sets *step, if the check must end because the shop has sold what it wanted. */
+static bool stops_at_late_sale(struct late_check *check, enum step *step)
+{
+    if (check->has_payment) {
+        return false;
+    }
+    bool is_sold;
+    hf_verdict verdict =
+        late_payment_was_sold_late(check->worker->client, &call_options, check->order, &is_sold);
+    *step = verdict < 0 ? fail_history(check, verdict) : STEP_DONE;
+    return verdict < 0 || is_sold;
+}
+
+static enum step reacquire(struct late_check *check)
+{
+    enum step step;
+    if (!read_order(check)) { /* the shop may have changed it during the question */
+        return STEP_FAILED;
+    }
+    if (!late_payment_is_expired(check->order)) {
+        return settle(check);
+    }
+    if (stops_at_late_sale(check, &step)) {
+        return step;
+    }
+    hf_verdict verdict = late_payment_reacquire(check->worker->client, &call_options, check->order,
+                                                check->has_payment, &check->problem);
+    if (verdict < 0 || !read_order(check)) {
+        return STEP_FAILED;
+    }
+    if (!late_payment_is_expired(check->order)) {
+        return settle(check);
+    }
+    if (verdict == HF_REQUEST_EXPIRED) {
+        log_warning("paid order left expired", LOG_TEXT("order", check->order_id),
+                    LOG_TEXT("message", "a payment call was refused, or the order service let the "
+                                        "hold expire, so the shop may have settled the order"));
+        return record_answer(check);
+    }
+    late_payment_report_loss(check->order_id, check->problem.text);
+    return STEP_DONE;
+}
+
+static enum step ask_and_apply(struct late_check *check)
 {
     struct expiry_answer answer;
     if (!ask(check, &answer)) {
@@ -143,22 +198,41 @@ static enum step check_expired(struct late_check *check)
     if (answer.action == EXPIRY_EXTEND) {
         return STEP_STILL_PAYING;
     }
-    if (answer.action != EXPIRY_CONFIRM && answer.action != EXPIRY_DEDUCT) {
-        if (check->has_payment) {
-            report_refused_payment(check, answer.action);
+    bool is_paid = answer.action == EXPIRY_CONFIRM || answer.action == EXPIRY_DEDUCT;
+    if (check->stage == LATE_LOOK_UP) {
+        /* The gateway's user may read the order but not change it. Only a paid one is a problem. */
+        return is_paid ? STEP_FAILED : STEP_DONE;
+    }
+    if (is_paid) {
+        return reacquire(check);
+    }
+    enum step step = record_answer(check);
+    if (step == STEP_DONE && check->has_payment) {
+        report_refused_payment(check, answer.action);
+    }
+    return step;
+}
+
+static enum step check_expired(struct late_check *check)
+{
+    if (check->stage == LATE_RECORD) {
+        return record_answer(check);
+    }
+    if (check->stage == LATE_LOOK_UP) {
+        bool is_answered;
+        hf_verdict verdict = answers_look_up(check->worker->client, &call_options, check->order,
+                                             &is_answered, &check->problem);
+        if (is_answered) {
+            return STEP_DONE;
         }
-        return STEP_DONE;
+        if (verdict > 0) {
+            check->stage = LATE_ASK;
+        } else if (verdict != HF_DENIED) {
+            return STEP_FAILED;
+        }
     }
-    hf_verdict verdict =
-        late_payment_reacquire(check->worker->client, &call_options, check->order, &check->problem);
-    if (verdict < 0 || !read_order(check)) {
-        return STEP_FAILED;
-    }
-    if (late_payment_is_expired(check->order)) {
-        late_payment_report_loss(check->order_id, check->problem.text);
-        return STEP_DONE;
-    }
-    return settle(check);
+    enum step step;
+    return stops_at_late_sale(check, &step) ? step : ask_and_apply(check);
 }
 
 static enum step run(struct late_check *check)
@@ -185,9 +259,12 @@ static int64_t next_pause_ms(struct late_order *order)
 int64_t late_check(const struct expiry_worker *worker, struct late_order *order, int64_t window_ms,
                    bool *is_abandoned)
 {
-    struct late_check check = {
-        .worker = worker, .order_id = order->id, .has_payment = order->has_payment};
+    struct late_check check = {.worker = worker,
+                               .order_id = order->id,
+                               .has_payment = order->has_payment,
+                               .stage = order->has_payment ? LATE_ASK : order->stage};
     enum step step = run(&check);
+    order->stage = check.stage;
     int64_t now_ms = expiry_now_ms();
     if (step == STEP_STILL_HELD) {
         order->expired_at_ms = check.order->expires_at_ms;

@@ -9,6 +9,10 @@
  *    shows that, and decides whether the units are released, deducted or left confirmed. Any later
  *    cancellation finds the units in the ledger.
  *
+ * Without a payment event, the first step leaves an order alone if the shop may have settled it:
+ * if it was answered before (answers.h), declined (late_payment.h), or sold in part since it
+ * expired.
+ *
  * A check that was interrupted between the steps resumes at the second one, on any gateway. That
  * includes an order that a payment event has deducted meanwhile. If it was cancelled, it is
  * reported and not returned, because its units may have shipped.

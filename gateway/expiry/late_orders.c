@@ -15,7 +15,7 @@ struct late_entry {
     TAILQ_ENTRY(late_entry) link;
     struct entry_list *list; /* NULL while a worker has the entry */
     int64_t due_ms;
-    bool must_repeat; /* a payment has arrived during the check */
+    bool must_repeat; /* a payment was reported during the check */
     char id[];
 };
 
@@ -112,7 +112,7 @@ uint64_t late_orders_answer_ms(const struct late_orders *orders)
 }
 
 bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
-                     int64_t now_ms)
+                     bool is_paid, int64_t now_ms)
 {
     uv_mutex_lock(&orders->lock);
     struct late_entry *entry = find(orders, order_id);
@@ -121,6 +121,10 @@ bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t e
         entry->order.expired_at_ms = expired_at_ms;
         entry->due_ms = expired_at_ms;
         move_to(expired_at_ms <= now_ms ? &orders->due : &orders->postponed, entry);
+    }
+    if (entry != NULL && is_paid) {
+        entry->order.stage = LATE_ASK;
+        entry->must_repeat = entry->list == NULL;
     }
     uv_mutex_unlock(&orders->lock);
     return entry != NULL;

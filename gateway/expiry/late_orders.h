@@ -18,12 +18,20 @@
 
 struct late_orders;
 
+/* The step at which the check of an expired order begins, unless it has a payment event. */
+enum late_stage {
+    LATE_LOOK_UP, /* find out whether it was answered already */
+    LATE_ASK,
+    LATE_RECORD, /* record that it is not to be sold */
+};
+
 /* A copy of the entry that a worker has taken. */
 struct late_order {
     const char *id;        /* valid until late_orders_finish */
     int64_t expired_at_ms; /* the window begins then */
     unsigned failures;     /* consecutive checks without a result */
     bool has_payment;      /* a payment event has arrived for the order */
+    enum late_stage stage;
 };
 
 /* `options` must outlive the queue. */
@@ -36,9 +44,10 @@ bool late_orders_covers(const struct late_orders *orders, const char *order_id);
 uint64_t late_orders_answer_ms(const struct late_orders *orders);
 
 /* Adds an order whose hold expires or has expired at that time, unless it is queued already.
- * Returns false if the queue is full. */
+ * `is_paid` means that the order service has said so, which overrules a recorded answer. Returns
+ * false if the queue is full. */
 bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
-                     int64_t now_ms);
+                     bool is_paid, int64_t now_ms);
 /* Queues a check that begins after this call, behind earlier payments but before all other orders.
  * The order's window begins now. */
 void late_orders_add_payment(struct late_orders *orders, const char *order_id);

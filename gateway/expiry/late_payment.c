@@ -6,24 +6,20 @@
 
 #include "base/hash.h"
 #include "base/limits.h"
+#include "batch_failure.h"
 #include "daemon/log.h"
 
 #define REASON            "LATE_PAYMENT" /* the reason that the history records */
 #define REQUEST_ID_PREFIX "late-payment-"
-#define REQUEST_ID_BYTES  48
+#define SECOND_ID_SUFFIX  "-event"
+#define REQUEST_ID_BYTES  64
 
 static _Atomic uint64_t reacquired_count;
 static _Atomic uint64_t lost_count;
 static _Atomic uint64_t cancelled_sale_count;
 
-bool late_payment_is_expired(const hf_order *order)
+bool late_payment_has_expired_units(const hf_order *order)
 {
-    /* An order of which a part was sold before the expiry is DEDUCTED. */
-    if (order->verdict != HF_OK ||
-        (order->state != HF_STATE_EXPIRED && order->state != HF_STATE_DEDUCTED) ||
-        *hf_order_message(order)->replaced_by != '\0') {
-        return false;
-    }
     for (size_t i = 0; i < order->line_count; i++) {
         if (order->lines[i].expired > 0) {
             return true;
@@ -32,28 +28,37 @@ bool late_payment_is_expired(const hf_order *order)
     return false;
 }
 
-static void make_request_id(const hf_order *order, char id[REQUEST_ID_BYTES])
+bool late_payment_is_expired(const hf_order *order)
+{
+    /* An order of which a part was sold before the expiry is DEDUCTED. */
+    return order->verdict == HF_OK &&
+           (order->state == HF_STATE_EXPIRED || order->state == HF_STATE_DEDUCTED) &&
+           *hf_order_message(order)->replaced_by == '\0' && late_payment_has_expired_units(order);
+}
+
+static void make_request_id(const hf_order *order, const char *suffix, char id[REQUEST_ID_BYTES])
 {
     /* The creation time distinguishes orders that reuse an id. */
     char created[32];
     snprintf(created, sizeof created, "%" PRId64, order->created_at_ms);
     struct hash128 hash =
         hash128_of_pair(bytes_of_string(order->order_id), bytes_of_string(created));
-    snprintf(id, REQUEST_ID_BYTES, REQUEST_ID_PREFIX "%016" PRIx64 "%016" PRIx64, hash.high,
-             hash.low);
+    snprintf(id, REQUEST_ID_BYTES, REQUEST_ID_PREFIX "%016" PRIx64 "%016" PRIx64 "%s", hash.high,
+             hash.low, suffix);
 }
 
-hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *options,
-                                  const hf_order *order, struct error *why)
+static hf_verdict send_confirm(hf_client *client, const hf_call_options *options,
+                               const hf_order *order, const char *id_suffix,
+                               int64_t requested_at_ms, struct error *why)
 {
     char request_id[REQUEST_ID_BYTES];
-    make_request_id(order, request_id);
+    make_request_id(order, id_suffix, request_id);
     hf_request request = HF_REQUEST(HF_CONFIRM);
     request.command.order_id = order->order_id;
     request.command.reacquire = true;
     request.command.reason = REASON;
     request.command.request_id = request_id;
-    request.command.requested_at_ms = HF_UNDATED;
+    request.command.requested_at_ms = requested_at_ms;
     hf_result *result;
     hf_verdict verdict = hf_call_request(client, &request, options, &result);
     if (verdict == HF_OK && !result->replayed) {
@@ -62,12 +67,25 @@ hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *opti
                     LOG_TEXT("message", "its hold had expired, and its units were still free"));
     }
     error_set(why, "%s: %s", hf_verdict_name(verdict), result->message);
-    /* HF_REFUSED can also mean a read-only ledger, which is worth waiting for. */
-    bool is_unsupported =
-        verdict == HF_INVALID_ARGUMENT || verdict == HF_UNSUPPORTED ||
-        (verdict == HF_REFUSED && strstr(result->message, "needs ledger version") != NULL);
+    bool is_unsupported = failure_is_unsupported(verdict, result->message);
     hf_free(result);
     return is_unsupported ? HF_ORDER_EXPIRED : verdict;
+}
+
+hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *options,
+                                  const hf_order *order, bool has_payment_event, struct error *why)
+{
+    hf_verdict verdict = send_confirm(client, options, order, "", HF_UNDATED, why);
+    if (verdict == HF_REQUEST_EXPIRED && has_payment_event) {
+        return send_confirm(client, options, order, SECOND_ID_SUFFIX, HF_UNDATED, why);
+    }
+    return verdict;
+}
+
+hf_verdict late_payment_decline(hf_client *client, const hf_call_options *options,
+                                const hf_order *order, struct error *why)
+{
+    return send_confirm(client, options, order, "", OUTDATED_REQUEST_MS, why);
 }
 
 bool late_payment_is_reacquisition(const hf_history_row *row)
@@ -81,22 +99,33 @@ static bool is_sale(const hf_history_row *row)
     return row->op == HF_OP_DEDUCT;
 }
 
+static bool is_sale_or_expiry(const hf_history_row *row)
+{
+    return is_sale(row) || row->op == HF_OP_EXPIRE;
+}
+
+/* Sets *is_found if the first row that `matches` accepts has the operation `op`. */
 static hf_verdict find_row(hf_client *client, const hf_call_options *options,
                            const hf_history_filter *filter,
-                           bool (*matches)(const hf_history_row *row), bool *is_found)
+                           bool (*matches)(const hf_history_row *row), hf_history_op op,
+                           bool *is_found)
 {
     hf_history *page = NULL;
     hf_verdict verdict = HF_OK;
     bool has_more = true;
     *is_found = false;
-    while (has_more && !*is_found) {
+    while (has_more) {
         hf_history *previous = page;
         const char *token = previous != NULL ? previous->next_page_token : NULL;
         verdict = hf_find_history(client, filter, LIMIT_PAGE_ROWS, token, options, &page);
         hf_free(previous);
         has_more = verdict == HF_OK && *page->next_page_token != '\0';
         for (size_t i = 0; i < page->count; i++) {
-            *is_found = *is_found || matches(&page->rows[i]);
+            if (matches(&page->rows[i])) {
+                *is_found = page->rows[i].op == op;
+                has_more = false;
+                break;
+            }
         }
     }
     hf_free(page);
@@ -120,14 +149,28 @@ hf_verdict late_payment_was_reacquired(hf_client *client, const hf_call_options 
         return HF_OK;
     }
     filter.until_ms = filter.since_ms + 1;
-    return find_row(client, options, &filter, late_payment_is_reacquisition, is_reacquired);
+    return find_row(client, options, &filter, late_payment_is_reacquisition, HF_OP_RESERVE,
+                    is_reacquired);
 }
 
 hf_verdict late_payment_was_sold(hf_client *client, const hf_call_options *options,
                                  const hf_order *order, bool *is_sold)
 {
     const hf_history_filter filter = since_confirmation(order);
-    return find_row(client, options, &filter, is_sale, is_sold);
+    return find_row(client, options, &filter, is_sale, HF_OP_DEDUCT, is_sold);
+}
+
+hf_verdict late_payment_was_sold_late(hf_client *client, const hf_call_options *options,
+                                      const hf_order *order, bool *is_sold)
+{
+    if (order->state != HF_STATE_DEDUCTED) {
+        *is_sold = false;
+        return HF_OK;
+    }
+    hf_history_filter filter = HF_HISTORY_FILTER;
+    filter.order_id = order->order_id;
+    filter.newest_first = true;
+    return find_row(client, options, &filter, is_sale_or_expiry, HF_OP_DEDUCT, is_sold);
 }
 
 void late_payment_report_cancelled_sale(const char *order_id)

@@ -5,6 +5,11 @@
  * All gateways use one request id for an order. The ledger therefore decides only once, and an
  * order whose units were gone is not sold later, after its refund.
  *
+ * To decline an order, a gateway sends the same command under that id with OUTDATED_REQUEST_MS.
+ * Whichever arrives first, the other gets its stored verdict. Another command would not do, because
+ * it conflicts only with requests of the same user. A payment event can still reacquire a declined
+ * order, once, under a second id.
+ *
  * Threads: any. The functions that take a client block.
  */
 #ifndef GATEWAY_LATE_PAYMENT_H
@@ -15,14 +20,30 @@
 #include "base/error.h"
 #include "base/metrics_text.h"
 
+/* The ledger never executes a request with this requested_at. It replays the verdict that is stored
+ * under the request's id, or else stores and returns REQUEST_EXPIRED. */
+#define OUTDATED_REQUEST_MS 1000
+
+bool late_payment_has_expired_units(const hf_order *order);
 /* Returns true if the order was found, and has expired units that it may take again. */
 bool late_payment_is_expired(const hf_order *order);
 
 /* Confirms the order with `reacquire`. Returns a negative verdict if the call should be repeated.
  * Otherwise only a new read shows the order's state, because the verdict may be a replay. Sets
- * `why` unless the verdict is HF_OK. */
+ * `why` unless the verdict is HF_OK. Without a payment event, a declined order gets
+ * HF_REQUEST_EXPIRED. */
 hf_verdict late_payment_reacquire(hf_client *client, const hf_call_options *options,
-                                  const hf_order *order, struct error *why);
+                                  const hf_order *order, bool has_payment_event, struct error *why);
+
+/* Prevents any reacquisition without a payment event. Returns HF_OK if one has already succeeded,
+ * and a negative verdict, with `why`, if the call should be repeated. */
+hf_verdict late_payment_decline(hf_client *client, const hf_call_options *options,
+                                const hf_order *order, struct error *why);
+
+/* Sets *is_sold if a part of an expired order was deducted after the expiry. Returns the verdict of
+ * the read that this needs. */
+hf_verdict late_payment_was_sold_late(hf_client *client, const hf_call_options *options,
+                                      const hf_order *order, bool *is_sold);
 
 /* Sets *is_reacquired if it was late_payment_reacquire that confirmed the order. Returns the
  * verdict of the read that this needs. */

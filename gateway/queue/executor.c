@@ -209,7 +209,8 @@ static bool handle_early_event(struct executor *executor, size_t at, hf_result r
 static hf_order *reacquire(struct executor *executor, hf_order *order, struct error *why)
 {
     bool ok = true;
-    while (ok && late_payment_reacquire(executor->worker->client, &call_options, order, why) < 0) {
+    while (ok &&
+           late_payment_reacquire(executor->worker->client, &call_options, order, true, why) < 0) {
         ok = wait_for_cluster(executor, why->text) && executor->keep_alive(executor->context);
     }
     hf_order *afterwards = ok ? read_order(executor, order->order_id) : NULL;
@@ -343,11 +344,8 @@ static hf_verdict send_range(struct executor *executor, size_t first, size_t cou
         requests[i] = request_of(executor->batch[first + i]);
     }
     hf_verdict verdict = hf_execute_requests(client, requests, count, &call_options, results);
-    /* HF_REFUSED can also mean a read-only ledger, for which the event must wait unchanged. */
-    bool is_unsupported = verdict == HF_INVALID_ARGUMENT ||
-                          (verdict == HF_REFUSED &&
-                           strstr(batch_failure_message(*results), "needs ledger version") != NULL);
-    if (count == 1 && requests->unless_confirmed && is_unsupported) {
+    if (count == 1 && requests->unless_confirmed &&
+        failure_is_unsupported(verdict, batch_failure_message(*results))) {
         /* The flag needs ledger version 5, but the default events must work with every version. */
         hf_free(*results);
         requests->unless_confirmed = false;

@@ -59,7 +59,7 @@ static bool is_replayed_refusal(const hf_result *result)
 }
 
 /* `refusals` is the number of replayed refusals so far; each value gives a different request id. */
-static hf_result *send_close(struct job *job, hf_request request, bool is_rest, int refusals)
+static hf_request with_request_id(struct job *job, hf_request request, bool is_rest, int refusals)
 {
     const char *operation = request.command.kind == HF_DEDUCT ? "deduct" : "release";
     if (is_rest) {
@@ -69,6 +69,11 @@ static hf_result *send_close(struct job *job, hf_request request, bool is_rest, 
         operation = job_text(job, "%s-%d", operation, refusals);
     }
     job_set_request_id(job, &request.command, request.command.line_count > 0 ? operation : NULL);
+    return request;
+}
+
+static hf_result *send_close(struct job *job, hf_request request)
+{
     hf_result *result;
     hf_verdict verdict = hf_call_request(job_client(job), &request, job_options(job), &result);
     (void)verdict; /* it is also in the result */
@@ -91,12 +96,14 @@ bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_li
     if (!job_apply_occurred_at(job, &request)) {
         return false;
     }
-    hf_result *result = send_close(job, request, line->is_rest, 0);
-    for (int i = 1; may_retry && i < MAX_ATTEMPTS && is_replayed_refusal(result); i++) {
+    hf_result *result = NULL;
+    int attempts = 0;
+    do {
         hf_free(result);
-        result = send_close(job, request, line->is_rest, i);
-    }
-    const hf_result resolved = job_resolve(job, &request.command, result);
+        result = send_close(job, with_request_id(job, request, line->is_rest, attempts++));
+    } while (may_retry && attempts < MAX_ATTEMPTS && is_replayed_refusal(result));
+    request = with_request_id(job, request, line->is_rest, attempts);
+    const hf_result resolved = job_resolve(job, &request, result);
     if (resolved.verdict != HF_OK) {
         job_refuse_result(job, &resolved);
     }
@@ -132,15 +139,21 @@ static bool is_already_closed(hf_command_kind kind, const hf_order_line *line)
     return line->deducted == 0;
 }
 
+/* A deduction also asks for expired units, because a late check may reacquire them meanwhile. */
+static int64_t remaining_units(hf_command_kind kind, const hf_order_line *line)
+{
+    return line->open + (kind == HF_DEDUCT ? line->expired : 0);
+}
+
 /* Returns the quantity to deduct or release:
- * - If the line still holds units (`open`), returns their number.
+ * - If the line has remaining units, returns their number.
  * - If the call is a retry, returns 0.
  * - Otherwise returns the quantity that was first reserved, so that the ledger refuses the
  *   command with the right reason. */
 static int64_t quantity_to_close(hf_command_kind kind, const hf_order_line *line)
 {
-    if (line->open > 0) {
-        return line->open;
+    if (remaining_units(kind, line) > 0) {
+        return remaining_units(kind, line);
     }
     return is_already_closed(kind, line) ? 0 : line->reserved;
 }
@@ -158,7 +171,7 @@ bool shop_line_find_quantity(struct job *job, hf_command_kind kind, struct shop_
     } else {
         line->quantity = quantity_to_close(kind, order_line);
         int64_t closed = kind == HF_DEDUCT ? order_line->deducted : order_line->released;
-        line->is_rest = order_line->open > 0 && closed >= order_line->open;
+        line->is_rest = remaining_units(kind, order_line) > 0 && closed >= line->quantity;
     }
     bool found = order_line != NULL;
     hf_free(order);
