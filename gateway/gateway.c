@@ -39,7 +39,7 @@
 #include "services.h"
 #include "traces.h"
 
-enum cluster_state { CLUSTER_UNKNOWN, CLUSTER_REACHABLE, CLUSTER_UNREACHABLE };
+enum cluster_state { CLUSTER_UNKNOWN, CLUSTER_REACHABLE, CLUSTER_UNREACHABLE, CLUSTER_DENIES };
 enum gateway_state { GATEWAY_RUNNING, GATEWAY_DRAINING, GATEWAY_CLOSING, GATEWAY_CLOSED };
 
 struct gateway {
@@ -63,7 +63,8 @@ struct gateway {
     /* Health probe */
     uv_timer_t timer; /* starts each probe; reused for the drain timeout during shutdown */
     uv_async_t probed;
-    bool is_probing;
+    struct probe probe;
+    _Atomic bool has_probe_result; /* on_probed has yet to handle it */
     _Atomic bool is_reachable;
     _Atomic hf_verdict probe_verdict;
     struct error probe_error;        /* why the probe failed; set before `probed` is signaled */
@@ -135,19 +136,19 @@ static void publish_health(struct gateway *gateway)
     }
 }
 
-/* Receives the result of a health probe. Runs on libholdfast's thread. */
-static void on_probe_result(void *user, hf_stock_list *list)
+/* Receives the result of a health probe. Runs on another thread. */
+static void on_probe_result(void *context, hf_verdict verdict, const char *message)
 {
-    struct gateway *gateway = user;
-    gateway->is_reachable = list->verdict == HF_OK;
-    gateway->probe_verdict = list->verdict;
-    if (list->verdict == HF_UNREACHABLE) {
+    struct gateway *gateway = context;
+    gateway->is_reachable = verdict == HF_OK;
+    gateway->probe_verdict = verdict;
+    if (verdict == HF_UNREACHABLE) {
         gateway->leader.has_probe_failed = true;
     } else {
         leader_watch_answered(&gateway->leader, uv_hrtime() / 1000000);
     }
-    error_set(&gateway->probe_error, "%s", list->message);
-    hf_free(list);
+    error_set(&gateway->probe_error, "%s", message);
+    gateway->has_probe_result = true;
     uv_async_send(&gateway->probed);
 }
 
@@ -155,12 +156,20 @@ static void on_probe_result(void *user, hf_stock_list *list)
 static void log_cluster_state(struct gateway *gateway)
 {
     enum cluster_state state = gateway->is_reachable ? CLUSTER_REACHABLE : CLUSTER_UNREACHABLE;
+    if (gateway->probe_verdict == HF_DENIED) {
+        state = CLUSTER_DENIES;
+    }
     if (state == gateway->logged_state) {
         return;
     }
     gateway->logged_state = state;
     if (state == CLUSTER_REACHABLE) {
         log_info("cluster", LOG_TEXT("message", "the cluster is reachable"));
+    } else if (state == CLUSTER_DENIES) {
+        log_warning("cluster",
+                    LOG_TEXT("message", "the cluster denies the gateway access. Check --token-file "
+                                        "and the roles of the gateway's user"),
+                    LOG_TEXT("reason", gateway->probe_error.text));
     } else {
         log_warning("cluster",
                     LOG_TEXT("message",
@@ -173,7 +182,7 @@ static void log_cluster_state(struct gateway *gateway)
 static void on_probed(uv_async_t *probed)
 {
     struct gateway *gateway = probed->data;
-    gateway->is_probing = false;
+    gateway->has_probe_result = false;
     if (gateway->state == GATEWAY_RUNNING) {
         publish_health(gateway);
         log_cluster_state(gateway);
@@ -187,7 +196,6 @@ static void on_tick(uv_timer_t *timer)
 {
     struct gateway *gateway = timer->data;
     cluster_token_refresh(&gateway->token, uv_now(gateway->loop));
-    const hf_stock_key key = {PROBE_SKU, 0};
     const hf_call_options options = {.timeout_ms = GATEWAY_PROBE_MS};
     if (gateway->tls != NULL) {
         (void)certificate_poll(gateway->tls, uv_now(gateway->loop), &gateway->warned_day);
@@ -198,9 +206,9 @@ static void on_tick(uv_timer_t *timer)
     read_probe_start(&gateway->read_probe, gateway->client,
                      gateway->jobs.owner.options.read_max_age_ms);
     commands_probe_start(&gateway->commands_probe, gateway->client);
-    if (!gateway->is_probing) {
-        gateway->is_probing =
-            hf_submit_get_stocks(gateway->client, &key, 1, &options, on_probe_result, gateway) == 0;
+    if (!gateway->probe.is_in_flight && !gateway->has_probe_result) {
+        probe_start(&gateway->probe,
+                    &(struct probe_request){gateway->client, options, on_probe_result, gateway});
     }
 }
 
@@ -329,6 +337,9 @@ static void finish_stop_if_idle(void *context)
         authenticator_close(gateway->authenticator, on_part_closed, gateway);
     }
     /* Only probes can still be in flight. */
+    probe_join(&gateway->probe);
+    probe_join(&gateway->read_probe.read);
+    probe_join(&gateway->breaker.probe);
     hf_client_close(gateway->client);
     uv_close((uv_handle_t *)&gateway->timer, on_handle_closed);
     uv_close((uv_handle_t *)&gateway->probed, on_handle_closed);

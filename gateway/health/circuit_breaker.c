@@ -14,23 +14,18 @@
 #include "base/limits.h"
 #include "daemon/log.h"
 
-/* Runs on libholdfast's thread. */
-static void on_probe_result(void *user, hf_stock_list *list)
+static void on_probe_result(void *context, hf_verdict verdict, const char *message)
 {
-    struct circuit_breaker *breaker = user;
-    breaker->has_response = list->verdict != HF_UNREACHABLE;
-    breaker->is_probing = false;
-    hf_free(list);
+    struct circuit_breaker *breaker = context;
+    (void)message;
+    breaker->has_response = verdict != HF_UNREACHABLE;
 }
 
 static void start_probe(struct circuit_breaker *breaker)
 {
-    const hf_stock_key key = {PROBE_SKU, 0};
     const hf_call_options options = {.timeout_ms = GATEWAY_CALL_TIMEOUT_MS};
-    breaker->is_probing = true;
-    if (hf_submit_get_stocks(breaker->client, &key, 1, &options, on_probe_result, breaker) != 0) {
-        breaker->is_probing = false; /* the next update tries again */
-    }
+    probe_start(&breaker->probe,
+                &(struct probe_request){breaker->client, options, on_probe_result, breaker});
 }
 
 static void set_open(struct circuit_breaker *breaker, bool is_open)
@@ -55,7 +50,7 @@ void circuit_breaker_update(struct circuit_breaker *breaker, hf_verdict verdict,
     bool has_response = atomic_exchange(&breaker->has_response, false);
     outage_record_probe(&breaker->outage, has_response ? HF_OK : verdict, now_ms);
     set_open(breaker, breaker->outage.duration_ms >= breaker->open_after_ms);
-    if (verdict == HF_UNREACHABLE && !breaker->is_probing) {
+    if (verdict == HF_UNREACHABLE) {
         start_probe(breaker);
     }
 }

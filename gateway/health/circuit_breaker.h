@@ -17,10 +17,8 @@
 
 #include "base/metrics_text.h"
 #include "health/outage.h"
+#include "health/probe.h"
 #include "rpc/server.h"
-
-/* The SKU that probes read. It does not have to exist. */
-#define PROBE_SKU "holdfast-gateway"
 
 /* Set the first two members and zero the others. The breaker must outlive `client`. */
 struct circuit_breaker {
@@ -29,10 +27,8 @@ struct circuit_breaker {
     struct outage outage;
     bool is_open;
     uint64_t refused_calls;
-    /* The state of the breaker's own probe. Atomic, because the probe's callback runs on
-     * libholdfast's thread. */
-    _Atomic bool is_probing;
-    _Atomic bool has_response;
+    struct probe probe;
+    _Atomic bool has_response; /* to `probe`, since the last update */
 };
 
 /* Opens or closes the breaker after a health probe. */

@@ -2,29 +2,22 @@
 #include "health/read_probe.h"
 
 #include "base/limits.h"
-#include "health/circuit_breaker.h"
 
-/* Runs on libholdfast's thread. */
-static void on_result(void *user, hf_stock_list *list)
+static void on_result(void *context, hf_verdict verdict, const char *message)
 {
-    struct read_probe *probe = user;
-    probe->has_succeeded = list->verdict == HF_OK;
-    probe->is_in_flight = false;
-    hf_free(list);
+    struct read_probe *probe = context;
+    (void)message;
+    probe->has_succeeded = verdict == HF_OK;
 }
 
 void read_probe_start(struct read_probe *probe, hf_client *client, uint64_t max_age_ms)
 {
-    if (max_age_ms == 0 || probe->is_in_flight) {
+    if (max_age_ms == 0) {
         return;
     }
-    const hf_stock_key key = {PROBE_SKU, 0};
     /* The timeout leaves time to get past nodes that hang. */
     const hf_call_options options = {.timeout_ms = 5 * GATEWAY_PROBE_MS,
                                      .attempt_timeout_ms = GATEWAY_PROBE_MS,
                                      .consistency = hf_max_age((int64_t)max_age_ms)};
-    probe->is_in_flight = true;
-    if (hf_submit_get_stocks(client, &key, 1, &options, on_result, probe) != 0) {
-        probe->is_in_flight = false; /* the next tick tries again */
-    }
+    probe_start(&probe->read, &(struct probe_request){client, options, on_result, probe});
 }

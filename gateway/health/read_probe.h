@@ -5,11 +5,11 @@
 #ifndef GATEWAY_HEALTH_READ_PROBE_H
 #define GATEWAY_HEALTH_READ_PROBE_H
 
-#include <holdfast/holdfast.h>
+#include "health/probe.h"
 
 /* Must be zero-initialized, and must outlive the client. */
 struct read_probe {
-    _Atomic bool is_in_flight;
+    struct probe read;
     _Atomic bool has_succeeded; /* the result of the last probe that has ended */
 };
 
