@@ -89,6 +89,8 @@ static void free_message(struct broker_message *message)
     free(message->type);
     free(message->id);
     free(message->sender);
+    free(message->fallback_id);
+    free(message->fallback_sender);
     free(amqp_message->content_type);
     free(amqp_message->message_id);
     free(amqp_message->type);
@@ -115,21 +117,18 @@ static bool read_content_frame(struct amqp *broker, uint8_t type, amqp_frame_t *
                      frame->frame_type, type);
 }
 
-/* Returns an attribute of a CloudEvent in binary mode, or an empty text. The AMQP binding of
- * CloudEvents allows two prefixes for the names of its headers. */
-static amqp_bytes_t cloud_event_attribute(const amqp_basic_properties_t *properties,
-                                          const char *name)
+/* Returns the text of the first header that has one of the two names, or an empty text. */
+static amqp_bytes_t find_header(const amqp_basic_properties_t *properties, const char *name,
+                                const char *other_name)
 {
     bool has_headers = (properties->_flags & AMQP_BASIC_HEADERS_FLAG) != 0;
-    const struct bytes prefix = BYTES_LITERAL("cloudEvents");
     for (int i = 0; has_headers && i < properties->headers.num_entries; i++) {
         const amqp_table_entry_t *entry = &properties->headers.entries[i];
         const struct bytes key = bytes_of(entry->key.bytes, entry->key.len);
         bool is_text =
             entry->value.kind == AMQP_FIELD_KIND_UTF8 || entry->value.kind == AMQP_FIELD_KIND_BYTES;
-        if (is_text && key.len == prefix.len + 1 + strlen(name) && bytes_begin_with(key, prefix) &&
-            (key.data[prefix.len] == '_' || key.data[prefix.len] == ':') &&
-            memcmp(key.data + prefix.len + 1, name, strlen(name)) == 0) {
+        if (is_text && (bytes_equal(key, bytes_of_string(name)) ||
+                        bytes_equal(key, bytes_of_string(other_name)))) {
             return entry->value.value.bytes;
         }
     }
@@ -142,15 +141,20 @@ static void copy_properties(struct amqp_message *amqp_message,
     const amqp_flags_t flags = properties->_flags;
     const amqp_bytes_t none = {0, NULL};
     /* The event's id comes first, because a library may give each attempt a new message id. */
-    amqp_bytes_t id = cloud_event_attribute(properties, "id");
+    amqp_bytes_t id = find_header(properties, "cloudEvents_id", "cloudEvents:id");
     if (id.len == 0 && (flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0) {
         id = properties->message_id;
     }
     amqp_message->message.id = copy_text(id);
     amqp_message->message.type =
-        copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0 ? properties->type
-                                                      : cloud_event_attribute(properties, "type"));
-    amqp_message->message.sender = copy_text(cloud_event_attribute(properties, "source"));
+        copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0
+                      ? properties->type
+                      : find_header(properties, "cloudEvents_type", "cloudEvents:type"));
+    amqp_message->message.sender =
+        copy_text(find_header(properties, "cloudEvents_source", "cloudEvents:source"));
+    amqp_message->message.fallback_id = copy_text(find_header(properties, "ce-id", "ce_id"));
+    amqp_message->message.fallback_sender =
+        copy_text(find_header(properties, "ce-source", "ce_source"));
     amqp_message->message_id =
         copy_text((flags & AMQP_BASIC_MESSAGE_ID_FLAG) != 0 ? properties->message_id : none);
     amqp_message->type = copy_text((flags & AMQP_BASIC_TYPE_FLAG) != 0 ? properties->type : none);

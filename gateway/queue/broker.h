@@ -113,6 +113,10 @@ struct broker_message {
     char *type;   /* message type set by the sender, or "" */
     char *id;     /* message id set by the sender, or "" */
     char *sender; /* the CloudEvents source from a header; "" or NULL if there is none */
+    /* The CloudEvents id and source from headers that belong to another protocol's binding, such as
+     * ce-id; "" or NULL if there are none. They count only for an event without any other id. */
+    char *fallback_id;
+    char *fallback_sender;
 };
 
 void broker_message_free(struct broker_message *message);

@@ -6,7 +6,9 @@
 struct delivery *delivery_new(struct broker_message *message, const struct event_rows *rows)
 {
     struct delivery *delivery = memory_zalloc(sizeof *delivery);
-    const struct event_source source = {message->key, message->type, message->id, message->sender};
+    const struct event_source source = {message->key,         message->type,
+                                        message->id,          message->sender,
+                                        message->fallback_id, message->fallback_sender};
     struct error why;
     delivery->message = message;
     if (!event_read(&delivery->event, rows, &source, buffer_bytes(&message->body), &why)) {

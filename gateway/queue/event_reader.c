@@ -636,11 +636,22 @@ static const char *find_event_id(struct event *event, const struct event_source 
     return *id != '\0' ? id : source->id;
 }
 
+static bool is_set_text(const char *text)
+{
+    return text != NULL && *text != '\0';
+}
+
 /* Sets *id to what identifies the event, or to "". With source=, that includes the sender. */
 static bool parse_identity(struct event *event, const struct event_source *source, const char **id,
                            struct error *error)
 {
     *id = find_event_id(event, source, event->root, event->data);
+    const char *header_sender = source->sender;
+    if (**id == '\0' && is_set_text(source->fallback_id)) {
+        *id = source->fallback_id;
+        header_sender =
+            is_set_text(source->fallback_sender) ? source->fallback_sender : header_sender;
+    }
     if (**id == '\0' && event->row->action->may_repeat) {
         if (!lift_from_lines(event, EVENT_ID, error)) {
             return false;
@@ -656,8 +667,8 @@ static bool parse_identity(struct event *event, const struct event_source *sourc
     const char *sender = event->root != event->data
                              ? id_text(event, find_own_field(event, event->root, EVENT_SOURCE))
                              : "";
-    sender = *sender != '\0' ? sender : source->sender;
-    if (sender == NULL || *sender == '\0') {
+    sender = *sender != '\0' ? sender : header_sender;
+    if (!is_set_text(sender)) {
         sender = id_text(event, find_own_field(event, event->data, EVENT_SOURCE));
     }
     if (*sender == '\0') {

@@ -14,10 +14,12 @@
 
 /* The metadata of a message. */
 struct event_source {
-    const char *key;    /* routing key or topic */
-    const char *type;   /* message type set by the sender, or "" */
-    const char *id;     /* message id set by the sender, or "" */
-    const char *sender; /* the CloudEvents source from a header; "" or NULL if there is none */
+    const char *key;         /* routing key or topic */
+    const char *type;        /* message type set by the sender, or "" */
+    const char *id;          /* message id set by the sender, or "" */
+    const char *sender;      /* the CloudEvents source from a header; "" or NULL if there is none */
+    const char *fallback_id; /* see struct broker_message */
+    const char *fallback_sender;
 };
 
 struct event {

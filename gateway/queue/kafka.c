@@ -219,6 +219,8 @@ static void free_message(struct broker_message *message)
     free(message->type);
     free(message->id);
     free(message->sender);
+    free(message->fallback_id);
+    free(message->fallback_sender);
     if (kafka_message->headers != NULL) {
         rd_kafka_headers_destroy(kafka_message->headers);
     }
@@ -262,6 +264,8 @@ static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message
     static const char *const types[] = {"ce_type", "type", "event", NULL};
     static const char *const ids[] = {"ce_id", "id", "message_id", "event_id", NULL};
     static const char *const senders[] = {"ce_source", NULL};
+    static const char *const fallback_ids[] = {"ce-id", NULL};
+    static const char *const fallback_senders[] = {"ce-source", NULL};
     struct kafka_message *kafka_message = memory_zalloc(sizeof *kafka_message);
     const char *topic = rd_kafka_topic_name(message->rkt);
     rd_kafka_message_detach_headers(message, &kafka_message->headers);
@@ -273,6 +277,8 @@ static struct broker_message *wrap_message(struct kafka *kafka, rd_kafka_message
     kafka_message->message.type = header_text(kafka_message->headers, types);
     kafka_message->message.id = header_text(kafka_message->headers, ids);
     kafka_message->message.sender = header_text(kafka_message->headers, senders);
+    kafka_message->message.fallback_id = header_text(kafka_message->headers, fallback_ids);
+    kafka_message->message.fallback_sender = header_text(kafka_message->headers, fallback_senders);
     buffer_append(&kafka_message->message.body, message->payload, message->len);
 
     add_pending_offset(kafka, message, message->offset);

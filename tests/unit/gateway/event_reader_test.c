@@ -8,7 +8,7 @@
 
 /* ---- messages ---- */
 
-static const struct event_source nameless = {"", "", "", ""};
+static const struct event_source nameless = {.key = "", .type = "", .id = ""};
 
 /* The only line of an order with this member in it. */
 static hf_line read_line(const char *member)
@@ -303,7 +303,7 @@ static void assert_reads(const char *action, const char *body, const char *expec
     for (char *quote; (quote = strchr(text, '\'')) != NULL;) {
         *quote = '"';
     }
-    if (event_read(&event, &rows, &(struct event_source){"E", "", "", ""}, bytes_of_string(text),
+    if (event_read(&event, &rows, &(struct event_source){.key = "E", .type = "", .id = ""}, bytes_of_string(text),
                    &error)) {
         error_set(&error, "%s to=%u at=%lld", event.request_id, event.request.destination,
                   (long long)event.request.occurred_at_ms);
