@@ -262,18 +262,45 @@ static int compare_skus(const void *a, const void *b)
     return strcmp(((const hf_line *)a)->sku, ((const hf_line *)b)->sku);
 }
 
-/* Fills event->listed. The action does not need these lines, so an entry without a SKU, such as a
- * fee, is skipped and does not make the event unreadable. */
-static void read_listed_lines(struct event *event)
+/* Like find_field, but prefers the key that `like` maps to the default keys. */
+static const json_t *find_field_like(const struct event *event, const struct event_row *like,
+                                     const json_t *object, enum event_field which)
 {
-    const json_t *list = find_field(event, event->data, EVENT_LINES);
+    const json_t *value = NULL;
+    if (like != NULL && event->row->fields[which] == NULL) {
+        const struct event borrowed = {.row = like, .root = event->root, .data = event->data};
+        value = find_field(&borrowed, object, which);
+    }
+    return value != NULL ? value : find_field(event, object, which);
+}
+
+/* A line without a quantity stands for all units. Borrowed keys must not make a part look like the
+ * whole, so the quantity may then be under the key of any row that creates orders. */
+static const json_t *find_listed_quantity(const struct event *event, const struct event_row *like,
+                                          const json_t *entry)
+{
+    const json_t *value = find_field_like(event, like, entry, EVENT_QUANTITY);
+    for (size_t i = 0; like != NULL && value == NULL && i < event->rows->count; i++) {
+        const struct event_row *row = &event->rows->items[i];
+        if (event_action_creates_order(row->action)) {
+            value = find_field_like(event, row, entry, EVENT_QUANTITY);
+        }
+    }
+    return value;
+}
+
+/* The action does not need these lines, so an entry without a SKU, such as a fee, is skipped and
+ * does not make the event unreadable. */
+struct event_lines event_list_lines(struct event *event, const struct event_row *like)
+{
+    const json_t *list = find_field_like(event, like, event->data, EVENT_LINES);
     size_t entries = json_is_array(list) ? json_array_size(list) : 1;
     hf_line *lines = memory_zalloc((entries + 1) * sizeof *lines);
     size_t count = 0;
     for (size_t i = 0; i < entries; i++) {
         const json_t *entry = json_is_array(list) ? json_array_get(list, i) : event->data;
-        hf_line line = {.sku = id_text(event, find_field(event, entry, EVENT_SKU))};
-        if (!event_json_integer(find_field(event, entry, EVENT_QUANTITY), &line.quantity) ||
+        hf_line line = {.sku = id_text(event, find_field_like(event, like, entry, EVENT_SKU))};
+        if (!event_json_integer(find_listed_quantity(event, like, entry), &line.quantity) ||
             line.quantity < 0 || line.quantity > LIMIT_QUANTITY) {
             line.quantity = 0;
         }
@@ -283,17 +310,18 @@ static void read_listed_lines(struct event *event)
         }
     }
     qsort(lines, count, sizeof *lines, compare_skus);
-    event->listed = lines;
+    struct event_lines listed = {.items = lines};
     for (size_t i = 0; i < count; i++) {
-        hf_line *last = event->listed_count > 0 ? &lines[event->listed_count - 1] : NULL;
+        hf_line *last = listed.count > 0 ? &lines[listed.count - 1] : NULL;
         if (last == NULL || compare_skus(last, &lines[i]) != 0) {
-            lines[event->listed_count++] = lines[i];
+            lines[listed.count++] = lines[i];
         } else if (last->quantity == 0 || lines[i].quantity == 0) {
             last->quantity = 0;
         } else if (last->quantity <= LIMIT_QUANTITY) { /* a larger sum could overflow */
             last->quantity += lines[i].quantity;
         }
     }
+    return listed;
 }
 
 /* ---- lots ---- */
@@ -615,8 +643,8 @@ static bool parse_subject(struct event *event, const json_t *data, struct error 
     if (*event->subject == '\0') {
         return error_set(error, "the event has no %s", name_of(event, EVENT_ORDER));
     }
-    if (action->kind == HF_CANCEL || event->row->wait_for_lines) {
-        read_listed_lines(event);
+    if ((action->kind == HF_CANCEL && !event->row->ignore_lines) || event->row->wait_for_lines) {
+        event->listed = event_list_lines(event, NULL);
     }
     return !action->has_lines || parse_lines(event, data, error);
 }
@@ -732,6 +760,7 @@ bool event_read(struct event *event, const struct event_rows *rows,
     }
     event->owned_json = json_array();
     json_array_append_new(event->owned_json, root);
+    event->rows = rows;
     event->root = root;
     event->data = unwrap_envelope(root);
     event->row = find_row(rows, source, event);
@@ -758,7 +787,7 @@ void event_free(struct event *event)
 {
     json_decref(event->owned_json);
     free(event->lines);
-    free(event->listed);
+    free(event->listed.items);
     free(event->lots);
     free(event->request_id);
     *event = (struct event){0};

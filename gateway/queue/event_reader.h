@@ -22,7 +22,16 @@ struct event_source {
     const char *fallback_sender;
 };
 
+/* The lines of a cancellation or a payment. They are not part of the request, but are compared with
+ * the order (listed_lines.h). Each SKU occurs once, in sorted order. A quantity is 0 if the event
+ * does not state it. */
+struct event_lines {
+    hf_line *items;
+    size_t count;
+};
+
 struct event {
+    const struct event_rows *rows;
     const struct event_row *row; /* the configuration that maps this event to an action */
     hf_request request;          /* not set if the event's action is "ignore" */
     const char *subject;         /* the order id, the SKU of a stock event, or the import id */
@@ -31,11 +40,7 @@ struct event {
     const json_t *data;                 /* the event within its envelope, or `root` */
     const json_t *lifted[EVENT_FIELDS]; /* fields of the event that were found in its lines */
     hf_line *lines;
-    /* The lines of a cancellation, or of a payment with wait-for-lines=. They are not part of the
-     * request, but are compared with the order (listed_lines.h). Each SKU occurs once, in sorted
-     * order. A quantity is 0 if the event does not state it. */
-    hf_line *listed;
-    size_t listed_count;
+    struct event_lines listed; /* empty unless they are compared before the event is executed */
     hf_named_lot *lots;
     char *request_id;
 };
@@ -45,5 +50,9 @@ struct event {
 bool event_read(struct event *event, const struct event_rows *rows,
                 const struct event_source *source, struct bytes body, struct error *error);
 void event_free(struct event *event);
+
+/* Reads the lines with the keys of the event's row. If `like` is not NULL, that row supplies the
+ * keys which the event's row does not map. The caller frees `items`. */
+struct event_lines event_list_lines(struct event *event, const struct event_row *like);
 
 #endif

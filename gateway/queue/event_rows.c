@@ -237,6 +237,13 @@ static bool parse_unless_paid(struct event_row *row, const char *value, struct e
                      "unless-paid applies only to the action give-back, and takes yes or no");
 }
 
+static bool parse_ignore_lines(struct event_row *row, const char *value, struct error *error)
+{
+    row->ignore_lines = strcmp(value, "yes") == 0;
+    return (row->action->kind == HF_CANCEL && (row->ignore_lines || strcmp(value, "no") == 0)) ||
+           error_set(error, "ignore-lines applies only to the action cancel, and takes yes or no");
+}
+
 static bool parse_payment_option(const struct event_row *row, const char *name, const char *value,
                                  bool *flag, struct error *error)
 {
@@ -377,6 +384,9 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
         if (strcmp(word, "unless-paid") == 0) {
             return parse_unless_paid(row, value, error);
         }
+        if (strcmp(word, "ignore-lines") == 0) {
+            return parse_ignore_lines(row, value, error);
+        }
         if (strcmp(word, "reacquire") == 0) {
             return parse_payment_option(row, word, value, &row->reacquire, error);
         }
@@ -389,7 +399,7 @@ static bool parse_option(struct event_row *row, char *word, struct error *error)
         return error_set(
             error,
             "invalid option '%s'. The action may be followed by key=, queue=, as=, net-of=, "
-            "force=, unless-paid=, reacquire=, wait-for-lines=, "
+            "force=, unless-paid=, ignore-lines=, reacquire=, wait-for-lines=, "
             "actor=, feed=, sku-prefix=, or a field mapping: order=, lines=, sku=, quantity=, "
             "warehouse=, id=, source=, time=, condition=, from=, destination=, orders-until=, "
             "damaged=, "

@@ -34,6 +34,11 @@ static inline bool event_action_is_payment(const struct event_action *action)
     return action->kind == HF_DEDUCT || action->kind == HF_CONFIRM;
 }
 
+static inline bool event_action_creates_order(const struct event_action *action)
+{
+    return action->kind == HF_RESERVE || action->kind == HF_DEDUCT_NOW;
+}
+
 /* The values that are read from an event. A row can map each field to a JSON key, as in
  * `order=reference`. An unmapped field is looked up under its default JSON keys. */
 enum event_field {
@@ -76,7 +81,8 @@ struct event_row {
     char *feed;
     char *sku_prefix; /* action `complete`: prefix of the imported SKUs, or NULL */
     bool force;
-    bool unless_paid; /* action `give-back`: leave a confirmed order alone */
+    bool unless_paid;  /* action `give-back`: leave a confirmed order alone */
+    bool ignore_lines; /* action `cancel`: do not compare the lines with the order */
     /* Actions `deduct` and `confirm` */
     bool reacquire;      /* take the units of an expired hold, if no order service decides */
     bool wait_for_lines; /* wait until the order has every SKU that the event lists */

@@ -268,6 +268,49 @@ static bool handle_late_payment(struct executor *executor, size_t at, hf_result 
     return true;
 }
 
+/* Sets *is_reacquired, and retries until the cluster answers. Returns false if it was interrupted.
+ */
+static bool read_reacquisition(struct executor *executor, const hf_order *order,
+                               bool *is_reacquired)
+{
+    while (late_payment_was_reacquired(executor->worker->client, &call_options, order,
+                                       is_reacquired) < 0) {
+        if (!wait_for_cluster(executor, "cannot read the history of an order") ||
+            !executor->keep_alive(executor->context)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A release after the expiry changes nothing, so a reacquired order also gets units that the shop
+ * has removed from it. Reports that if a successful payment does not list them. A late check may
+ * have reacquired the order before the payment arrived. Returns false if it was interrupted. */
+static bool report_unpaid_lines(struct executor *executor, struct delivery *delivery)
+{
+    struct event *event = &delivery->event;
+    bool may_be_reacquired = delivery->stage == STAGE_REACQUIRED ||
+                             late_orders_covers(executor->worker->late_orders, event->subject);
+    if (!may_be_reacquired || !listed_lines_exist(event)) {
+        return true;
+    }
+    hf_order *order = read_order(executor, event->subject);
+    if (order == NULL) {
+        return false;
+    }
+    struct line_differences omitted = listed_lines_omitted(event, order);
+    bool is_reacquired = false;
+    bool ok = omitted.count == 0 || read_reacquisition(executor, order, &is_reacquired);
+    if (is_reacquired) {
+        report_mismatch(executor, event, omitted.lines,
+                        "the order was reacquired after its expiry, with units that the payment "
+                        "does not list. Release or return those that were not paid");
+    }
+    free(omitted.lines);
+    hf_free(order);
+    return ok;
+}
+
 /* Lets the events that wait for this order resume, after a pause in which holds for its other
  * products may follow. */
 static void note_new_lines(struct executor *executor, const char *order_id)
@@ -277,7 +320,7 @@ static void note_new_lines(struct executor *executor, const char *order_id)
         return;
     }
     const struct event *event = &order->deliveries.first->event;
-    order->is_ready = event->request.command.kind != HF_RELEASE && event->listed_count == 0;
+    order->is_ready = event->request.command.kind != HF_RELEASE && event->listed.count == 0;
     order->since_ms = executor->clock_ms;
     order->checked_ms = executor->clock_ms;
 }
@@ -298,6 +341,10 @@ static bool handle_result(struct executor *executor, size_t at, hf_result result
     }
     if (result.verdict == HF_ORDER_EXPIRED && event_action_is_payment(event->row->action)) {
         return handle_late_payment(executor, at, result);
+    }
+    if (result.verdict == HF_OK && event_action_is_payment(event->row->action) &&
+        !report_unpaid_lines(executor, delivery)) {
+        return false;
     }
     finish(executor, take(executor, at),
            (struct event_outcome){.result = result,
@@ -400,7 +447,7 @@ static bool depends_on_batch(const struct executor *executor, const struct event
 {
     for (size_t i = 0; i < executor->batch_size; i++) {
         const struct delivery *earlier = executor->batch[i];
-        if ((needs_order(earlier) || event->listed_count > 0) &&
+        if ((needs_order(earlier) || event->listed.count > 0) &&
             strcmp(earlier->event.subject, event->subject) == 0) {
             return true;
         }
@@ -417,7 +464,8 @@ static bool check_cancellation(struct executor *executor, struct delivery *deliv
         const hf_result refusal = {
             .verdict = HF_ORDER_CONFLICT,
             .message = "the cancellation lists only a part of the order, so nothing was cancelled. "
-                       "List all units or none, or use the action release or return",
+                       "List all units or none, or use the action release or return. To cancel the "
+                       "whole order regardless, set ignore-lines=yes in the --events file",
             .failed_lines = omitted.lines,
             .failed_line_count = omitted.count};
         report_mismatch(executor, &delivery->event, omitted.lines, refusal.message);
@@ -477,7 +525,7 @@ static bool execute_received(struct executor *executor)
             deliveries_push(&executor->finished, deliveries_pop(received));
         } else if (keeps_its_turn && waiting_find(&executor->waiting, command->order_id) != NULL) {
             begin_wait(executor, deliveries_pop(received));
-        } else if (event->listed_count == 0) {
+        } else if (event->listed.count == 0) {
             executor->batch[executor->batch_size++] = deliveries_pop(received);
         } else if (!compare_and_admit(executor)) {
             return false;

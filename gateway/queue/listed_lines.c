@@ -42,8 +42,8 @@ bool listed_lines_may_follow(const struct event *event, const hf_order *order)
         const hf_line *line = &command->lines[i];
         has_all = has_all && has_line(order, line->sku, line->warehouse != 0 ? line->warehouse : 1);
     }
-    for (size_t i = 0; i < event->listed_count; i++) {
-        has_all = has_all && has_line(order, event->listed[i].sku, 0);
+    for (size_t i = 0; i < event->listed.count; i++) {
+        has_all = has_all && has_line(order, event->listed.items[i].sku, 0);
     }
     return !has_all && order->state == HF_STATE_ACTIVE;
 }
@@ -76,7 +76,7 @@ static int64_t not_released(const hf_order_line *line)
     return line->reserved - line->released;
 }
 
-struct line_differences listed_lines_omitted(const struct event *event, const hf_order *order)
+static struct line_differences find_omitted(struct event_lines lines, const hf_order *order)
 {
     struct line_differences omitted = {
         .lines = memory_zalloc((order->line_count + 1) * sizeof *omitted.lines)};
@@ -86,11 +86,11 @@ struct line_differences listed_lines_omitted(const struct event *event, const hf
         if (i > 0 && has_sku_at(order, i - 1, sku)) {
             continue;
         }
-        while (at < event->listed_count && strcmp(event->listed[at].sku, sku) < 0) {
+        while (at < lines.count && strcmp(lines.items[at].sku, sku) < 0) {
             at++;
         }
-        bool is_listed = at < event->listed_count && strcmp(event->listed[at].sku, sku) == 0;
-        int64_t listed = is_listed ? event->listed[at].quantity : 0;
+        bool is_listed = at < lines.count && strcmp(lines.items[at].sku, sku) == 0;
+        int64_t listed = is_listed ? lines.items[at].quantity : 0;
         int64_t units = sum_units(order, sku, held_or_sold);
         bool lists_all = is_listed && listed == 0; /* the event names the SKU without a quantity */
         if (units > listed && !lists_all) {
@@ -100,12 +100,66 @@ struct line_differences listed_lines_omitted(const struct event *event, const hf
     return omitted;
 }
 
+/* Reads the lines in the way with this number: 0 uses only the keys of the event's row, and each
+ * further number borrows those of one row. Returns no lines if that row has nothing to lend. */
+static struct event_lines read_lines(struct event *event, size_t way)
+{
+    if (way == 0) {
+        return event_list_lines(event, NULL);
+    }
+    const struct event_row *row = &event->rows->items[way - 1];
+    bool has_keys = row->fields[EVENT_LINES] != NULL || row->fields[EVENT_SKU] != NULL ||
+                    row->fields[EVENT_QUANTITY] != NULL;
+    return has_keys && event_action_creates_order(row->action) ? event_list_lines(event, row)
+                                                               : (struct event_lines){0};
+}
+
+bool listed_lines_exist(struct event *event)
+{
+    bool exist = false;
+    for (size_t way = 0; !exist && way <= event->rows->count; way++) {
+        struct event_lines lines = read_lines(event, way);
+        exist = lines.count > 0;
+        free(lines.items);
+    }
+    return exist;
+}
+
+/* The sum stops growing before it overflows. */
+static int64_t omitted_units(struct line_differences omitted)
+{
+    int64_t sum = 0;
+    for (size_t i = 0; i < omitted.count && sum < INT64_MAX / 4; i++) {
+        sum += omitted.lines[i].available - omitted.lines[i].requested;
+    }
+    return sum;
+}
+
+struct line_differences listed_lines_omitted(struct event *event, const hf_order *order)
+{
+    struct line_differences best = find_omitted((struct event_lines){0}, order);
+    for (size_t way = 0; best.count > 0 && way <= event->rows->count; way++) {
+        struct event_lines lines = read_lines(event, way);
+        if (lines.count > 0) {
+            struct line_differences omitted = find_omitted(lines, order);
+            if (omitted_units(omitted) < omitted_units(best)) {
+                free(best.lines);
+                best = omitted;
+            } else {
+                free(omitted.lines);
+            }
+        }
+        free(lines.items);
+    }
+    return best;
+}
+
 struct line_differences listed_lines_missing(const struct event *event, const hf_order *order)
 {
     struct line_differences missing = {
-        .lines = memory_zalloc((event->listed_count + 1) * sizeof *missing.lines)};
-    for (size_t i = 0; i < event->listed_count; i++) {
-        const hf_line *line = &event->listed[i];
+        .lines = memory_zalloc((event->listed.count + 1) * sizeof *missing.lines)};
+    for (size_t i = 0; i < event->listed.count; i++) {
+        const hf_line *line = &event->listed.items[i];
         int64_t units = sum_units(order, line->sku, not_released);
         if (units == 0 || units < line->quantity) {
             add(&missing, line->sku, line->quantity, units);

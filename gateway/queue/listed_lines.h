@@ -18,8 +18,11 @@ struct line_differences {
 /* Returns true if the order is still open, and has no line for something that a release or a
  * payment lists. */
 bool listed_lines_may_follow(const struct event *event, const hf_order *order);
-/* Returns the SKUs of which a cancellation would undo more units than it lists. */
-struct line_differences listed_lines_omitted(const struct event *event, const hf_order *order);
+/* Returns the SKUs of which the order holds or has sold more units than the event lists. It also
+ * tries the keys of each row that creates orders, and uses those that leave out the least. */
+struct line_differences listed_lines_omitted(struct event *event, const hf_order *order);
+/* Returns true if the event has lines under any of those keys. */
+bool listed_lines_exist(struct event *event);
 /* Returns the SKUs of which a payment lists more units than the order has. */
 struct line_differences listed_lines_missing(const struct event *event, const hf_order *order);
 
