@@ -32,6 +32,10 @@ TIMES = ("--expiry-check-ahead", "5m", "--expiry-check-extend-by", "10m")
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
 
+    def handle(self):
+        with contextlib.suppress(ConnectionResetError):  # the gateway was killed
+            super().handle()
+
     def do_POST(self):
         self.question = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         self.server.requests.append((self.path, self.headers, self.question))
@@ -81,16 +85,17 @@ class OrderService(http.server.ThreadingHTTPServer):
 
 
 class Relay(socketserver.ThreadingTCPServer):
-    """Forwards connections to a node. Calls before_command() just before it forwards the command for an answer."""
+    """Forwards connections to a node. Calls before_command() just before it forwards a command with `text`."""
 
     daemon_threads = True
 
-    def __init__(self, node_address: str, before_command: Callable[[], None]) -> None:
+    def __init__(self, node_address: str, before_command: Callable[[], None], text: bytes = b"EXPIRY_CHECK") -> None:
         self.address = cluster.new_address()
         host, port = self.address.rsplit(":", 1)
         super().__init__((host, int(port)), socketserver.BaseRequestHandler)
         self.node_address = node_address
         self.before_command = before_command
+        self.text = text
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
     def finish_request(self, client: socket.socket, _: object) -> None:
@@ -101,7 +106,7 @@ class Relay(socketserver.ThreadingTCPServer):
                 data = source.recv(65536)
                 if not data:
                     return
-                if source is client and b"EXPIRY_CHECK" in data:
+                if source is client and self.text in data:
                     self.before_command()
                 (node if source is client else client).sendall(data)
 

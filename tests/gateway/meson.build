@@ -20,7 +20,7 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
-  'interleavings', 'late_payments', 'order_events', 'reads', 'stories', 'warehouse_events']
+  'interleavings', 'late_payments', 'order_events', 'reads', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -47,8 +47,11 @@ foreach each : [
     ['product_service', 30],
     ['rabbitmq4', 300],
     ['reads', 240],
+    ['released_shops', 1200],
     ['rocketmq', 420],
     ['rocketmq_brokers', 240],
+    ['scoped_health', 300],
+    ['settled_orders', 1800],
     ['shelf_service', 30],
     ['shop_traces', 30],
     ['stock_service', 30],

@@ -8,6 +8,7 @@ from cluster import get_order, reserve, set_stock
 
 EVENTS = "OrderPaid = deduct\nGoodsReceived = adjust source=source\n"
 EVENTS += "PaidInFull = deduct wait-for-lines=yes\nPaidLate = deduct reacquire=yes\nReturned = return source=source\n"
+EVENTS += "Placed = sell sku=variant_id\nVoided = cancel\nTakenBack = return\n"
 
 
 class Overtaking(queue_cases.QueueCase):
@@ -53,6 +54,34 @@ class Overtaking(queue_cases.QueueCase):
 
     def line(self, product, quantity=2):
         return {"order_id": self.order, "sku": product, "quantity": quantity}
+
+    def test_a_cancellation_is_read_with_the_keys_of_its_sale(self):
+        shop = self.start()
+        items = [{"product_id": 9, "variant_id": self.product, "quantity": 2}]
+        for name, result, on_hand in (("Placed", "StockDeducted", 98), ("Voided", "StockReleased", 100)):
+            shop.send(name, {"order_id": self.order, "items": items})
+            self.assertEqual((shop.hear()[0][0], self.stock_of(self.product)), (result, (on_hand, 0)))
+
+    def check_fallback_headers(self, prefix):
+        """For a broker whose own binding of CloudEvents has another prefix."""
+
+        def is_booked(name, event_id, source, fields=(), **properties):
+            before = self.stock_of(self.product)
+            headers = {f"{prefix}id": event_id, f"{prefix}source": source}
+            shop.send(name, self.line(self.product, 1) | dict(fields), headers=headers, **properties)
+            self.assertEqual(shop.hear()[0][0], "StockReturned")
+            return self.stock_of(self.product) != before
+
+        shop = self.start()
+        shop.send("OrderCreated", self.line(self.product, 20))
+        shop.hear()
+        self.assertEqual([is_booked("TakenBack", each, "/a") for each in "121"], [True, True, False])
+        self.assertEqual([is_booked("Returned", "1", each) for each in "aba"], [True, True, False])
+        # Beside any other id, neither header counts.
+        fields = {"source": "shop"}
+        self.assertEqual([is_booked("Returned", each, each, fields, message_id="m") for each in "34"], [True, False])
+        fields |= {"event_id": "e"}
+        self.assertEqual([is_booked("Returned", each, each, fields) for each in "56"], [True, False])
 
     def test_a_payment_that_waited_in_the_broker_takes_the_free_units(self):
         shop = self.start()

@@ -15,6 +15,7 @@ from archive_faults import Clock
 from harness import wait_until
 from holdfast.v1 import ledger_pb2
 from queue_cases import read_metrics
+from test_access import ask_http
 
 import cluster
 
@@ -22,11 +23,44 @@ TOPIC = "shop"
 EVENTS = "OrderPaid = deduct\nOrderConfirmed = confirm\n"
 CHECKED = "checked-"  # the expiry check asks about these orders, whose holds must last TTL_S
 TTL_S = expiry_checks.TTL_S
+# For holds that are checked in real time. If the machine stalls, they get a late check instead of an extension.
+ON_TIME = ("--expiry-check-extensions", "0")
+PAYMENT_CALLS = {  # the path, and the keys of the body
+    "reduce": ("/inventory.InventoryService/ConfirmInventoryReduce", ["lock_key"]),
+    "keyed sell": ("/inventory.InventoryService/Sell", ["orderSn"]),
+    "mark paid": ("/inventory/paid", ["order_id"]),
+    "order": ("/inventory/deduct", ["order_id"]),
+    "product": ("/inventory/deduct", ["order_id", "product_id"]),
+    "line": ("/api/v1/inventory/confirm", ["order_id", "product_id", "quantity"]),
+    "keyed line": ("/api/v1/inventory/confirm", ["order_id", "product_id", "quantity"]),
+}
 numbers = itertools.count(1000)
 
 
 def new_order(prefix="order-"):
     return f"{prefix}{next(numbers)}"
+
+
+def pay_by_call(gateway, call, order, product, token=None):
+    """Returns "ok", "expired", or None if the call must be retried. A line has two units."""
+    path, keys = PAYMENT_CALLS[call]
+    body = {key: {"product_id": str(product), "quantity": 2}.get(key, order) for key in keys}
+    headers = {"Idempotency-Key": order} if "keyed" in call else {}
+    try:
+        status, _, text = ask_http(gateway.address, path, token, json.dumps(body).encode(), headers)
+    except (OSError, http.client.HTTPException):
+        return None
+    if status >= 500:
+        return None
+    assert status == 200 or "expired" in text, (call, status, text)
+    return "ok" if status == 200 else "expired"
+
+
+def wait_for_late_checks(gateway):
+    def pending():
+        return read_metrics(gateway)["holdfast_gateway_expiry_pending_late_checks"]
+
+    wait_until(lambda: pending() == 0, f"late checks are pending; see {gateway.log_path}", 120, 0.1)
 
 
 @contextlib.contextmanager
@@ -50,7 +84,8 @@ def outage(kind, *affected):
 
 
 class Shop:
-    def __init__(self, case, *options, events=EVENTS):
+    def __init__(self, case, *options, events=EVENTS, ahead_s=expiry_checks.DUE_S, program=gateways.PROGRAM):
+        self._ahead_s, self._program = ahead_s, program
         self.cluster = case.cluster
         self.ledger = self.cluster.leader().stubs.ledger
         self.ledger.ChangeSettings(
@@ -81,13 +116,23 @@ class Shop:
     def add_gateway(self, case):
         gateway = gateways.listening(self.cluster.endpoints, *self._options)
         gateway.clock = Clock()
-        gateway.clock.set(expiry_checks.DUE_S)
+        gateway.clock.set(self._ahead_s)
+        gateway.command[gateway.command.index(gateways.PROGRAM)] = self._program
         gateway.command[1:1] = [f"{name}={value}" for name, value in gateway.clock.env.items()]
         case.addCleanup(gateway.stop)
         gateway.start()
         wait_until(lambda: gateway.log_events("ready for events"), f"no broker; see {gateway.log_path}", 60)
         gateway.wait_ready()
         return gateway
+
+    def wait_until_caught_up(self):
+        if self._program == gateways.PROGRAM:  # 0.3.0 has no late checks
+            wait_for_late_checks(self.gateway)
+
+    def restart(self):
+        with outage("down", self.gateway):
+            pass
+        self.wait_until_caught_up()
 
     def logged(self, event, **fields):
         def lines():
@@ -128,9 +173,9 @@ class Shop:
             lambda: states() == {state}, lambda: f"{states()}, not {state}; see {self.gateway.log_path}", 60, 0.1
         )
 
-    def http(self, verb, path, body=None, headers=()):
+    def http(self, verb, path, body=None, headers=(), gateway=None):
         """Returns the status and the JSON body."""
-        connection = http.client.HTTPConnection(self.gateway.address, timeout=harness.seconds(30))
+        connection = http.client.HTTPConnection((gateway or self.gateway).address, timeout=harness.seconds(30))
         try:
             text = None if body is None else json.dumps(body)
             connection.request(verb, path, text, {"Content-Type": "application/json", **dict(headers)})

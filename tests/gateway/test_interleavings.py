@@ -3,11 +3,13 @@
 
 Each API plays every pair of steps, random longer sequences, and steps that race. Every order has its own product.
 `Outages` also draws two gateways, outages that outlast a hold, and an order service that fails.
+`Restarts` has a shop that takes the units itself when it is told that a hold has expired.
 """
 
 import collections
 import itertools
 import random
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
@@ -18,9 +20,9 @@ import test_mode
 from harness import wait_until
 from holdfast.v1 import ledger_pb2
 from queue_cases import read_metrics
-from shops import CHECKED, TTL_S, Shop, new_order, outage
+from shops import CHECKED, ON_TIME, PAYMENT_CALLS, TTL_S, Shop, new_order, outage, pay_by_call, wait_for_late_checks
 
-from cluster import history_of, reserve
+from cluster import adjust_stock, history_of, reserve
 
 ON_HAND, UNITS = 10, 2
 STOCK = {"held": (ON_HAND, UNITS), "paid": (ON_HAND, UNITS), "sold": (ON_HAND - UNITS, 0)}  # otherwise untouched
@@ -321,6 +323,100 @@ class Outages(harness.TestCase):
             ends.update(order.check(reported, sold, affected is both) for order in orders)
         print(dict(ends))
         self.assertEqual(set(ends), {"sold", "reported", "cancelled", "unpaid"})
+
+
+class SelfServedOrder:
+    """Once it is paid, the order service answers `deduct` or `confirm`, even if the shop took the units itself."""
+
+    def __init__(self, shop, both, chance):
+        self.shop, self.both = shop, chance.sample(both, 2)
+        self.id, self.product = new_order(CHECKED), shop.new_product(ON_HAND)
+        self.paid = chance.choice(["deduct", "confirm"])
+        # Either the hold is answered `expire` before the payment, or it is paid at once and too short to be checked.
+        self.is_answered = chance.random() < 0.4
+        tells_gateway = chance.random() < 0.7
+        self.events = chance.choice([[], [], ["OrderPaid"], ["OrderConfirmed"]]) if tells_gateway else []
+        self.calls = chance.choices(list(PAYMENT_CALLS), k=chance.randrange(3)) if tells_gateway else []
+        self.is_resold = not (self.is_answered or tells_gateway) and chance.random() < 0.5
+        self.waits_for_question = not self.is_answered and chance.random() < 0.7
+        self.was_asked = threading.Event()
+        self.replies = set()
+
+    def answer(self, request):
+        self.was_asked.set()
+        request.act(self.paid)
+
+    def place(self):
+        if not self.is_answered:
+            self.shop.answers[self.id] = "" if self.is_resold else self.answer  # no answer before the resale
+        self.shop.hold(self.id, self.product, UNITS, 10 if self.is_answered else 1)
+
+    def resell(self):
+        if self.is_resold:
+            self.shop.hold(new_order("resale-"), self.product, ON_HAND, 3600)
+            self.shop.answers[self.id] = self.answer
+
+    def call(self, name):
+        targets = itertools.cycle(self.both)
+        return wait_until(lambda: pay_by_call(next(targets), name, self.id, self.product), "no reply", 60)
+
+    def pay(self):
+        self.shop.answers[self.id] = self.answer
+        if self.waits_for_question:  # so that the payment races with the reacquisition
+            assert self.was_asked.wait(harness.seconds(120)), f"{self.id} is not asked about"
+        for name in self.events:  # these come first, because an event may sell an order whose call was refused
+            self.shop.publish(name, order_id=self.id)
+            self.replies.add("ok" if self.shop.results(self.id, 1)[0].startswith("Stock") else "expired")
+        with ThreadPoolExecutor(2) as pool:
+            self.replies.update(pool.map(self.call, self.calls))
+        if "expired" in self.replies or (self.is_answered and not self.replies):
+            self.shop.ledger.AdjustStock(adjust_stock(str(self.product), -UNITS, self.id))
+
+    def check(self, reported):
+        on_hand, reserved = self.shop.stock(self.product)
+        story = f"{on_hand} on hand and {reserved} reserved after {vars(self)}"
+        assert len(self.replies) <= 1 and (self.id in reported) == self.is_resold, story
+        if self.is_resold:
+            return "reported"
+        assert on_hand - reserved == ON_HAND - UNITS, story
+        return "self-served" if self.shop.state(self.id) == "EXPIRED" else "sold" if self.replies else "sold unasked"
+
+
+class Restarts(harness.TestCase):
+    def play_round(self, shop, both, chance):
+        orders = [SelfServedOrder(shop, both, chance) for _ in range(80)]
+        answered = {order.id for order in orders if order.is_answered}
+        for order in orders:
+            order.place()
+        shop.wait_for_state("EXPIRED", *answered, *(order.id for order in orders if order.is_resold))
+        for order in orders:
+            order.resell()
+        wait_until(lambda: answered <= set(shop.service.asked()), "a hold was not checked", 60)
+        for gateway in both:
+            wait_for_late_checks(gateway)
+        with ThreadPoolExecutor(len(orders)) as pool:
+            payments = pool.map(SelfServedOrder.pay, orders)
+            for gateway in chance.choices(both, k=3):
+                with outage("down", gateway):
+                    pass
+            list(payments)
+        for gateway in both:
+            with outage("down", gateway):
+                pass
+            wait_for_late_checks(gateway)
+        reported = {line["order"] for gateway in both for line in gateway.log_events("paid order lost")}
+        return [order.check(reported) for order in orders]
+
+    def test_a_paid_order_takes_its_units_once_or_is_reported(self):
+        self.cluster = self.open_cluster(1)
+        shop = Shop(self, "--events-wait", "10m", *ON_TIME, ahead_s=0)
+        both = [shop.gateway, shop.add_gateway(self)]
+        chance = random.Random(test_mode.seed(1))
+        ends = collections.Counter()
+        for _ in range(6 if test_mode.FULL else 1):
+            ends.update(self.play_round(shop, both, chance))
+        print(dict(ends))
+        self.assertEqual(set(ends), {"self-served", "sold", "sold unasked", "reported"})
 
 
 if __name__ == "__main__":

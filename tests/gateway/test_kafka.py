@@ -56,6 +56,9 @@ class Overtaking(overtaking_cases.Overtaking):
     def send_receipt(self, shop, source, data):
         shop.send("GoodsReceived", data, headers={"ce_id": "1", "ce_source": source})
 
+    def test_cloud_event_headers_with_a_hyphen(self):
+        self.check_fallback_headers("ce-")
+
     def test_nothing_is_committed_on_a_lost_partition(self):
         """A waiting event delays the commits of all partitions, while a second consumer takes some of them."""
 

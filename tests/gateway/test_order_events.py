@@ -7,6 +7,7 @@ import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import harness
+import shop_cases
 from holdfast.v1 import ledger_pb2
 from rocketmq_stand_in import Message
 from shops import EVENTS, TOPIC, Shop, new_order
@@ -71,6 +72,33 @@ class OrderEvents(harness.TestCase):
         self.assertEqual(shop.results(self.order, 5)[3:], ["StockReleased"] * 2)
         self.assertEqual((shop.stock(a["sku"]), shop.stock(b["sku"])), ((50, 0), (50, 0)))
         self.assertNotEqual(*(shop.messages[self.order][at]["id"] for at in (2, 3)))
+
+    def test_a_cancellation_is_also_read_with_the_keys_of_sales_and_holds(self):
+        rows = "Held = hold lines=positions sku=variant_id quantity=units\nOwn = cancel sku=product_id\n"
+        shop = self.open(events=shop_cases.VARIANT_EVENTS + rows)
+        self.assertEqual(shop_cases.cancel_a_variant(shop), [(10, 0)])
+
+        line = {"product_id": 9, "variant_id": self.product}
+        shop.publish("Held", order_id=self.order, positions=[line | {"units": 2}])
+        shop.publish("Voided", order_id=self.order, items=[line | {"quantity": 1}])
+        shop.publish("Voided", order_id=self.order, items=[line | {"units": 1}])
+        shop.publish("Voided", order_id=self.order, items=[{"product_id": 9, "quantity": 2}])
+        shop.publish("Own", order_id=self.order, items=[line | {"quantity": 2}])
+        self.assertEqual(shop.results(self.order, 5)[1:], ["ORDER_CONFLICT"] * 4)
+        self.assertEqual([each["data"]["lines"][0]["quantity"] for each in shop.messages[self.order][1:]], [1, 1, 0, 0])
+        shop.publish("Voided", order_id=self.order, items=[line | {"units": 2}])
+        self.assertEqual((shop.results(self.order, 6)[5], shop.stock(self.product)), ("StockReleased", (50, 0)))
+
+    def test_a_cancellation_for_each_product_needs_ignore_lines(self):
+        shop = self.open(events="Voided = cancel ignore-lines=yes\n")
+        items = [{"sku": product, "quantity": 2} for product in (self.product, shop.new_product(50))]
+        shop.publish("OrderCreated", order_id=self.order, items=items)
+        for name in ("OrderCanceled", "Voided"):
+            for item in items:
+                shop.publish(name, order_id=self.order, **item)
+        self.assertEqual(shop.results(self.order, 5)[1:], ["ORDER_CONFLICT"] * 2 + ["StockReleased"] * 2)
+        self.assertIn("ignore-lines=yes", shop.messages[self.order][1]["data"]["message"])
+        self.assertEqual([shop.stock(item["sku"]) for item in items], [(50, 0)] * 2)
 
     def test_a_payment_takes_what_is_held_when_its_wait_ends(self):
         shop = self.open("--events-wait", "1s", events="OrderPaid = deduct wait-for-lines=yes\n")

@@ -37,6 +37,12 @@ class Overtaking(overtaking_cases.Overtaking):
         self.assertEqual([key for key, _ in shop.hear(5)], ["StockDeducted"] + ["StockReturned"] * 4)
         self.assertEqual(self.stock_of(self.product), (98, 0))
 
+    def test_cloud_event_headers_with_a_hyphen(self):
+        self.check_fallback_headers("ce-")
+
+    def test_cloud_event_headers_with_an_underscore(self):
+        self.check_fallback_headers("ce_")
+
     def test_a_dead_letter_keeps_its_properties_despite_long_cloud_event_headers(self):
         shop = self.start()
         headers = {"cloudEvents_id": "i" * 300, "cloudEvents_type": "t" * 300}

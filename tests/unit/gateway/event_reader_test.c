@@ -303,8 +303,8 @@ static void assert_reads(const char *action, const char *body, const char *expec
     for (char *quote; (quote = strchr(text, '\'')) != NULL;) {
         *quote = '"';
     }
-    if (event_read(&event, &rows, &(struct event_source){.key = "E", .type = "", .id = ""}, bytes_of_string(text),
-                   &error)) {
+    if (event_read(&event, &rows, &(struct event_source){.key = "E", .type = "", .id = ""},
+                   bytes_of_string(text), &error)) {
         error_set(&error, "%s to=%u at=%lld", event.request_id, event.request.destination,
                   (long long)event.request.occurred_at_ms);
         for (size_t i = 0; i < event.request.command.line_count; i++) {
@@ -356,6 +356,8 @@ static void the_source_identifies_an_event_only_on_request(void **state)
     assert_reads("adjust source=sender", body, "has no sender");
     assert_reads("sell source=source", "{'event_id':'1','order_id':7,'sku':'A','num':1}", "E:7 ");
     assert_file_refused("E = sell reacquire=yes\n", "only to the actions deduct and confirm");
+    assert_file_refused("E = cancel ignore-lines=1\n", "takes yes or no");
+    assert_file_refused("E = sell ignore-lines=yes\n", "only to the action cancel");
     assert_file_refused("E = deduct wait-for-lines=1\n", "takes yes or no");
     assert_file_refused("E = cancel unless-paid=yes\n", "only to the action give-back");
 }
