@@ -244,6 +244,37 @@ class BothCheckouts:
         self.assert_dispatch("edited", False, "review")
         self.assert_refused(self.shop.approve, "edited", "correct it")
 
+    def test_an_order_that_waits_in_an_added_step_is_not_paid_again(self):
+        screen = mock.Mock(side_effect=[OSError("the fraud service is down"), "ship"])
+        self.shop.steps = mock.Mock(return_value={**self.shop.steps(), "screening": screen})
+        self.stock(MUG=1)
+        self.buy("mug", {"MUG": 1})
+        self.store("mug", status="screening")
+        self.assertRaises(OSError, self.shop.settle, "mug")
+        self.assertEqual(self.shop.begin_checkout("mug", {"MUG": 1}), "already paid")
+        self.assert_dispatch("mug", False, "screening")
+        self.shop.resume()
+        self.shop.alert.assert_not_called()
+        self.assert_dispatch("mug", True, "shipped")
+
+    def test_resume_reports_a_status_without_a_step(self):
+        self.stock(MUG=1)
+        self.buy("mug", {"MUG": 1})
+        self.store("mug", status="screening")
+        self.shop.resume()
+        self.shop.alert.assert_called_once_with("mug", "needs attention: its status is screening")
+
+    def test_an_order_in_review_counts_as_paid_only_between_payment_and_refund(self):
+        self.stock(MUG=1)
+        self.check_out("mug", {"MUG": 1})
+        self.ledger.confirm(order_id="mug").raise_for_verdict()
+        for event, status, answer in (
+            (self.shop.give_up, "review", "start a new order"),
+            (self.shop.on_payment_succeeded, "review", "already paid"),
+            (self.shop.cancel, "refunded", "start a new order"),
+        ):
+            self.assertEqual((event("mug"), self.shop.begin_checkout("mug", {"MUG": 1})), (status, answer))
+
     def test_threads_share_the_shop(self):
         self.stock(MUG=10)
 

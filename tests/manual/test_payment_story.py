@@ -106,7 +106,7 @@ class Bugs(Case):
         self.check({"a refund is lost"}, Guide, AT_PAYMENT, edit)
 
     def test_resuming_without_refunds(self):
-        self.check({"resuming leaves an order unfinished"}, Guide, AT_PAYMENT, ("'refunded'", "'refunded', 'refund'"))
+        self.check({"resuming leaves an order unfinished"}, Guide, AT_PAYMENT, ("IDLE = (", "IDLE = ('refund', "))
 
     def test_a_refund_without_a_cancel(self):
         edit = ("self.ledger.cancel(order_id=order.id).raise_for_verdict()", "pass")

@@ -9,6 +9,7 @@ import threading
 from typing import Any
 
 Units = dict[str, int]  # a quantity for each SKU
+IDLE = ("new", "closed", "ship", "shipped", "refunded")  # the statuses that need neither a step nor a review
 
 
 @dataclasses.dataclass(frozen=True)
@@ -71,7 +72,4 @@ class Orders:
 
     def unfinished(self) -> list[Order]:
         """Returns the orders that wait for a step, a review or a partial refund."""
-        return self.read(
-            "SELECT * FROM orders WHERE status NOT IN ('new', 'closed', 'ship', 'shipped', 'refunded')"
-            " OR (status = 'shipped' AND charged != cart)"
-        )
+        return self.read(f"SELECT * FROM orders WHERE status NOT IN {IDLE} OR (status = 'shipped' AND charged != cart)")

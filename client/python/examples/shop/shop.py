@@ -8,6 +8,7 @@ from __future__ import annotations
 import os
 import uuid
 from collections import Counter
+from collections.abc import Callable
 from datetime import datetime, timedelta, timezone
 from typing import Any
 
@@ -15,7 +16,7 @@ import holdfast
 from holdfast import Verdict
 from holdfast.v1 import ledger_pb2 as pb
 
-from orders import Order, Orders, Units
+from orders import IDLE, Order, Orders, Units
 
 # In these states, the ledger has neither held nor sold units for an order.
 ENDED = (pb.Order.EXPIRED, pb.Order.RELEASED, pb.Order.RETURNED)
@@ -39,9 +40,12 @@ class Shop:
 
     # ---- Steps, and resuming them ----
 
+    def steps(self) -> dict[str, Callable[[Order], str]]:
+        return {"paid": self.sell, "releasing": self.release, "cancelling": self.restock, "refund": self.refund}
+
     def settle(self, order_id: str) -> str:
         """Runs the order's pending steps, and returns its status. Each step returns the next status."""
-        steps = {"paid": self.sell, "releasing": self.release, "cancelling": self.restock, "refund": self.refund}
+        steps = self.steps()
         while (order := self.orders.load(order_id)).status in steps:
             next_status = steps[order.status](order)
             self.orders.update(order, status=next_status)
@@ -52,8 +56,8 @@ class Shop:
             try:
                 if order.status == "shipped":
                     self.refund_difference(order)
-                elif self.settle(order.id) == "review":
-                    self.alert(order.id, "needs review")
+                elif (status := self.settle(order.id)) not in IDLE:  # review, or a status that lacks its step
+                    self.alert(order.id, f"needs attention: its status is {status}")
             except Exception as error:  # one order must not hold up the others
                 self.alert(order.id, error)
 
@@ -61,7 +65,7 @@ class Shop:
 
     def begin_checkout(self, order_id: str, cart: Units, **options: Any) -> str:
         order = self.orders.load_or_add(Order(order_id, "new", cart=cart, charged=cart))
-        if order.status in ("paid", "ship", "shipped", "review"):
+        if order.paid_at and order.status not in ("releasing", "cancelling", "refund", "refunded"):
             return "already paid"
         if order.status != "new" or order.cart != cart:
             return "start a new order"
