@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/phrases.h"
 #include "holdfast/holdfast.h"
 
 /* Returns the error message of a failed batch, which is normally that of its first result. If the
@@ -20,7 +21,7 @@ static inline const char *batch_failure_message(const hf_results *results)
 static inline bool failure_is_unsupported(hf_verdict verdict, const char *message)
 {
     return verdict == HF_INVALID_ARGUMENT || verdict == HF_UNSUPPORTED ||
-           (verdict == HF_REFUSED && strstr(message, "needs ledger version") != NULL);
+           (verdict == HF_REFUSED && strstr(message, PHRASE_NEEDS_LEDGER_VERSION) != NULL);
 }
 
 #endif

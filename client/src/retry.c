@@ -4,6 +4,8 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/phrases.h"
+
 #define ATTEMPT_TIMEOUT_FLOOR_MS 500
 
 /* Classifies a status that a node sent. UNAVAILABLE guarantees that the command was not executed
@@ -60,7 +62,7 @@ bool retry_is_older_node(enum rpc_status status, const char *message)
 {
     return status == RPC_UNIMPLEMENTED ||
            (status == RPC_INVALID_ARGUMENT &&
-            (strstr(message, "this node is older than the client") != NULL ||
+            (strstr(message, PHRASE_OLDER_NODE) != NULL ||
              strstr(message, "max_age requires the consistency STALE") != NULL));
 }
 

@@ -1,6 +1,7 @@
 /* change_advice.c - see change_advice.h. */
 #include "change_advice.h"
 
+#include "base/phrases.h"
 #include "commands/lots/lot_warnings.h"
 #include "commands/stock/warehouse.h"
 #include "output/readable.h"
@@ -99,7 +100,7 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
      * --reacquire, but the ledger would refuse that too. */
     bool is_final = (command->kind == HF_DEDUCT || command->kind == HF_CONFIRM) &&
                     (result->order_state == HF_STATE_RETURNED ||
-                     strstr(result->message, "was replaced by") != NULL);
+                     strstr(result->message, PHRASE_ORDER_REPLACED) != NULL);
     /* is_plain means that the user gave none of the options that change how the command is
      * evaluated. The table's advice is right only for a plain command. */
     bool is_plain = !command->add_lines && !command->reacquire && !request->force &&
@@ -107,7 +108,7 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
     /* An order's channel cannot be changed, so --add-lines and --set-lines would not resolve a
      * conflict about the channel. The ledger's message already has the right advice. */
     bool is_about_channel =
-        result->verdict == HF_ORDER_CONFLICT && strstr(result->message, " channel") != NULL;
+        result->verdict == HF_ORDER_CONFLICT && strstr(result->message, PHRASE_CHANNEL) != NULL;
     for (size_t i = 0; i < sizeof advice / sizeof *advice; i++) {
         if (is_plain && !is_final && !is_about_channel && command->kind == advice[i].kind &&
             result->verdict == advice[i].verdict) {
@@ -118,7 +119,7 @@ void change_append_advice(struct buffer *line, const hf_request *request, const 
         result->verdict == HF_INSUFFICIENT_STOCK || result->verdict == HF_WAREHOUSE_DISABLED;
     /* Do not suggest --force if a quota caused the refusal, because --force would take units that
      * the quota protects for another channel. */
-    bool is_about_quotas = strstr(result->message, "holdfast quota list") != NULL;
+    bool is_about_quotas = strstr(result->message, PHRASE_LIST_QUOTAS) != NULL;
     if (lacks_stock && !is_about_quotas && !refusal_asks_for_lot_count(result->message) &&
         !request->force && request->fill == HF_V1_FILL_ALL && force_advice(request) != NULL) {
         buffer_printf(line, "; %s", force_advice(request));

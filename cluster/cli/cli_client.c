@@ -19,6 +19,7 @@
 
 #include "base/amount.h"
 #include "base/limits.h"
+#include "base/phrases.h"
 #include "base/shell.h"
 #include "cli.h"
 #include "cli_token.h"
@@ -236,7 +237,7 @@ static bool is_status_withheld(const struct nodes *nodes)
     for (size_t i = 0; i < nodes->count; i++) {
         const hf_status *status = nodes->items[i].status;
         if (status != NULL && (status->verdict == HF_DENIED ||
-                               strstr(status->message, "cannot authenticate callers") != NULL)) {
+                               strstr(status->message, PHRASE_CANNOT_AUTHENTICATE) != NULL)) {
             return true;
         }
     }
@@ -442,7 +443,7 @@ static const char *explain(const struct cli *cli, hf_verdict verdict, const char
     if (source == NULL) {
         error_set(text, "%s; no token was sent: use --token-file FILE or set HOLDFAST_TOKEN",
                   message);
-    } else if (strstr(message, "authentication is required") == NULL) {
+    } else if (strstr(message, PHRASE_AUTHENTICATION_REQUIRED) == NULL) {
         error_set(text, "%s; the token was read from %s", message, source);
     } else if (cli->token_is_malformed) {
         error_set(text,

@@ -5,6 +5,7 @@
 
 #include <assert.h>
 
+#include "base/phrases.h"
 #include "commands/stock/stock.h"
 
 struct line_set *ledger_command_lines(struct ledger *ledger, const struct ledger_command *command)
@@ -56,12 +57,12 @@ static const char *shortage_message(const struct summed_line *line)
     if (stock != NULL && (stock->blocked != 0 || stock->short_dated != 0) &&
         (!line->is_subject_to_quotas ||
          (!line->is_over_cap && line->quantity > stock_free(stock)))) {
-        return "not enough stock is available: some lots are recalled, expired or close to expiry; "
-               "to see them, run: holdfast lot list";
+        return "not enough stock is available: " PHRASE_LOTS_WITHHELD
+               " recalled, expired or close to expiry; to see them, run: holdfast lot list";
     }
     return line->is_subject_to_quotas
-               ? "not enough stock is available: quotas or a cap limit what this "
-                 "request can take; to see them, run: holdfast quota list"
+               ? "not enough stock is available: quotas or a cap limit what this request can take; "
+                 "to see them, run: " PHRASE_LIST_QUOTAS
                : NULL;
 }
 

@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "base/amount.h"
+#include "base/phrases.h"
 #include "config/options.h"
 #include "core/core.h"
 #include "daemon/exposure.h"
@@ -254,8 +255,9 @@ static bool authenticate(struct access *access, const struct credential *credent
 static void mask_reason(bool hides_reason, struct rpc_denial *denial)
 {
     if (hides_reason) {
-        error_set(&denial->why, "authentication is required: send the header `authorization: "
-                                "Bearer TOKEN` or a client certificate of a known user");
+        error_set(&denial->why,
+                  PHRASE_AUTHENTICATION_REQUIRED ": send the header `authorization: Bearer TOKEN` "
+                                                 "or a client certificate of a known user");
     }
 }
 
@@ -265,8 +267,9 @@ static void finish_denial(struct access *access, const struct rpc_call *call, co
                           const struct caller *caller, bool hides_reason, struct rpc_denial *denial)
 {
     if (!has_recent_users(access)) {
-        error_set(&denial->why, "this node is starting or catching up, and cannot authenticate "
-                                "callers yet; nothing was executed, try again or use another node");
+        error_set(&denial->why,
+                  "this node is starting or catching up, and " PHRASE_CANNOT_AUTHENTICATE
+                  " yet; nothing was executed, try again or use another node");
         denial->status = RPC_UNAVAILABLE;
         return;
     }

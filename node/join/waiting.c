@@ -13,6 +13,7 @@
 #include <time.h>
 
 #include "access/access.h"
+#include "base/phrases.h"
 #include "config/addresses.h"
 #include "config/certificates.h"
 #include "config/config_check.h"
@@ -32,7 +33,7 @@
 /* This message must not contain a colon, because the CLI shows only the text after the last
  * colon. */
 #define NOT_A_MEMBER                                                                               \
-    "this node is empty and is waiting to join a cluster; run `holdfast cluster init` to create "  \
+    "this node is empty and is " PHRASE_WAITING_TO_JOIN "; run `holdfast cluster init` to create " \
     "a new cluster, or `holdfast cluster replace ID` if the node has lost its data"
 
 struct waiting {

@@ -11,6 +11,7 @@
 
 #include <assert.h>
 
+#include "base/phrases.h"
 #include "query_parts.h"
 #include "requests/message_check.h"
 #include "requests/proto_time.h"
@@ -163,8 +164,9 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
     }
     if (since > ledger_version(state->ledger)) {
         error_refuse(error, ERROR_PRECONDITION,
-                     "this %s needs ledger version %u, but the cluster is at version %u. Upgrade "
-                     "all nodes, then run: holdfast cluster upgrade",
+                     "this %s " PHRASE_NEEDS_LEDGER_VERSION
+                     " %u, but the cluster is at version %u. Upgrade all nodes, then run: holdfast "
+                     "cluster upgrade",
                      query->request->short_name, since, ledger_version(state->ledger));
         return QUERY_REFUSED;
     }

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/phrases.h"
 #include "command_reader.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "json_input.h"
@@ -91,11 +92,12 @@ static bool decode(struct decoding *decoding, struct message_reading *reading, u
 static bool refuse_for_version(const struct decoding *decoding, unsigned since, unsigned version,
                                struct error *error)
 {
-    return error_refuse(error, ERROR_PRECONDITION,
-                        "this %s needs ledger version %u, but the cluster is at version %u. "
-                        "Upgrade all nodes, then run: holdfast cluster upgrade (a new cluster "
-                        "raises its version automatically soon after it starts)",
-                        decoding->request, since, version);
+    return error_refuse(
+        error, ERROR_PRECONDITION,
+        "this %s " PHRASE_NEEDS_LEDGER_VERSION
+        " %u, but the cluster is at version %u. Upgrade all nodes, then run: holdfast cluster "
+        "upgrade (a new cluster raises its version automatically soon after it starts)",
+        decoding->request, since, version);
 }
 
 /* Adds an order's SKUs to the statistics of frequently ordered SKUs. */

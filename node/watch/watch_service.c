@@ -19,6 +19,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/phrases.h"
 #include "fatal.h"
 #include "requests/message_check.h"
 #include "services/member_view.h"
@@ -167,8 +168,8 @@ static bool refuse_if_version_1(const struct requests *requests, struct rpc_call
     }
     if (core_can_serve(requests->core)) {
         rpc_call_fail(call, RPC_FAILED_PRECONDITION,
-                      "Watch needs ledger version 2, but the cluster is at version 1. Run: "
-                      "holdfast cluster upgrade");
+                      "Watch " PHRASE_NEEDS_LEDGER_VERSION
+                      " 2, but the cluster is at version 1. Run: holdfast cluster upgrade");
     } else {
         rpc_call_fail(call, RPC_UNAVAILABLE,
                       "this node is starting; try again later or use another node");

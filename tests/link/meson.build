@@ -77,6 +77,11 @@ test('no-planted', python,
   suite: 'link',
   timeout: 30)
 
+test('phrases', python,
+  args: [files('test_phrases.py'), holdfastd],
+  suite: 'link',
+  timeout: 30)
+
 test('own-names', python,
   args: [files('own-names'), holdfast, gateway, holdfastd],
   suite: 'link',

@@ -9,6 +9,7 @@
 
 #include <inttypes.h>
 
+#include "base/phrases.h"
 #include "output/readable.h"
 
 #define NOTE(level, ...)                                                                           \
@@ -107,11 +108,11 @@ void note_doubtful_lots(struct noted_level level, const hf_v1_command_result *re
 {
     const hf_v1_stock *stock = result->stock;
     /* Only the ledger's message shows these doubts. */
-    if (strstr(result->message, "and become sellable") != NULL ||
-        strstr(result->message, "reported as sold") != NULL ||
-        strstr(result->message, "under another name") != NULL ||
+    if (strstr(result->message, PHRASE_BECOME_SELLABLE) != NULL ||
+        strstr(result->message, PHRASE_REPORTED_AS_SOLD) != NULL ||
+        strstr(result->message, PHRASE_UNDER_ANOTHER_NAME) != NULL ||
         (level.list->lots.columns.is_by_lot &&
-         strstr(result->message, "no recall or date blocks") != NULL)) {
+         strstr(result->message, PHRASE_NOT_BLOCKED) != NULL)) {
         NOTE(level, "was set, but %s", result->message);
     }
     if (stock != NULL && stock->has_lots && stock->unassigned > 0 &&

@@ -5,6 +5,7 @@
 #include <ctype.h>
 
 #include "base/limits.h"
+#include "base/phrases.h"
 #include "booked_lots.h"
 #include "cli/hint.h"
 #include "counted_marks.h"
@@ -186,7 +187,7 @@ void warn_about_lots(struct cli *cli, const hf_request *request, const hf_v1_com
 
 bool refusal_asks_for_lot_count(const char *message)
 {
-    return strstr(message, "count the stock level by lot first") != NULL;
+    return strstr(message, PHRASE_COUNT_LOTS_FIRST) != NULL;
 }
 
 void append_lot_advice(struct buffer *line, const hf_request *request,
@@ -196,7 +197,7 @@ void append_lot_advice(struct buffer *line, const hf_request *request,
     /* Find out whether any lots are blocked or expire too soon. If the result has no stock level,
      * only its message shows this. The message comes from ledger/commands/command_lines.c. */
     bool lots_are_withheld = stock != NULL ? stock->blocked > 0 || stock->short_dated > 0
-                                           : strstr(result->message, "some lots are") != NULL;
+                                           : strstr(result->message, PHRASE_LOTS_WITHHELD) != NULL;
     if (refusal_asks_for_lot_count(result->message)) {
         buffer_printf(line, "; to count by lot, use holdfast count open, count submit --lot and "
                             "count post");

@@ -15,6 +15,7 @@
  * - A late movement is booked after an observation, but happened before it. The observation
  *   "includes" the movement if the reported quantity already reflects it.
  */
+#include "base/phrases.h"
 #include "base/planted.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_movements.h"
@@ -255,8 +256,8 @@ static void check_write_off(struct picking *picking)
                           (struct ledger_failed_line){level.sku, level.warehouse, item->quantity,
                                                       units, LEDGER_INSUFFICIENT_STOCK},
                           LOT_FORMAT " has only %" PRId64 " units in warehouse %" PRIu32
-                                     "; if more are on the shelf, count the stock level by lot "
-                                     "first. Otherwise check the lot and the warehouse, or set "
+                                     "; if more are on the shelf, " PHRASE_COUNT_LOTS_FIRST
+                                     ". Otherwise check the lot and the warehouse, or set "
                                      "occurred_at to a time when the units were there",
                           LOT_ARGUMENTS(level.sku, item->lot), units, level.warehouse);
         }

@@ -7,6 +7,7 @@
  */
 #include "commands/lots/named_lots.h"
 
+#include "base/phrases.h"
 #include "commands/guard.h"
 #include "commands/lots/lot_spelling.h"
 #include "numbers.h"
@@ -252,18 +253,19 @@ void ledger_note_lots(struct ledger *ledger, enum lot_note note)
         [LOT_NOTE_BLOCKED_RECEIPT] = "some units cannot be sold, because their lot is recalled, "
                                      "expired or past its minimum shelf life",
         [LOT_NOTE_UNASSIGNED] =
-            "some units arrived without a lot, so no recall or date blocks them; if they may be of "
-            "a blocked lot, count the stock level by lot",
-        [LOT_NOTE_LIKE_BLOCKED] = "the added units may be the goods of a blocked lot under another "
-                                  "name; if they are, count the stock level by lot",
+            "some units arrived without a lot, so " PHRASE_NOT_BLOCKED
+            " them; if they may be of a blocked lot, count the stock level by lot",
+        [LOT_NOTE_LIKE_BLOCKED] =
+            "the added units may be the goods of a blocked lot " PHRASE_UNDER_ANOTHER_NAME
+            "; if they are, count the stock level by lot",
         [LOT_NOTE_UNSOLD] =
-            "the surplus may be blocked units that were reported as sold, so it went back to their "
-            "lot; to check the lots, count the stock level by lot",
+            "the surplus may be blocked units that were " PHRASE_REPORTED_AS_SOLD
+            ", so it went back to their lot; to check the lots, count the stock level by lot",
         [LOT_NOTE_UNPINNED] = "the pins of the replaced order do not cover all units of this one; "
                               "to pin the others, reserve it again with lots or expires_after",
         [LOT_NOTE_RELABELLED] =
-            "units of a recalled or expired lot move to another lot or to none, and become "
-            "sellable; if that is a mistake, count the stock level by lot",
+            "units of a recalled or expired lot move to another lot or to "
+            "none, " PHRASE_BECOME_SELLABLE "; if that is a mistake, count the stock level by lot",
         [LOT_NOTE_MARKS_REMAIN] =
             "units that were marked as damaged or in inspection left their lot, but the stock "
             "level still counts the marks; if those units are gone, mark as many as sellable",

@@ -17,6 +17,7 @@
 #include <stdio.h>
 
 #include "base/codec.h"
+#include "base/phrases.h"
 #include "commands/admin/ledger_time.h"
 #include "commands/admin/settings.h"
 #include "commands/allocation/purchase_limits.h"
@@ -492,7 +493,7 @@ enum ledger_verdict ledger_closed_verdict(const struct order_context *context)
     enum order_state outcome = order_outcome(order);
     if (order->replaced_by.len != 0) {
         snprintf(context->ledger->message, sizeof context->ledger->message,
-                 "the order was replaced by order %.*s; use that order instead",
+                 "the order " PHRASE_ORDER_REPLACED " order %.*s; use that order instead",
                  (int)order->replaced_by.len, (const char *)order->replaced_by.data);
         context->result->message = context->ledger->message;
     } else if (outcome == ORDER_DEDUCTED && order->state != ORDER_DEDUCTED) {

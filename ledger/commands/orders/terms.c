@@ -13,6 +13,7 @@
 
 #include <stdio.h>
 
+#include "base/phrases.h"
 #include "commands/allocation/purchase_limits.h"
 
 /* Refuses a change of channel. `which` is the subject of the error message, such as "the order",
@@ -23,13 +24,15 @@ static enum ledger_verdict refuse_channel(const struct order_context *context, c
     struct ledger *ledger = context->ledger;
     if (channel.len == 0) {
         snprintf(ledger->message, sizeof ledger->message,
-                 "%s has no channel, and cannot get one; create a new order that replaces it",
+                 "%s has no" PHRASE_CHANNEL
+                 ", and cannot get one; create a new order that replaces it",
                  which);
     } else {
-        snprintf(ledger->message, sizeof ledger->message,
-                 "%s belongs to channel '%.*s', and its units cannot move to another; use that "
-                 "channel, or release the order",
-                 which, (int)channel.len, (const char *)channel.data);
+        snprintf(
+            ledger->message, sizeof ledger->message,
+            "%s belongs to" PHRASE_CHANNEL
+            " '%.*s', and its units cannot move to another; use that channel, or release the order",
+            which, (int)channel.len, (const char *)channel.data);
     }
     context->result->message = ledger->message;
     return LEDGER_ORDER_CONFLICT;

@@ -15,6 +15,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/phrases.h"
 #include "commands/admin/settings.h"
 #include "commands/command.h"
 #include "commands/guard.h"
@@ -234,8 +235,7 @@ static void explain_observation(const struct stock_command *set)
     } else if (stock->has_lots != 0 && stock->in_lots < stock->on_hand &&
                set->result->message == NULL && ledger_has(ledger, FEATURE_SAFE_LOTS)) {
         snprintf(ledger->message, sizeof ledger->message,
-                 "no recall or date blocks the %" PRId64
-                 " without a lot; count the stock level by lot",
+                 PHRASE_NOT_BLOCKED " the %" PRId64 " without a lot; count the stock level by lot",
                  stock->on_hand - stock->in_lots);
         set->result->message = ledger->message;
     }

@@ -17,11 +17,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/phrases.h"
 #include "core/core.h"
-
-/* The damage record has no field for the last lost entry, so it is read back from the message. */
-#define REACHED_ENTRY ", but had reached entry "
-#define OF_TERM       " of term "
 
 const char *log_tail_possible_loss(const struct core *core)
 {
@@ -125,11 +122,11 @@ static bool shows_loss(const struct core *core, struct log_end marked, struct er
     if (!log_mark_shows_loss(marked, end)) {
         return false;
     }
-    error_set(finding,
-              "%s has lost entries: it ends at entry %" PRIu64 " of term %" PRIu64 REACHED_ENTRY
-              "%" PRIu64 OF_TERM "%" PRIu64 "; check the disk",
-              data_directory_log_path(core->directory), end.index, end.term, marked.index,
-              marked.term);
+    error_set(
+        finding,
+        "%s has lost entries: it ends at entry %" PRIu64 " of term %" PRIu64 PHRASE_REACHED_ENTRY
+        "%" PRIu64 PHRASE_OF_TERM "%" PRIu64 "; check the disk",
+        data_directory_log_path(core->directory), end.index, end.term, marked.index, marked.term);
     return true;
 }
 
@@ -281,16 +278,16 @@ static void update_mark(struct core *core)
  * record names no entry, or if a snapshot has replaced it. */
 static bool lacks_lost_entry(struct core *core, const struct damage *damage)
 {
-    const char *reached = strstr(damage->message, REACHED_ENTRY);
+    const char *reached = strstr(damage->message, PHRASE_REACHED_ENTRY);
     if (reached == NULL) {
         return false;
     }
     char *rest;
-    uint64_t index = strtoull(reached + strlen(REACHED_ENTRY), &rest, 10);
-    if (strncmp(rest, OF_TERM, strlen(OF_TERM)) != 0) {
+    uint64_t index = strtoull(reached + strlen(PHRASE_REACHED_ENTRY), &rest, 10);
+    if (strncmp(rest, PHRASE_OF_TERM, strlen(PHRASE_OF_TERM)) != 0) {
         return false;
     }
-    uint64_t term = strtoull(rest + strlen(OF_TERM), NULL, 10);
+    uint64_t term = strtoull(rest + strlen(PHRASE_OF_TERM), NULL, 10);
     if (index > log_store_last_index(core->log)) {
         return true;
     }

@@ -26,6 +26,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/phrases.h"
+
 enum { SPAN_BYTES = 32 };
 
 /* Formats the absolute value of a duration, rounded to the nearest whole unit. Minutes are used
@@ -283,8 +285,9 @@ static bool may_rewind(const struct core *core, int64_t to_ms, struct error *why
     const struct ledger_facts *facts = &core->applier.facts;
     if (facts->version < LEDGER_VERSION_CLOCKS) {
         return error_set(why,
-                         "that needs ledger version %d, but the cluster is at version %u. Upgrade "
-                         "all nodes, then run: holdfast cluster upgrade",
+                         "that " PHRASE_NEEDS_LEDGER_VERSION
+                         " %d, but the cluster is at version %u. Upgrade all nodes, then run: "
+                         "holdfast cluster upgrade",
                          LEDGER_VERSION_CLOCKS, facts->version);
     }
     if (!facts->can_rewind) {
