@@ -25,7 +25,7 @@
 
 struct read_ahead_window {
     struct buffer from;    /* start key; empty if the window is unused */
-    struct buffer end;     /* exclusive upper bound of the scans that it serves */
+    struct buffer end;     /* exclusive upper bound of its records */
     struct buffer records; /* length-prefixed keys and values */
     /* The offset of each record in `records`. */
     uint32_t starts[WINDOW_RECORDS];
@@ -92,7 +92,7 @@ static struct bytes key_at(const struct read_ahead_window *window, size_t place)
 static bool covers(const struct read_ahead_window *window, struct bytes key, struct bytes end)
 {
     return window->from.len > 0 && window->from.data[0] == key.data[0] &&
-           bytes_equal(buffer_bytes(&window->end), end) &&
+           bytes_compare(end, buffer_bytes(&window->end)) <= 0 &&
            bytes_compare(buffer_bytes(&window->from), key) <= 0 &&
            (window->is_last || bytes_compare(key, key_at(window, window->count - 1)) <= 0);
 }
@@ -149,6 +149,7 @@ static void move_cursor(struct read_ahead_cursor *cursor, size_t place)
         struct reader record = record_at(cursor->window, place);
         cursor->key = read_bytes32(&record);
         cursor->value = read_bytes32(&record);
+        cursor->is_valid = bytes_compare(cursor->key, cursor->end) < 0;
     }
 }
 
@@ -173,7 +174,7 @@ void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes e
 {
     assert(from.len > 0 && read_ahead_has_kind(from.data[0]));
     struct read_ahead_window *oldest = &ahead->windows[0];
-    *cursor = (struct read_ahead_cursor){.owner = ahead};
+    *cursor = (struct read_ahead_cursor){.owner = ahead, .end = end};
     for (size_t i = 0; i < WINDOWS && cursor->window == NULL; i++) {
         struct read_ahead_window *window = &ahead->windows[i];
         if (window->last_used < oldest->last_used) {

@@ -35,14 +35,15 @@ bool read_ahead_has_kind(uint8_t kind);
 struct read_ahead_cursor {
     struct read_ahead *owner;
     struct read_ahead_window *window;
-    size_t place; /* index of the record in the window */
+    struct bytes end; /* exclusive upper bound */
+    size_t place;     /* index of the record in the window */
     bool is_valid;
     struct bytes key;
     struct bytes value;
     char *failure; /* RocksDB's error message or NULL; freed by the caller */
 };
 
-/* Places the cursor at the first record at or after `from`. The cursor stops before `end`. */
+/* Places the cursor at the first record at or after `from`. `end` must outlive the cursor. */
 void read_ahead_seek(struct read_ahead *ahead, struct bytes from, struct bytes end,
                      struct read_ahead_cursor *cursor);
 void read_ahead_next(struct read_ahead_cursor *cursor);

@@ -195,6 +195,24 @@ static void reading_ahead_stops_at_the_end_of_the_scan(void **state)
     assert_int_equal(scan(LEDGER_KIND_EXPIRY, "0000003", 1, 3), 0);
 }
 
+static void a_scan_with_an_earlier_end_shares_the_window(void **state)
+{
+    (void)state;
+    commit(PUT, LEDGER_KIND_EXPIRY, 0, 3);
+    flush();
+    struct read_ahead *ahead = read_ahead_new(db);
+    struct read_ahead_cursor sweep;
+    struct read_ahead_cursor poll;
+    read_ahead_seek(ahead, BYTES_LITERAL("E"), BYTES_LITERAL("E9"), &sweep);
+    read_ahead_seek(ahead, BYTES_LITERAL("E"), BYTES_LITERAL("E0000001"), &poll);
+    assert_ptr_equal(poll.window, sweep.window);
+    read_ahead_next(&poll);
+    assert_false(poll.is_valid);
+    read_ahead_seek(ahead, BYTES_LITERAL("E"), BYTES_LITERAL("F"), &poll);
+    assert_ptr_not_equal(poll.window, sweep.window);
+    read_ahead_free(ahead);
+}
+
 static void a_sweep_steps_over_the_tombstones_in_the_files_once(void **state)
 {
     (void)state;
@@ -225,6 +243,7 @@ int main(void)
         WITH_DB(small_files_are_compacted_at_most_once_in_an_interval),
         WITH_DB(a_run_of_tombstones_reaches_the_last_level),
         WITH_DB(reading_ahead_stops_at_the_end_of_the_scan),
+        WITH_DB(a_scan_with_an_earlier_end_shares_the_window),
         WITH_DB(a_sweep_steps_over_the_tombstones_in_the_files_once),
         WITH_DB(a_memtable_of_tombstones_is_sealed_before_it_is_rehashed),
     };
