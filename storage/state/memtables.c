@@ -211,9 +211,9 @@ bool memtables_commit(struct memtables *memtables, const struct overlay *changes
     newest->applied_index = applied_index;
     memtables->has_dropped = false;
     drop_flushed(memtables);
+    bool is_full = overlay_bytes(table->changes) >= memtables->full_bytes;
     /* Tombstones are so small that they can fill the hash table before the memory. */
-    if (overlay_bytes(table->changes) >= memtables->full_bytes ||
-        overlay_is_crowded(table->changes)) {
+    if (is_full || overlay_is_crowded(table->changes)) {
         while (newest->count == STATE_WRITE_BUFFERS && !memtables->failed) {
             pthread_cond_wait(&memtables->flushed, &memtables->mutex);
             drop_flushed(memtables);
@@ -222,9 +222,9 @@ bool memtables_commit(struct memtables *memtables, const struct overlay *changes
             overlay_finish_sorting(table->changes);
             table->is_sealed = true;
             begin_table(memtables);
-            /* Only the first table after startup is sealed early, to stagger the flushes. Later
-             * tables fill completely. */
-            memtables->full_bytes = memtables->table_bytes;
+            /* Only the first full table after startup is sealed early, to stagger the flushes.
+             * Later tables fill completely. */
+            memtables->full_bytes = is_full ? memtables->table_bytes : memtables->full_bytes;
             pthread_cond_signal(&memtables->work);
         }
     }
