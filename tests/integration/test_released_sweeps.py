@@ -4,7 +4,6 @@
 In one cluster, both must store the same for sweeps that span many entries and are interrupted.
 """
 
-import itertools
 import json
 import time
 import uuid
@@ -57,14 +56,14 @@ class MixedCluster(harness.TestCase):
     def lot_rows(self, sku, due):
         return self.client.call("ListHistory", api.ListHistoryRequest(sku=sku, warehouse=2, since=due)).rows
 
-    def refuse_batch(self, number):
+    def refuse_batch(self):
         """Removes and restores a quota's row, and touches so many lines that ledger_try gives up."""
         commands = [
             {"remove_quota": {"sku": SKUS[-1], "channel": "app"}},
             {"release": {"order_id": "large"}},
             {"deduct": {"order_id": "unknown"}},
         ]
-        request = api.ExecuteRequest(commands=commands, atomic=True, request_id=f"refused-{number}")
+        request = api.ExecuteRequest(commands=commands, atomic=True, request_id=str(uuid.uuid4()))
         result = self.client.call("Execute", request, timeout=120).results[-1]
         self.assertEqual(result.verdict, api.ORDER_NOT_FOUND)
         return result.log_index
@@ -82,13 +81,13 @@ class MixedCluster(harness.TestCase):
         self.assertEqual(self.execute([{"reserve": {"order_id": "large", "lines": lines, "confirm": True}}]), ["OK"])
 
         first_row, *_ = harness.wait_until(lambda: self.lot_rows(SKUS[0], due), "the sweeps do not begin", 120)
-        numbers = itertools.count()
-        refused_index = self.refuse_batch(next(numbers))
+        refused_index = self.refuse_batch()
         harness.wait_until(lambda: restarted.status(30).applied_index >= refused_index, "a follower is behind")
         self.assertEqual(restarted.terminate(), 0)
         restarted.start()
-        while not (last_rows := self.lot_rows(SKUS[-1], due)):  # this sweep is the longest
-            self.refuse_batch(next(numbers))
+        last_rows = harness.wait_until(
+            lambda: self.refuse_batch() and self.lot_rows(SKUS[-1], due), "the sweep of the lots does not end", 120
+        )
         cluster.wait_ready(120)
         self.assertLess(first_row.log_index, refused_index)
         self.assertIn(restarted.log_events("started")[-1]["applied"], range(refused_index, last_rows[-1].log_index))
