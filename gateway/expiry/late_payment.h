@@ -21,7 +21,8 @@
 #include "base/metrics_text.h"
 
 /* The ledger never executes a request with this requested_at. It replays the verdict that is stored
- * under the request's id, or else stores and returns REQUEST_EXPIRED. */
+ * under the request's id, or else stores and returns REQUEST_EXPIRED. It stores that refusal only
+ * because of the flag `resent`, which libholdfast sets whenever the caller supplies the id. */
 #define OUTDATED_REQUEST_MS 1000
 
 bool late_payment_has_expired_units(const hf_order *order);
