@@ -89,7 +89,8 @@ static bool queue_expired(struct catch_up *catch_up, const hf_history *page)
         /* A reacquired order may lack its second answer, and have expired before the window. */
         bool needs_check = row->op == HF_OP_EXPIRE || late_payment_is_reacquisition(row);
         if (needs_check && late_orders_covers(catch_up->orders, row->order_id) &&
-            !late_orders_add(catch_up->orders, row->order_id, row->time_ms, false, now_ms)) {
+            !late_orders_add(catch_up->orders, row->order_id, row->time_ms,
+                             (struct expiry_findings){0}, now_ms)) {
             add_gap(catch_up, catch_up->search_index);
         }
     }

@@ -217,14 +217,11 @@ static enum expiry_outcome leave_to_expire(struct check *check)
     if (verdict > 0 && verdict != HF_OK) {
         verdict = decline_if_same_hold(check);
     }
-    if (is_temporary(verdict)) {
-        return OUTCOME_INTERRUPTED;
-    }
     /* A user who may read the order but not change it cannot reacquire it either. */
     bool lacks_role = verdict == HF_DENIED &&
                       order_try_reading(check->worker->client, &call_options, PROBE_ORDER) > 0;
     check->findings.is_unrecorded = verdict < 0 && !lacks_role;
-    return OUTCOME_LEFT_TO_EXPIRE;
+    return is_temporary(verdict) ? OUTCOME_INTERRUPTED : OUTCOME_LEFT_TO_EXPIRE;
 }
 
 static enum expiry_outcome apply(struct check *check, const struct expiry_answer *answer)

@@ -167,7 +167,7 @@ static void check_hold(struct expiry_checker *checker, const struct expiry_worke
     struct late_orders *late_orders = checker->config.late_orders;
     if ((is_unanswered || findings.is_unrecorded) &&
         late_orders_covers(late_orders, hold->order_id) &&
-        !late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, findings.is_paid,
+        !late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, findings,
                          expiry_now_ms())) {
         checker->has_dropped_hold = true;
     }

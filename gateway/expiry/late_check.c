@@ -24,6 +24,7 @@ struct late_check {
     const char *order_id;
     bool has_payment;
     enum late_stage stage;
+    int64_t answered_expiry_ms;
     hf_order *order; /* as last read */
     struct error problem;
 };
@@ -44,6 +45,11 @@ static bool ask(struct late_check *check, struct expiry_answer *answer)
 {
     return expiry_ask(check->worker, check->order, true,
                       (int64_t)check->worker->options->timeout_ms, answer, &check->problem);
+}
+
+static bool means_paid(enum expiry_action action)
+{
+    return action == EXPIRY_CONFIRM || action == EXPIRY_DEDUCT;
 }
 
 static enum step fail_history(struct late_check *check, hf_verdict verdict)
@@ -198,7 +204,7 @@ static enum step ask_and_apply(struct late_check *check)
     if (answer.action == EXPIRY_EXTEND) {
         return STEP_STILL_PAYING;
     }
-    bool is_paid = answer.action == EXPIRY_CONFIRM || answer.action == EXPIRY_DEDUCT;
+    bool is_paid = means_paid(answer.action);
     if (check->stage == LATE_LOOK_UP) {
         /* The gateway's user may read the order but not change it. Only a paid one is a problem. */
         return is_paid ? STEP_FAILED : STEP_DONE;
@@ -213,8 +219,19 @@ static enum step ask_and_apply(struct late_check *check)
     return step;
 }
 
+static bool has_unrecorded_answer(const struct late_check *check)
+{
+    return check->stage == LATE_LOOK_UP && check->answered_expiry_ms == check->order->expires_at_ms;
+}
+
 static enum step check_expired(struct late_check *check)
 {
+    if (has_unrecorded_answer(check)) {
+        /* The order is not declined, because another gateway may have got a paid answer since. */
+        hf_verdict verdict =
+            answers_record(check->worker->client, &call_options, check->order, &check->problem);
+        return verdict > 0 ? STEP_DONE : STEP_FAILED;
+    }
     if (check->stage == LATE_RECORD) {
         return record_answer(check);
     }
@@ -249,6 +266,18 @@ static enum step run(struct late_check *check)
     return is_held ? STEP_STILL_HELD : settle(check);
 }
 
+/* For a check that has failed until the end of its window. A read-only ledger refuses lookups and
+ * records, which is no reason to report an unpaid order. May ask the order service. */
+static bool proves_unpaid(struct late_check *check)
+{
+    if (check->has_payment || check->stage == LATE_ASK || !late_payment_is_expired(check->order)) {
+        return false;
+    }
+    struct expiry_answer answer;
+    return check->stage == LATE_RECORD || has_unrecorded_answer(check) ||
+           (ask(check, &answer) && !means_paid(answer.action));
+}
+
 static int64_t next_pause_ms(struct late_order *order)
 {
     int64_t pause_ms = (int64_t)FIRST_PAUSE_MS << order->failures;
@@ -262,7 +291,8 @@ int64_t late_check(const struct expiry_worker *worker, struct late_order *order,
     struct late_check check = {.worker = worker,
                                .order_id = order->id,
                                .has_payment = order->has_payment,
-                               .stage = order->has_payment ? LATE_ASK : order->stage};
+                               .stage = order->has_payment ? LATE_ASK : order->stage,
+                               .answered_expiry_ms = order->answered_expiry_ms};
     enum step step = run(&check);
     order->stage = check.stage;
     int64_t now_ms = expiry_now_ms();
@@ -270,6 +300,9 @@ int64_t late_check(const struct expiry_worker *worker, struct late_order *order,
         order->expired_at_ms = check.order->expires_at_ms;
     }
     int64_t end_ms = order->expired_at_ms + window_ms;
+    if (step == STEP_FAILED && now_ms >= end_ms && proves_unpaid(&check)) {
+        step = STEP_DONE;
+    }
     if (step != STEP_DONE && now_ms >= end_ms && order->has_payment &&
         (!has_units(check.order) || late_payment_is_expired(check.order))) {
         late_payment_report_loss(order->id, "the late check had no result within the window");

@@ -15,7 +15,7 @@ struct late_entry {
     TAILQ_ENTRY(late_entry) link;
     struct entry_list *list; /* NULL while a worker has the entry */
     int64_t due_ms;
-    bool must_repeat; /* a payment was reported during the check */
+    bool must_repeat; /* a payment or an answer was reported during the check */
     char id[];
 };
 
@@ -112,7 +112,7 @@ uint64_t late_orders_answer_ms(const struct late_orders *orders)
 }
 
 bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
-                     bool is_paid, int64_t now_ms)
+                     struct expiry_findings findings, int64_t now_ms)
 {
     uv_mutex_lock(&orders->lock);
     struct late_entry *entry = find(orders, order_id);
@@ -122,7 +122,11 @@ bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t e
         entry->due_ms = expired_at_ms;
         move_to(expired_at_ms <= now_ms ? &orders->due : &orders->postponed, entry);
     }
-    if (entry != NULL && is_paid) {
+    if (entry != NULL && findings.is_unrecorded) {
+        entry->order.answered_expiry_ms = expired_at_ms;
+        entry->must_repeat = entry->list == NULL;
+    }
+    if (entry != NULL && findings.is_paid) {
         entry->order.stage = LATE_ASK;
         entry->must_repeat = entry->list == NULL;
     }

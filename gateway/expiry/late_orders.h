@@ -11,6 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "expiry/check.h"
 #include "expiry/options.h"
 
 /* Above this size, only payment events add orders. Their number has its own limit. */
@@ -32,6 +33,7 @@ struct late_order {
     unsigned failures;     /* consecutive checks without a result */
     bool has_payment;      /* a payment event has arrived for the order */
     enum late_stage stage;
+    int64_t answered_expiry_ms; /* of a hold whose answer is yet to be recorded, or 0 */
 };
 
 /* `options` must outlive the queue. */
@@ -44,10 +46,10 @@ bool late_orders_covers(const struct late_orders *orders, const char *order_id);
 uint64_t late_orders_answer_ms(const struct late_orders *orders);
 
 /* Adds an order whose hold expires or has expired at that time, unless it is queued already.
- * `is_paid` means that the order service has said so, which overrules a recorded answer. Returns
+ * `findings` are those of the hold's check, if any; `is_paid` overrules an earlier answer. Returns
  * false if the queue is full. */
 bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
-                     bool is_paid, int64_t now_ms);
+                     struct expiry_findings findings, int64_t now_ms);
 /* Queues a check that begins after this call, behind earlier payments but before all other orders.
  * The order's window begins now. */
 void late_orders_add_payment(struct late_orders *orders, const char *order_id);

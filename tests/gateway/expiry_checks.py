@@ -163,9 +163,9 @@ class Checks:
         own = ("--expiry-check-url", url, "--expiry-check-prefix", self.prefix)
         timeout = () if "--expiry-check-timeout" in options else ("--expiry-check-timeout", "1m")
         gateway = gateways.Gateway(endpoints or self.cluster.endpoints, *own, *times, *timeout, *options)
-        clock = Clock()
-        clock.set(ahead)
-        variables = clock.env | (environment or {})
+        gateway.clock = Clock()
+        gateway.clock.set(ahead)
+        variables = gateway.clock.env | (environment or {})
         gateway.command = ["env", *(f"{name}={value}" for name, value in variables.items()), *gateway.command]
         self.addCleanup(gateway.stop)
         gateway.start()

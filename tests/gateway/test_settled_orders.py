@@ -160,6 +160,75 @@ class ChangedHolds(Checks, harness.TestCase):
         self.assertNotIn("deducted", outcomes(gateway))
 
 
+class DelayedRecords(Checks, harness.TestCase):
+    def setUp(self):
+        self.cluster = self.open_cluster(1)
+
+    def set_read_only(self, on):
+        self.call("ChangeSettings", ledger_pb2.ChangeSettingsRequest(read_only=on, request_id=new_order()))
+
+    def wait_for_expiry(self, *names):
+        harness.wait_until(lambda: all(self.state(name) == "EXPIRED" for name in names), "no expiry", 90, 0.1)
+
+    @test_mode.timing
+    def test_an_answer_that_the_ledger_refused_is_recorded_later(self):
+        service = self.open_service(
+            lambda request: request.act("deduct" if self.name_in(request) in paid else "expire")
+        )
+        paid = {"paid"}
+        gateway = self.open_checker(service.url, ahead=0)
+        self.hold("cart", "paid", ttl=30)
+        self.set_read_only(True)
+        gateway.clock.set(16)
+        self.expect(gateway, left_to_expire=1, given_up=1)
+        self.wait_for_expiry("cart", "paid")
+        paid.add("cart")  # the shop takes these units itself
+        self.set_read_only(False)
+        wait_for_late_checks(gateway)
+        wait_for_late_checks(self.open_checker(service.url))
+        self.assertEqual(service.asked().count(self.prefix + "cart"), 1)
+        self.assertEqual((self.state("cart"), self.get("paid").state), ("EXPIRED", ledger_pb2.Order.DEDUCTED))
+
+    def test_a_read_only_ledger_raises_the_alert_only_for_orders_that_may_be_paid(self):
+        service = self.open_service(lambda request: request.act(self.name_in(request)))
+        names = ("expire", "release", "deduct", "invalid")
+        self.hold(*names, ttl=1)
+        self.set_read_only(True)
+        self.wait_for_expiry(*names)
+        gateway = self.open_checker(service.url)
+        harness.wait_until(lambda: len(gateway.log_events("late_check")) == len(names), "no lookup fails", 60)
+        self.assertEqual(service.asked(), [])
+        gateway.clock.set(2 * 3600)
+        wait_for_late_checks(gateway)
+        abandoned = {line["order"] for line in gateway.log_events("late_check") if "gave up" in line["message"]}
+        self.assertEqual(abandoned, {self.prefix + "deduct", self.prefix + "invalid"})
+
+    @test_mode.timing
+    def test_an_answer_just_after_the_expiry_stops_a_gateway_that_is_already_asking(self):
+        def answer(request):
+            is_late = request.question.get("expired", False)
+            asking[is_late].set()
+            may_answer[is_late].wait(harness.seconds(90))
+            request.act("deduct" if is_late else "expire")
+
+        asking, may_answer = ({False: threading.Event(), True: threading.Event()} for _ in range(2))
+        service = self.open_service(answer)
+        # The clock goes back as the check reads the order, so the gateway waits for the answer beyond the expiry.
+        relay = Relay(self.cluster.leader().client_address, lambda: first.clock.set(-300), f"{self.prefix}a".encode())
+        self.addCleanup(relay.stop)
+        first = self.open_checker(service.url, "--expiry-check-window", "0", ahead=10, endpoints=relay.address)
+        self.hold("a", ttl=15)
+        harness.wait_until(asking[False].is_set, "no check begins", 60)
+        self.wait_for_expiry("a")
+        second = self.open_checker(service.url)
+        harness.wait_until(asking[True].is_set, "no late check begins", 60)
+        may_answer[False].set()
+        self.expect(first, left_to_expire=1)
+        may_answer[True].set()
+        wait_for_late_checks(second)
+        self.assertEqual((self.state("a"), len(second.log_events("paid order left expired"))), ("EXPIRED", 1))
+
+
 class Calls(ShopCase):
     def test_a_refused_order_is_not_sold(self):
         shop, plain = self.open(), self.open_plain_gateway()
