@@ -26,6 +26,12 @@ bool options_parse_access(struct node_options *options, const struct raw_options
         return false;
     }
     options->admin_token = raw_options_copy(raw_options, OPTION_ADMIN_TOKEN);
+    if (options->admin_token != NULL && !options->access) {
+        option_warnings_add(&options->warnings,
+                            "%s has no effect, because access control is off and every caller has "
+                            "full access; to require tokens, set --access on",
+                            raw_options->where[OPTION_ADMIN_TOKEN]);
+    }
     options->jwt_keys = raw_options_copy(raw_options, OPTION_JWT_KEYS);
     options->jwt_issuer = raw_options_copy(raw_options, OPTION_JWT_ISSUER);
     options->jwt_audience = raw_options_copy(raw_options, OPTION_JWT_AUDIENCE);
