@@ -19,6 +19,7 @@
 
 #include "base/amount.h"
 #include "base/limits.h"
+#include "kept_text.h"
 #include "moment.h"
 #include "spelling.h"
 
@@ -167,6 +168,12 @@ static const struct command_option *option_find(const struct command_syntax *syn
     return option != NULL ? option : option_in(syntax->common, name, len, letter);
 }
 
+const struct command_option *syntax_find_option(const struct command_syntax *syntax,
+                                                const char *name)
+{
+    return option_find(syntax, name, strlen(name), '\0');
+}
+
 /* Returns true if `word` is one of the option's choices, such as "json" for --output. */
 static bool is_choice_of(const struct command_option *option, const char *word)
 {
@@ -257,6 +264,30 @@ static bool append_value(const struct command_option *option, const char *what, 
     return check_text(what, bytes_of_string(value), (size_t)option->max, error);
 }
 
+void list_keep_all(struct buffer *kept, const char *earlier, const char *later)
+{
+    (void)later;
+    buffer_printf(kept, "%s,", earlier);
+}
+
+static bool set_text(const struct command_option *option, const char *what, const char *value,
+                     struct error *error)
+{
+    const char **target = option->target;
+    if (option->merge != NULL && *target != NULL && *value != '\0') {
+        struct buffer list = {0};
+        option->merge(&list, *target, value);
+        buffer_append(&list, value, strlen(value) + 1);
+        value = kept_text((const char *)list.data);
+        buffer_free(&list);
+    }
+    if (!check_text(what, bytes_of_string(value), (size_t)option->max, error)) {
+        return false;
+    }
+    *target = value;
+    return true;
+}
+
 static bool option_set(const struct command_option *option, const char *value,
                        struct arguments *out, struct error *error)
 {
@@ -276,11 +307,7 @@ static bool option_set(const struct command_option *option, const char *value,
         }
         /* fallthrough */
     case OPTION_TEXT:
-        if (!check_text(what, bytes_of_string(value), (size_t)option->max, error)) {
-            return false;
-        }
-        *(const char **)option->target = value;
-        return true;
+        return set_text(option, what, value, error);
     case OPTION_NUMBER:
         return parse_number(what, value, option->min, option->max, option->target, error);
     case OPTION_TIME:
@@ -307,6 +334,45 @@ static bool option_set(const struct command_option *option, const char *value,
     }
     assert(!"unknown option kind");
     return false;
+}
+
+/* Like option_set, but also records the value of one of the subcommand's own options. */
+static bool set_and_record(const struct command_syntax *syntax, const struct command_option *option,
+                           const char *value, struct arguments *out, struct error *error)
+{
+    int64_t before = 0;
+    memcpy(&before, option->target, option_size(option));
+    if (!option_set(option, value, out, error)) {
+        return false;
+    }
+    bool is_own = option_in(syntax->options, option->name, strlen(option->name), '\0') == option;
+    if (!is_own || option->kind == OPTION_FLAG || option->kind == OPTION_LIST ||
+        option->merge != NULL) {
+        return true;
+    }
+    assert(option - syntax->options < MAX_OPTIONS);
+    struct given_value *given = &out->values[option - syntax->options];
+    /* Different texts can have the same value, such as 1m and 60s. A warehouse has none yet. */
+    bool is_same_value = option->kind != OPTION_WAREHOUSE &&
+                         memcmp(&before, option->target, option_size(option)) == 0;
+    if (given->text != NULL && strcmp(given->text, value) != 0 && !is_same_value) {
+        given->overrides = true;
+    }
+    given->text = value;
+    return true;
+}
+
+/* Returns the option that `word` would set if it is of the form --NAME or --NAME=VALUE, or NULL. */
+static const struct command_option *long_option_of(const struct command_syntax *syntax,
+                                                   const char *word)
+{
+    if (strncmp(word, "--", 2) != 0) {
+        return NULL;
+    }
+    const struct command_option *option =
+        option_find(syntax, word + 2, strcspn(word + 2, "="), '\0');
+    return option != NULL && option->kind == OPTION_FLAG && strchr(word, '=') != NULL ? NULL
+                                                                                      : option;
 }
 
 /* Parses the option at argv[*at]. Advances *at if the option's value is the next argument. */
@@ -337,8 +403,15 @@ static bool parse_option(const struct command_syntax *syntax, int argc, char **a
             return error_set(error, "--%s requires a value", option->name);
         }
         value = argv[++*at];
+        const struct command_option *next = long_option_of(syntax, value);
+        if (next != NULL) {
+            return error_set(error,
+                             "--%s requires a value, but is followed by the option --%s. Check for "
+                             "an empty shell variable; if that is the value, write --%s=VALUE",
+                             option->name, next->name, option->name);
+        }
     }
-    return option_set(option, value, out, error);
+    return set_and_record(syntax, option, value, out, error);
 }
 
 static bool is_flag(const char *word, const char *name, const char *letter)
@@ -422,7 +495,7 @@ static bool is_set(const struct command_syntax *syntax, const char *name)
     /* Without a `given` flag, an option counts as set if its target is not all zero bytes. No
      * target is larger than an int64_t. */
     static const int64_t zero;
-    const struct command_option *option = option_find(syntax, name, strlen(name), '\0');
+    const struct command_option *option = syntax_find_option(syntax, name);
     assert(option != NULL);
     return option->given != NULL ? *option->given
                                  : memcmp(option->target, &zero, option_size(option)) != 0;

@@ -2,7 +2,8 @@
  * arguments.h - parses the command line: options from a table, operands, numbers, durations and
  * order lines.
  *
- * Ownership: all parsed strings point into argv, which must outlive them.
+ * Ownership: all parsed strings point into argv, which must outlive them. A merged list is a
+ * kept_text.
  *
  * Errors: a function returns false and stores a one-line message that names the invalid argument.
  * The caller adds the subcommand's name and exits with EXIT_CODE_USAGE. Nothing here prints or
@@ -35,6 +36,12 @@ enum option_kind {
     OPTION_LIST,
 };
 
+/* Appends to `kept` the entries of the list `earlier` that the list `later` does not override, each
+ * followed by a comma. */
+typedef void (*list_merger)(struct buffer *kept, const char *earlier, const char *later);
+/* The list_merger for entries without keys. */
+void list_keep_all(struct buffer *kept, const char *earlier, const char *later);
+
 /* One option. If the option is not given, `target` is not changed, so its initial value is the
  * default. */
 struct command_option {
@@ -56,6 +63,9 @@ struct command_option {
     /* For OPTION_TIME: rejects a bare number, which would be read as seconds although the user may
      * mean days. */
     bool needs_unit;
+    bool may_be_months; /* for OPTION_TIME: a value such as 6m gets a warning */
+    /* For an OPTION_TEXT that is a comma-separated list: if set, repeated options add up. */
+    list_merger merge;
     /* Rules between options. An option counts as set if *given is true. If `given` is NULL, the
      * option counts as set if its value is not 0. */
     bool required;
@@ -119,6 +129,11 @@ struct command_syntax {
 /* --help and --version, which every subcommand accepts in addition to its options. */
 extern const struct command_option builtin_options[];
 
+/* Returns the subcommand's own or global option with this name, or NULL. */
+const struct command_option *syntax_find_option(const struct command_syntax *syntax,
+                                                const char *name);
+
+#define MAX_OPTIONS           48 /* in one table */
 #define MAX_WAREHOUSE_OPTIONS 4
 
 struct arguments {
@@ -133,6 +148,11 @@ struct arguments {
         const struct command_option *option; /* NULL in unused entries */
         const char *text;
     } warehouses[MAX_WAREHOUSE_OPTIONS];
+    /* One entry for each of the subcommand's own options, in the order of their table. */
+    struct given_value {
+        const char *text; /* the last value, or NULL */
+        bool overrides;   /* true if an earlier, different value was discarded */
+    } values[MAX_OPTIONS];
 };
 
 /* Parses the arguments that follow the subcommand's name, and moves the operands to the front of

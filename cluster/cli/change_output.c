@@ -8,6 +8,7 @@
 #include "change_text.h"
 #include "commands/counts/count_missing.h"
 #include "commands/stock/warehouse.h"
+#include "new_levels.h"
 #include "output/partial_order.h"
 #include "output/readable.h"
 #include "output/render.h"
@@ -142,5 +143,6 @@ void change_show(struct cli *cli, const hf_request *request, const hf_result *re
             print_new_stocks(cli, request, result);
         }
     }
+    warn_about_new_levels(cli, request, result);
     warn_about_result(cli, request, result, hf_result_message(result));
 }

@@ -32,6 +32,7 @@ struct reading {
     bool stale;
     uint64_t log_index; /* the log index of the last reply */
     int64_t age_ms;     /* the age of the oldest reply */
+    bool has_rows;      /* true once a reply was anything but an empty page (see unknown_names.h) */
 };
 
 /* `holdfast batch` runs one subcommand for each line of its input. Such a subcommand does not send
@@ -40,8 +41,10 @@ struct reading {
 struct collector {
     void (*take)(void *user, const hf_request *request);
     void *user;
-    const char *where; /* identifies the input line; printed before each message about it */
-    struct cli *cli;   /* the batch subcommand, which owns the connection */
+    const char *where;         /* identifies the input line; printed before each message about it */
+    struct cli *cli;           /* the batch subcommand, which owns the connection */
+    const hf_request *earlier; /* the requests of the lines above; valid until `take` is called */
+    size_t earlier_count;
 };
 
 struct cli {

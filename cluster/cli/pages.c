@@ -25,6 +25,7 @@ bool reply_accept(struct cli *cli, hf_verdict verdict, const void *reply)
         return false;
     }
     cli->exit_code = exit_code_of(verdict);
+    cli->reading.has_rows = true;
     if (cli->output == OUTPUT_TABLE) {
         cli_record_reply(cli, head.log_index, head.age_ms);
     }
@@ -62,6 +63,7 @@ bool pages_accept(struct pages *pages, hf_verdict verdict, void *page)
     pages->more = verdict == HF_OK && *head.next_page_token != '\0';
     if (verdict == HF_OK && pages->cli != NULL) {
         cli_record_reply(pages->cli, head.log_index, head.age_ms);
+        pages->cli->reading.has_rows |= head.count > 0;
     } else if (verdict < 0 && pages->cli != NULL) {
         cli_fail_call(pages->cli, verdict, head.message, NULL);
     }

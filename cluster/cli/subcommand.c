@@ -16,10 +16,12 @@
 #include "help.h"
 #include "kept_text.h"
 #include "moment.h"
+#include "unknown_names.h"
+#include "unused_warehouse.h"
 #include "warehouse_names.h"
+#include "warnings.h"
 
 #define MAX_ENDPOINTS_BYTES 16384
-#define MAX_OPTIONS         48
 
 /* The options of the running subcommand write directly into these variables. */
 hf_request request;
@@ -265,6 +267,7 @@ static bool parse(struct cli *cli, int argc, char **argv)
     if (!arguments_parse(cli->syntax, argc, argv, &cli->arguments, &error)) {
         return cli_usage_error(cli, error.text);
     }
+    warn_about_options(cli);
     /* A subcommand has a collector only if it runs as a line of a batch file. */
     if (cli->collector != NULL) {
         return check_batch_line(cli);
@@ -403,6 +406,7 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
     render_options.age = cli->reading.stale;
     cli->reading.options.min_log_index = (uint64_t)invocation->min_index;
     if (validate(cli, subcommand) && parse_occurred_at(cli, invocation->occurred_at, &request) &&
+        (!subcommand->lines || check_unused_warehouse(cli, &request, lines_warehouse)) &&
         (!subcommand->reads || cli_connect(cli))) {
         if (subcommand->run != NULL) {
             subcommand->run(cli);
@@ -410,6 +414,9 @@ static void run(struct invocation *invocation, const struct subcommand *subcomma
             listing_print(cli, subcommand->list);
         } else {
             change_run_request(cli, &request);
+        }
+        if (subcommand->reads && request.command.kind == 0) { /* `settings` also writes */
+            warn_about_unknown_names(cli);
         }
         report_age(cli);
     }

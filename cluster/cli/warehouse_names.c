@@ -44,6 +44,7 @@ static bool read_names(struct cli *cli)
     if (!cli_connect(cli)) {
         return false;
     }
+    bool had_rows = cli->reading.has_rows;
     struct pages pages = pages_of(cli, NULL);
     while (pages_next(&pages)) {
         hf_warehouse_list *page;
@@ -62,6 +63,7 @@ static bool read_names(struct cli *cli)
      * of names out of that report.
      */
     cli->reading.log_index = 0;
+    cli->reading.has_rows = had_rows;
     return registered.is_read;
 }
 

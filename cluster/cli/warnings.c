@@ -64,6 +64,35 @@ static void warn_about_levels(struct cli *cli, const hf_stock_key *keys, size_t 
     hf_free(list);
 }
 
+/* ---- options ---- */
+
+void warn_about_minutes(const struct cli *cli, const char *name, const char *duration)
+{
+    if (strpbrk(duration, "123456789") != NULL &&
+        strcmp(duration + strspn(duration, "0123456789 "), "m") == 0) {
+        cli_note(cli, "warning: %s: the m in %s means minutes; for months, use days, such as 90d",
+                 name, duration);
+    }
+}
+
+void warn_about_options(const struct cli *cli)
+{
+    for (size_t i = 0; cli->syntax->options[i].kind != OPTION_END; i++) {
+        const struct command_option *option = &cli->syntax->options[i];
+        const struct given_value *given = &cli->arguments.values[i];
+        char name[64];
+        snprintf(name, sizeof name, "--%s", option->name);
+        /* Wrapper scripts set a default --actor, as they do with global options. */
+        if (given->overrides && strcmp(option->name, "actor") != 0) {
+            cli_note(cli, "warning: %s is repeated with different values; only \"%s\" is used",
+                     name, given->text);
+        }
+        if (option->may_be_months && given->text != NULL) {
+            warn_about_minutes(cli, name, given->text);
+        }
+    }
+}
+
 /* ---- order cancel ---- */
 
 /* Warns if the stock level was set or counted after the order's sale. The quantity that was set or
@@ -299,9 +328,9 @@ static bool warn_if_short(struct cli *cli, const hf_v1_stock *stock, const void 
     if (stock->overcommitted > 0) {
         cli_note(cli,
                  "warning: %s in warehouse %" PRIu32 " is overcommitted by %" PRId64
-                 ". To find the affected orders, run: holdfast order list --sku %s",
+                 ". To find the affected orders, run: holdfast order list --sku%s%s",
                  name_of(stock->sku).text, stock->warehouse, stock->overcommitted,
-                 shell_word(stock->sku).text);
+                 argument_is_option(stock->sku) ? "=" : " ", shell_word(stock->sku).text);
     }
     return stock->shortfall > 0 || stock->overcommitted > 0;
 }

@@ -46,7 +46,8 @@ class Pasting(ImportCase):
     def paste(self, output, command, *names):
         """Runs the suggested command, which must have these names as arguments."""
         (line,) = re.findall(rf": +(holdfast {command} .*)", output)
-        self.assertEqual([word for word in self.words(line) if word in names], list(names), line)
+        words = [word.removeprefix("--sku=") for word in self.words(line)]
+        self.assertEqual([word for word in words if word in names], list(names), line)
         return self.shell(line.replace("DATE", "2099-03-04").replace("TIME", "2h"))
 
     def test_lots(self):

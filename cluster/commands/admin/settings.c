@@ -14,6 +14,7 @@
 #include "cli/hint.h"
 #include "cli/spelling.h"
 #include "cli/subcommand.h"
+#include "cli/warnings.h"
 #include "output/json.h"
 #include "output/readable.h"
 #include "output/table.h"
@@ -155,8 +156,8 @@ static bool parse_value(const hf_setting *setting, const char *text, int64_t *va
 }
 
 /* Parses NAME=VALUE. Modifies `word` in place. */
-static bool parse_change(const hf_settings *settings, char *word, hf_setting_value *change,
-                         struct error *error)
+static bool parse_change(const struct cli *cli, const hf_settings *settings, char *word,
+                         hf_setting_value *change, struct error *error)
 {
     char *equals = strchr(word, '=');
     if (equals == NULL) {
@@ -176,6 +177,9 @@ static bool parse_change(const hf_settings *settings, char *word, hf_setting_val
         return fail_unknown_setting(settings, word, error);
     }
     change->name = setting->name;
+    if (strcmp(setting->name, "history_retention") == 0) {
+        warn_about_minutes(cli, setting->name, equals + 1);
+    }
     return parse_value(setting, equals + 1, &change->value, error);
 }
 
@@ -262,7 +266,7 @@ static void change_settings(struct cli *cli, const hf_settings *settings, bool m
     struct error error;
     bool good = true;
     for (size_t i = 0; good && i < count; i++) {
-        good = parse_change(settings, cli->arguments.operands[i], &changes[i], &error);
+        good = parse_change(cli, settings, cli->arguments.operands[i], &changes[i], &error);
     }
     bool is_confirmed = true;
     if (good && !may_remove_history && cli_is_interactive(cli)) {

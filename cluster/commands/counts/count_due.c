@@ -324,6 +324,7 @@ static void run(struct cli *cli)
     bool is_planned = abc_costs_read(&costs, cli) && read_levels(&plan) &&
                       recent_counts_read(&plan.counts, cli, report_options.request.warehouse) &&
                       plan_warehouses(&plan);
+    cli->reading.has_rows = plan.levels.len > 0; /* the list of counts covers all warehouses */
     if (is_planned && should_open) {
         open_counts(&plan);
     } else if (is_planned) {

@@ -214,7 +214,9 @@ static void write_all(struct export *export)
     export->with_retired = true;
     export_read_stocks(export, write_page);
     if (run->is_by_lot && export->cli->exit_code == EXIT_CODE_DONE) {
+        bool has_levels = export->cli->reading.has_rows;
         write_lots_without_rows(export);
+        export->cli->reading.has_rows = has_levels; /* --warehouse does not filter the lots */
     }
 }
 

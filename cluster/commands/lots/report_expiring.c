@@ -249,7 +249,8 @@ const struct subcommand report_expiring_subcommand = {
                 "holdfast report expiring --within 0d --warehouse 2\n",
     .options = OPTIONS(
         DURATION_OPTION("within", &within_ms, 0, LIMIT_SHELF_LIFE_MS,
-                        "How far to look ahead; 0d shows only expired lots", .needs_unit = true),
+                        "How far to look ahead; 0d shows only expired lots", .needs_unit = true,
+                        .may_be_months = true),
         FLAG_OPTION("date-check", &date_check_only,
                     "Show only the date check, to which --within does not apply"),
         WAREHOUSE_OPTION("warehouse", &filter.warehouse, "Show only this warehouse (default: all)"),

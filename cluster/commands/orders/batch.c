@@ -121,7 +121,8 @@ static bool read_command(struct batch *batch, char *line)
                            "unknown command; expected a line such as: stock adjust apple +5");
     }
     snprintf(where, sizeof where, "holdfast batch: %s:%" PRIu32, batch->file, batch->line);
-    const struct collector collector = {collect_request, batch, where, batch->cli};
+    const struct collector collector = {collect_request, batch,           where,
+                                        batch->cli,      batch->requests, batch->count};
     enum exit_code code = subcommand_run(entry, count - name_words, words + name_words, &collector);
     if (code != EXIT_CODE_DONE) {
         batch->cli->exit_code = code;

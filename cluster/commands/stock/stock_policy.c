@@ -41,7 +41,7 @@ const struct subcommand stock_policy_subcommand = {
         DURATION_OPTION(
             "min-shelf-life", &request.min_shelf_life_ms, 0, LIMIT_SHELF_LIFE_MS,
             "Stop shipping a lot this long before it expires, such as 30d; 0d means at expiry",
-            .given = &request.has_min_shelf_life_ms, .needs_unit = true),
+            .given = &request.has_min_shelf_life_ms, .needs_unit = true, .may_be_months = true),
         DURATION_OPTION("shipping-window", &request.shipping_window_ms, 0, LIMIT_SHELF_LIFE_MS,
                         "Stop new holds on a lot this long before its shipping stops, such as 2d",
                         .given = &request.has_shipping_window_ms, .needs_unit = true),
