@@ -128,6 +128,22 @@ bool column_is_mapped(const struct column_choices *choices, const char *column,
     return false;
 }
 
+void column_map_merge(struct buffer *kept, const char *earlier, const char *later)
+{
+    const struct column_choices overriding = {.map = later};
+    struct bytes pair;
+    struct bytes column;
+    struct bytes heading;
+    char key[COLUMN_KEY_BYTES];
+    while (next_item(&earlier, &pair)) {
+        split_pair(pair, &column, &heading);
+        if (!column_is_mapped(&overriding, column_key(column, key), &heading)) {
+            buffer_append_bytes(kept, pair);
+            buffer_append(kept, ",", 1);
+        }
+    }
+}
+
 /* Returns true if --map or --ignore mentions this heading. */
 static bool is_mapped_or_ignored(const struct column_choices *choices, struct bytes name)
 {

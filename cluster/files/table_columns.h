@@ -106,6 +106,9 @@ bool column_list_has(const char *list, struct bytes text);
 bool column_is_mapped(const struct column_choices *choices, const char *column,
                       struct bytes *heading);
 
+/* The list_merger (cli/arguments.h) of --map: a later entry for the same column wins. */
+void column_map_merge(struct buffer *kept, const char *earlier, const char *later);
+
 /* Checks the syntax of --map, and that at least one layout has all the mapped columns. `layouts` is
  * NULL-terminated. */
 bool column_choices_check(const struct column_choices *choices,

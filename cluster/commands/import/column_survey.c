@@ -325,7 +325,7 @@ static bool check_headings(const struct column_survey *survey, const struct loca
     const struct table_layout *layout = table_file_layout(survey->file);
     char mapped[LIMIT_TEXT_BYTES + 1];
     if (layout->kind != FILE_STOCK || layout->marks != NULL || !survey->lacks_warehouse ||
-        locations->for_empty != NULL) {
+        locations_have_default(locations)) {
         return true;
     }
     const char *heading = find_mapped_warehouse(survey, locations, mapped)
@@ -350,7 +350,7 @@ static bool check_title(const struct table_file *file, const struct locations *l
 {
     const struct table_layout *layout = table_file_layout(file);
     if ((layout->kind != FILE_STOCK && layout->kind != FILE_HOLDS) || layout->marks != NULL ||
-        locations_are_stated(locations) || locations->for_empty != NULL) {
+        locations_are_stated(locations) || locations_have_default(locations)) {
         return true;
     }
     const char *place = "the title";
@@ -371,13 +371,14 @@ static bool check_title(const struct table_file *file, const struct locations *l
 }
 
 /* Returns true if at least half of the column's sampled texts are names of warehouses, and one of
- * them differs from the expected warehouse. For most files, the expected warehouse is the default,
- * 1. A count sheet may be for any one warehouse, so the first name in the column sets the expected
- * warehouse. */
+ * them differs from the expected warehouse. For most files, the expected warehouse is that of
+ * --warehouse, or 1. A count sheet may be for any one warehouse, so the first name in the column
+ * sets the expected warehouse. */
 static bool holds_warehouses(const struct column_survey *survey, const struct surveyed *column,
                              const struct locations *locations)
 {
     uint32_t expected = table_file_layout(survey->file)->kind == FILE_COUNT ? 0 : 1;
+    expected = locations->only != 0 ? locations->only : expected;
     uint32_t names = 0;
     bool has_other = false;
     for (uint32_t i = 0; i < column->texts.count; i++) {

@@ -78,6 +78,11 @@ static void import_file(const struct import *import, struct table_file *file)
         cli_fail(import->cli, EXIT_CODE_USAGE,
                  "%s applies only to a stock list, but %s is read as %s", stock_option(import),
                  import->name, layout->name);
+    } else if (import->locations->only != 0 && layout->kind != FILE_STOCK &&
+               layout->kind != FILE_HOLDS) {
+        cli_fail(import->cli, EXIT_CODE_USAGE,
+                 "--warehouse applies only to stock levels and holds, but %s is read as %s",
+                 import->name, layout->name);
     } else {
         kinds[layout->kind].run(import, file);
     }
@@ -164,6 +169,7 @@ const struct subcommand import_subcommand = {
         "Refused rows are listed at the end and the exit status is 1. Fix them and import the "
         "same file again.",
     .examples = "holdfast import stock.csv --dry-run\n"
+                "holdfast import store.csv --warehouse 2\n"
                 "holdfast import products.xlsx --map sku=Reference,on_hand=Qty\n"
                 "holdfast import erp.csv --as-of \"2026-11-20 11:00\" --complete\n"
                 "holdfast import holds.csv --ttl 30m\n",
@@ -172,6 +178,10 @@ const struct subcommand import_subcommand = {
                     "Show what would be done without changing anything"),
         FLAG_OPTION("overwrite", &input.import.overwrite,
                     "Overwrite existing stock levels, warehouses or items"),
+        WAREHOUSE_OPTION("warehouse", &input.locations.only,
+                         "Warehouse of all stock levels or holds in the file; a row that names "
+                         "another is refused",
+                         .min = 1, .excludes = "empty-warehouse"),
         FLAG_OPTION("create-warehouses", &input.locations.created.is_allowed,
                     "Create a warehouse for each unknown location of a stock list",
                     .excludes = "location"),

@@ -408,11 +408,15 @@ static void check_whole_file(const struct reading_state *state, struct line_erro
     if (line_errors->count > 0) {
         return;
     }
+    /* With --held, --location may be meant for the stock list alone. */
+    bool is_held_file = import->held != NULL && table_file_layout(state->file)->kind == FILE_HOLDS;
     if (!column_survey_check(state->survey, import->locations, &line, &error)) {
         line_errors_add_with(line_errors, line, error.text, import->form->offered);
     } else if (import->cli->exit_code != EXIT_CODE_DONE) {
         line_errors->printer = NULL; /* the failed call has been reported */
         import_add_error(import, line_errors, 0, "cannot read the names of the warehouses");
+    } else if (!is_held_file && !locations_check_used(import->locations, state->file, &error)) {
+        import_add_error(import, line_errors, 0, "%s", error.text);
     }
 }
 

@@ -38,23 +38,30 @@ struct table_input {
 
 /* The options of every subcommand that reads a table. */
 #define TABLE_INPUT_OPTIONS(input)                                                                 \
-    TEXT_OPTION("map", &(input).form.choices.map, "COLUMN=NAME,...", 4096,                         \
-                "Names of columns in the file, such as sku=Article or sku=Style+Size"),            \
+    TEXT_OPTION(                                                                                   \
+        "map", &(input).form.choices.map, "COLUMN=NAME,...", 4096,                                 \
+        "Names of columns in the file, such as sku=Article or sku=Style+Size (repeatable)",        \
+        .merge = column_map_merge),                                                                \
         TEXT_OPTION("ignore", &(input).form.choices.ignore, "NAME,...", 4096,                      \
-                    "Columns of the file that are not to be read"),                                \
+                    "Columns of the file that are not to be read (repeatable)",                    \
+                    .merge = list_keep_all),                                                       \
         TEXT_OPTION("columns", &(input).form.columns, "NAME,...", 4096,                            \
                     "Column names for a file without a header"),                                   \
         TEXT_OPTION("sheet", &(input).form.sheet, "NAME", 255,                                     \
                     "Sheet to read, if an .xlsx file has several tables"),                         \
-        TEXT_OPTION("location", &(input).locations.given, "NAME=N,...", 16384,                     \
-                    "Warehouse numbers for the file's locations (default: match by name)"),        \
+        TEXT_OPTION(                                                                               \
+            "location", &(input).locations.given, "NAME=N,...", 16384,                             \
+            "Warehouse numbers for the file's locations (repeatable; default: match by name)",     \
+            .merge = locations_merge),                                                             \
         TEXT_OPTION("empty-warehouse", &(input).locations.for_empty, "N|above", 16,                \
                     "Warehouse of rows whose warehouse cell is empty: a number, or that of the "   \
                     "row above"),                                                                  \
         FLAG_OPTION("skip-empty", &(input).import.skip_empty, "Skip rows without a quantity"),     \
         FLAG_OPTION("skip-no-sku", &(input).import.skip_no_sku, "Skip rows without a SKU"),        \
-        TEXT_OPTION("skip-rows", &(input).import.skip_rows, "TEXT,...", 16384,                     \
-                    "Skip rows with one of these texts in place of a SKU, such as Total"),         \
+        TEXT_OPTION(                                                                               \
+            "skip-rows", &(input).import.skip_rows, "TEXT,...", 16384,                             \
+            "Skip rows with one of these texts in place of a SKU, such as Total (repeatable)",     \
+            .merge = list_keep_all),                                                               \
         FLAG_OPTION("sum-duplicates", &(input).import.sum_duplicates,                              \
                     "Add up the rows of one SKU and warehouse, such as its lots or shelves"),      \
         CHOICE_OPTION("dates", &(input).date_order, "ORDER",                                       \

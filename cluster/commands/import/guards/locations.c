@@ -120,6 +120,40 @@ static enum match find_mapping(const char *given, struct bytes wanted, uint32_t 
     return match;
 }
 
+void locations_merge(struct buffer *kept, const char *earlier, const char *later)
+{
+    while (*earlier != '\0') {
+        const char *entry = earlier;
+        struct bytes name;
+        uint32_t warehouse;
+        uint32_t overriding;
+        if (!next_mapping(&earlier, &name, &warehouse)) {
+            /* The "=" keeps the entry invalid, so that locations_check_options refuses it. */
+            buffer_printf(kept, "%s=,", entry);
+            return;
+        }
+        if (find_mapping(later, name, &overriding) != MATCH_EXACT) {
+            buffer_printf(kept, "%.*s=%" PRIu32 ",", (int)name.len, (const char *)name.data,
+                          warehouse);
+        }
+    }
+}
+
+/* Refuses a row for another warehouse than that of --warehouse. */
+static bool check_only(const struct locations *locations, const struct table_file *file,
+                       uint32_t warehouse, struct error *error)
+{
+    /* After an unknown name, `warehouse` may be a placeholder, and the file is refused anyway. */
+    if (locations->only == 0 || locations->only == warehouse || locations->unknown.count > 0) {
+        return true;
+    }
+    error_set(error,
+              "the row is for warehouse %" PRIu32 ", but --warehouse is %" PRIu32
+              "; remove the row, or omit the option",
+              warehouse, locations->only);
+    return table_file_add_location(file, error);
+}
+
 /* Records a name that matches no warehouse, and returns a placeholder warehouse number. The
  * placeholders count down from UINT32_MAX. Each name gets its own, so that the rows of two unknown
  * locations are not mistaken for duplicates. */
@@ -185,11 +219,12 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
     }
     *warehouse = 1;
     /* Assume warehouse 1 for the first location of a shop platform's export, if all of these hold:
-     * - --location was not given.
+     * - --location was not given, and --warehouse names no other warehouse.
      * - No warehouse has a name, or the location is Magento's "default".
      * - The name does not belong to another warehouse. */
     locations->assumed_first = layout_is_platform(table_file_layout(file)) &&
                                locations->seen.count == 1 && locations->given == NULL &&
+                               locations->only <= 1 &&
                                (warehouse_names_are_unused() || strcmp(name, "default") == 0) &&
                                !warehouse_name_matches_other(name, 1);
     return locations->assumed_first;
@@ -201,10 +236,11 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
     struct error why;
     uint32_t previous_count = locations->seen.count;
     uint32_t number = id_table_add(&locations->seen, name);
+    locations->has_named_row = true;
     if (number < previous_count) {
         memcpy(warehouse, locations->warehouses.data + number * sizeof *warehouse,
                sizeof *warehouse);
-        return true;
+        return check_only(locations, file, *warehouse, error);
     }
     const char *text = id_table_text(&locations->seen, number);
     if (locations->assumed_first) {
@@ -229,7 +265,7 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
                      UNKNOWN_NAMES_MAX);
         return table_file_add_location(file, error);
     }
-    return true;
+    return check_only(locations, file, *warehouse, error);
 }
 
 bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
@@ -242,7 +278,8 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
         return locations_find(locations, file, buffer_bytes(&locations->above), warehouse, error);
     }
     if (cell.len == 0) {
-        *warehouse = warehouse_for_empty_cell(locations);
+        locations->has_unnamed_row = true;
+        *warehouse = locations->only != 0 ? locations->only : warehouse_for_empty_cell(locations);
         return true;
     }
     bool is_name = layout_is_platform(table_file_layout(file)) ||
@@ -256,7 +293,9 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
                                  "is a number, but --create-warehouses needs a name in every row");
     }
     *warehouse = (uint32_t)number;
-    return table_file_number(file, column, 0, UINT32_MAX, &number, error);
+    locations->has_named_row = true;
+    return table_file_number(file, column, 0, UINT32_MAX, &number, error) &&
+           check_only(locations, file, number == 0 ? 1 : *warehouse, error);
 }
 
 bool locations_read_level(struct locations *locations, const struct table_file *file, size_t column,
@@ -280,6 +319,11 @@ bool locations_read_level(struct locations *locations, const struct table_file *
 bool locations_are_stated(const struct locations *locations)
 {
     return locations->has_warehouse || locations->seen.count > 0;
+}
+
+bool locations_have_default(const struct locations *locations)
+{
+    return locations->for_empty != NULL || locations->only != 0;
 }
 
 void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column)
@@ -359,6 +403,37 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
     buffer_free(&locations->above);
     locations->empty_line = 0;
     locations->has_other_warehouse = false;
+}
+
+static bool maps_to_default_warehouse(const char *given)
+{
+    struct bytes name;
+    uint32_t warehouse;
+    while (next_mapping(&given, &name, &warehouse)) {
+        if (warehouse == 1) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool locations_check_used(const struct locations *locations, const struct table_file *file,
+                          struct error *error)
+{
+    if (locations->given == NULL || locations->has_named_row || !locations->has_unnamed_row) {
+        return true;
+    }
+    /* The rows of a count sheet belong to the warehouse of their count. */
+    if (locations_have_default(locations) || maps_to_default_warehouse(locations->given) ||
+        table_file_layout(file)->kind == FILE_COUNT) {
+        cli_note(locations->cli,
+                 "warning: --location has no effect, because no row has a location");
+        return true;
+    }
+    remedies_add_blank(table_file_remedies(file), "empty-warehouse", bytes_of(NULL, 0),
+                       REMEDY_NEEDS_WAREHOUSE);
+    return error_set(error, "no row has a location to map, so all rows would go to warehouse 1; "
+                            "use --warehouse NUMBER instead of --location");
 }
 
 bool locations_is_name(const struct locations *locations, const char *text, uint32_t *warehouse)

@@ -18,6 +18,7 @@ struct locations {
     struct cli *cli;
     const char *given;     /* the value of --location, such as "North=1,South=2"; or NULL */
     const char *for_empty; /* the value of --empty-warehouse, or NULL */
+    uint32_t only;         /* the value of --warehouse, which all rows must be for; or 0 */
     struct new_warehouses created;
 
     /* private */
@@ -27,6 +28,8 @@ struct locations {
     struct id_table unknown;  /* the names that match no warehouse */
     struct error why_unknown; /* the error for the first unknown name */
     uint64_t unknown_line;    /* the line of the first unknown name */
+    bool has_named_row;       /* true if some row has a location or a warehouse number */
+    bool has_unnamed_row;     /* true if some row has neither */
     /* The remaining members describe the file that is being read. */
     struct buffer above;      /* the latest warehouse cell that was not empty */
     uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
@@ -37,6 +40,11 @@ struct locations {
 /* Returns true if the file, or an option, has given some row a warehouse. */
 bool locations_are_stated(const struct locations *locations);
 
+/* Returns true if an option gives the warehouse of rows that name none. */
+bool locations_have_default(const struct locations *locations);
+
+/* The list_merger of --location: a later entry for the same name wins. */
+void locations_merge(struct buffer *kept, const char *earlier, const char *later);
 /* Validates the syntax of --location and --empty-warehouse. */
 bool locations_check_options(const struct locations *locations, struct error *error);
 
@@ -52,8 +60,8 @@ bool locations_check_options(const struct locations *locations, struct error *er
  */
 bool locations_find(struct locations *locations, const struct table_file *file, struct bytes name,
                     uint32_t *warehouse, struct error *error);
-/* Resolves the name or number in a column of the current row. Without --empty-warehouse, an empty
- * cell gives warehouse 0. */
+/* Resolves the name or number in a column of the current row. Without --empty-warehouse or
+ * --warehouse, an empty cell gives warehouse 0. */
 bool locations_read(struct locations *locations, const struct table_file *file, size_t column,
                     uint32_t *warehouse, struct error *error);
 /* Like locations_read, for a row whose warehouse defaults to 1. Also records empty cells. If the
@@ -68,6 +76,11 @@ void locations_enter_row(struct locations *locations, const struct table_file *f
 /* Adds the errors about unknown names and empty cells. `name` is the name of the file. */
 void locations_end_file(struct locations *locations, const struct table_file *file,
                         const char *name, struct line_errors *line_errors);
+
+/* Call this after the last row. If --location was given but no row has a location, warns, or
+ * returns false if the rows would go to a warehouse that no option mentions. */
+bool locations_check_used(const struct locations *locations, const struct table_file *file,
+                          struct error *error);
 
 /* Returns true if the text is a name that --location maps, or the name of a registered
  * warehouse. */

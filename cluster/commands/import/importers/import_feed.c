@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #include "base/quantities.h"
+#include "cli/new_levels.h"
 #include "commands/import/feed.h"
 #include "commands/import/import_send.h"
 #include "commands/import/lots/lot_records.h"
@@ -274,8 +275,12 @@ static bool read_rules(struct feed *feed)
 static void print_summary(const struct feed *feed, size_t file_rows, double seconds)
 {
     uint64_t counts[FEED_OUTCOMES] = {0};
+    struct new_levels new_levels = {.are_registered = feed->import->locations->created.is_allowed};
     for (size_t i = 0; i < stock_list_count(feed->list); i++) {
         counts[feed->outcomes[i]]++;
+        if (feed->outcomes[i] == FEED_CREATED) {
+            new_levels_add(&new_levels, stock_list_key(feed->list, i).warehouse);
+        }
     }
     const struct statistic statistics[] = {
         {"lines", (double)file_rows, 0},
@@ -293,6 +298,7 @@ static void print_summary(const struct feed *feed, size_t file_rows, double seco
     import_print_summary(
         feed->import, statistics, count,
         (struct import_totals){feed->removed_marks, seconds, feed->id, feed->awaiting_approval});
+    new_levels_report(&new_levels, feed->import->cli);
 }
 
 static const char *advice_on_removed_marks(const struct feed *feed)

@@ -19,6 +19,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "cli/new_levels.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "commands/import/level_notes.h"
@@ -46,6 +47,7 @@ struct stocks_import {
     bool was_empty;            /* true if the ledger had no stock levels at the start */
     struct ledger_rules rules; /* the settings are read only for a dry run */
     int64_t removed_marks;     /* units that are no longer marked as damaged or inspection */
+    struct new_levels new_levels;
     uint64_t created;
     uint64_t changed;
     uint64_t unchanged;
@@ -234,10 +236,11 @@ static enum outcome outcome_of(const hf_result *result)
     return existed_before ? OUTCOME_CHANGED : OUTCOME_CREATED;
 }
 
-static void count_outcome(struct stocks_import *run, enum outcome outcome)
+static void count_outcome(struct stocks_import *run, size_t item, enum outcome outcome)
 {
     if (outcome == OUTCOME_CREATED) {
         run->created++;
+        new_levels_add(&run->new_levels, stock_list_key(&run->list, item).warehouse);
     } else if (outcome == OUTCOME_CHANGED) {
         run->changed++;
     } else if (outcome == OUTCOME_UNCHANGED) {
@@ -261,9 +264,9 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
     if (result->verdict != HF_OK) {
         refuse_with_verdict(run, attempt.item, result);
     } else if (outcome == OUTCOME_UNCHANGED && outcome_of(result) != OUTCOME_UNCHANGED) {
-        count_outcome(run, OUTCOME_CHANGED);
+        count_outcome(run, attempt.item, OUTCOME_CHANGED);
     } else {
-        count_outcome(run, outcome);
+        count_outcome(run, attempt.item, outcome);
     }
     return true;
 }
@@ -281,7 +284,7 @@ static bool finish_stock(struct stocks_import *run, struct attempt attempt, enum
     if (sends_policy) {
         run->outcomes[attempt.item] = outcome;
     } else {
-        count_outcome(run, outcome);
+        count_outcome(run, attempt.item, outcome);
     }
     return !sends_policy;
 }
@@ -381,8 +384,9 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
     const struct import_policy present = {stock->low_stock_threshold, stock->safety_stock,
                                           stock->backorder_limit};
     bool is_met = import_policy_is_met(stock_list_row(&run->list, item)->policy, present);
-    count_outcome(run, level->changes || stock->retired || !is_met ? OUTCOME_CHANGED
-                                                                   : OUTCOME_UNCHANGED);
+    count_outcome(run, item,
+                  level->changes || stock->retired || !is_met ? OUTCOME_CHANGED
+                                                              : OUTCOME_UNCHANGED);
     add_removed_marks(&run->removed_marks, level->removed_marks);
     if (stock->retired) {
         NOTE(run, &run->changes, item, "is retired, and would be reactivated");
@@ -416,7 +420,7 @@ static void predict_new_level(struct stocks_import *run, size_t item,
         run->awaiting_approval += level.verdict == HF_AWAITS_APPROVAL;
         note_predicted_limit(LEVEL(run, &run->refused, item), &run->rules, &level);
     } else {
-        run->created++;
+        count_outcome(run, item, OUTCOME_CREATED);
     }
 }
 
@@ -686,7 +690,8 @@ static void print_summary(const struct stocks_import *run, double seconds)
 
 void import_stocks(const struct import *import, struct table_file *file)
 {
-    struct stocks_import run = {.import = import};
+    struct stocks_import run = {.import = import,
+                                .new_levels.are_registered = import->locations->created.is_allowed};
     struct line_errors bad = {0};
     if (!stock_list_read(&run.list, import, file, &bad)) {
         import_refuse_file(import, &bad);
@@ -711,6 +716,7 @@ void import_stocks(const struct import *import, struct table_file *file)
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
         import_stock_items(import, &run.list.items);
     }
+    new_levels_report(&run.new_levels, import->cli);
     line_errors_print(import->cli, &run.changes);
     warn_of_removed_marks(import, run.removed_marks,
                           "if these units still exist, correct the quantity and mark them again");
