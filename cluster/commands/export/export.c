@@ -10,6 +10,7 @@
  */
 #include <stdio.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "base/limits.h"
 #include "cli/subcommand.h"
@@ -131,6 +132,13 @@ static bool open_output(struct export *export)
     }
     if (!output_file_open(&export->file, export->cli->arguments.operands[0], &error)) {
         return cli_fail(export->cli, EXIT_CODE_USAGE, "%s", error.text);
+    }
+    const char *extension = strrchr(export->cli->arguments.operands[0], '.');
+    if (extension != NULL &&
+        (strcasecmp(extension, ".xlsx") == 0 || strcasecmp(extension, ".xls") == 0)) {
+        cli_note(export->cli,
+                 "warning: the file is written as %s, not as a workbook; end its name with %s",
+                 export->as_json ? "JSON lines" : "CSV", export->as_json ? ".jsonl" : ".csv");
     }
     if (!export->as_json) {
         fputs(BYTE_ORDER_MARK, export->file.file);

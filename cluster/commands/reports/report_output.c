@@ -4,9 +4,11 @@
 #include "report_output.h"
 
 #include <assert.h>
+#include <sys/stat.h>
 
 #include "commands/export/export.h"
 #include "output/readable.h"
+#include "unit_costs.h"
 
 /* The caller's callback, passed through export_run to write_sheet. A sheet is the output for CSV
  * and JSON lines. */
@@ -23,6 +25,56 @@ static void write_sheet(struct export *export)
     writer->write(&output, writer->context);
 }
 
+enum header_place { NOWHERE, IN_FIRST_LINE, IN_LATER_LINE };
+
+static enum header_place find_header(const char *path, const struct table_column *columns)
+{
+    const struct table_form form = {0};
+    struct error ignored;
+    struct table_file *file = table_file_open(path, columns, &form, &ignored);
+    if (file == NULL) {
+        return NOWHERE;
+    }
+    enum header_place place = table_file_title(file).len == 0 ? IN_FIRST_LINE : IN_LATER_LINE;
+    for (size_t i = 0; columns[i].name != NULL; i++) {
+        place = table_file_column_name(file, i) != NULL ? place : NOWHERE;
+    }
+    table_file_close(file);
+    return place;
+}
+
+static bool is_file_of_costs(const char *path)
+{
+    static const struct table_column any_report[] = {{.name = "sku"}, {.name = NULL}};
+    static const struct table_column value_report[] = {{.name = "warehouse"},
+                                                       {.name = "on_hand"},
+                                                       {.name = "unit_cost"},
+                                                       {.name = "value"},
+                                                       {.name = NULL}};
+    const struct table_layout *layout = cost_layouts[0];
+    const struct table_column costs[] = {layout->columns[layout_column(layout, "unit_cost")],
+                                         {.name = NULL}};
+    enum header_place place = find_header(path, costs);
+    /* Below a report's header, "Cost" is an item's name. Only one report has such a column. */
+    return place != NOWHERE &&
+           find_header(path, place == IN_LATER_LINE ? any_report : value_report) != IN_FIRST_LINE;
+}
+
+/* Refuses to overwrite a file that the user probably meant to pass to --costs. */
+static bool check_destination(struct cli *cli)
+{
+    const char *path = cli->arguments.operands[0];
+    struct stat status;
+    if (stat(path, &status) != 0 || !S_ISREG(status.st_mode) || !is_file_of_costs(path)) {
+        return true;
+    }
+    return cli_fail(
+        cli, EXIT_CODE_USAGE,
+        "%s has unit costs, which the report would overwrite; write it to another file%s", path,
+        syntax_find_option(cli->syntax, "costs") != NULL ? ", and pass the costs with --costs"
+                                                         : "");
+}
+
 void report_output_run(struct cli *cli, const struct report_column *columns,
                        void (*write)(struct report_output *output, void *context), void *context)
 {
@@ -32,6 +84,9 @@ void report_output_run(struct cli *cli, const struct report_column *columns,
     for (size_t i = 0; columns[i].key != NULL; i++) {
         assert(i < TABLE_COLUMNS);
         names[i] = as_table ? columns[i].heading : columns[i].key;
+    }
+    if (export_names_file(cli) && !check_destination(cli)) {
+        return;
     }
     if (!as_table) {
         export_run(cli, &(struct writer){write, context}, names, write_sheet);

@@ -11,7 +11,7 @@
 
 #define REPORT_FILE_HELP                                                                           \
     "With FILE, the rows are written there as CSV, or as JSON lines with -o json; - is standard "  \
-    "output."
+    "output. A file of unit costs is not overwritten."
 
 /* A column of a report. An array of columns ends with a NULL key. */
 struct report_column {
