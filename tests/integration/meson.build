@@ -49,6 +49,7 @@ gate_programs = [
   'max_age', 'credentials',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'stored_data',
+  'cli_mistakes',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation', 'lots', 'storefront', 'unverified',
 ]
@@ -72,7 +73,7 @@ gate_cases = {
   'step_down': ['ClientPorts.test_a_leader_whose_certificate_names_the_wrong_host_steps_down'],
   'stalled_disk': ['Removal.test_a_removal_cannot_depend_on_a_stalled_disk'],
 }
-integration_programs = [holdfastd, holdfastd_next, holdfast, gateway, disk_faults, clock_offset, integration_stubs]
+integration_programs = [holdfast_faults, holdfastd, holdfastd_next, holdfast, gateway, disk_faults, clock_offset, integration_stubs]
 foreach name, cases : sanitized ? {} : gate_cases
   test(name + '_short', python, args: [files('test_' + name + '.py'), cases], env: gate_environment, depends: integration_programs,
     suite: ['integration'] + (name.startswith('released_') ? ['releases'] : []), timeout: 120, priority: 1)
@@ -166,6 +167,8 @@ foreach each : [
     ['cli_count_due', 120, 1],
     ['cli_hints', 180, 1],
     ['cli_items', 60, 1],
+    ['cli_mistakes', 240, 1],
+    ['import_advice', 180, 1],
     ['cli_lots', 90, 1],
     ['unverified', 120, 1],
     ['cli_allocation', 60, 1],

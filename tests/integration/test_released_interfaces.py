@@ -80,6 +80,7 @@ def run_steps(program, cluster, orders):
             cluster.wait_equal_digests()
         endpoints = () if "--endpoints" in step else ("--endpoints", cluster.endpoints)
         run = subprocess.run([str(each) for each in (program, *step, *endpoints, "-o", "json")], capture_output=True, text=True, timeout=seconds(60), check=False)
+        assert program != HOLDFAST or "warning:" not in run.stderr, f"{step}: {run.stderr}"
         answers.append((step, run.returncode, [as_it_was(json.loads(line)) for line in run.stdout.splitlines()]))
     return answers
 

@@ -32,6 +32,12 @@ if not sanitized
     env: gate_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 900)
+  test('manual-released-samples', python,
+    args: files('test_released_samples.py'),
+    suite: ['manual', 'integration', 'releases', 'full'],
+    env: integration_environment,
+    depends: [holdfastd, holdfast, gateway, holdfast_shared, integration_stubs],
+    timeout: 1200)
   test('manual-nginx', python,
     args: files('test_nginx.py'),
     suite: ['manual', 'integration', 'full'],

@@ -24,6 +24,7 @@ import struct
 import subprocess
 import sys
 
+import mistakes
 import pages
 
 SIOCSIFFLAGS, IFF_UP = 0x8914, 1
@@ -77,6 +78,8 @@ class Shell:
         self.process.stdin.flush()
         if self.replies.readline() != "ok\n":
             raise AssertionError(self.log.read_text())
+        warnings = mistakes.warnings_in(self.log.read_text(errors="replace"))
+        assert not warnings, f"a sample looks like a mistake: {warnings}"
 
 
 def run_python(code, names):

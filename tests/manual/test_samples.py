@@ -123,6 +123,7 @@ class Samples(harness.TestCase):
         page = harness.WORK.new("page") / "wrong.md"
         for language, sample, message in (
             ("sh", "holdfast stock get NOTHING\necho later", "failed with status 1"),
+            ("sh", "holdfast lot list NOTHING", "looks like a mistake"),
             ("sh", "echo 18    # => 8", "the output lacks '8'"),
             ("sh", "echo NO    # => NO (exit status 1)", "exit status 0, expected 1"),
             ("python", "print(1 + 1)  # => 3", "printed ['2'], expected ['3']"),

@@ -7,6 +7,7 @@
  *   STAND_IN_SHUFFLE       calls in flight complete out of order
  *   STAND_IN_SLOW=MS       a single command takes this long
  *   STAND_IN_VERSION=N     nodes report this ledger version
+ *   STAND_IN_NO_LOOKUPS    reads of an order, a transfer or the warehouses fail
  *   STAND_IN_PAGED         history pages have one row; the first is 1.234 s old, later ones less
  *   STAND_IN_PURGED=MS     history queries that begin before this time are incomplete
  *   STAND_IN_ARRIVAL=N     transfer t is received before (1) or after (2) the first call that lists
@@ -30,7 +31,11 @@ WRAP(hf_find_history);
 WRAP(hf_get_status);
 WRAP(hf_submit);
 WRAP(hf_submit_requests);
+WRAP(hf_list_warehouses);
+WRAP(hf_v1_get_order);
+WRAP(hf_v1_get_transfer);
 WRAP(hf_v1_list_transfers);
+WRAP(hf_v1_list_warehouses);
 
 #define NO_FAULT SIZE_MAX
 
@@ -275,5 +280,40 @@ hf_verdict __wrap_hf_v1_list_transfers(hf_client *client,
     hf_verdict verdict = __real_hf_v1_list_transfers(client, request, options, out);
     receive_if_due(client);
     return verdict;
+}
+
+/* With STAND_IN_NO_LOOKUPS, the read times out while it waits for a log index. */
+static const hf_call_options *lookup_options(const hf_call_options *options)
+{
+    static const hf_call_options failing = {
+        .timeout_ms = 50, .consistency = HF_STALE, .min_log_index = INT64_MAX};
+    return getenv("STAND_IN_NO_LOOKUPS") != NULL ? &failing : options;
+}
+
+hf_verdict __wrap_hf_list_warehouses(hf_client *client, uint32_t size, const char *token,
+                                     const hf_call_options *options, hf_warehouse_list **out)
+{
+    return __real_hf_list_warehouses(client, size, token, lookup_options(options), out);
+}
+
+hf_verdict __wrap_hf_v1_get_order(hf_client *client, const hf_v1_get_order_request *request,
+                                  const hf_call_options *options, hf_v1_get_order_response **out)
+{
+    return __real_hf_v1_get_order(client, request, lookup_options(options), out);
+}
+
+hf_verdict __wrap_hf_v1_get_transfer(hf_client *client, const hf_v1_get_transfer_request *request,
+                                     const hf_call_options *options,
+                                     hf_v1_get_transfer_response **out)
+{
+    return __real_hf_v1_get_transfer(client, request, lookup_options(options), out);
+}
+
+hf_verdict __wrap_hf_v1_list_warehouses(hf_client *client,
+                                        const hf_v1_list_warehouses_request *request,
+                                        const hf_call_options *options,
+                                        hf_v1_list_warehouses_response **out)
+{
+    return __real_hf_v1_list_warehouses(client, request, lookup_options(options), out);
 }
 /* NOLINTEND(bugprone-reserved-identifier) */

@@ -1,7 +1,7 @@
 cluster_parsers = ['arguments', 'cell', 'moment', 'orders_file', 'sheet', 'table_file']
 # What needs no cluster: parsers, the plan, output, figures.
 foreach path : [
-    'cli/arguments', 'cli/moment', 'cli/words',
+    'cli/arguments', 'cli/every_option', 'cli/moment', 'cli/words',
     'commands/external_sort', 'commands/lists', 'commands/predict_level',
     'files/cell', 'files/json_lines', 'files/sheet', 'files/table_file',
     'load/measure', 'load/orders_file', 'load/replay_plan',
@@ -18,7 +18,7 @@ test('gs1', executable('cluster_gs1_test', 'commands/gs1_test.c', dependencies: 
 # The same program with injected faults. tests/integration/meson.build runs its tests, which need a node.
 faulty_calls = []
 foreach call : ['call_request', 'client_close', 'execute', 'execute_requests', 'find_history', 'get_status', 'submit', 'submit_requests',
-    'v1_list_transfers']
+    'list_warehouses', 'v1_get_order', 'v1_get_transfer', 'v1_list_transfers', 'v1_list_warehouses']
   faulty_calls += '-Wl,--wrap=hf_' + call
 endforeach
 holdfast_faults = executable('holdfast_faults', cluster_main, 'faults.c', link_args: faulty_calls, link_with: holdfast_shared,
