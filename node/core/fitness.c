@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "base/planted.h"
 #include "core.h"
 
 static uint64_t stalled_after_ms(const struct core *core)
@@ -94,6 +95,13 @@ bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why)
                      "node %" PRIu64 " cannot lead, because %s. Choose another voter, or see "
                      "holdfast cluster status",
                      id, describe_condition(report->condition));
+}
+
+uint64_t fitness_progress(const struct core *core, uint64_t id)
+{
+    const struct peer_fitness *report = fitness_of(core, id);
+    return report != NULL && !PLANTED(TRANSFER_TO_LAGGARD) ? report->applied_index
+                                                           : replica_match_index(core->replica, id);
 }
 
 static const struct peer_probes *probes_of(const struct core *core, uint64_t id)

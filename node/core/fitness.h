@@ -65,6 +65,9 @@ uint64_t fitness_commands_stalled_ms(const struct core *core);
 const struct peer_fitness *fitness_of(const struct core *core, uint64_t id);
 /* Returns false, and sets `why`, if the member reports that it is unfit. */
 bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why);
+/* Ranks a member as this leader's successor, which serves only once it has applied the whole log.
+ * Returns the member's applied index, or its match index if it sends no reports. */
+uint64_t fitness_progress(const struct core *core, uint64_t id);
 
 enum reachability { REACHABILITY_UNKNOWN, REACHABLE, UNREACHABLE };
 /* Returns REACHABLE if any other voter reaches the node's client port, and UNREACHABLE if all

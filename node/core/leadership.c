@@ -29,11 +29,6 @@ static bool is_candidate(const struct core *core, uint64_t id, enum candidates l
             (level == FIT_UNLESS_UNREACHABLE && port == REACHABILITY_UNKNOWN));
 }
 
-static uint64_t match_index(const struct core *core, uint64_t id)
-{
-    return replica_match_index(core->replica, id);
-}
-
 static uint64_t reported_applied_index(const struct core *core, uint64_t id)
 {
     const struct peer_fitness *report = fitness_of(core, id);
@@ -66,7 +61,7 @@ static uint64_t choose(const struct core *core, enum candidates first, enum cand
 /* If all voters are unfit, returns one of them, so that the refusal can say why. */
 static uint64_t target_of(const struct core *core, uint64_t requested)
 {
-    return requested != 0 ? requested : choose(core, FIT_UNLESS_UNREACHABLE, ANY, match_index);
+    return requested != 0 ? requested : choose(core, FIT_UNLESS_UNREACHABLE, ANY, fitness_progress);
 }
 
 bool core_successor_has_space(const struct core *core, uint64_t to, struct error *why)

@@ -127,6 +127,7 @@ CAUGHT = {
     "stalled-stores-term": Planted(("stall",), 20, STALLS),
     "stalled-awaits-laggard": Planted(("stall",), 40, STALLS),
     "stalled-state-leads-on": Planted(("stall",), 40, STALLS),
+    "transfer-to-laggard": Planted(("transfer",), 80, STALLS),
     "clone-admitted": Planted(("quiet", "clone"), 20, CLONES),
     "restart-refused": Planted(("clone",), 20, CLONES),
     "scan-halts": Planted(("repair",), 20, DAMAGE),

@@ -144,6 +144,35 @@ static void drill_lagging_followers(struct cluster *cluster, struct sim_node *le
     wait_for_answer(cluster, RETURN_US + failover_us(cluster));
 }
 
+/* All followers but one have the whole log without having applied it, and are not stalled yet. */
+static void drill_planned_transfer(struct cluster *cluster, struct sim_node *leader)
+{
+    struct world *world = &cluster->world;
+    size_t count = cluster->plan.node_count;
+    size_t offset = (size_t)sim_random_between(&world->random, 1, count - 1);
+    struct sim_node *current = &cluster->nodes[(leader->number + offset) % count];
+    for (size_t i = 0; i < count; i++) {
+        if (i != leader->number && i != current->number) {
+            stall_state(&cluster->nodes[i], UINT64_MAX);
+        }
+    }
+    wait_for_answer(cluster, failover_us(cluster));
+    world_run_until(world, world->now_us + STALLED_US / 2);
+    if (world->failed) {
+        return;
+    }
+    struct replica_status status = {0};
+    if (sim_node_hand_over(leader, 0)) {
+        replica_status_get(leader->core.replica, &status);
+    }
+    if (status.transferring_to != current->number + 1) {
+        world_fail(world, CHECK_TRANSFER,
+                   "n%zu transfers leadership to n%" PRIu64 ", although only n%zu is current",
+                   leader->number + 1, status.transferring_to, current->number + 1);
+    }
+    wait_for_answer(cluster, failover_us(cluster));
+}
+
 static void drill_slow_leader(struct cluster *cluster, struct sim_node *leader)
 {
     slow_down(leader);
@@ -176,7 +205,7 @@ void drill_stalls(struct cluster *cluster)
         return;
     }
     struct sim_node *leader = cluster_leader(cluster);
-    switch (sim_random_below(&world->random, 7)) {
+    switch (sim_random_below(&world->random, 8)) {
     case 0:
         drill_stalled_disk(cluster, leader);
         break;
@@ -194,6 +223,9 @@ void drill_stalls(struct cluster *cluster)
         break;
     case 5:
         drill_lagging_followers(cluster, leader);
+        break;
+    case 6:
+        drill_planned_transfer(cluster, leader);
         break;
     default:
         drill_slow_cluster(cluster, leader);

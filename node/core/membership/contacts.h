@@ -81,9 +81,9 @@ bool contacts_quorum_has_synced(const struct contacts_view *view,
                                 uint64_t index, struct error *why);
 
 /* Returns the best next leader among the other reachable voters, or 0 if there is none. Prefers
- * voters whose disk is not low, and then the longest log. matches[i] is the match index of
+ * voters whose disk is not low, and then the highest progress[i], which is a log index of
  * members[i]. */
 uint64_t contacts_successor(const struct contacts *contacts, const struct contacts_view *view,
-                            const uint64_t *matches);
+                            const uint64_t *progress);
 
 #endif

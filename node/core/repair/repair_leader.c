@@ -60,7 +60,7 @@ static bool is_candidate(const struct core *core, uint64_t id)
              replica_match_index(core->replica, id) + 1 >= status.first_index));
 }
 
-/* Returns the reachable, untried candidate with the longest log, or 0 if there is none. */
+/* Returns the reachable, untried candidate with the most progress, or 0 if there is none. */
 static uint64_t untried_successor(const struct core *core)
 {
     struct replica_member members[LIMIT_NODES];
@@ -71,8 +71,7 @@ static uint64_t untried_successor(const struct core *core)
         if (id != core->config.id && members[i].role == REPLICA_VOTER &&
             contacts_is_reachable(&core->contacts, &view, id) && is_candidate(core, id) &&
             !was_tried(&core->repair, id) &&
-            (best == 0 ||
-             replica_match_index(core->replica, id) > replica_match_index(core->replica, best))) {
+            (best == 0 || fitness_progress(core, id) > fitness_progress(core, best))) {
             best = id;
         }
     }

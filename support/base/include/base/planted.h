@@ -129,6 +129,8 @@
       "a leader with a stalled log stays while one of the fit followers is behind")                \
     X(STALLED_STATE_LEADS_ON, "stalled-state-leads-on", "rule 18",                                 \
       "a leader whose state has stalled does not transfer leadership")                             \
+    X(TRANSFER_TO_LAGGARD, "transfer-to-laggard", "rule 13",                                       \
+      "a planned transfer chooses a voter that has the whole log but has not applied it")          \
     X(CLONE_ADMITTED, "clone-admitted", "duplicate nodes",                                         \
       "a second process with a node's id replaces the first, which still answers")                 \
     X(RESTART_REFUSED, "restart-refused", "duplicate nodes",                                       \

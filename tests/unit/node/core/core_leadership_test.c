@@ -150,6 +150,54 @@ static void a_peer_without_reports_is_a_target_but_no_witness(void **state)
     assert_true(transfer(world, next(next(leader)), &why));
 }
 
+/* Leaves the default target among equals with an unapplied log. Returns the other follower. */
+static uint64_t make_one_follower_lag(struct world *world)
+{
+    uint64_t leader = world_leader(world);
+    uint64_t lagging = leader == 1 ? 2 : 1;
+    stall_state(world, lagging);
+    world_write(world, 3);
+    world_go(world, STALLED_MS / 3);
+    assert_int_equal(world_status(world, lagging).last_index,
+                     world_status(world, leader).last_index);
+    return 6 - leader - lagging;
+}
+
+static void a_planned_transfer_chooses_the_voter_that_has_applied_the_most(void **state)
+{
+    struct world *world = *state;
+    struct error why;
+    uint64_t current = make_one_follower_lag(world);
+    assert_true(transfer(world, 0, &why));
+    WORLD_UNTIL(world, 500, world_leader(world) == current);
+}
+
+static void a_halted_leader_chooses_the_voter_that_has_applied_the_most(void **state)
+{
+    struct world *world = *state;
+    uint64_t current = make_one_follower_lag(world);
+    struct core *leader = core_of(world, world_leader(world));
+    world->drops_parts = true; /* or the repair would finish first */
+    damage_report(leader, DAMAGE_STATE, DAMAGE_BY_USE, leader->state_generation, "7.sst",
+                  "a checksum is wrong");
+    core_halt(leader);
+    WORLD_UNTIL(world, 500, world_leader(world) == current);
+}
+
+static void peers_without_reports_are_ranked_by_their_logs(void **state)
+{
+    struct world *world = *state;
+    uint64_t leader = world_leader(world);
+    uint64_t behind = leader == 1 ? 2 : 1;
+    struct error why;
+    world->sees = drop_reports;
+    world_go(world, REPLICA_STALL_MS);
+    world->is_cut[behind] = true;
+    world_write(world, 1);
+    assert_true(transfer(world, 0, &why));
+    assert_int_equal(world_status(world, leader).transferring_to, 6 - leader - behind);
+}
+
 static void an_unreachable_leader_chooses_a_reachable_voter(void **state)
 {
     struct world *world = *state;
@@ -218,6 +266,9 @@ int main(void)
         on_cluster(an_entry_that_is_slow_on_every_node_is_no_stall),
         on_cluster(a_stalled_follower_is_no_target),
         on_cluster(a_peer_without_reports_is_a_target_but_no_witness),
+        on_cluster(a_planned_transfer_chooses_the_voter_that_has_applied_the_most),
+        on_cluster(a_halted_leader_chooses_the_voter_that_has_applied_the_most),
+        on_cluster(peers_without_reports_are_ranked_by_their_logs),
         on_cluster(an_unreachable_leader_chooses_a_reachable_voter),
         on_cluster(one_voter_that_reaches_the_leader_suffices),
         on_cluster(ports_that_all_close_and_open_change_nothing),
