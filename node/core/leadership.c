@@ -133,6 +133,15 @@ static bool is_recent(const struct step_down *event, uint64_t now_ms, uint64_t s
     return event->reason != STEP_DOWN_NONE && now_ms - event->at_ms < span_ms;
 }
 
+static bool may_step_down(const struct core *core, enum step_down_reason reason, uint64_t now_ms)
+{
+    const struct step_down *last = &core->fitness.last_step_down;
+    /* An election ignores client ports, so it can bring back the node that has just given way. */
+    bool is_same_port = reason == STEP_DOWN_PORT && last->reason == STEP_DOWN_PORT &&
+                        last->node_id == core->config.id;
+    return is_same_port || !is_recent(last, now_ms, STEP_DOWN_GAP_MS);
+}
+
 static void step_down(struct core *core, enum step_down_reason reason)
 {
     /* The voter that has applied the most is the least likely to stall next. One that sends no
@@ -162,14 +171,15 @@ void leadership_upkeep(struct core *core)
     replica_status_get(core->replica, &status);
     note_outcome(core, &status, now_ms);
     bool is_unreachable = is_port_at_fault(core, now_ms);
-    if (!core_leads(core) || is_recent(&core->fitness.last_step_down, now_ms, STEP_DOWN_GAP_MS) ||
+    if (!core_leads(core) ||
         is_recent(&core->leadership.attempt, now_ms,
                   (uint64_t)RETRY_TIMEOUTS * core->config.election_timeout_ms)) {
         return;
     }
-    if (fitness_state_stalled_ms(core) != 0 && !PLANTED(STALLED_STATE_LEADS_ON)) {
+    if (fitness_state_stalled_ms(core) != 0 && may_step_down(core, STEP_DOWN_STATE, now_ms) &&
+        !PLANTED(STALLED_STATE_LEADS_ON)) {
         step_down(core, STEP_DOWN_STATE);
-    } else if (is_unreachable) {
+    } else if (is_unreachable && may_step_down(core, STEP_DOWN_PORT, now_ms)) {
         step_down(core, STEP_DOWN_PORT);
     }
 }

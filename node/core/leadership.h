@@ -8,7 +8,7 @@
 #include "fitness.h"
 
 /* No leader steps down for this long after any member has. If the cause is the load, the next
- * leader would otherwise step down too. */
+ * leader would otherwise step down too. Only a node that gave way for its port may repeat that. */
 #define STEP_DOWN_GAP_MS 60000
 
 struct leadership {

@@ -243,6 +243,39 @@ static void leaders_step_down_at_most_once_a_minute(void **state)
     WORLD_UNTIL(world, 1000, world_leader(world) != second && world_leader(world) != 0);
 }
 
+/* Closes the leader's port, and makes it the leader again once it has given way. Returns its id. */
+static uint64_t bring_back_unreachable_leader(struct world *world)
+{
+    uint64_t closed = world_leader(world);
+    struct error why;
+    close_ports(world, PORT(closed));
+    WORLD_UNTIL(world, 3000, world_leader(world) != closed && world_leader(world) != 0);
+    world_go(world, 100);
+    assert_true(transfer(world, closed, &why));
+    WORLD_UNTIL(world, 500, world_leader(world) == closed);
+    return closed;
+}
+
+static void an_unreachable_node_gives_way_again_after_a_pause(void **state)
+{
+    struct world *world = *state;
+    uint64_t closed = bring_back_unreachable_leader(world);
+    uint64_t timeout_ms = core_of(world, closed)->config.election_timeout_ms;
+    assert_term_stays(world, 7 * timeout_ms);
+    WORLD_UNTIL(world, 4 * timeout_ms, world_leader(world) != closed && world_leader(world) != 0);
+}
+
+static void a_reopened_port_does_not_lift_the_limit_for_a_stalled_state(void **state)
+{
+    struct world *world = *state;
+    uint64_t leader = bring_back_unreachable_leader(world);
+    close_ports(world, 0);
+    stall_state(world, leader);
+    write_empty_entry(world);
+    assert_term_stays(world, 10000);
+    assert_true(core_is_stalled(core_of(world, leader)));
+}
+
 static void an_operator_can_move_a_stalled_leader_within_that_minute(void **state)
 {
     struct world *world = *state;
@@ -273,6 +306,8 @@ int main(void)
         on_cluster(one_voter_that_reaches_the_leader_suffices),
         on_cluster(ports_that_all_close_and_open_change_nothing),
         on_cluster(leaders_step_down_at_most_once_a_minute),
+        on_cluster(an_unreachable_node_gives_way_again_after_a_pause),
+        on_cluster(a_reopened_port_does_not_lift_the_limit_for_a_stalled_state),
         on_cluster(an_operator_can_move_a_stalled_leader_within_that_minute),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
