@@ -32,6 +32,14 @@ static bool takes_commands(const struct node *node)
                : !node->core.applier.facts.is_read_only && port_probes_leader_serves(&node->probes);
 }
 
+/* The age of the state is known from the moment at which the node first catches up with a leader.
+ * It stays known, so lag under load cannot make the health status flap. */
+static bool is_follower_ready(const struct node *node)
+{
+    uint64_t age_ms;
+    return core_state_age(&node->core, &age_ms) && forwarder_leader(node->peers.forwarder) != NULL;
+}
+
 void node_publish_health(struct node *node, bool serving)
 {
     node->metrics.takes_commands = serving && takes_commands(node);
@@ -50,7 +58,7 @@ void node_update_health(struct node *node)
     /* A joining node has no ledger until it has received a snapshot. */
     bool has_ledger = core_applied_index(&node->core) > 0;
     bool serving = has_ledger && core_can_serve(&node->core) && !fence_is_set(&node->peers.fence) &&
-                   (core_leads(&node->core) || forwarder_leader(node->peers.forwarder) != NULL);
+                   (core_leads(&node->core) || is_follower_ready(node));
     if (node->stopping.state != STOPPING_NONE) {
         return;
     }
