@@ -341,16 +341,17 @@ const hf_member *member_of(const hf_status *status, uint64_t node_id)
     return NULL;
 }
 
-/* Returns true if the node reports that it refuses commands or has damaged files. */
 static bool is_impaired(const struct nodes *nodes, uint64_t node_id)
 {
-    for (size_t i = 0; i < nodes->count; i++) {
-        const struct node_answer *answer = &nodes->items[i];
-        if (node_answered(answer) && answer->status->node_id == node_id) {
-            return answer->status->refuses[0] != '\0' || answer->status->damage_count > 0;
-        }
-    }
-    return false;
+    const hf_status *status = nodes_status_of(nodes, node_id);
+    return status == NULL || status->disk_stall[0] != '\0' || status->refuses[0] != '\0' ||
+           status->damage_count > 0;
+}
+
+static uint64_t progress_of(const struct nodes *nodes, const hf_member *member)
+{
+    const hf_status *status = nodes_status_of(nodes, member->node_id);
+    return status != NULL ? status->applied_index : member->match_index;
 }
 
 static bool is_better_voter(const struct nodes *nodes, const hf_member *a, const hf_member *b)
@@ -359,7 +360,7 @@ static bool is_better_voter(const struct nodes *nodes, const hf_member *a, const
     if (is_a_impaired != is_impaired(nodes, b->node_id)) {
         return !is_a_impaired;
     }
-    return a->match_index > b->match_index;
+    return progress_of(nodes, a) > progress_of(nodes, b);
 }
 
 uint64_t nodes_best_voter(const struct nodes *nodes, const hf_status *leader)

@@ -69,8 +69,9 @@ const char *nodes_endpoint_of(const struct nodes *nodes, uint64_t node_id);
 /* Returns the node's entry in the member list of `status`, or NULL if it is not a member. */
 const hf_member *member_of(const hf_status *status, uint64_t node_id);
 /* Returns the id of the best successor to `leader`, or 0 if there is none. The candidates are the
- * other voters that have contacted the leader. A candidate that refuses commands or has damaged
- * files ranks below all healthy ones. Among equals, the highest match index wins. */
+ * other voters that have contacted the leader. A candidate that did not answer, is stalled, refuses
+ * commands or has damaged files ranks below all healthy ones. Among equals, the highest applied
+ * index wins. The match index stands in for that of a node that did not answer. */
 uint64_t nodes_best_voter(const struct nodes *nodes, const hf_status *leader);
 
 #endif
