@@ -23,6 +23,29 @@ static size_t count_voters(const struct nodes *nodes, bool only_answered)
     return count;
 }
 
+/* Returns the leader that a voter follows but that did not answer, or 0. A node that starts no
+ * elections keeps naming a dead leader. A standby therefore does not count, and a voter, which may
+ * be abstaining, counts only while it is connected to its leader. */
+static uint64_t unreachable_leader(const struct nodes *nodes)
+{
+    const hf_status *most_current = nodes_most_current(nodes);
+    const hf_status *newest = NULL;
+    for (size_t i = 0; i < most_current->member_count; i++) {
+        const hf_member *member = &most_current->members[i];
+        const hf_status *status = nodes_status_of(nodes, member->node_id);
+        if (member->role != HF_ROLE_VOTER || status == NULL) {
+            continue;
+        }
+        const hf_member *leader = member_of(status, status->leader_id);
+        if (leader != NULL && leader->connected &&
+            nodes_status_of(nodes, leader->node_id) == NULL &&
+            (newest == NULL || status->term > newest->term)) {
+            newest = status;
+        }
+    }
+    return newest != NULL ? newest->leader_id : 0;
+}
+
 void leadership_append(struct buffer *line, const struct nodes *nodes)
 {
     const hf_status *leader = nodes_leader(nodes);
@@ -30,6 +53,7 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
     const hf_status *most_current = nodes_most_current(nodes);
     size_t voters = count_voters(nodes, false);
     size_t answered = count_voters(nodes, true);
+    uint64_t unreachable_id = unreachable_leader(nodes);
     if (most_current->fenced) {
         buffer_printf(line, "Node %" PRIu64 " is fenced: a recovery has replaced this cluster",
                       most_current->node_id);
@@ -53,15 +77,14 @@ void leadership_append(struct buffer *line, const struct nodes *nodes)
                       most_current->node_id,
                       most_current->removed_index != 0 ? "was removed from the cluster"
                                                        : "is waiting to be added to its cluster");
+    } else if (unreachable_id != 0) {
+        buffer_printf(line,
+                      "Node %" PRIu64 " is reported as the leader, but is unreachable from here",
+                      unreachable_id);
     } else if (answered <= voters / 2) {
         size_t needed = voters / 2 + 1;
         buffer_printf(line, "No quorum: %zu of %zu %s reachable, %zu needed", answered, voters,
                       readable_plural(voters, "voter", "voters"), needed);
-    } else if (most_current->leader_id != 0 &&
-               nodes_status_of(nodes, most_current->leader_id) == NULL) {
-        buffer_printf(line,
-                      "Node %" PRIu64 " is reported as the leader, but is unreachable from here",
-                      most_current->leader_id);
     } else {
         buffer_printf(line, "No leader: writes are unavailable until one is elected");
     }
