@@ -369,7 +369,9 @@ static void check_reachability(struct peers *peers, const struct replica_member 
         log_error("unreached", LOG_TEXT("listed", peers->core->address),
                   LOG_TEXT("message",
                            "this node can connect to its peers, but they cannot connect to it. If "
-                           "it has moved, restart it with its new address in --peer-address"));
+                           "its host name has a new IP address, wait for their DNS caches to "
+                           "expire. If the listed address is no longer right, restart it with its "
+                           "new address in --peer-address"));
     }
 }
 

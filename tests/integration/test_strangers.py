@@ -100,6 +100,7 @@ class Strangers(harness.TestCase):
         moved.start()
         entry = wait_until(lambda: moved.log_events("unreached"), lambda: f"it does not say that nobody reaches it: {cluster.describe()}", 20)[0]
         self.assertEqual((entry["level"], entry["listed"]), ("error", listed))
+        self.assertRegex(entry["message"], "wait for their DNS caches.*--peer-address")
         with self.assertRaises(grpc.RpcError) as caught:
             moved.stubs.ledger.GetStock(get_stock("sku"), timeout=seconds(5))
         self.assertIn(f"cannot reach this node at {listed}", caught.exception.details())
