@@ -7,3 +7,4 @@ foreach name : ['compose', 'helm', 'helm_safety']
 endforeach
 test('image_sources', python, args: files('test_image_sources.py'), suite: ['packages', 'scripts'], timeout: 60)
 test('library_sources', python, args: files('test_library_sources.py'), suite: ['packages', 'full'], env: integration_environment, timeout: 60)
+test('helm_hook', python, args: files('test_helm_hook.py'), suite: 'packages', timeout: 120)

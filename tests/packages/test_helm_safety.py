@@ -1,9 +1,6 @@
 #!/usr/bin/python3
 """What keeps an upgrade, an eviction or a restore from stopping a live cluster. The pods run as chart.py describes."""
 
-import json
-import subprocess
-
 import chart  # first: it finds the other modules
 
 # isort: split
@@ -123,44 +120,6 @@ class Checks(PodsCase):
         self.shop.pods["holdfast-1"].stop()
         wait_until(lambda: "LEADER" not in first.holdfast("cluster", "status"), "the first node loses the quorum", 30)
         self.assert_job(chart.hook("holdfast", {"replicas": 1}), 1, "would delete pod holdfast-1")
-
-    def assert_check(self, first: dict, later: dict, status: int, message: str) -> None:
-        """Real nodes are in these states only briefly, so a script prints them. A state is {node id: damage}."""
-        members = [
-            {"node_id": number + 1, "role": "VOTER", "peer_address": f"holdfast-{number}.nodes:7071"}
-            for number in range(3)
-        ]
-        directory = harness.WORK.new("bin")
-        for name, state in (("status", first), ("later", later)):
-            nodes = [
-                {"endpoint": "", "node_id": number, "state": "LEADER" if number == 1 else "FOLLOWER", "leader_id": 1}
-                | {"members": members, "damage": [{"kind": kind}] if kind else []}
-                for number, kind in state.items()
-            ]
-            (directory / name).write_text("\n".join(json.dumps(node, separators=(",", ":")) for node in nodes))
-        (directory / "holdfast").write_text("#!/bin/sh\ncat status && cp later status\n")
-        (directory / "holdfast").chmod(0o755)
-        names = {"RELEASE": "holdfast", "NODES": "nodes", "LAST_POD": "holdfast-2", "WAIT_SECONDS": "0"}
-        done = subprocess.run(
-            ["sh", harness.SOURCES / "packaging/helm/files/check-quorum.sh"],
-            cwd=directory,
-            env=names | {"PATH": f"{directory}:/usr/bin:/bin"},
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        self.assertEqual((done.returncode, message in done.stdout + done.stderr), (status, True), done)
-
-    def test_a_follower_that_has_lost_log_entries_is_not_available(self) -> None:
-        for kind, status, message in (("log", 0, "3 of 3 voters"), ("log-tail", 1, "voters are down: 2.")):
-            state = {1: "", 2: kind, 3: ""}
-            self.assert_check(state, state, status, message)
-
-    def test_a_rollback_is_refused_while_an_update_advances(self) -> None:
-        all_up, last_down, second_down = (dict.fromkeys(ids) for ids in ((1, 2, 3), (1, 2), (1, 3)))
-        self.assert_check(last_down, all_up, 1, "may still be advancing")
-        self.assert_check(all_up, second_down, 1, "may still be advancing")
-        self.assert_check(last_down, last_down, 0, "The update can begin")
 
     def test_a_standby_is_ready_only_if_a_voter_can_be_spared(self) -> None:
         first = self.install(chart.render("holdfast", {"replicas": 2}))

@@ -15,9 +15,18 @@ matching() {
     printf '%s\n' "$1" | grep -E "$2"
 }
 
-# Prints the ids of the nodes that know a leader, according to the status $1.
-ids_with_leader() {
-    matching "$1" '"leader_id":[1-9]' | sed 's/"members":.*//' | grep -o '"node_id":[0-9]*' | sort -u
+# Prints the numeric field $2 of each available node in the status $1. A node is available if it knows a leader, unless
+# it is receiving a snapshot, has lost log entries or has a stalled disk.
+of_available() {
+    matching "$1" '"leader_id":[1-9]' | grep -Ev '"fetching":[{]|"kind":"log-tail"|"disk_stall":"[^"]' |
+        sed -n -e 's/"members":.*//' -e "s/.*\"$2\":\([0-9]*\).*/\1/p" | sort -u
+}
+
+# Prints the applied indexes in the status $1 that are below the index $2.
+applied_below() {
+    for index in $(of_available "$1" applied_index); do
+        [ "$index" -ge "$2" ] || echo "$index"
+    done
 }
 
 # Nodes that answer without a leader may be in an election.
@@ -50,37 +59,54 @@ if [ -z "$leader" ]; then
     exit 0
 fi
 
-# A node that has lost log entries follows the leader, but does not vote.
-following=$(matching "$status" '"leader_id":[1-9]' | sed -e '/"fetching":{/d' -e '/"kind":"log-tail"/d' -e 's/"members":.*//')
+available=$(of_available "$status" node_id)
 voters=0
+up=0
 spared=0
 down=
 for id in $(matching "$members" '"role":"VOTER"' | sed 's/^{"node_id":\([0-9]*\).*/\1/'); do
     voters=$((voters + 1))
-    # The update begins with the last pod, and goes no further until that one is ready.
-    if matching "$following" "\"node_id\":$id," >/dev/null ||
-        matching "$members" "\"node_id\":$id,.*\"peer_address\":\"${LAST_POD}[.]" >/dev/null; then
-        spared=$((spared + 1))
+    if matching "$available" "^$id\$" >/dev/null; then
+        up=$((up + 1))
+    elif matching "$members" "\"node_id\":$id,.*\"peer_address\":\"${LAST_POD}[.]" >/dev/null; then
+        # The update begins with the last pod, and goes no further until that one is ready.
+        spared=1
     else
         down="$down $id"
     fi
 done
 
-if [ -n "$down" ] && [ $((spared - 1)) -le $((voters / 2)) ]; then
+if [ -n "$down" ] && [ $((up + spared - 1)) -le $((voters / 2)) ]; then
     refuse "restarting a pod would stop the cluster, because these of its $voters voters are down:$down. Repair or replace them first"
 fi
 if [ "$voters" -lt 3 ] && matching "$members" '"role":"STANDBY"' | grep -q "\"peer_address\":\"$RELEASE-[0-9]"; then
     refuse "restarting a pod would stop the cluster, which has fewer than three voters. Promote its standbys first"
 fi
 
-# An earlier update may be between two pods. It stops the next one soon after the previous one has rejoined.
-before=$(ids_with_leader "$status")
-deadline=$(($(date +%s) + WAIT_SECONDS))
+# An earlier update may be between two pods. It stops the next one soon after the previous one has caught up. A pod that
+# it has just restarted looks dead until the DNS caches expire, which commonly takes 30 seconds.
+watch_seconds=$WAIT_SECONDS
+[ "$up" -eq "$voters" ] || watch_seconds=$((3 * WAIT_SECONDS))
+advice="so an earlier update may still be advancing. Wait for kubectl rollout status statefulset/$RELEASE, and try again"
+committed=$(matching "$leader" '"commit_index":' | sed 's/.*"commit_index":\([0-9]*\).*/\1/')
+behind=$(applied_below "$status" "$committed")
+begun=$(date +%s)
+quiet_since=$begun
 while :; do
     sleep 0.5
-    if [ "$(ids_with_leader "$(holdfast cluster status -o json 2>/dev/null)")" != "$before" ]; then
-        refuse "a node has just stopped or rejoined, so an earlier update may still be advancing. Wait for kubectl rollout status statefulset/$RELEASE, and try again"
+    status=$(holdfast cluster status -o json 2>/dev/null)
+    now=$(date +%s)
+    if [ "$(of_available "$status" node_id)" != "$available" ]; then
+        refuse "a node has just stopped, stalled or rejoined, $advice"
     fi
-    [ "$(date +%s)" -lt "$deadline" ] || break
+    was_behind=$behind
+    behind=$(applied_below "$status" "$committed")
+    if [ "$behind" != "$was_behind" ]; then
+        if [ -n "$behind" ] && [ $((now - begun)) -gt "$watch_seconds" ]; then
+            refuse "a node is still catching up, $advice"
+        fi
+        quiet_since=$now
+    fi
+    [ $((now - quiet_since)) -lt "$watch_seconds" ] || break
 done
-echo "The update can begin: $spared of $voters voters are available."
+echo "The update can begin: $up of $voters voters are available."
