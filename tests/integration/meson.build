@@ -70,6 +70,8 @@ gate_cases = {
   'released_data': ['ReleasedDataOfPrevious'],
   'released_upgrade': ['FromPreviousRelease.test_there_and_back_under_load'],
   'rpcs': ['SetStock', 'Counts', 'AdjustStock', 'Approvals', 'Orders', 'Execute', 'Reads', 'EveryNode', 'ClusterService'],
+  'status_headline': ['ThroughOneNode.test_a_follower_names_its_leader'],
+  'successor': ['Backlog.test_transfer_leader'],
   'step_down': ['ClientPorts.test_a_leader_whose_certificate_names_the_wrong_host_steps_down'],
   'stalled_disk': ['Removal.test_a_removal_cannot_depend_on_a_stalled_disk'],
 }
@@ -211,6 +213,9 @@ foreach each : [
     ['failover', 180, 0],
     ['stalled_disk', 300, 0],
     ['step_down', 900, 0],
+    ['successor', 900, 0],
+    ['released_restart', 600, 0],
+    ['status_headline', 180, 1],
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],
   ]
