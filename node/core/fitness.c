@@ -6,6 +6,9 @@
 #include "base/planted.h"
 #include "core.h"
 
+/* Long enough for a member to apply a committed entry and to report that. */
+#define COMMIT_SAMPLE_MS (UINT64_C(2) * FITNESS_REPORT_MS)
+
 static uint64_t stalled_after_ms(const struct core *core)
 {
     return REPLICA_STALLED_TIMEOUTS * replica_stall_timeout_ms(core->replica);
@@ -100,8 +103,9 @@ bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why)
 uint64_t fitness_progress(const struct core *core, uint64_t id)
 {
     const struct peer_fitness *report = fitness_of(core, id);
-    return report != NULL && !PLANTED(TRANSFER_TO_LAGGARD) ? report->applied_index
-                                                           : replica_match_index(core->replica, id);
+    bool has_backlog = report != NULL && report->applied_index < core->fitness.older_commit_index &&
+                       !PLANTED(TRANSFER_TO_LAGGARD);
+    return has_backlog ? report->applied_index : replica_match_index(core->replica, id);
 }
 
 static const struct peer_probes *probes_of(const struct core *core, uint64_t id)
@@ -179,6 +183,11 @@ static void track_progress(struct core *core, uint64_t now_ms)
           !is_exempt && applied < status.commit_index && applied < status.durable_index,
           elapsed_ms);
     track(&fitness->commands, applied, core_leads(core) && applied < status.last_index, elapsed_ms);
+    if (now_ms - fitness->sampled_ms >= COMMIT_SAMPLE_MS) {
+        fitness->sampled_ms = now_ms;
+        fitness->older_commit_index = fitness->newer_commit_index;
+        fitness->newer_commit_index = status.commit_index;
+    }
 }
 
 uint64_t fitness_state_stalled_ms(const struct core *core)

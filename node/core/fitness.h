@@ -44,6 +44,10 @@ struct fitness {
     struct peer_probes probes; /* this node's own; set by the core's owner */
     uint64_t witnessed_index;  /* the highest applied index that another voter has reported */
     uint64_t upkeep_ms;
+    /* Two samples of the commit index. A member that keeps up has reported the older one. */
+    uint64_t older_commit_index;
+    uint64_t newer_commit_index;
+    uint64_t sampled_ms;
     struct standstill state;    /* the applied index, while committed entries wait */
     struct standstill commands; /* the applied index of a leader, while any entries wait */
     uint64_t sent_ms;
@@ -66,7 +70,8 @@ const struct peer_fitness *fitness_of(const struct core *core, uint64_t id);
 /* Returns false, and sets `why`, if the member reports that it is unfit. */
 bool fitness_may_lead(const struct core *core, uint64_t id, struct error *why);
 /* Ranks a member as this leader's successor, which serves only once it has applied the whole log.
- * Returns the member's applied index, or its match index if it sends no reports. */
+ * Returns the applied index of a member that reports a backlog. Otherwise returns the match index,
+ * which reveals a member that has failed since its last report. */
 uint64_t fitness_progress(const struct core *core, uint64_t id);
 
 enum reachability { REACHABILITY_UNKNOWN, REACHABLE, UNREACHABLE };

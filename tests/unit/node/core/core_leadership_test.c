@@ -157,7 +157,7 @@ static uint64_t make_one_follower_lag(struct world *world)
     uint64_t lagging = leader == 1 ? 2 : 1;
     stall_state(world, lagging);
     world_write(world, 3);
-    world_go(world, STALLED_MS / 3);
+    world_go(world, STALLED_MS / 2);
     assert_int_equal(world_status(world, lagging).last_index,
                      world_status(world, leader).last_index);
     return 6 - leader - lagging;
@@ -184,18 +184,24 @@ static void a_halted_leader_chooses_the_voter_that_has_applied_the_most(void **s
     WORLD_UNTIL(world, 500, world_leader(world) == current);
 }
 
-static void peers_without_reports_are_ranked_by_their_logs(void **state)
+static void a_voter_that_failed_after_its_last_report_is_not_chosen(void **state)
 {
     struct world *world = *state;
     uint64_t leader = world_leader(world);
     uint64_t behind = leader == 1 ? 2 : 1;
     struct error why;
-    world->sees = drop_reports;
-    world_go(world, REPLICA_STALL_MS);
     world->is_cut[behind] = true;
     world_write(world, 1);
     assert_true(transfer(world, 0, &why));
     assert_int_equal(world_status(world, leader).transferring_to, 6 - leader - behind);
+}
+
+static void peers_without_reports_are_ranked_by_their_logs(void **state)
+{
+    struct world *world = *state;
+    world->sees = drop_reports;
+    world_go(world, REPLICA_STALL_MS);
+    a_voter_that_failed_after_its_last_report_is_not_chosen(state);
 }
 
 static void an_unreachable_leader_chooses_a_reachable_voter(void **state)
@@ -301,6 +307,7 @@ int main(void)
         on_cluster(a_peer_without_reports_is_a_target_but_no_witness),
         on_cluster(a_planned_transfer_chooses_the_voter_that_has_applied_the_most),
         on_cluster(a_halted_leader_chooses_the_voter_that_has_applied_the_most),
+        on_cluster(a_voter_that_failed_after_its_last_report_is_not_chosen),
         on_cluster(peers_without_reports_are_ranked_by_their_logs),
         on_cluster(an_unreachable_leader_chooses_a_reachable_voter),
         on_cluster(one_voter_that_reaches_the_leader_suffices),
