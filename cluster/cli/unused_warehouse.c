@@ -37,21 +37,20 @@ static void refuse_arrival(const struct check *check)
 
 /* ---- orders ---- */
 
-/* Returns the units of the line that the command would move. */
+static bool reacquires(const hf_request *request, const hf_v1_order *order)
+{
+    return request->command.kind == HF_DEDUCT && (request->command.reacquire || request->force) &&
+           order->state != HF_STATE_ACTIVE;
+}
+
+/* Returns the units of the line that the command would move, apart from released ones. */
 static int64_t affected_units(const hf_request *request, const hf_v1_order *order,
                               const hf_v1_order_line *line)
 {
-    const hf_command *command = &request->command;
-    if (command->kind == HF_RETURN_ORDER) {
+    if (request->command.kind == HF_RETURN_ORDER) {
         return line->deducted - line->returned;
     }
-    bool reacquires = command->kind == HF_DEDUCT && (command->reacquire || request->force);
-    if (!reacquires || order->state == HF_STATE_ACTIVE) {
-        return line->open;
-    }
-    /* An order does not show which released units can be reacquired. Once a part has been sold,
-     * assume none, because this command may be the retry of that sale. */
-    return order->state == HF_STATE_RELEASED ? line->released : line->expired;
+    return reacquires(request, order) ? line->expired : line->open;
 }
 
 /* Returns the command for the lines in the warehouse, or NULL if there are none. */
@@ -85,7 +84,7 @@ static void refuse_whole_order(const struct check *check, const hf_v1_order *ord
     const char *command = command_for_lines(check, order);
     if (command == NULL) {
         cli_fail(check->cli, EXIT_CODE_USAGE,
-                 "the order has open units in warehouse %" PRIu32 ", but none in warehouse %" PRIu32
+                 "the order has units left in warehouse %" PRIu32 ", but none in warehouse %" PRIu32
                  ". For the whole order, omit --warehouse",
                  other, check->warehouse);
         return;
@@ -95,6 +94,30 @@ static void refuse_whole_order(const struct check *check, const hf_v1_order *ord
              ". For the whole order, omit it. For warehouse %" PRIu32
              " only, add your other options to this command: %s",
              other, check->warehouse, command);
+}
+
+/* Only the release that closed an order can be reacquired, and the order does not show which units
+ * that freed. Released units of another warehouse may therefore be unaffected. */
+static void compare_released_units(const struct check *check, const hf_v1_order *order)
+{
+    uint32_t other = 0;
+    bool has_own = false;
+    for (size_t i = 0; i < order->lines_count; i++) {
+        const hf_v1_order_line *line = order->lines[i];
+        if (line->expired > 0) {
+            return; /* no release closed this order */
+        }
+        if (line->released > 0 && line->warehouse == check->warehouse) {
+            has_own = true;
+        } else if (line->released > 0) {
+            other = line->warehouse;
+        }
+    }
+    if (other != 0 && !has_own && order->state == HF_STATE_RELEASED) {
+        refuse_whole_order(check, order, other);
+    } else if (other != 0) {
+        warn(check);
+    }
 }
 
 static void compare_order(const struct check *check, const hf_v1_order *order)
@@ -110,6 +133,9 @@ static void compare_order(const struct check *check, const hf_v1_order *order)
         }
     }
     if (other == 0) {
+        if (reacquires(check->request, order)) {
+            compare_released_units(check, order);
+        }
         return;
     }
     if (check->request->command.kind != HF_RETURN_ORDER) {

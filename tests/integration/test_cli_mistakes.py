@@ -81,14 +81,36 @@ class UnusedWarehouse(MistakeCase):
         self.batch("order reserve one B=2@2", "order reserve two A=1 B=2@2")
         self.applied_once("order deduct one --warehouse 2")
         self.applied_once("order release two B=2 --warehouse 2")
-        self.applied_once("order deduct two --warehouse 1 --force")
+        forced = self.form("order deduct two --warehouse 1 --force") + " --request-id forced"
+        self.quiet(forced)
+        # The closed order looks the same as one whose released units could still be sold.
+        self.assertIn("already applied", self.warned(forced, "the whole order"))
         self.applied_once("order release unknown --warehouse 2")
         self.assertIn("ORDER_NOT_FOUND", self.do(self.form("order deduct other --warehouse 2"), REFUSED).stdout)
 
-    def test_a_late_payment(self):
-        self.batch("order reserve o A=1 B=2@2", "order release o")
+    def test_a_late_payment_after_expiry(self):
+        self.batch("order reserve p A=1 B=2@2 --ttl 1s", "order release p A=1", "order reserve o A=1 B=2@2 --ttl 1s")
+        harness.wait_until(lambda: not any(self.levels("reserved").values()), "the holds to expire", 60)
         for option in ("--reacquire", "--force"):
             self.refused_twice(f"order deduct o --warehouse 2 {option}", "B=2@2")
+        self.quiet(self.form("order deduct p --warehouse 2 --reacquire"))
+        self.assertEqual(self.levels(), {"A": 100, "B@2": 98})
+
+    def test_a_late_payment_after_a_release(self):
+        self.batch("order reserve o B=2@2", "order release o")
+        for option in ("--reacquire", "--force"):
+            self.refused_twice(f"order deduct o --warehouse 1 {option}", "but none in warehouse 1")
+        self.applied_once("order deduct o --warehouse 2 --reacquire")
+
+    def test_a_late_payment_with_an_unknown_effect(self):
+        for order, first, levels in (
+            ("o", "order release o A=1", {"A": 100, "B@2": 98}),
+            ("p", "order deduct p B=1@2", {"A": 99, "B@2": 96}),
+        ):
+            with self.subTest(first):
+                self.batch(f"order reserve {order} A=1 B=2@2", first, f"order release {order}")
+                self.warned(self.form(f"order deduct {order} --warehouse 2 --reacquire"), "the whole order")
+                self.assertEqual(self.levels(), levels)
 
     def test_a_return(self):
         self.batch("order sell o A=1", "order sell p A=1", "order sell both A=1 B=1@2")
