@@ -107,28 +107,48 @@ static void find_skus(struct cli *cli, const hf_request *request, struct id_tabl
     }
 }
 
-/* Examines only as many SKUs as fit one read. In a mistyped warehouse, all of them are new. */
-static bool has_created_level(struct cli *cli, const hf_request *request, const hf_result *result,
-                              uint32_t warehouse)
+/* Adds the stock levels among `keys` that the command created. Callers pass only as many keys as
+ * fit one read, which is enough because all stock levels of a mistyped warehouse are new. */
+static void add_created(struct new_levels *levels, struct cli *cli, const hf_result *result,
+                        const hf_stock_key *keys, size_t count)
+{
+    hf_stock_list *list = NULL;
+    if (count > 0 && CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list)) >= 0) {
+        for (size_t i = 0; i < list->count; i++) {
+            if (list->items[i].verdict == HF_OK && is_created_by(&list->items[i].stock, result)) {
+                new_levels_add(levels, list->items[i].stock.warehouse);
+            }
+        }
+    }
+    hf_free(list);
+}
+
+static void add_destination(struct new_levels *levels, struct cli *cli, const hf_request *request,
+                            const hf_result *result, uint32_t warehouse)
 {
     struct id_table skus = {0};
     hf_stock_key keys[LIMIT_PAGE_ROWS];
-    hf_stock_list *list = NULL;
     uint32_t count = 0;
-    bool is_found = false;
     find_skus(cli, request, &skus);
     for (; count < skus.count && count < LIMIT_PAGE_ROWS; count++) {
         keys[count] = (hf_stock_key){id_table_text(&skus, count), warehouse};
     }
-    if (count > 0 && CLI_CALL(cli, hf_get_stocks(cli->client, keys, count, NULL, &list)) >= 0) {
-        for (size_t i = 0; i < list->count && !is_found; i++) {
-            is_found =
-                list->items[i].verdict == HF_OK && is_created_by(&list->items[i].stock, result);
+    add_created(levels, cli, result, keys, count);
+    id_table_free(&skus);
+}
+
+/* With --force, a line creates the stock level that it takes units from. */
+static void add_forced_lines(struct new_levels *levels, struct cli *cli, const hf_command *command,
+                             const hf_result *result)
+{
+    hf_stock_key keys[LIMIT_PAGE_ROWS];
+    size_t count = 0;
+    for (size_t i = 0; i < command->line_count && count < LIMIT_PAGE_ROWS; i++) {
+        if (command->lines[i].warehouse > 1) {
+            keys[count++] = (hf_stock_key){command->lines[i].sku, command->lines[i].warehouse};
         }
     }
-    hf_free(list);
-    id_table_free(&skus);
-    return is_found;
+    add_created(levels, cli, result, keys, count);
 }
 
 void warn_about_new_levels(struct cli *cli, const hf_request *request, const hf_result *result)
@@ -141,8 +161,11 @@ void warn_about_new_levels(struct cli *cli, const hf_request *request, const hf_
     stdout_flush();
     if (result->stock != NULL && is_created_by(result->stock, result)) {
         new_levels_add(&levels, result->stock->warehouse);
-    } else if (destination > 1 && has_created_level(cli, request, result, destination)) {
-        new_levels_add(&levels, destination);
+    } else if (destination > 1) {
+        add_destination(&levels, cli, request, result, destination);
+    }
+    if (request->force) {
+        add_forced_lines(&levels, cli, &request->command, result);
     }
     new_levels_report(&levels, cli);
 }

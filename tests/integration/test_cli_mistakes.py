@@ -246,6 +246,8 @@ class Names(MistakeCase):
                 "transfer receive t --to",
                 "order return p A=1 --as damaged --to",
                 "stock set A 1 --warehouse",
+                "order sell till A=1 --force --warehouse",
+                "order reserve market A=1 --force --confirm --warehouse",
                 "stock transfer A=1 --to",
                 "transfer ship u A=1 --to",
                 f"import {store} --warehouse",
@@ -257,6 +259,7 @@ class Names(MistakeCase):
             self.assertIn(f"A@{number}", self.levels())
         self.warned(f"import {store} --dry-run --warehouse 99", "warehouse 99 is not registered")
         self.quiet("order return p --to 22")
+        self.quiet("order sell known A=1@22 NEW=1@2 --force")
         self.quiet("stock set A 9 --warehouse 22")
         self.quiet("stock transfer A=1 --to 2")
         self.write("sku,warehouse,on_hand\nA,Harbour,1\n")
