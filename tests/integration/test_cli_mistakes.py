@@ -10,16 +10,21 @@ from unittest import mock
 
 import harness
 from import_case import DONE, REFUSED, USAGE, ImportCase
+from secured_node import SecuredNode
 
 sys.path.append(str(harness.SOURCES / "tests" / "manual"))
 from mistakes import warnings_in
 
+DENIED = 3
 STORE = "sku,on_hand\nA,7\n"
 
 
 class MistakeCase(ImportCase):
     def setUp(self):
         super().setUp()
+        self.add_stock()
+
+    def add_stock(self):
         self.batch(
             "warehouse put 1 --name Main",
             "warehouse put 2 --name Store",
@@ -355,6 +360,45 @@ class FailedLookups(MistakeCase):
             self.quiet("stock list --warehouse 99")
             self.quiet("stock set A 1 --warehouse 22")
         self.assertEqual(self.levels(), {"A": 104, "A@22": 1, "B@2": 99})
+
+
+class ScopedUser(MistakeCase):
+    def setUp(self):
+        self.node = SecuredNode(self)
+        self.endpoints, self.directory = self.node.address, self.node.directory
+        self.environment = {"HOLDFAST_TOKEN": self.node.admin}
+        self.add_stock()
+
+    def use_role(self, role):
+        self.environment = {"HOLDFAST_TOKEN": self.node.add_token("ann", role)}
+
+    def test_a_warehouse_without_lines(self):
+        self.batch("order reserve own B=1@2", "order reserve both A=1 B=2@2", "transfer ship t A=5 --to 2")
+        self.use_role("stock@2")
+        self.refused("transfer receive t --warehouse 3", "--to 3")
+        self.quiet("transfer receive t --warehouse 2")
+        self.use_role("sell@2")
+        self.quiet("order deduct own --warehouse 2")
+        self.assertEqual(self.node.denied_calls(), {})
+        self.assertIn("specify the lines", self.do("order release both --warehouse 2", DENIED).stderr)
+        self.assertEqual(self.levels("reserved"), {"A@2": 0, "B@2": 2})
+
+    def test_names_outside_the_scope(self):
+        self.use_role("read@2")
+        self.warned("lot list A", 'SKU "A" is unknown, or outside your scope')
+        self.quiet("lot list B --warehouse 2")
+        self.use_role("read:B")
+        self.warned("lot list B L1", 'lot "L1" is unknown, or outside your scope')
+        self.warned("stock list --warehouse 99", 'warehouse "99" is unknown, or outside your scope')
+        self.assertEqual(self.node.denied_calls(), {})
+
+    def test_new_stock(self):
+        self.use_role("stock@22")
+        self.warned("stock set A 1 --warehouse 22", "warehouse 22 is not registered")
+        self.use_role("stock@2")
+        self.quiet("stock set A 1 --warehouse 2")
+        self.quiet("transfer ship t B=1@2 --to 23")  # the user may not read the destination
+        self.assertEqual(self.levels(), {"A@2": 1, "B@2": 99})
 
 
 class AdminToken(harness.TestCase):
