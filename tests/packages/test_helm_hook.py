@@ -21,10 +21,14 @@ DOWN = None
 STALLED = {"disk_stall": "the log has made no progress for 4 s"}
 
 
-def status_lines(nodes):
+def status_lines(nodes, pods, standbys):
     """Each node is DOWN, or the fields in which it differs from a healthy one. The first one leads."""
     members = [
-        {"node_id": number + 1, "role": "VOTER", "peer_address": f"holdfast-{number}.nodes:7071"}
+        {
+            "node_id": number + 1,
+            "role": "STANDBY" if number + 1 in standbys else "VOTER",
+            "peer_address": f"holdfast-{number}.nodes:7071" if number < pods else "holdfast-2.elsewhere:7071",
+        }
         for number in range(len(nodes))
     ]
     for number, fields in enumerate(nodes, 1):
@@ -35,17 +39,21 @@ def status_lines(nodes):
 
 
 class Hook(unittest.TestCase):
-    def check(self, nodes_at, status, message):
-        """`nodes_at` returns the nodes at a given second. Returns the seconds that the check took."""
+    def check(self, nodes_at, status, message, external=0, standbys=()):
+        """`nodes_at` returns the nodes at a given second. Returns the seconds that the check took.
+
+        The last `external` nodes are not pods of the release. `standbys` holds node ids.
+        """
+        pods = len(nodes_at(0)) - external
         with tempfile.TemporaryDirectory() as name:
             directory = pathlib.Path(name)
             (directory / "clock").write_text("0\n")
             for second in range(0, DEADLINE_SECONDS, POLL_SECONDS):
-                (directory / f"status-{second}").write_text("\n".join(status_lines(nodes_at(second))))
+                (directory / f"status-{second}").write_text("\n".join(status_lines(nodes_at(second), pods, standbys)))
             for program, text in PROGRAMS.items():
                 (directory / program).write_text(f"#!/bin/sh\n{text}\n")
                 (directory / program).chmod(0o755)
-            environment = {"RELEASE": "holdfast", "NODES": "nodes", "LAST_POD": f"holdfast-{len(nodes_at(0)) - 1}"}
+            environment = {"RELEASE": "holdfast", "NODES": "nodes", "LAST_POD": f"holdfast-{pods - 1}"}
             environment |= {"WAIT_SECONDS": "20", "PATH": f"{directory}:/usr/bin:/bin"}
             done = subprocess.run(
                 ["sh", SCRIPT], cwd=directory, env=environment, capture_output=True, text=True, check=False
@@ -77,6 +85,26 @@ class Hook(unittest.TestCase):
         self.assertEqual(self.check(lambda _: (UP, UP, DOWN), 0, "2 of 3 voters"), 60)
         self.assertEqual(self.check(lambda _: (UP, UP, STALLED), 0, "2 of 3 voters"), 60)
         self.check(lambda _: (UP, UP, {"applied_index": 7, "damage": [{"kind": "state"}]}), 0, "The update can begin")
+
+    def test_a_last_pod_that_stalls_intermittently_can_be_rolled_back(self):
+        self.check(lambda second: (UP, UP, STALLED if second % 10 else UP), 0, "3 of 3 voters")
+        self.check(lambda second: (UP, UP, UP if second % 10 else STALLED), 0, "2 of 3 voters")
+        self.check(lambda second: (UP, UP, (UP if second % 10 else STALLED) | {"applied_index": 7}), 0, "2 of 3 voters")
+
+    def test_an_update_that_resumes_after_a_stall_is_noticed(self):
+        self.check(lambda second: (UP, DOWN if second > 40 else UP, UP if second > 30 else STALLED), 1, "just stopped")
+
+    def test_only_voters_and_pods_of_the_release_are_watched(self):
+        def catching_up(second):
+            return UP, UP, UP, {"applied_index": second}
+
+        def stopping(second):
+            return UP, UP, UP, DOWN if second > 10 else UP
+
+        for nodes_at in (catching_up, stopping):
+            self.assertEqual(self.check(nodes_at, 0, "3 of 3 voters", external=1, standbys=[4]), 20)
+            self.check(nodes_at, 1, "may still be advancing", external=1)
+            self.check(nodes_at, 1, "may still be advancing", standbys=[4])
 
     def test_an_update_that_waits_for_a_pod_to_catch_up_is_noticed(self):
         def caught_up_late(second):

@@ -29,6 +29,18 @@ applied_below() {
     done
 }
 
+# Prints a pattern for the status lines of the members that match $1. No node has the id 0.
+status_pattern() {
+    ids=$(matching "$members" "$1" | sed 's/^{"node_id":\([0-9]*\).*/|\1/' | tr -d '\n')
+    echo "^[{][^{]*\"node_id\":(0$ids),"
+}
+
+# Prints the part of the status $1 that can reveal an advancing update: the voters and the release's pods. It omits a
+# stall of the last pod, which may come and go, and may be the reason for a rollback.
+watched() {
+    matching "$1" "$watched_pattern" | sed -E "/$last_pod_pattern/"'s/"disk_stall":"[^"]*"/"disk_stall":""/'
+}
+
 # Nodes that answer without a leader may be in an election.
 for pause in 2 4 0; do
     status=$(holdfast cluster status -o json)
@@ -89,12 +101,16 @@ watch_seconds=$WAIT_SECONDS
 [ "$up" -eq "$voters" ] || watch_seconds=$((3 * WAIT_SECONDS))
 advice="so an earlier update may still be advancing. Wait for kubectl rollout status statefulset/$RELEASE, and try again"
 committed=$(matching "$leader" '"commit_index":' | sed 's/.*"commit_index":\([0-9]*\).*/\1/')
+watched_pattern=$(status_pattern "\"role\":\"VOTER\"|\"peer_address\":\"$RELEASE-[0-9]+[.]$NODES:")
+last_pod_pattern=$(status_pattern "\"peer_address\":\"${LAST_POD}[.]$NODES:")
+status=$(watched "$status")
+available=$(of_available "$status" node_id)
 behind=$(applied_below "$status" "$committed")
 begun=$(date +%s)
 quiet_since=$begun
 while :; do
     sleep 0.5
-    status=$(holdfast cluster status -o json 2>/dev/null)
+    status=$(watched "$(holdfast cluster status -o json 2>/dev/null)")
     now=$(date +%s)
     if [ "$(of_available "$status" node_id)" != "$available" ]; then
         refuse "a node has just stopped, stalled or rejoined, $advice"
