@@ -418,6 +418,21 @@ static void print_leader(struct cli *cli, const hf_leadership *leadership)
     }
 }
 
+/* Returns the best successor to `leader`, or 0. Warns if that node did not answer, because the
+ * leader's status does not show how much a follower has applied. */
+static uint64_t choose_successor(const struct nodes *nodes, const hf_status *leader)
+{
+    uint64_t id = nodes_best_voter(nodes, leader);
+    if (id != 0 && nodes_status_of(nodes, id) == NULL) {
+        fprintf(stderr,
+                "warning: node %" PRIu64 " was chosen as the next leader, but is unreachable from "
+                "here, so it may be lagging or unable to serve. To choose another voter, run: "
+                "holdfast cluster transfer-leader ID\n",
+                id);
+    }
+    return id;
+}
+
 /* Chooses the new leader if the operator named none. The choice is made here so that the request
  * can name a node. A request that names none is unsafe to retry, because the retry could transfer
  * leadership a second time. Stores 0 in `*to` if no candidate is known. The current leader then
@@ -429,7 +444,7 @@ static bool choose_leader(struct cli *cli, uint64_t *to)
         return false;
     }
     const hf_status *leader = nodes_leader(&nodes);
-    *to = leader != NULL ? nodes_best_voter(&nodes, leader) : 0;
+    *to = leader != NULL ? choose_successor(&nodes, leader) : 0;
     nodes_free(&nodes);
     return true;
 }
@@ -475,7 +490,7 @@ static bool transfer_leadership_from(struct cli *cli, uint64_t id)
     }
     const hf_status *leader = nodes_leader(&nodes);
     bool is_leader = leader != NULL && leader->node_id == id;
-    uint64_t to = is_leader ? nodes_best_voter(&nodes, leader) : 0;
+    uint64_t to = is_leader ? choose_successor(&nodes, leader) : 0;
     nodes_free(&nodes);
     if (!is_leader) {
         return true;

@@ -6,6 +6,7 @@
 #include "leadership.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "output/readable.h"
 
@@ -23,9 +24,19 @@ static size_t count_voters(const struct nodes *nodes, bool only_answered)
     return count;
 }
 
+static bool has_lost_entries(const hf_status *status)
+{
+    for (size_t i = 0; i < status->damage_count; i++) {
+        if (strcmp(status->damage[i].kind, "log-tail") == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the leader that a voter follows but that did not answer, or 0. A node that starts no
- * elections keeps naming a dead leader. A standby therefore does not count, and a voter, which may
- * be abstaining, counts only while it is connected to its leader. */
+ * elections keeps naming a former leader, so a standby or a voter that has lost log entries does
+ * not count. Any other voter counts only while it is connected to its leader. */
 static uint64_t unreachable_leader(const struct nodes *nodes)
 {
     const hf_status *most_current = nodes_most_current(nodes);
@@ -33,7 +44,7 @@ static uint64_t unreachable_leader(const struct nodes *nodes)
     for (size_t i = 0; i < most_current->member_count; i++) {
         const hf_member *member = &most_current->members[i];
         const hf_status *status = nodes_status_of(nodes, member->node_id);
-        if (member->role != HF_ROLE_VOTER || status == NULL) {
+        if (member->role != HF_ROLE_VOTER || status == NULL || has_lost_entries(status)) {
             continue;
         }
         const hf_member *leader = member_of(status, status->leader_id);

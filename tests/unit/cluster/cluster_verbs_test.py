@@ -194,6 +194,13 @@ class Cluster(unittest.TestCase):
         self.assertIn(b"No leader: writes are unavailable", self.run_on("status", 1, form="table", **members).stdout)
         self.assertIn(b"Node 1 is the leader; commands are accepted.", self.run_on("status", 3, form="table", STAND_IN_LEADER="1", **members).stdout)
 
+    def test_status_ignores_the_leader_of_a_voter_that_has_lost_entries(self):
+        environment = {"STAND_IN_MEMBERS": "3,2,4", "STAND_IN_FOLLOWS": "2"}
+        result = self.run_on("status", 3, form="table", **environment)
+        self.assertIn(b"Node 2 is reported as the leader", result.stdout)
+        result = self.run_on("status", 3, form="table", STAND_IN_CUT_OFF="1", **environment)
+        self.assertIn(b"No quorum: 1 of 3 voters reachable", result.stdout)
+
     def test_who_is_no_member_knows_no_cluster(self):
         """It would take the others for silent, and nothing that is compared for equal."""
         for outsider, word in (("removed", b"ode 1 was removed from the cluster; query a current member instead"),
@@ -302,6 +309,18 @@ class Cluster(unittest.TestCase):
         self.assertIn(b"node 3 is the leader (term 4)", self.members("transfer-leader", "3").stdout)
         self.assertIn(b"is already the leader", self.members("transfer-leader", "1").stdout)
         self.assertEqual(self.members("transfer-leader", "4").returncode, 1)
+
+    def test_transfer_leader_prefers_a_healthy_voter_at_the_same_index(self):
+        for condition, port, successor in (("healthy", 17, 2), ("silent", 2, 3), ("stalled", 19, 3)):
+            with self.subTest(condition):
+                result = self.run_on("transfer-leader", 1, STAND_IN_MEMBERS=f"1,{port},3", STAND_IN_LEADER="1")
+                self.assertEqual((lines_of(result)[0]["leader_id"], result.stderr), (successor, b""))
+
+    def test_a_transfer_through_a_tunnel_succeeds_with_a_warning(self):
+        for command in (["transfer-leader"], ["remove", "1"]):
+            result = self.members(*command, ports=[1], STAND_IN_MEMBERS="1,2,4", STAND_IN_LEADER="1")
+            self.assertEqual(result.returncode, 0, result.stderr)
+            self.assertIn(b"warning: node 2 was chosen as the next leader, but is unreachable", result.stderr)
 
     def test_upgrade(self):
         self.assertEqual(lines_of(self.members("upgrade", "-o", "json")), [{"ledger_version": 3, "unchanged": False, "log_index": 99}])

@@ -13,7 +13,7 @@
  * the others, where it may; port 13 has passed what is less than 100. STAND_IN_MEMBERS: the ports
  * of the members, ids from 1; STAND_IN_LEADER: one of them. Any other port is then no member's, and
  * tells of them. STAND_IN_OUTSIDER: each node was removed from such a cluster, or (waits) is in
- * none.
+ * none. Port 19 has a stalled disk. STAND_IN_FOLLOWS: the id of the leader that the members name.
  */
 #include <assert.h>
 #include <holdfast/holdfast.h>
@@ -262,7 +262,8 @@ static size_t fill_members(void)
                                      .peer_address = "127.0.0.1:9",
                                      .client_address = member_addresses[count],
                                      .connected = true,
-                                     .match_index = 12};
+                                     .match_index = 12,
+                                     .heard = port != 0};
     }
     return count;
 }
@@ -271,6 +272,9 @@ static size_t fill_members(void)
 static void fill_member_status(hf_status *status, size_t count, int port)
 {
     const char *leader = getenv("STAND_IN_LEADER");
+    const char *follows = getenv("STAND_IN_FOLLOWS");
+    status->leader_id = follows != NULL ? strtoull(follows, NULL, 10) : 0;
+    status->applied_index = status->last_index;
     status->node_id = OUTSIDER_ID;
     for (size_t i = 0; i < count; i++) {
         if (port_of(members[i].client_address) == port) {
@@ -321,7 +325,7 @@ hf_verdict hf_get_status(hf_client *client, const char *endpoint, const hf_call_
                           .split_brain = "",
                           .duplicate_node = "",
                           .possible_loss = "",
-                          .disk_stall = "",
+                          .disk_stall = port == 19 ? "the log has made no progress" : "",
                           .command_stall = "",
                           .unreachable_ports = "",
                           .step_down = "",
