@@ -176,7 +176,8 @@ def main():
         with new_node(options.days) as probed:
             print(json.dumps(age(probed, options.days, options.daily_orders)), flush=True)
             if options.replay:
-                print(json.dumps(aged_midnight.run(probed, options.replay, options.due)), flush=True)
+                aged_midnight.grow_to_three_nodes(probed)
+                print(json.dumps(aged_midnight.run(probed.cluster, options.replay, options.due)), flush=True)
     if "due" in options.only:
         for kind in ("quotas", "lots", "limits", "holds"):
             costs = {count: cost_of_due_records(kind, count) for count in (options.due // 10, options.due)}

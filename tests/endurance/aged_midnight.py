@@ -59,6 +59,7 @@ def holdfast(cluster, *arguments):
 
 def grow_to_three_nodes(probed):
     cluster = probed.cluster
+    probed.execute([command("change_settings", largest_adjustment=0, larger_adjustments_wait=False)])
     probed.advance(-probed.probe.offset_s)
     probed.write_entries(1000)
     probed.stop()
@@ -75,25 +76,21 @@ def grow_to_three_nodes(probed):
     cluster.wait_settled()
 
 
-def schedule(client, skus):
-    """Gives each SKU a quota and a lot, and returns the time at which they all start and expire."""
-    began = time.time()
-    execute(client, (command("set_stock", sku=sku, on_hand=0) for sku in skus))
-    due_s = int(time.time() + 4 * (time.time() - began)) + 30
+def schedule(client, skus, due_s):
+    """Gives each SKU a quota that starts at due_s, and a lot that expires then."""
     lots = [dated_lot("midnight", 5, due_s)]
     period = {"starts_at": {"seconds": due_s}, "ends_at": {"seconds": due_s + DAY}}
     execute(client, (command("set_stock", sku=sku, on_hand=10, lots=lots) for sku in skus))
     execute(client, (command("put_quota", sku=sku, channel="app", quantity=2, **period) for sku in skus))
-    return due_s
 
 
-def run(probed, orders_file, levels):
-    cluster = probed.cluster
-    probed.execute([command("change_settings", largest_adjustment=0, larger_adjustments_wait=False)])
-    grow_to_three_nodes(probed)
+def run(cluster, orders_file, levels):
     client = Client([cluster.leader().client_address], attempt_timeout=60)
-    skus = [f"midnight-{i:06}" for i in range(levels)]
-    due_s = schedule(client, skus)
+    began = time.time()
+    schedule(client, [f"rehearsal-{i:06}" for i in range(levels // 10)], int(began) + DAY)
+    due_s = int(time.time() + 20 * (time.time() - began)) + 60  # twice what the rehearsal predicts
+    skus = [f"campaign-{i:06}" for i in range(levels)]
+    schedule(client, skus, due_s)
     for node in cluster.followers():  # the leader has just sent snapshots, so it may refuse to take one
         node.stubs.cluster.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=600)
     assert time.time() < due_s - LEAD_S, "the machine slowed down, so the records were due before the replay"
