@@ -112,7 +112,8 @@ def cost_of_due_records(kind, count):
                     command("deduct_now", order_id=sku, lines=lines_of([sku]), purchase_limits=[{"key": sku, **limit}])
                     for sku in skus
                 )
-            probed.flush()
+            probed.stop()  # after a mere flush, only the smaller ledger would still be in its memtable
+            probed.start()
         before_s = probed.process_s()
         with probed.measuring("sweeps"):
             probed.advance(2 * HOUR)
