@@ -59,6 +59,7 @@ class Unverified(FeedCase):
         check = self.holdfast("report", "expiring", "-", "--date-check")
         self.assertEqual(check.stdout, f"warehouse,sku,sellable,expires\n1,A,10,{day(-3)}\n")
         self.assertRegex(check.stderr, "on the books, such as OLD of B in warehouse 1.*--within 0d")
+        self.do("stock set C 1 --warehouse 2")  # an unknown warehouse has a warning of its own
         for elsewhere in ("--warehouse 2", "--sku-prefix A"):
             self.assertNotIn("warning", self.do(f"report expiring --date-check {elsewhere}"))
         self.do("stock adjust B -6 --lot OLD --reason EXPIRED")
