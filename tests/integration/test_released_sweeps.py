@@ -24,25 +24,26 @@ class MixedCluster(harness.TestCase):
         reply = self.client.call("Execute", api.ExecuteRequest(commands=commands, **options), timeout=120)
         return [api.Verdict.Name(result.verdict) for result in reply.results]
 
-    def for_each_sku(self, kind, fields_of):
-        for first in range(0, len(SKUS), 200):
+    def for_each_sku(self, skus, kind, fields_of):
+        for first in range(0, len(skus), 200):
             commands = [
-                {kind: {"request_id": str(uuid.uuid4()), **fields_of(sku)}} for sku in SKUS[first : first + 200]
+                {kind: {"request_id": str(uuid.uuid4()), **fields_of(sku)}} for sku in skus[first : first + 200]
             ]
             self.assertEqual(set(self.execute(commands)), {"OK"})
 
-    def schedule(self):
-        """Returns the time at which each SKU's quota starts, and its lot, hold and purchase limit end."""
-        began = time.time()
-        self.for_each_sku("set_stock", lambda sku: {"sku": sku, "on_hand": 100})
-        due = {"seconds": int(time.time() + 10 * (time.time() - began)) + 20}
+    def schedule(self, skus, due):
+        """At the time `due`, each SKU's quota starts, and its lots, hold and purchase limit end."""
+        self.for_each_sku(skus, "set_stock", lambda sku: {"sku": sku, "on_hand": 100})
         date = time.strftime("%Y-%m-%d", time.gmtime(due["seconds"] - 1))
         # Several lots in each stock level spread their sweep over 60 entries.
         lots = [{"lot": lot, "quantity": 1, "expires": date, "expires_at": due} for lot in "abcdefgh"]
         delivery = {"warehouse": 2, "on_hand": 8, "lots": lots}  # the other sweeps would refresh lots in warehouse 1
-        self.for_each_sku("set_stock", lambda sku: {"sku": sku, **delivery})
-        self.for_each_sku("put_quota", lambda sku: {"sku": sku, "channel": "app", "quantity": 2, "starts_at": due})
+        self.for_each_sku(skus, "set_stock", lambda sku: {"sku": sku, **delivery})
         self.for_each_sku(
+            skus, "put_quota", lambda sku: {"sku": sku, "channel": "app", "quantity": 2, "starts_at": due}
+        )
+        self.for_each_sku(
+            skus,
             "reserve",
             lambda sku: {
                 "order_id": sku,
@@ -51,7 +52,6 @@ class MixedCluster(harness.TestCase):
                 "purchase_limits": [{"key": sku, "maximum": 1, "until": due}],
             },
         )
-        return due
 
     def lot_rows(self, sku, due):
         return self.client.call("ListHistory", api.ListHistoryRequest(sku=sku, warehouse=2, since=due)).rows
@@ -76,7 +76,10 @@ class MixedCluster(harness.TestCase):
         self.client = Client([cluster.leader().client_address], attempt_timeout=60)
         self.addCleanup(self.client.close)
         restarted = next(node for node in cluster.followers() if node is not cluster.nodes[0])
-        due = self.schedule()
+        began = time.time()
+        self.schedule([f"rehearsal-{sku}" for sku in SKUS[::10]], {"seconds": int(began) + 3600})
+        due = {"seconds": int(time.time() + 20 * (time.time() - began)) + 40}  # twice what the rehearsal predicts
+        self.schedule(SKUS, due)
         lines = [{"sku": sku, "quantity": 1} for sku in SKUS[:1500]]
         self.assertEqual(self.execute([{"reserve": {"order_id": "large", "lines": lines, "confirm": True}}]), ["OK"])
 
