@@ -286,7 +286,10 @@ class Copies(SafetyCase):
         cluster, index = self.archive_a_wrong_record()
         scratch = WORK.new("scratch")
         program = WORK.new("program") / "holdfastd"
-        program.write_text(f'#!/bin/sh\n"{harness.HOLDFASTD}" "$@"\nexec sleep 600\n')
+        # The archiver kills only the wrapper, so holdfastd must have exited before the wrapper prints its output.
+        program.write_text(
+            f'#!/bin/sh\n[ -e "$0.out" ] || "{harness.HOLDFASTD}" "$@" >"$0.out"\ncat "$0.out"\nexec sleep 600\n'
+        )
         program.chmod(0o755)
         archiver = self.archiver(cluster, *PRUNING, "--holdfastd", program, "--scratch", scratch)
         archiver.wait_log("cannot be restored. It came from node 1")
