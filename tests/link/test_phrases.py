@@ -28,6 +28,8 @@ RELEASED = {
 }
 # These are defined in raft/include/raft/message.h and proto/methods.toml.
 DEFINED_ELSEWHERE = (" is registered with incarnation ", "specify sku_prefix and warehouse")
+# The command line also searches messages for the name of an option and for the path of a field.
+NAMES = ("run holdfastd --force-new-cluster", "commands[%u]")
 
 
 class Phrases(unittest.TestCase):
@@ -39,7 +41,8 @@ class Phrases(unittest.TestCase):
 
     def test_the_node_contains_them(self):
         program = NODE.read_bytes()
-        missing = [phrase for phrase in (*RELEASED.values(), *DEFINED_ELSEWHERE) if phrase.encode() not in program]
+        phrases = (*RELEASED.values(), *DEFINED_ELSEWHERE, *NAMES)
+        missing = [phrase for phrase in phrases if phrase.encode() not in program]
         self.assertEqual(missing, [])
 
     def test_the_chart_matches_no_others(self):
