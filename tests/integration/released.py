@@ -66,7 +66,9 @@ class Release:
 
 def _git(*arguments, **options):
     # The checkout may be another user's, as in a container: git would not look at it then.
-    command = ["git", "-c", f"safe.directory={harness.SOURCES}", "-C", str(harness.SOURCES), *arguments]
+    command = ["git", "-c", f"safe.directory={harness.SOURCES}", "-C", str(harness.SOURCES)]
+    # Earlier releases have no line-ending rules, so `git archive` would give their scripts CRLF endings.
+    command += ["-c", "core.autocrlf=false", *arguments]
     return subprocess.run(command, stdin=subprocess.DEVNULL, stderr=subprocess.PIPE, check=False, **options)
 
 
