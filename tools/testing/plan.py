@@ -68,7 +68,7 @@ PARTS = {
     "simulation": Part(PLAIN, ("sim", "model"), steps={"gcc and clang": ["./dev", "compare-compilers"]}),
     "chaos": Part(PLAIN, ("chaos",)),
     "clients": Part(PLAIN, ("clients", "console"), steps=releases(PLAIN)),
-    "gateway": Part(PLAIN, ("gateway",)),
+    "gateway": Part(PLAIN, ("gateway",), steps=releases(PLAIN)),
     "conformance": Part(PLAIN, ("interop",)),
     "releases": Part(PLAIN, ("releases", "packages"), steps=releases(PLAIN)),
     "integration": Part(PLAIN, ("integration",)),
