@@ -51,6 +51,7 @@ class Quorum(HealthCase):
     def test_without_a_quorum_only_stale_reads_keep_it_healthy(self):
         strict = self.open("strict", "--fail-fast-after", "5s", warehouse=2)
         lenient = self.open("lenient", "--read-fallback-age", "5m", warehouse=2)
+        self.cluster.wait_caught_up(self.cluster.nodes[2])  # without a leader, it accepts only applied tokens
         for node in self.cluster.nodes[:2]:
             node.kill()
         harness.wait_until(lambda: strict.log_events("fail_fast"), "it does not refuse calls", 60)
