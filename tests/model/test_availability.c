@@ -311,7 +311,7 @@ static void shortages_of_a_large_cart_take_linear_time(void **state)
     assert_true(ledger_check_stock_shortages(ledger, &command, &result, check_cart_shortage,
                                              &shortages, &error));
     clock_t with = clock() - start;
-    print_message("shortages take %.1f times as long\n", (double)with / (double)without);
+    print_message("# shortages take %.1f times as long\n", (double)with / (double)without);
     assert_int_equal(shortages, CART_LINES);
     assert_true(with < MAX_SLOWDOWN * without);
     buffer_free(&limits);
