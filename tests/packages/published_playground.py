@@ -140,8 +140,10 @@ class Playground(unittest.TestCase):
 
         shell = (*RUNC, "exec", "-e", f"HOLDFAST_TOKEN={token}", self.arguments.name, "bash", "-ec")
         node_3_serves = "until holdfast stock get TEAPOT --endpoints 127.0.0.1:7072; do sleep 0.1; done"
-        run(*shell, readme_block("first-3") + node_3_serves)
+        exports = "".join(re.findall(r"^export .*\n", readme_block("first-1"), re.MULTILINE))
+        run(*shell, exports + readme_block("first-3") + node_3_serves)
         self.assertEqual(self.on_hand(token), 4)
+        run(*shell, exports + 'kill -9 "$(cat playground/node-1.pid)"; holdfast order sell first-4 TEAPOT=1')
 
         self.container.send_signal(signal.SIGINT)
         self.assertEqual(self.container.wait(TIMEOUT_SECONDS), 0)
