@@ -219,9 +219,12 @@ bool __wrap_tls_session_receive(struct tls_session *session, struct bytes input,
 
 static void note_turn(uv_prepare_t *prepare)
 {
-    (void)prepare;
     steps.most = steps.now > steps.most ? steps.now : steps.most;
     steps.now = 0;
+    /* No timer is left after the last handshake, so the poll that follows would block forever. */
+    if (steps.total == LIMIT_UNIDENTIFIED_PEERS) {
+        uv_stop(prepare->loop);
+    }
 }
 
 /* The machine may be too busy for all of them in a second. */
