@@ -27,18 +27,12 @@ class Link:
         self.target = target
         self.address = new_address()
         self.bytes_per_second = None  # of each connection, toward the target
-        self._queues = set()
         self._is_rejecting = False
         self._is_open = threading.Event()
         self._is_open.set()
         self._sockets = set()
         self._listener = socket.create_server(_split(self.address))
         _start(self._accept)
-
-    @property
-    def backlog_bytes(self):
-        """Roughly how much the fullest connection has not delivered yet."""
-        return max((chunks.qsize() for chunks in self._queues.copy()), default=0) * CHUNK_BYTES
 
     def drop(self):
         """Nothing passes, and nobody is told."""
@@ -79,7 +73,6 @@ class Link:
 
     def _carry(self, source, sink, is_limited):
         chunks = queue.SimpleQueue()
-        self._queues.add(chunks)
         reader = _start(self._read, source, chunks)
         with contextlib.suppress(OSError):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -89,7 +82,6 @@ class Link:
                     time.sleep(len(data) / rate)
                 sink.sendall(data)
             sink.shutdown(socket.SHUT_WR)
-        self._queues.discard(chunks)
         reader.join()
 
     @staticmethod

@@ -77,14 +77,16 @@ class Backlog(harness.TestCase):
         leader = cluster.nodes[0]
         moved = harness.holdfast("cluster", "transfer-leader", leader.id, endpoints=cluster.endpoints)
         self.assertEqual(moved.returncode, 0, moved)
-        link.bytes_per_second = 400_000
-        for batch in range(8):
-            rows = [set_stock(f"sku-{batch}-{number}", 5, reason="x" * 200) for number in range(2000)]
+        # The link is far slower than a sanitized leader, but delivers each entry well within DUPLICATE_SILENCE_MS.
+        link.bytes_per_second = 20_000
+        for batch in range(30):
+            rows = [set_stock(f"sku-{batch}-{number}", 5, reason="x" * 200) for number in range(50)]
             leader.stubs.ledger.Execute(execute(*rows), timeout=harness.seconds(30))
         leader.kill()
         leader.start()
-        wait_until(lambda: "another process is still connected" in leader.log_path.read_text(), "there is no backlog")
-        wait_until(lambda: link.backlog_bytes == 0, "the backlog is not delivered", 60)
+        refusal, admission = "another process is still connected", f'"event":"peer-connected","peer":{far.id}'
+        wait_until(lambda: refusal in leader.log_path.read_text(), "there is no backlog")
+        wait_until(lambda: admission in leader.log_path.read_text().partition(refusal)[2], "it is not admitted", 60)
         link.bytes_per_second = None
         cluster.wait_settled()
         self.assertEqual([status.duplicate_node for status in cluster.statuses()], ["", "", ""])
