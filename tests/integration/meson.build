@@ -139,7 +139,7 @@ foreach each : [
     ['scopes', 90, 1],
     ['allocation', 90, 1],
     ['storefront', 120, 1],
-    ['upload', 400, 1],
+    ['upload', 400, sanitized ? 0 : 1], # the file reader has a low priority and a fixed time limit
     ['node_identity', 240, 2],
     ['jwt_providers', 60, 1],
     ['request_ids', 90, 1],
