@@ -103,7 +103,11 @@ class PostgreSQL(Peer):
         place = self._place
         for number in range(1, self._standbys + 1):
             data = place.directory / f"standby-{number}"
-            place.run([pathlib.Path(self._psql).with_name("pg_basebackup"), *self._server, "-D", data, "--write-recovery-conf", "--checkpoint", "fast"])
+            # Without a slot, the next backup's checkpoint can remove WAL that this standby has not received yet.
+            place.run([
+                pathlib.Path(self._psql).with_name("pg_basebackup"), *self._server, "-D", data, "--write-recovery-conf",
+                "--checkpoint", "fast", "--create-slot", "--slot", f"standby_{number}",
+            ])  # fmt: skip
             if self._privileges:
                 place.run(["chown", "-R", "postgres:", data])
             place.serve([self._postgres, "-D", data, *self._settings, "-c", f"port={place.port + number}"], signal.SIGQUIT, self._privileges)
