@@ -99,5 +99,9 @@ class Release76e6148(ReleaseF2849fa):
     commit = released.SIXTH
 
 
+class Release2f2278c(ReleaseF2849fa):
+    commit = released.SEVENTH
+
+
 if __name__ == "__main__":
     sys.exit(harness.skips.run())  # harness.main() would require a built node

@@ -265,5 +265,10 @@ class LibraryOfSixth(Library):
     may_grow = MAY_GROW_SINCE_THIRD
 
 
+class LibraryOfSeventh(Library):
+    commit = released.SEVENTH
+    may_grow = MAY_GROW_SINCE_THIRD
+
+
 if __name__ == "__main__":
     harness.main()

@@ -334,6 +334,10 @@ class FromFifthRelease(Upgrade, harness.TestCase):
         return self.skus, [f"{sku}-{order}" for sku in self.skus for order in ("held", "rest")]
 
 
+class FromSixthRelease(FromFifthRelease):
+    commit = released.SIXTH
+
+
 class FromPreviousRelease(FromFifthRelease):
     commit = released.PREVIOUS
 

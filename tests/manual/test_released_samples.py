@@ -41,6 +41,9 @@ class ReleasedGuides(harness.TestCase):
     def test_release_0_4_0(self):
         self.check(released.SIXTH)
 
+    def test_release_0_5_0(self):
+        self.check(released.SEVENTH)
+
 
 if __name__ == "__main__":
     if subprocess.run([*ISOLATED, "true"], capture_output=True, check=False).returncode != 0:

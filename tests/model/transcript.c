@@ -10,8 +10,8 @@
  * out, because they are not an interface. `unused` lists the commands and fields that never succeed
  * at the newest ledger version.
  *
- * This file is also compiled against the sources of releases 71cdb36, 5a1dc35, 4cd54ad, f2849fa
- * and 76e6148, in which LEDGER_VERSION is 3 to 6.
+ * This file is also compiled against the sources of releases 71cdb36, 5a1dc35, 4cd54ad, f2849fa,
+ * 76e6148 and 2f2278c, in which LEDGER_VERSION is 3 to 6.
  */
 #include <inttypes.h>
 #include <stdio.h>
