@@ -7,7 +7,7 @@
  */
 #include "change.h"
 
-#include "change_output.h"
+#include "cli/results/change_output.h"
 
 struct change_outcome change_run_request(struct cli *cli, hf_request *request)
 {

@@ -11,13 +11,13 @@
 #include <stdlib.h>
 
 #include "change.h"
+#include "cli/checks/unknown_names.h"
+#include "cli/checks/unused_warehouse.h"
 #include "command_time.h"
 #include "commands/lots/lot_options.h"
 #include "help.h"
 #include "kept_text.h"
 #include "moment.h"
-#include "unknown_names.h"
-#include "unused_warehouse.h"
 #include "warehouse_names.h"
 #include "warnings.h"
 

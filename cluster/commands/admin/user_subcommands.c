@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "cli/change_output.h"
+#include "cli/results/change_output.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
 #include "tls/token.h"

@@ -17,7 +17,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/change_text.h"
+#include "cli/results/change_text.h"
 #include "commands/import/import_send.h"
 #include "count_list.h"
 #include "counted_time.h"

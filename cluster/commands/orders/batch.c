@@ -13,8 +13,8 @@
 
 #include "base/limits.h"
 #include "base/text_reader.h"
-#include "cli/change_output.h"
-#include "cli/change_text.h"
+#include "cli/results/change_output.h"
+#include "cli/results/change_text.h"
 #include "cli/subcommand.h"
 #include "cli/subcommand_table.h"
 #include "cli/warnings.h"

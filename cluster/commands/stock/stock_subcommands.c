@@ -8,10 +8,10 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/change_output.h"
 #include "cli/command_time.h"
 #include "cli/hint.h"
 #include "cli/moment.h"
+#include "cli/results/change_output.h"
 #include "cli/subcommand.h"
 #include "cli/warehouse_names.h"
 #include "cli/warnings.h"

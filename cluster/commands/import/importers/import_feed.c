@@ -16,7 +16,7 @@
 #include <stdlib.h>
 
 #include "base/quantities.h"
-#include "cli/new_levels.h"
+#include "cli/checks/new_levels.h"
 #include "commands/import/feed.h"
 #include "commands/import/import_send.h"
 #include "commands/import/lots/lot_records.h"

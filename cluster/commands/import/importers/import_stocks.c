@@ -19,7 +19,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
-#include "cli/new_levels.h"
+#include "cli/checks/new_levels.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "commands/import/level_notes.h"

@@ -2,7 +2,7 @@
 #ifndef CLUSTER_CHANGE_TEXT_H
 #define CLUSTER_CHANGE_TEXT_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* Appends the verdict and a description of the outcome, without a newline. Print this text before
  * calling change_print_lines. */

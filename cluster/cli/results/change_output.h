@@ -2,7 +2,7 @@
 #ifndef CLUSTER_CHANGE_OUTPUT_H
 #define CLUSTER_CHANGE_OUTPUT_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* Prints the result of a command, and sets the exit code. */
 void change_show(struct cli *cli, const hf_request *request, const hf_result *result);

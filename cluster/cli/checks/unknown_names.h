@@ -7,7 +7,7 @@
 #ifndef CLUSTER_UNKNOWN_NAMES_H
 #define CLUSTER_UNKNOWN_NAMES_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* If a read succeeded but found nothing, warns about each name that the cluster does not know.
  * Does nothing for JSON output, and never changes the exit code. */

@@ -5,8 +5,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "cli/pages.h"
 #include "commands/export/export.h"
-#include "pages.h"
 
 /* A filtered list can have many empty pages. A search gives up after this many. */
 #define MAX_PAGES 100

@@ -6,8 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "hint.h"
-#include "kept_text.h"
+#include "cli/hint.h"
+#include "cli/kept_text.h"
 
 /* A longer command would be cut off in the message. */
 #define MAX_HINT_BYTES 1500

@@ -6,15 +6,15 @@
 #include <stdlib.h>
 
 #include "change_text.h"
+#include "cli/checks/new_levels.h"
+#include "cli/warnings.h"
 #include "commands/counts/count_missing.h"
 #include "commands/stock/warehouse.h"
-#include "new_levels.h"
 #include "output/partial_order.h"
 #include "output/readable.h"
 #include "output/render.h"
 #include "output/tabulate.h"
 #include "output/tabulate_lots.h"
-#include "warnings.h"
 
 /* Prints the stock levels that a transfer created in the destination warehouse, to reveal typos.
  * This is only a hint, so nothing is printed if the lookup fails. */

@@ -7,7 +7,7 @@
 #ifndef CLUSTER_UNUSED_WAREHOUSE_H
 #define CLUSTER_UNUSED_WAREHOUSE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* Looks up the order or transfer, and returns false after reporting that it contradicts
  * `warehouse`, which is 0 without the option. A command that has nothing left to do passes, so that

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "pages.h"
+#include "cli/pages.h"
 
 #define WAREHOUSES_SHOWN 5
 

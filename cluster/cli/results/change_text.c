@@ -4,10 +4,10 @@
 #include <inttypes.h>
 
 #include "change_advice.h"
+#include "cli/hint.h"
 #include "commands/admin/user_syntax.h"
 #include "commands/lots/lot_warnings.h"
 #include "commands/stock/warehouse.h"
-#include "hint.h"
 #include "output/readable.h"
 #include "output/tabulate_lots.h"
 

@@ -2,7 +2,7 @@
 #ifndef CLUSTER_CHANGE_ADVICE_H
 #define CLUSTER_CHANGE_ADVICE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* Appends each piece of advice after "; ". Appends nothing if there is none. */
 void change_append_advice(struct buffer *line, const hf_request *request, const hf_result *result);

@@ -7,7 +7,7 @@
 #ifndef CLUSTER_NEW_LEVELS_H
 #define CLUSTER_NEW_LEVELS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 #include "files/id_table.h"
 
 struct new_levels {
