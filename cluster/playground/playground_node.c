@@ -31,13 +31,6 @@ void playground_nodes_init(struct playground_node *nodes, const char *directory,
     }
 }
 
-void playground_nodes_free(struct playground_node *nodes, int count)
-{
-    for (int i = 0; i < count; i++) {
-        playground_process_free(&nodes[i].process);
-    }
-}
-
 void playground_endpoints(const struct playground_node *nodes, int count, struct buffer *out)
 {
     for (int i = 0; i < count; i++) {

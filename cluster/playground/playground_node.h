@@ -24,7 +24,6 @@ struct playground_node {
  * the peer ports follow them. */
 void playground_nodes_init(struct playground_node *nodes, const char *directory,
                            const struct playground_layout *layout);
-void playground_nodes_free(struct playground_node *nodes, int count);
 
 /* Appends the client addresses, such as "127.0.0.1:7070,127.0.0.1:7071". */
 void playground_endpoints(const struct playground_node *nodes, int count, struct buffer *out);
