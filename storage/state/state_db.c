@@ -460,7 +460,7 @@ static bool db_scan(void *store, enum ledger_kind kind, struct bytes from, struc
                     store_visit visit, void *context, struct error *error)
 {
     struct state_db *db = store;
-    const struct state_range range = {(uint8_t)kind, from, to, false};
+    const struct state_range range = {(uint8_t)kind, from, to, false, NULL};
     return state_reader_scan(&db->reader, &range, visit, context, error);
 }
 
@@ -468,7 +468,16 @@ static bool db_scan_back(void *store, enum ledger_kind kind, struct bytes from, 
                          store_visit visit, void *context, struct error *error)
 {
     struct state_db *db = store;
-    const struct state_range range = {(uint8_t)kind, from, to, true};
+    const struct state_range range = {(uint8_t)kind, from, to, true, NULL};
+    return state_reader_scan(&db->reader, &range, visit, context, error);
+}
+
+static bool db_scan_seeking(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
+                            struct bytes *seek, store_visit visit, void *context,
+                            struct error *error)
+{
+    struct state_db *db = store;
+    const struct state_range range = {(uint8_t)kind, from, to, false, seek};
     return state_reader_scan(&db->reader, &range, visit, context, error);
 }
 
@@ -494,6 +503,7 @@ struct ledger_store state_db_store(struct state_db *db)
         .remove = db_remove,
         .scan = db_scan,
         .scan_back = db_scan_back,
+        .scan_seeking = db_scan_seeking,
         .prefetch = db_prefetch,
     };
     return (struct ledger_store){&ops, db};
@@ -735,7 +745,7 @@ static bool view_scan(void *store, enum ledger_kind kind, struct bytes from, str
                       store_visit visit, void *context, struct error *error)
 {
     struct state_db_view *view = store;
-    const struct state_range range = {(uint8_t)kind, from, to, false};
+    const struct state_range range = {(uint8_t)kind, from, to, false, NULL};
     return state_reader_scan(&view->reader, &range, visit, context, error);
 }
 
@@ -743,7 +753,16 @@ static bool view_scan_back(void *store, enum ledger_kind kind, struct bytes from
                            store_visit visit, void *context, struct error *error)
 {
     struct state_db_view *view = store;
-    const struct state_range range = {(uint8_t)kind, from, to, true};
+    const struct state_range range = {(uint8_t)kind, from, to, true, NULL};
+    return state_reader_scan(&view->reader, &range, visit, context, error);
+}
+
+static bool view_scan_seeking(void *store, enum ledger_kind kind, struct bytes from,
+                              struct bytes to, struct bytes *seek, store_visit visit, void *context,
+                              struct error *error)
+{
+    struct state_db_view *view = store;
+    const struct state_range range = {(uint8_t)kind, from, to, false, seek};
     return state_reader_scan(&view->reader, &range, visit, context, error);
 }
 
@@ -755,6 +774,7 @@ struct ledger_store state_db_view_store(struct state_db_view *view)
         .remove = view_remove,
         .scan = view_scan,
         .scan_back = view_scan_back,
+        .scan_seeking = view_scan_seeking,
     };
     return (struct ledger_store){&ops, view};
 }

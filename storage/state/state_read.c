@@ -217,6 +217,7 @@ struct source {
 /* The state of one scan. `back` is true if the scan runs in descending key order. */
 struct walk {
     const struct memory_layers *layers;
+    const struct state_range *range;
     rocksdb_iterator_t *iterator; /* NULL if records from the files come from `cursor` */
     struct read_ahead_cursor cursor;
     bool back;
@@ -414,6 +415,28 @@ static void merge(struct walk *walk, store_visit visit, void *context)
     }
 }
 
+/* Continues the scan at each key that the visitor asks for. A seek would clear the iterator's
+ * error, so none follows once the iterator has ended. */
+static void merge_after_seeks(struct walk *walk, store_visit visit, void *context)
+{
+    struct state_range rest = *walk->range;
+    struct buffer target = {0};
+    while (rest.seek->len != 0) {
+        set_key(&target, rest.kind, *rest.seek);
+        rest.seek->len = 0;
+        rest.from = bytes_of(target.data + 1, target.len - 1);
+        if (walk->has_change && bytes_compare(record_key(&walk->change), rest.from) < 0) {
+            begin_changes(walk, walk->layers, &rest);
+        }
+        if (has_file_record(walk) && bytes_compare(file_key(walk), rest.from) < 0) {
+            rocksdb_iter_seek(walk->iterator, (char *)target.data, target.len);
+            read_iterator(walk);
+        }
+        merge(walk, visit, context);
+    }
+    buffer_free(&target);
+}
+
 /* Scans from reader->key to reader->bound with a RocksDB iterator. Returns RocksDB's error message,
  * or NULL on success. */
 static char *merge_with_iterator(struct state_reader *reader, struct walk *walk, store_visit visit,
@@ -440,6 +463,9 @@ static char *merge_with_iterator(struct state_reader *reader, struct walk *walk,
     }
     read_iterator(walk);
     merge(walk, visit, context);
+    if (walk->range->seek != NULL) {
+        merge_after_seeks(walk, visit, context);
+    }
     char *message = NULL;
     rocksdb_iter_get_error(walk->iterator, &message);
     if (is_shared && message == NULL && ++reader->history_scans % SCANS_PER_ITERATOR != 0) {
@@ -491,9 +517,10 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
         drop_history_iterator(reader);
     }
     struct walk walk;
+    walk.range = &copied;
     begin_changes(&walk, &reader->layers, &copied);
-    bool reads_ahead =
-        reader->layers.ahead != NULL && !range->back && read_ahead_has_kind(range->kind);
+    bool reads_ahead = reader->layers.ahead != NULL && !range->back && range->seek == NULL &&
+                       read_ahead_has_kind(range->kind);
     char *message = reads_ahead ? merge_with_cursor(reader, &walk, visit, context)
                                 : merge_with_iterator(reader, &walk, visit, context);
     return message == NULL || state_fail(error, reader->path, "read", message);

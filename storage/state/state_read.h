@@ -72,7 +72,8 @@ struct state_range {
     uint8_t kind;
     struct bytes from;
     struct bytes to;
-    bool back; /* descending order */
+    bool back;          /* descending order */
+    struct bytes *seek; /* see scan_seeking; NULL for other scans */
 };
 bool state_reader_scan(struct state_reader *reader, const struct state_range *range,
                        store_visit visit, void *context, struct error *error);

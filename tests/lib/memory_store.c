@@ -528,8 +528,8 @@ static void store_expect(void *store, enum ledger_kind kind, struct bytes key)
 
 struct ledger_store memory_store_interface(struct memory_store *store)
 {
-    static const struct store_ops ops = {store_get,  store_put,       store_remove,
-                                         store_scan, store_scan_back, store_expect};
+    static const struct store_ops ops = {store_get,       store_put,    store_remove, store_scan,
+                                         store_scan_back, store_expect, NULL};
     return (struct ledger_store){&ops, store};
 }
 

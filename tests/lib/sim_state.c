@@ -247,8 +247,8 @@ static void *state_view_open(void *state)
 
 static struct ledger_store state_view_records(void *view)
 {
-    static const struct store_ops ops = {view_get,  view_put,       view_remove,
-                                         view_scan, view_scan_back, NULL};
+    static const struct store_ops ops = {view_get,       view_put, view_remove, view_scan,
+                                         view_scan_back, NULL,     NULL};
     return (struct ledger_store){&ops, view};
 }
 
@@ -269,8 +269,8 @@ static void state_view_close(void *context)
 
 static struct ledger_store state_records(void *state)
 {
-    static const struct store_ops ops = {records_get,  records_put,       records_remove,
-                                         records_scan, records_scan_back, NULL};
+    static const struct store_ops ops = {
+        records_get, records_put, records_remove, records_scan, records_scan_back, NULL, NULL};
     return (struct ledger_store){&ops, state};
 }
 

@@ -92,8 +92,8 @@ static bool trace_scan_back(void *store, enum ledger_kind kind, struct bytes fro
 
 struct ledger_store trace_store_wrap(void *context, struct ledger_store inner)
 {
-    static const struct store_ops ops = {trace_get,  trace_put,       trace_remove,
-                                         trace_scan, trace_scan_back, NULL};
+    static const struct store_ops ops = {trace_get,       trace_put, trace_remove, trace_scan,
+                                         trace_scan_back, NULL,      NULL};
     struct trace_store *traces = context;
     traces->inner = inner;
     return (struct ledger_store){&ops, traces};

@@ -67,7 +67,8 @@ static bool forgetful_scan_back(void *store, enum ledger_kind kind, struct bytes
 }
 
 static const struct store_ops forgetful_ops = {
-    forgetful_get, forgetful_put, forgetful_remove, forgetful_scan, forgetful_scan_back, NULL};
+    forgetful_get, forgetful_put, forgetful_remove, forgetful_scan, forgetful_scan_back,
+    NULL,          NULL};
 
 static struct ledger_store forgetful_wrap(void *context, struct ledger_store inner)
 {

@@ -89,6 +89,11 @@ struct store_ops {
     /* Hints that a get of this key is likely soon. The key may be any bytes. The call must not
      * block or have a visible effect. NULL if the store does not prefetch. */
     void (*prefetch)(void *store, enum ledger_kind kind, struct bytes key);
+    /* Like scan, but the visitor can skip ahead: it sets *seek to a later key within the bounds,
+     * and returns false. The store empties *seek, and continues at that key. NULL if that is no
+     * cheaper than a new scan. */
+    bool (*scan_seeking)(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
+                         struct bytes *seek, store_visit visit, void *context, struct error *error);
 };
 
 struct ledger_store {

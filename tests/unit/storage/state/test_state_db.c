@@ -217,6 +217,41 @@ static void check_back(struct ledger_store store, enum ledger_kind kind, struct 
     assert_int_equal(mirrored.count, mirrored.stop_at);
 }
 
+struct seeking {
+    struct scanned scanned;
+    uint64_t to;
+    uint64_t random;
+    char text[16];
+    struct bytes seek;
+};
+
+static bool check_and_seek(void *context, struct bytes key, struct bytes value)
+{
+    struct seeking *seeking = context;
+    assert_int_equal(seeking->seek.len, 0);
+    check_scanned(&seeking->scanned, key, value);
+    assert_true(seeking->scanned.next <= seeking->to);
+    uint64_t target = seeking->scanned.next + next_random(&seeking->random) % 20;
+    if (target >= seeking->to || next_random(&seeking->random) % 2 == 0) {
+        return true;
+    }
+    seeking->scanned.next = target;
+    seeking->seek = key_of(seeking->text, target);
+    return false;
+}
+
+static void check_seeking(struct ledger_store store, struct seeking seeking, struct bytes to)
+{
+    char from[16];
+    struct scanned *scanned = &seeking.scanned;
+    assert_true(store.ops->scan_seeking(store.store, kinds[scanned->kind],
+                                        key_of(from, scanned->next), to, &seeking.seek,
+                                        check_and_seek, &seeking, &error));
+    for (; scanned->next < seeking.to; scanned->next++) {
+        assert_int_equal(scanned->model->stamps[scanned->kind][scanned->next], 0);
+    }
+}
+
 static void check_model(struct ledger_store store, const struct model *model, uint64_t *random)
 {
     char from_text[16];
@@ -235,6 +270,9 @@ static void check_model(struct ledger_store store, const struct model *model, ui
                 assert_int_equal(model->stamps[kind][scanned.next], 0);
             }
         }
+        const struct seeking seeking = {
+            .scanned = {model, kind, from, SIZE_MAX}, .to = to, .random = *random};
+        check_seeking(store, seeking, to_key);
         check_back(store, kinds[kind], key_of(from_text, from), to_key, next_random(random));
         uint64_t id = next_random(random) % IDS;
         struct bytes value;
