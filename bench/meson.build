@@ -4,6 +4,5 @@ order_path = executable('order_path', 'order_path.c', '../tests/lib/memory_store
 trace_cost = executable('trace_cost', 'trace_cost.c', dependencies: trace_dep)
 json_cost = executable('json_cost', 'json_cost.c', dependencies: [rpc_json_dep, proto_dep])
 door_cost = executable('door_cost', 'door_cost.c', dependencies: [gateway_dep, proto_dep])
-executable('gateway_cost', 'gateway_cost.c', dependencies: [rpc_dep, proto_dep, gateway_proto_dep, uv])
 subdir('peers')
 subdir('scale')

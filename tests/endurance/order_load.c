@@ -13,7 +13,6 @@
  *
  * --pauses FILE gets a line for each time without an answer that was long: when it began and when
  * it ended, in seconds of the monotonic clock, which the machine's other programs share.
- * --answers FILE gets one for each answer: when the call began, and its latency in milliseconds.
  *
  * --check N reserves those N orders again: each must answer with the state it was left in, and none
  * may be new. Then it reads the stocks: an order that was executed twice shows there.
@@ -44,7 +43,6 @@ struct load {
     struct cli *cli;
     struct numbered_orders orders;
     const char *pauses_path;
-    const char *answers_path;
     int64_t batch;
     int64_t callers;
     int64_t first;       /* order */
@@ -61,7 +59,6 @@ struct load {
     uint64_t last_answer_ns;
     uint64_t longest_pause_ns;
     FILE *pauses;  /* NULL: nobody wants them */
-    FILE *answers; /* the same */
     bool is_paced; /* callers wait for their turn, in the list of idle ones */
     bool is_over;  /* callers are leaving, and will not wait for a turn again */
     struct caller *idle;
@@ -195,10 +192,6 @@ static bool close_batch(struct caller *caller)
 static void note_answer(struct load *load, uint64_t sent_at_ns, uint64_t now_ns)
 {
     histogram_record(&load->latency, now_ns - sent_at_ns);
-    if (load->answers != NULL) {
-        fprintf(load->answers, "%.6f %.3f\n", (double)sent_at_ns / 1e9,
-                (double)(now_ns - sent_at_ns) / 1e6);
-    }
     uint64_t pause_ns = now_ns - load->last_answer_ns;
     load->longest_pause_ns = pause_ns > load->longest_pause_ns ? pause_ns : load->longest_pause_ns;
     if (load->pauses != NULL && pause_ns >= PAUSE_NS) {
@@ -402,14 +395,12 @@ static void run(struct load *load)
     struct cli *cli = load->cli;
     if (!cli_connect(cli) ||
         (!load->is_check && load->first == 0 && !orders_set_stocks(&load->orders, cli)) ||
-        !open_file(load, load->pauses_path, &load->pauses) ||
-        !open_file(load, load->answers_path, &load->answers)) {
+        !open_file(load, load->pauses_path, &load->pauses)) {
         return;
     }
     signal(SIGTERM, on_end);
     double seconds = run_callers(load);
-    if (!close_file(load, load->pauses_path, load->pauses) ||
-        !close_file(load, load->answers_path, load->answers)) {
+    if (!close_file(load, load->pauses_path, load->pauses)) {
         return;
     }
     if (load->failed) {
@@ -460,8 +451,6 @@ static const struct subcommand order_load = {
                     "what the ids of orders and SKUs begin with (default: load)"),
         TEXT_OPTION("pauses", &load.pauses_path, "FILE", 4000,
                     "each time without an answer, from 0.2 s on"),
-        TEXT_OPTION("answers", &load.answers_path, "FILE", 4000,
-                    "each answer, and how long it took"),
         NUMBER_OPTION("skus", &load.orders.sku_count, "N", 1, LIMIT_LOAD_SKUS,
                       "SKUs (default: 1000)"),
         NUMBER_OPTION("batch", &load.batch, "B", 1, LIMIT_BATCH_COMMANDS,
