@@ -36,6 +36,9 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the lint baseline and the earlier releases are in the history
+      - uses: ./.github/actions/caches
+        with:
+          scope: gate-debian-${{ matrix.debian }}
       - run: ./dev test
 
   full:
@@ -78,4 +81,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - uses: ./.github/actions/caches
+        with:
+          scope: ${{ matrix.part }}-debian-12
       - run: ./dev test --full ${{ matrix.part }}
