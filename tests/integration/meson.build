@@ -269,5 +269,7 @@ test('chain_size', python, suite: ['integration', 'full'],
   env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 240)
 
 # Needs no node, so that it is quick to build while you work on the ledger.
-test('released_digests', python, args: files('test_released_digests.py'), suite: ['ledger', 'releases'],
+test('released_digests', python, args: [files('test_released_digests.py'), 'PreviousRelease'], suite: ['ledger', 'releases'],
+  env: integration_environment, depends: [ledger_transcript, integration_stubs], timeout: 600)
+test('released_digests_all', python, args: files('test_released_digests.py'), suite: ['ledger', 'releases', 'full'],
   env: integration_environment, depends: [ledger_transcript, integration_stubs], timeout: 600)

@@ -3,7 +3,7 @@
 
 A test calls `find()` before it starts anything: it gets the programs, built when they are first wanted, and kept; or it is skipped where this is
 no clone with the whole history. Run by itself this file builds them, so that no test has to wait for it: with --gate, only the
-programs of the previous release and the ledgers of the others.
+previous release.
 
 Each release is built once, into a directory that all build directories share: build/deps/released, or the one named by HOLDFAST_RELEASED.
 """
@@ -170,6 +170,8 @@ def gateway_of(release):
 
 def transcript_of(commit):
     """Returns today's transcript program, compiled with the ledger and the generator of a release. Builds nothing else of that release."""
+    if commit != PREVIOUS:
+        _refuse_in_gate(f"the ledger of release {commit[:7]}")
     release = Release(commit)
     release.directory.mkdir(parents=True, exist_ok=True)
     text = TRANSCRIPT.read_bytes()
@@ -224,9 +226,8 @@ def difference(was, now, varies, name=""):
 
 def prepare(gate: bool) -> None:
     """Builds what the tests of the gate, or of the full suite, ask for."""
-    for commit in LEDGER_VERSIONS:
-        if commit == PREVIOUS or not gate:
-            print(find(commit).directory)
+    for commit in [PREVIOUS] if gate else LEDGER_VERSIONS:
+        print(find(commit).directory)
         if commit != FIRST:  # released_digests takes ledger version 1 from the second release
             transcript_of(commit)
         if commit in (SECOND, THIRD, FIFTH) and not gate:

@@ -18,10 +18,11 @@ class Gate(unittest.TestCase):
             released.prepare(gate)
         return {name: {call.args[0] for call in builder.call_args_list} for name, builder in builders.items()}
 
-    def test_the_gate_builds_one_release_and_all_ledgers(self):
+    def test_the_gate_builds_only_the_previous_release(self):
         full = self.prepared(gate=False)
         self.assertEqual(full["find"], set(released.LEDGER_VERSIONS))
-        expected = {"find": {released.PREVIOUS}, "gateway_of": set(), "transcript_of": full["transcript_of"]}
+        self.assertEqual(full["transcript_of"], full["find"] - {released.FIRST})
+        expected = {"find": {released.PREVIOUS}, "gateway_of": set(), "transcript_of": {released.PREVIOUS}}
         self.assertEqual(self.prepared(gate=True), expected)
 
     @mock.patch.dict(os.environ, HOLDFAST_PREPARED="1")
@@ -29,6 +30,8 @@ class Gate(unittest.TestCase):
         for commit in OLDER:
             with self.assertRaisesRegex(RuntimeError, f"programs of release {commit[:7]}.*suite 'full'"):
                 released.find(commit)
+            with self.assertRaisesRegex(RuntimeError, f"ledger of release {commit[:7]}.*suite 'full'"):
+                released.transcript_of(commit)
         with self.assertRaisesRegex(RuntimeError, "gateway of release.*suite 'full'"):
             released.gateway_of(released.Release(released.PREVIOUS))
 
