@@ -4,6 +4,7 @@
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
@@ -83,6 +84,20 @@ class Samples(harness.TestCase):
         self.assertEqual(
             status, 0, f"\n{output}\nIf a block cannot be run, mark it as tests/manual/pages.py describes."
         )
+
+    def test_the_readme_begins_with_real_output(self):
+        shown = pages.blocks((pages.SOURCES / "README.md").read_text())[0].text
+        page = harness.WORK.new("page") / "transcript.md"
+        transcript = page.with_suffix(".txt")
+        commands = [
+            f"(echo {shlex.quote(line)}; bash -c {shlex.quote(line[2:])} || [ $? = 1 ]) >>{transcript} 2>&1\n"
+            for line in shown.splitlines()
+            if line.startswith("$ ")
+        ]
+        page.write_text(f"```sh\nholdfast stock set TEAPOT 10\n{''.join(commands)}```\n")
+        self.check(page)
+        times = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [+-]\d\d:\d\d")
+        self.assertEqual(times.sub("TIME", transcript.read_text()), times.sub("TIME", shown))
 
     def test_the_readme_and_then_both_checkouts_on_one_playground(self):
         guides = ("checkout.md", "order-database.md", "deduct-at-dispatch.md")

@@ -46,7 +46,6 @@ def docker_run():
     parser.add_argument("--rm", action="store_true")
     parser.add_argument("--name")
     parser.add_argument("-p", dest="publish")
-    parser.add_argument("-w", dest="directory")
     parser.add_argument("image", choices=["holdfast"])
     parser.add_argument("command", nargs=argparse.REMAINDER)
     (line,) = re.findall(r"^docker run (.*)", README, re.MULTILINE)
@@ -81,8 +80,9 @@ class Playground(unittest.TestCase):
 
     def start(self):
         """Starts the container, and returns what the playground prints until it is ready, by the first word."""
-        environment = json.loads((BUNDLE / "image.json").read_text())["Env"]
-        self.config["process"] |= {"args": self.arguments.command, "cwd": self.arguments.directory, "env": environment}
+        image = json.loads((BUNDLE / "image.json").read_text())
+        directory = image.get("WorkingDir") or "/"
+        self.config["process"] |= {"args": self.arguments.command, "cwd": directory, "env": image["Env"]}
         self.config["mounts"].append({"destination": "/tmp", "type": "tmpfs", "source": "tmpfs"})
         next(each for each in self.config["linux"]["namespaces"] if each["type"] == "network")["path"] = self.namespace
         bundle = BUNDLE / "playground"
@@ -133,6 +133,9 @@ class Playground(unittest.TestCase):
     def test_the_readme(self):
         printed = self.start()
         token = printed["token"]
+        (line,) = re.findall(r"^docker (exec .*)", README, re.MULTILINE)
+        self.assertIn("DEDUCTED", run(*RUNC, *shlex.split(line)))
+        self.assertEqual(self.on_hand(token), 8)
         self.place_the_first_order(printed)
         self.assertEqual(self.on_hand(token), 8)
         self.remove_three_in_the_console(token)
@@ -140,10 +143,10 @@ class Playground(unittest.TestCase):
 
         shell = (*RUNC, "exec", "-e", f"HOLDFAST_TOKEN={token}", self.arguments.name, "bash", "-ec")
         node_3_serves = "until holdfast stock get TEAPOT --endpoints 127.0.0.1:7072; do sleep 0.1; done"
-        exports = "".join(re.findall(r"^export .*\n", readme_block("first-1"), re.MULTILINE))
-        run(*shell, exports + readme_block("first-3") + node_3_serves)
+        set_up = "cd /tmp\n" + "".join(re.findall(r"^export .*\n", readme_block("first-1"), re.MULTILINE))
+        run(*shell, set_up + readme_block("first-3") + node_3_serves)
         self.assertEqual(self.on_hand(token), 4)
-        run(*shell, exports + 'kill -9 "$(cat playground/node-1.pid)"; holdfast order sell first-4 TEAPOT=1')
+        run(*shell, set_up + 'kill -9 "$(cat playground/node-1.pid)"; holdfast order sell first-4 TEAPOT=1')
 
         self.container.send_signal(signal.SIGINT)
         self.assertEqual(self.container.wait(TIMEOUT_SECONDS), 0)
