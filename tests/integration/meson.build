@@ -49,7 +49,7 @@ gate_programs = [
   'max_age', 'credentials',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'stored_data',
-  'cli_mistakes',
+  'cli_mistakes', 'negative_rows',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation', 'lots', 'storefront', 'unverified',
 ]
@@ -123,6 +123,8 @@ foreach each : [
     ['feeds', 120, 1],
     ['large_feed', 300, 1],
     ['feed_rules', 120, 1],
+    ['negative_rows', 120, 1],
+    ['released_imports', 600, 1],
     ['lot_files', 120, 1],
     ['released_feeds', 600, 1],
     ['ephemeral', 120, 1],

@@ -76,6 +76,25 @@ void note_predicted_limit(struct noted_level level, const struct ledger_rules *r
          prediction->size, rules->largest_adjustment);
 }
 
+void note_used_id(struct noted_level level)
+{
+    NOTE(level,
+         "adds up to %" PRId64 ", but an earlier import of these rows sent another total "
+         "(IDEMPOTENCY_MISMATCH): its negative rows differed, or were read as 0; check the stock "
+         "level, and correct it with holdfast stock adjust",
+         stock_list_row(level.list, level.row)->on_hand);
+}
+
+void note_refusal(struct noted_level level, const hf_result *result)
+{
+    if (result->verdict == HF_IDEMPOTENCY_MISMATCH &&
+        stock_list_row(level.list, level.row)->clamped_units > 0) {
+        note_used_id(level);
+    } else {
+        NOTE(level, "was refused: %s: %s", hf_verdict_name(result->verdict), result->message);
+    }
+}
+
 void check_omitted_lots(struct noted_level level, const struct lot_prediction *lots)
 {
     if (lots->omits_blocked_lots) {

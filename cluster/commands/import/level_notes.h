@@ -25,6 +25,11 @@ void note_predicted_change(struct noted_level level, const hf_v1_stock *stock,
 /* Adds a note for a row whose predicted verdict is HF_LIMIT_EXCEEDED or HF_AWAITS_APPROVAL. */
 void note_predicted_limit(struct noted_level level, const struct ledger_rules *rules,
                           const struct level_prediction *prediction);
+/* Adds a note for a row whose command the ledger refused. */
+void note_refusal(struct noted_level level, const hf_result *result);
+/* Adds a note that an earlier import has used the row's request id for another quantity. That can
+ * happen because request ids ignore the size of a clamped row. */
+void note_used_id(struct noted_level level);
 /* Adds to the total of units that lost their damaged or inspection mark. The total saturates at
  * LIMIT_QUANTITY. */
 static inline void add_removed_marks(int64_t *total, int64_t units)

@@ -24,6 +24,10 @@ struct stock_row {
     int64_t inspection;
     /* The shortfall that the file gives. */
     int64_t exported_shortfall;
+    /* The units that clamping each row to 0 has added, and the inspection units that capping them
+     * at each row's quantity has removed (stock_totals.c). */
+    int64_t clamped_units;
+    int64_t capped_inspection;
     bool retired;
     /* True if the row's quantity is skipped, and only its other values are imported. on_hand is
      * then 0. This happens only if import->edits_catalog is set. */
@@ -33,6 +37,7 @@ struct stock_row {
     /* True if the file omits a blocked (for example, recalled) lot that has units in the ledger. */
     bool omits_blocked_lots : 1;
     bool has_misspelled_lot : 1; /* the row is refused without being sent */
+    bool has_used_id : 1;        /* a dry run found its request id in use for other values */
     uint32_t lots;               /* identifies the row's lots in stock_list.lots */
 };
 

@@ -88,9 +88,9 @@ struct table_input {
                     "Read the file's lots (default: if it has the columns lot and expires)"),      \
         DATE_AS_LOT_OPTION(input),                                                                 \
         FLAG_OPTION("round-down", &(input).import.round_down,                                      \
-                    "Round down a stock quantity that has a fraction, such as 32.9"),              \
+                    "Round down each row's quantity if it has a fraction, such as 32.9"),          \
         FLAG_OPTION("negative-as-zero", &(input).import.negative_as_zero,                          \
-                    "Import a negative stock quantity as 0"),                                      \
+                    "Import a stock level's negative total, or a negative row by lot, as 0"),      \
         DURATION_OPTION("ttl", &(input).import.ttl_ms, 1, (INT64_C(86400000) * LIMIT_TTL_DAYS),    \
                         "Duration of holds that have no expiry in the file")
 

@@ -154,8 +154,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         FEED_NOTE(feed, notes, attempt.item, "is skipped: COUNT_STALE: %s", result->message);
     } else {
         *outcome = FEED_REFUSED;
-        FEED_NOTE(feed, refused, attempt.item, "was refused: %s: %s",
-                  hf_verdict_name(result->verdict), result->message);
+        note_refusal(FEED_LEVEL(feed, refused, attempt.item), result);
     }
     return true;
 }

@@ -248,12 +248,6 @@ static void count_outcome(struct stocks_import *run, size_t item, enum outcome o
     }
 }
 
-static void refuse_with_verdict(struct stocks_import *run, size_t item, const hf_result *result)
-{
-    NOTE(run, &run->refused, item, "was refused: %s: %s", hf_verdict_name(result->verdict),
-         result->message);
-}
-
 static bool handle_policy_result(struct stocks_import *run, struct attempt attempt,
                                  const hf_result *result)
 {
@@ -262,7 +256,7 @@ static bool handle_policy_result(struct stocks_import *run, struct attempt attem
         return false;
     }
     if (result->verdict != HF_OK) {
-        refuse_with_verdict(run, attempt.item, result);
+        note_refusal(LEVEL(run, &run->refused, attempt.item), result);
     } else if (outcome == OUTCOME_UNCHANGED && outcome_of(result) != OUTCOME_UNCHANGED) {
         count_outcome(run, attempt.item, OUTCOME_CHANGED);
     } else {
@@ -371,7 +365,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
                (result->verdict == HF_SKU_NOT_FOUND && must_exist(run, attempt.item))) {
         refuse_version_mismatch(run, attempt.item, stock);
     } else {
-        refuse_with_verdict(run, attempt.item, result);
+        note_refusal(LEVEL(run, &run->refused, attempt.item), result);
     }
     return true;
 }
@@ -505,6 +499,10 @@ static bool handle_probe_result(void *user, struct attempt attempt, const hf_res
     const struct probe *probe = user;
     probe->run->was_applied[probe->rows[attempt.item]] =
         result->verdict == HF_OK && result->replayed;
+    struct stock_row *row = stock_list_row(&probe->run->list, probe->rows[attempt.item]);
+    if (result->verdict == HF_IDEMPOTENCY_MISMATCH && row->clamped_units > 0) {
+        row->has_used_id = true;
+    }
     /* Follow the same sequence of request ids as a real import, which does not retry a command that
      * is pending approval. */
     return result->verdict == HF_AWAITS_APPROVAL || !is_replayed_refusal(attempt, result);
@@ -525,7 +523,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
         const hf_stock *stock = &levels->items[i].stock;
         const hf_stock_details *details = hf_stock_list_details(levels, i);
         if (levels->items[i].verdict == HF_OK &&
-            (!has_row_quantities(row, stock) || details->retired ||
+            (!has_row_quantities(row, stock) || details->retired || row->clamped_units > 0 ||
              hf_stock_message_at(levels, i)->shortfall > 0 ||
              !import_policy_is_met(row->policy, import_policy_of(stock, details)))) {
             probe.rows[sending.count++] = first + i;
@@ -577,6 +575,8 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
         }
         if (run->was_applied[first + i]) {
             run->unchanged++;
+        } else if (stock_list_row(&run->list, first + i)->has_used_id) {
+            note_used_id(LEVEL(run, &run->refused, first + i));
         } else {
             predict_row(run, first + i, levels, i, &lots[i]);
         }

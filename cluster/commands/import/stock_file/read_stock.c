@@ -26,6 +26,7 @@
 #include "commands/import/sorted_rows.h"
 #include "commands/import/stock_layouts.h"
 #include "stock_header.h"
+#include "stock_totals.h"
 
 #define SHOWN_SKU_BYTES 60
 
@@ -40,7 +41,9 @@ static bool take_optional(const struct table_file *file, enum stock_column colum
 }
 
 /* Hashes a row. A row without a policy must keep the hash that it has in releases without policy
- * support. Otherwise an import started by such a release could not be resumed. */
+ * support. Otherwise an import started by such a release could not be resumed. For the same
+ * reason, a clamped row is hashed as 0: with another hash, repeating an earlier release's
+ * --overwrite would put sold units back on sale. */
 static struct hash128 hash_of_row(const struct stock_row *row, struct bytes key)
 {
     const int64_t numbers[] = {row->on_hand, row->version, row->policy.low_stock_threshold,
@@ -90,11 +93,6 @@ static bool keeps_negative(struct stock_reader *reader)
     return reader->has_rules && ledger_rules_have(&reader->rules, IMPORT_SIGNED_VERSION);
 }
 
-static bool is_export_by_lot(const struct stock_reader *reader)
-{
-    return reader->list->lots.columns.is_by_lot && table_file_is_export(reader->file);
-}
-
 /* Returns whether the current row is a remainder: the row of an export by lot that gives the units
  * in no lot. Its quantity may be negative, and it carries the marks of the whole stock level.
  * check_lot_totals therefore validates the quantity and marks after the rows are added up. */
@@ -130,8 +128,9 @@ static bool take_quantity(struct stock_reader *reader, enum stock_column column,
 
 /* Reads the row's quantity, and adds the held units if the file excludes them. */
 static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
-                         int64_t *on_hand, struct error *error)
+                         struct stock_row *row, struct error *error)
 {
+    int64_t *on_hand = &row->on_hand;
     const struct table_file *file = reader->file;
     enum stock_column column = quantity_column(file);
     int64_t held = 0;
@@ -149,6 +148,7 @@ static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t
     }
     if (*on_hand < 0 && (reader->is_platform_export || reader->import->negative_as_zero)) {
         noted_rows_add(&reader->negative, file);
+        row->clamped_units = -*on_hand;
         *on_hand = 0;
     }
     if (*on_hand < 0 && held == 0) {
@@ -167,6 +167,15 @@ static bool take_on_hand(struct stock_reader *reader, struct bytes sku, uint32_t
                              held, *on_hand);
 }
 
+/* A platform may report more unavailable units than are on hand. */
+static void cap_inspection(struct stock_row *row)
+{
+    if (row->inspection > row->on_hand) {
+        row->capped_inspection = row->inspection - row->on_hand;
+        row->inspection = row->on_hand;
+    }
+}
+
 /* Reads the damaged and inspection units of a feed's row. The row's quantity must include these
  * units, unless --net-of says that the sender has subtracted units. */
 static bool take_stated_marks(const struct stock_reader *reader, struct stock_row *row,
@@ -183,9 +192,8 @@ static bool take_stated_marks(const struct stock_reader *reader, struct stock_ro
         !take_optional(file, inspection_column(reader), LIMIT_QUANTITY, &row->inspection, error)) {
         return false;
     }
-    if (reader->layout->has_unavailable && row->inspection > row->on_hand &&
-        !import->net.confirmed && !import->net.unsellable) {
-        row->inspection = row->on_hand;
+    if (reader->layout->has_unavailable && !import->net.confirmed && !import->net.unsellable) {
+        cap_inspection(row);
     }
     int64_t marked =
         (row->damaged > 0 ? row->damaged : 0) + (row->inspection > 0 ? row->inspection : 0);
@@ -208,9 +216,7 @@ static bool take_conditions(const struct stock_reader *reader, struct stock_row 
     }
     if (reader->layout->has_unavailable) {
         bool good = take_optional(file, STOCK_OTHER_EXTRA, LIMIT_QUANTITY, &row->inspection, error);
-        if (row->inspection > row->on_hand) {
-            row->inspection = row->on_hand;
-        }
+        cap_inspection(row);
         return good;
     }
     row->retired = cell_is_set(table_file_text(file, STOCK_RETIRED));
@@ -246,106 +252,6 @@ static bool take_as_of(const struct stock_reader *reader, int64_t *as_of_ms, str
     return (*as_of_ms > 0 && *as_of_ms <= reader->import->now_ms + IMPORT_AHEAD_MS) ||
            table_file_refuse(file, STOCK_AS_OF, error,
                              "is in the future or before 1970; check the time zone (--zone)");
-}
-
-static bool refuse_duplicate(const struct stock_reader *reader, uint64_t first_line,
-                             struct error *error)
-{
-    const struct table_file *file = reader->file;
-    bool may_map = layout_column(&reader->layout->table, "warehouse") != TABLE_NO_CELL &&
-                   table_file_position(file, STOCK_WAREHOUSE) == TABLE_NO_CELL;
-    remedies_add(table_file_remedies(file), "sum-duplicates", NULL);
-    if (may_map) {
-        remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("warehouse"),
-                           REMEDY_NEEDS_COLUMN);
-    }
-    bool has_lots = reader->list->lots.columns.has_unread_lots;
-    if (has_lots) {
-        remedies_add(table_file_remedies(file), "by-lot", NULL);
-    }
-    return error_set(
-        error,
-        "is a duplicate of line %" PRIu64 "; keep only one row, or use --sum-duplicates if the "
-        "rows are for different lots or shelves, or --map sku=COLUMN+COLUMN if for different sizes "
-        "or colors%s%s%s",
-        first_line, may_map ? ", or --map warehouse=COLUMN if for different warehouses" : "",
-        has_lots ? "; " : "", has_lots ? lot_columns_advice(reader->import) : "");
-}
-
-/* Merges a value that duplicate rows must agree on, such as a version. A negative value means
- * that the row has none. Returns false if both rows have a value, and the values differ. */
-static bool merge_value(int64_t *merged, int64_t value)
-{
-    if (*merged < 0) {
-        *merged = value;
-    }
-    return value < 0 || value == *merged;
-}
-
-static void add_marks(int64_t *sum, int64_t units)
-{
-    if (units != MARK_NOT_STATED) {
-        *sum = *sum == MARK_NOT_STATED ? units : *sum + units;
-    }
-}
-
-static bool add_to_row(struct stock_row *sum, const struct stock_row *row, struct error *error)
-{
-    if (!merge_value(&sum->version, row->version) ||
-        !merge_value(&sum->policy.low_stock_threshold, row->policy.low_stock_threshold) ||
-        !merge_value(&sum->policy.safety_stock, row->policy.safety_stock) ||
-        !merge_value(&sum->policy.backorder_limit, row->policy.backorder_limit) ||
-        sum->as_of_ms != row->as_of_ms || sum->retired != row->retired ||
-        sum->exported_shortfall != 0 || row->exported_shortfall != 0) {
-        return error_set(error,
-                         "cannot be added to line %" PRIu64 ", because their time, version, "
-                         "policy, retirement or shortfall differs; make them agree",
-                         sum->line);
-    }
-    if (llabs(sum->on_hand + row->on_hand) > LIMIT_QUANTITY ||
-        sum->damaged + row->damaged > LIMIT_QUANTITY ||
-        sum->inspection + row->inspection > LIMIT_QUANTITY) {
-        return error_set(error, "exceeds the maximum quantity when added to line %" PRIu64,
-                         sum->line);
-    }
-    sum->on_hand += row->on_hand;
-    sum->lacks_quantity = sum->lacks_quantity && row->lacks_quantity;
-    add_marks(&sum->damaged, row->damaged);
-    add_marks(&sum->inspection, row->inspection);
-    return true;
-}
-
-static bool add_lots_to_row(struct stock_reader *reader, struct stock_row *sum,
-                            struct stock_row row, struct error *why)
-{
-    /* add_to_row refuses rows with a shortfall, so set the shortfall aside. Restore it only if the
-     * summed quantity is 0, because a stock level with units has no shortfall. */
-    int64_t shortfall =
-        sum->exported_shortfall != 0 ? sum->exported_shortfall : row.exported_shortfall;
-    sum->exported_shortfall = 0;
-    row.exported_shortfall = 0;
-    if (add_to_row(sum, &row, why) && lot_rows_merge(&reader->list->lots, &sum->lots, row.lots,
-                                                     reader->import->sum_duplicates, why)) {
-        sum->exported_shortfall = sum->on_hand == 0 ? shortfall : 0;
-        return true;
-    }
-    if (why->kind == ERROR_PRECONDITION) {
-        remedies_add(table_file_remedies(reader->file), "sum-duplicates", NULL);
-    }
-    return false;
-}
-
-/* Handles a row whose stock level already has the row `first`. On failure, `why` is the rest of a
- * sentence that the caller begins with the SKU. */
-static bool take_duplicate(struct stock_reader *reader, struct stock_row *first,
-                           const struct stock_row *duplicate, struct error *why)
-{
-    if (reader->list->lots.columns.is_by_lot) {
-        return add_lots_to_row(reader, first, *duplicate, why);
-    }
-    noted_rows_add_line(&reader->summed, duplicate->line);
-    return reader->import->sum_duplicates ? add_to_row(first, duplicate, why)
-                                          : refuse_duplicate(reader, first->line, why);
 }
 
 /* Fails the command because the rows cannot be sorted on disk. No line of the file is at fault, so
@@ -388,7 +294,7 @@ static bool add_level(struct stock_reader *reader, struct bytes sku, uint32_t wa
     if (number == previous_count) {
         stock_list_append(list, number, row);
         reader->buffered_bytes += sizeof *row + sku.len;
-    } else if (!take_duplicate(reader, &list->rows[number], row, &why)) {
+    } else if (!stock_totals_add(reader, &list->rows[number], row, &why)) {
         return table_file_refuse(reader->file, STOCK_SKU, error, "%s", why.text);
     }
     struct hash128 hash = hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number)));
@@ -487,7 +393,7 @@ static bool take_level(struct stock_reader *reader, const struct location_column
     uint32_t warehouse;
     if (!table_file_id(file, STOCK_SKU, &sku, error) ||
         !take_warehouse(reader, location, &warehouse, error) ||
-        !take_on_hand(reader, sku, warehouse, &row.on_hand, error) ||
+        !take_on_hand(reader, sku, warehouse, &row, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
         !take_policy(file, &row.policy, error) ||
@@ -693,7 +599,7 @@ static void report(const struct stock_reader *reader)
     noted_rows_report(&reader->without_quantity, reader->import,
                       "skipped, because the row has no stock quantity");
     noted_rows_report(&reader->without_sku, reader->import, "skipped, because the row has no SKU");
-    noted_rows_report(&reader->negative, reader->import, "a negative quantity is imported as 0");
+    stock_totals_report_negative(reader);
     noted_rows_report(&reader->rounded, reader->import, "the quantity is rounded down");
     noted_rows_report(&reader->nearly_whole, reader->import,
                       "the quantity is rounded to the whole number within a millionth of it");
@@ -714,7 +620,7 @@ static void take_spilled_duplicate(void *user, const char *sku, struct stock_row
 {
     struct stock_reader *reader = user;
     struct error why;
-    if (!take_duplicate(reader, first, duplicate, &why)) {
+    if (!stock_totals_add(reader, first, duplicate, &why)) {
         import_add_error(reader->import, reader->line_errors, duplicate->line, "sku \"%.*s\" %s",
                          bytes_shown_len(bytes_of_string(sku), SHOWN_SKU_BYTES), sku, why.text);
     }
@@ -736,30 +642,6 @@ static void merge_runs(struct stock_reader *reader)
     list->capacity = 0;
     list->spilled_count = sorted_rows_count(list->spilled);
     list->is_sorted = true;
-}
-
-/* Applies the checks that need all rows of a stock level. */
-static void check_lot_totals(struct stock_reader *reader)
-{
-    const struct stock_list *list = reader->list;
-    for (size_t i = 0; i < stock_list_count(list); i++) {
-        const struct stock_row *row = stock_list_row(list, i);
-        hf_stock_key key = stock_list_key(list, i);
-        uint32_t number;
-        int64_t marked =
-            (row->damaged > 0 ? row->damaged : 0) + (row->inspection > 0 ? row->inspection : 0);
-        if (!row->lacks_quantity &&
-            stock_keys_find(&list->lots.incomplete, key.sku, key.warehouse, &number)) {
-            lot_rows_refuse_incomplete(&list->lots, reader->import, number, reader->line_errors);
-        } else if (row->on_hand < marked) {
-            stock_list_add_error(list, reader->import, reader->line_errors, i,
-                                 "adds up to %" PRId64 " on hand, with %" PRId64
-                                 " damaged or in inspection; correct the quantities",
-                                 row->on_hand, marked);
-        } else if (!is_export_by_lot(reader)) {
-            lot_rows_note_subtotal(&list->lots, row->lots, &reader->subtotals);
-        }
-    }
 }
 
 bool stock_list_read(struct stock_list *list, const struct import *import, struct table_file *file,
@@ -796,8 +678,8 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
             merge_runs(&reader);
         }
         lot_rows_end(&list->lots);
-        if (line_errors->count == 0 && list->lots.columns.is_by_lot) {
-            check_lot_totals(&reader);
+        if (line_errors->count == 0) {
+            stock_totals_finish(&reader);
         }
     }
     if (line_errors->count > 0) {

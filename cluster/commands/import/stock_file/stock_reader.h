@@ -1,5 +1,5 @@
 /*
- * stock_reader.h - the state that stock_header.c and read_stock.c share while a file is read.
+ * stock_reader.h - the state that the files of this folder share while a file is read.
  */
 #ifndef CLUSTER_STOCK_READER_H
 #define CLUSTER_STOCK_READER_H
@@ -37,14 +37,20 @@ struct stock_reader {
     struct noted_rows subtotals;
     struct noted_rows with_invalid_item;
     struct error first_item_error;
-    bool may_spill;        /* true if rows may be moved to disk */
-    size_t buffered_bytes; /* the size of the rows in memory */
+    bool has_subtracted_rows; /* true if a negative row has lowered a stock level's total */
+    bool may_spill;           /* true if rows may be moved to disk */
+    size_t buffered_bytes;    /* the size of the rows in memory */
     struct line_errors *line_errors;
 };
 
 static inline enum stock_column inspection_column(const struct stock_reader *reader)
 {
     return reader->layout->has_unavailable ? STOCK_OTHER_EXTRA : STOCK_INSPECTION;
+}
+
+static inline bool is_export_by_lot(const struct stock_reader *reader)
+{
+    return reader->list->lots.columns.is_by_lot && table_file_is_export(reader->file);
 }
 
 /* Points the quantity columns at the cells of one location. */

@@ -93,6 +93,60 @@ static void every_run_size_gives_the_same_list(void **state)
     stock_list_free(&expected);
 }
 
+#define SPLIT_LEVELS 60
+
+/* Returns a number from -20 to 20. */
+static int draw_quantity(unsigned *seed)
+{
+    return rand_r(seed) % 41 - 20;
+}
+
+/* Appends rows in random order that add up to `totals`. */
+static void split_totals(const int totals[SPLIT_LEVELS], unsigned *seed, struct buffer *rows)
+{
+    int sums[SPLIT_LEVELS] = {0};
+    for (int i = 0; i < 3 * SPLIT_LEVELS; i++) {
+        int level = rand_r(seed) % SPLIT_LEVELS;
+        int part = draw_quantity(seed);
+        sums[level] += part;
+        buffer_printf(rows, "s%d,3,%d,\n", level, part);
+    }
+    for (int level = 0; level < SPLIT_LEVELS; level++) {
+        buffer_printf(rows, "s%d,3,%d,\n", level, totals[level] - sums[level]);
+    }
+    buffer_append(rows, "", 1);
+}
+
+static void splitting_a_quantity_into_rows_gives_the_same_stock(void **state)
+{
+    (void)state;
+    static const size_t run_rows[] = {0, 25, 150};
+    unsigned seed = 1;
+    for (int round = 0; round < 60; round++) {
+        const struct import import = {.sum_duplicates = true,
+                                      .negative_as_zero = true,
+                                      .as_of_ms = round % 2, /* every other file is a feed */
+                                      .run_bytes = run_rows[round % 3] * ROW_BYTES};
+        struct stock_list list;
+        struct buffer rows = {0};
+        int totals[SPLIT_LEVELS];
+        for (int level = 0; level < SPLIT_LEVELS; level++) {
+            totals[level] = draw_quantity(&seed);
+        }
+        split_totals(totals, &seed, &rows);
+        assert_true(read_list(&list, import, (const char *)rows.data));
+        assert_int_equal(list.spilled != NULL, import.run_bytes > 0);
+        for (int level = 0; level < SPLIT_LEVELS; level++) {
+            char sku[16];
+            snprintf(sku, sizeof sku, "s%d", level);
+            assert_int_equal(stock_list_find(&list, sku, 3)->on_hand,
+                             totals[level] > 0 ? totals[level] : 0);
+        }
+        stock_list_free(&list);
+        buffer_free(&rows);
+    }
+}
+
 static void duplicates_in_different_runs_are_refused(void **state)
 {
     (void)state;
@@ -204,6 +258,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(every_run_size_gives_the_same_list),
+        cmocka_unit_test(splitting_a_quantity_into_rows_gives_the_same_stock),
         cmocka_unit_test(duplicates_in_different_runs_are_refused),
         cmocka_unit_test(lots_in_different_runs_are_merged),
         cmocka_unit_test(spilled_and_skipped_skus_are_not_missing),
