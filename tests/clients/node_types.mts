@@ -50,3 +50,23 @@ export async function withNumbers() {
   await client.setStock({ sku: "TEAPOT" });
   return numbers;
 }
+
+/** With `declaration`, as in NestJS, the compiler must be able to write out each inferred return type. */
+export class Service {
+  readonly client = new Client();
+  readonly withNumbers = new Client({ int64: "number" });
+
+  stock(sku: string) {
+    return this.client.getStock({ sku });
+  }
+
+  others() {
+    const { client } = this;
+    return [client.reserve(), client.deductAll({}), client.execute(), client.listStockIter(), client.watch()] as const;
+  }
+
+  numbers() {
+    const client = this.withNumbers;
+    return [client.getStock(), client.reserve(), client.execute(), client.listStockIter(), client.watch()] as const;
+  }
+}

@@ -105,7 +105,16 @@ def node_client():
         (place / "node_modules" / "@holdfast" / "client").symlink_to(client)
         for program in programs:
             shutil.copy(program, place)
-        options = ("--strict", "--noEmit", "--skipLibCheck", "--module", "node16", "--target", "es2022")
+        options = (
+            "--strict",
+            "--noEmit",
+            "--declaration",
+            "--skipLibCheck",
+            "--module",
+            "node16",
+            "--target",
+            "es2022",
+        )
         options += ("--lib", "es2022", "--types", "node", "--typeRoots", client / "node_modules" / "@types")
         run(client / "node_modules" / ".bin" / "tsc", *options, "node_types.mts", directory=place)
 

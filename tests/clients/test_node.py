@@ -74,7 +74,7 @@ def with_others(directory):
 
 def check_types(directory, *files):
     tools_of = checkout / "node_modules"
-    options = ("--strict", "--noEmit", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
+    options = ("--strict", "--noEmit", "--declaration", "--skipLibCheck", "--module", "node16", "--target", "es2022", "--lib", "es2022")
     options += ("--types", "node", "--typeRoots", tools_of / "@types")
     run(tools_of / ".bin" / "tsc", *options, *files, directory=directory)
 

@@ -63,13 +63,15 @@ export interface WatchOptions {
 type Methods = typeof LedgerDefinition.methods;
 type MessageOf<Type> = Type extends { decode(input: Uint8Array): infer Message } ? Message : never;
 
-interface Checked {
+// A program's declaration files can inline a type, but could not name an interface that is not exported (TS4053).
+// eslint-disable-next-line @typescript-eslint/consistent-type-definitions
+type Checked = {
   /**
    * True if the verdict is OK: in a batch, that of every member. For `checkStock`, true if the lines are available. The
    * client always sets it, but it is not enumerable, so a copy of the reply lacks it.
    */
   readonly ok?: boolean;
-}
+};
 
 /** The result of a command. Check `ok`, or use `assertOk`: refusals are returned, not thrown. */
 export type Result = CommandResult & Checked & {
@@ -157,6 +159,9 @@ class Caller<Int extends Int64> {
   static {
     const define = (name: string, method: (client: Caller<Int64>, request: object, options?: CallOptions) => unknown): void => {
       Object.defineProperty(this.prototype, name, {
+        // As for any method of a class, so that tests can replace it.
+        writable: true,
+        configurable: true,
         value(this: Caller<Int64>, request: object = {}, options?: CallOptions) {
           return method(this, request, options);
         },

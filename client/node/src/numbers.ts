@@ -1,4 +1,5 @@
 /** numbers.ts - converts between plain numbers and the `bigint` that the codecs use for 64-bit fields. */
+import { types } from "node:util";
 
 /** The type of 64-bit fields in replies. */
 export type Int64 = "bigint" | "number";
@@ -15,8 +16,12 @@ export type ReplaceBigint<T, To> = T extends bigint
 /** A reply as a client with this `int64` option returns it. */
 export type WithInt64<T, Int extends Int64> = [Int] extends ["number"] ? ReplaceBigint<T, number> : T;
 
-function isContainer(value: unknown): value is Record<string, unknown> {
-  return typeof value === "object" && value !== null && !(value instanceof Date) && !(value instanceof Uint8Array);
+/** Whether a value is a message or a list. `instanceof` alone misses a Date from another realm, as under Jest. */
+export function isContainer(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== "object" || value === null) {
+    return false;
+  }
+  return !(value instanceof Date || types.isDate(value) || types.isUint8Array(value));
 }
 
 function hasNumber(value: unknown): boolean {

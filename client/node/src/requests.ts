@@ -4,7 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { HoldfastError, wordsOf } from "./errors";
 import { ExecuteRequest, LedgerDefinition } from "./generated/holdfast/v1/ledger";
-import { toBigints } from "./numbers";
+import { isContainer, toBigints } from "./numbers";
 
 export type MethodName = keyof typeof LedgerDefinition.methods;
 
@@ -54,7 +54,7 @@ export const SELECTS_LINES = ["release", "deduct", "returnOrder", "receiveTransf
 const ALL_IF_ABSENT = new Set<string>(SELECTS_LINES);
 
 function isFields(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null && !Array.isArray(value) && !(value instanceof Date) && !(value instanceof Uint8Array);
+  return isContainer(value) && !Array.isArray(value);
 }
 
 function elements(value: unknown): Fields[] {
@@ -66,17 +66,27 @@ function isWholeMessage(method: string, request: Fields): boolean {
   return Object.keys(METHODS[method as MethodName].requestType.fromPartial({})).every((name) => name in request);
 }
 
+/** The encoder would read a blank string or `false` as 0, and `true` as 1. */
+function requireQuantity(value: unknown, requirement: string): void {
+  if (value === undefined || value === null) {
+    throw new TypeError(requirement);
+  }
+  if (typeof value === "boolean" || (typeof value === "string" && value.trim() === "")) {
+    throw new TypeError(`${requirement}; it must be an integer, not ${typeof value === "string" ? "a blank string" : String(value)}`);
+  }
+}
+
 function checkAbsence(method: string, request: Fields): void {
   const quantity = QUANTITIES[method];
   if (quantity !== undefined) {
     const holders = quantity.list === undefined ? [request] : elements(request[quantity.list]);
-    if (holders.some((holder) => holder[quantity.field] === undefined || holder[quantity.field] === null)) {
-      throw new TypeError(`${quantity.field} is required`);
+    for (const holder of holders) {
+      requireQuantity(holder[quantity.field], `${quantity.field} is required`);
     }
   }
   const statesLots = method === "setStock" || method === "submitCount";
-  if (statesLots && elements(request["lots"]).some((lot) => lot["quantity"] === undefined || lot["quantity"] === null)) {
-    throw new TypeError("every lot requires a quantity");
+  for (const lot of statesLots ? elements(request["lots"]) : []) {
+    requireQuantity(lot["quantity"], "every lot requires a quantity");
   }
   const hasNoLines = Array.isArray(request["lines"]) && request["lines"].length === 0;
   if (ALL_IF_ABSENT.has(method) && hasNoLines && !isWholeMessage(method, request)) {
@@ -111,7 +121,7 @@ function isSame(given: unknown, sent: unknown): boolean {
 
 /** The encoder drops unknown fields and coerces values: a misspelt `lines` would be the whole order, and `ttl: 900` would be 0. */
 function checkValue(name: string, given: unknown, sent: unknown): void {
-  if (given === undefined || given === null || sent instanceof Date || sent instanceof Uint8Array) {
+  if (given === undefined || given === null || (typeof sent === "object" && !isContainer(sent))) {
     return;
   }
   if (Array.isArray(sent)) {

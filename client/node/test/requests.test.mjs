@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { CommandResult, DeductRequest, ExecuteRequest, ExecuteResponse, LedgerDefinition, ReleaseRequest, SetStockRequest } from "../dist/index.js";
+import { runInNewContext } from "node:vm";
+import { Client, CommandResult, DeductRequest, ExecuteRequest, ExecuteResponse, LedgerDefinition, ReleaseRequest, SetStockRequest } from "../dist/index.js";
 import { asResent, makeCall } from "../dist/requests.js";
 
 const refused = (method, request, words) => assert.throws(() => makeCall(method, request), { name: "HoldfastError", kind: "invalid", message: words });
@@ -11,6 +12,43 @@ test("a number of which 0 destroys something must be given", () => {
   refused("submitCount", { countId: "c", lines: [{ sku: "A", quantity: 1n }, { sku: "B" }] }, /quantity is required/);
   refused("execute", { commands: [{ setStock: { sku: "A" } }] }, /onHand is required/);
   assert.equal(SetStockRequest.decode(makeCall("setStock", { sku: "A", onHand: 0n }).bytes).onHand, 0n);
+});
+
+test("a blank or a boolean is refused wherever a quantity is required", () => {
+  const requestsWith = (quantity) => [
+    ["setStock", { sku: "A", warehouse: "", onHand: quantity }],
+    ["setStock", { sku: "A", onHand: 7, lots: [{ lot: "L1", quantity }] }],
+    ["putQuota", { sku: "A", channel: "app", quantity }],
+    ["submitCount", { countId: "c", lines: [{ sku: "A", quantity }] }],
+    ["submitCount", { countId: "c", lines: [{ sku: "A", quantity: 7 }], lots: [{ sku: "A", lot: "L1", quantity }] }],
+  ];
+  for (const [method, request] of ["", " ", "\t\n", "\u00a0", false, true, [], [""]].flatMap(requestsWith)) {
+    refused(method, request, /(onHand|quantity).* must be/);
+    for (const atomic of [false, true]) {
+      refused("execute", { atomic, commands: [{ [method]: request }] }, /(onHand|quantity).* must be/);
+    }
+  }
+  const encoded = ([method, request]) => makeCall(method, { ...request, requestId: "r", requestedAt: new Date(1) }).bytes;
+  for (const quantity of [0, "0", 7, "7", " 7 "]) {
+    assert.deepEqual(requestsWith(quantity).map(encoded), requestsWith(BigInt(quantity)).map(encoded));
+  }
+  assert.deepEqual(encoded(["setPolicy", { safetyStock: "" }]), encoded(["setPolicy", { safetyStock: 0n }]));
+});
+
+test("a Date from another realm is a Date", () => {
+  for (const onHand of [1, 1n]) {
+    const { bytes } = makeCall("setStock", { sku: "A", onHand, asOf: runInNewContext("new Date(1234)") });
+    assert.deepEqual(SetStockRequest.decode(bytes).asOf, new Date(1234));
+  }
+});
+
+test("a test can replace the methods of a client", () => {
+  const client = new Client();
+  client.close();
+  for (const name of ["reserve", "deductAll", "listStockIter"]) {
+    client[name] = () => "replaced";
+    assert.equal(client[name](), "replaced");
+  }
 });
 
 test("an empty list does not mean all there is", () => {
