@@ -152,6 +152,11 @@ static hf_verdict restock(hf_client *client, json_t *event)
         snprintf(refund.late_id, ID_BYTES, "late-refund:%s", id) >= ID_BYTES) {
         return HF_INVALID_ARGUMENT;
     }
+    const char *restocks;
+    if (json_unpack(event, "{s:{s:s}}", "metadata", "restock", &restocks) == 0 &&
+        strcmp(restocks, "no") == 0) {
+        return HF_OK; /* the shop made this refund for units that are already back in stock */
+    }
     hf_line lines[MAX_LINES];
     /* If the lines are invalid, the count is 0. hf_call_lines refuses that count, so an invalid
      * event cannot return the whole order by accident. */

@@ -192,6 +192,18 @@ def a_repeated_refund_restocks_once(shop: Shop) -> None:
     shop.expect(refused(409, "QUANTITY_EXCEEDS_OPEN"), "POST", "/webhooks/refund", too_many)
 
 
+def a_refund_by_the_shop_itself_does_not_restock(shop: Shop) -> None:
+    order = shop.sell("CUP", 3)
+    shop.call("ReturnOrder", order_id=order, lines=[line("CUP", 1)])
+    for refunded in (lines("CUP", 1), None):
+        shop.expect(OK, "POST", "/webhooks/refund", event("evt-own", order, refunded) | {"metadata": {"restock": "no"}})
+    shop.expect_stock("CUP", 8)
+    for number, metadata in enumerate((None, {"restock": "yes", "ticket": 7})):
+        returned = event(f"evt-cup-{number}", order, lines("CUP", 1))
+        shop.expect(OK, "POST", "/webhooks/refund", returned | {"metadata": metadata})
+    shop.expect_stock("CUP", 10)
+
+
 def a_refund_that_first_arrives_after_days_restocks_once(shop: Shop) -> None:
     order = shop.sell("SPOON", 5)
     late = event("evt-late", order, lines("SPOON", 1), age=LONG_AGO)
@@ -242,3 +254,4 @@ def run(test: harness.TestCase, command: Sequence[object]) -> None:
     invalid_requests_change_nothing(shop)
     a_repeated_refund_restocks_once(shop)
     a_refund_that_first_arrives_after_days_restocks_once(shop)
+    a_refund_by_the_shop_itself_does_not_restock(shop)

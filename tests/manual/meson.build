@@ -20,6 +20,18 @@ if not sanitized
     env: gate_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 600)
+  test('manual-redelivery', python,
+    args: files('test_redelivery.py'),
+    suite: ['manual', 'integration'],
+    env: gate_environment,
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
+    timeout: 120)
+  test('manual-postgres', python,
+    args: files('test_postgres.py'),
+    suite: ['manual', 'integration', 'full'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 600)
   test('manual-payment-story', python,
     args: [files('test_payment_story.py'), 'Shops'],
     suite: ['manual', 'integration'],

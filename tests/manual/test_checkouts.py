@@ -275,6 +275,16 @@ class BothCheckouts:
         ):
             self.assertEqual((event("mug"), self.shop.begin_checkout("mug", {"MUG": 1})), (status, answer))
 
+    def test_a_missing_unit_that_is_written_off_first_does_not_go_to_a_backorder(self):
+        self.stock(MUG=1)
+        self.ledger.set_policy(sku="MUG", backorder_limit=1).raise_for_verdict()
+        self.buy("missing", {"MUG": 1})
+        self.check_out("waiting", {"MUG": 1}, allow_backorder=True)
+        self.ledger.adjust_stock(sku="MUG", change=-1, reason="LOST", force=True).raise_for_verdict()
+        self.assertEqual(self.shop.cancel("missing"), "refunded")
+        stock = self.ledger.get_stock(sku="MUG").stock
+        self.assertEqual((stock.on_hand, stock.reserved, stock.shortfall, stock.backordered), (0, 0, 0, 1))
+
     def test_threads_share_the_shop(self):
         self.stock(MUG=10)
 
@@ -364,6 +374,27 @@ class AtDispatch(BothCheckouts, harness.TestCase):
         self.ship_two_of_five()
         self.receive("MUG", 3)
         self.assert_dispatch("mugs", True, "shipped")
+        self.assert_refunds()
+
+    def test_resume_refunds_a_unit_that_came_back_before_the_last_parcel(self):
+        self.ship_two_of_five()
+        self.ledger.return_order_lines(order_id="mugs", lines=lines(MUG=1)).raise_for_verdict()
+        self.receive("MUG", 3)
+        self.assert_dispatch("mugs", False, "review")
+        self.assertEqual(self.shop.approve("mugs"), "ship")
+        self.assert_dispatch("mugs", True, "shipped")
+        self.assert_difference_refunded("mugs", MUG=1)
+
+    def test_swapping_a_size(self):
+        self.stock(M=1, L=1)
+        self.buy("shirt", {"M": 1})
+        self.store("shirt", status="review")
+        self.ledger.reserve(order_id="shirt", lines=lines(L=1), mode="SET_LINES").raise_for_verdict()
+        self.assert_refused(self.shop.approve, "shirt", "correct it")
+        self.store("shirt", charged={"L": 1})
+        self.assertEqual(self.shop.approve("shirt"), "ship")
+        self.assert_dispatch("shirt", True, "shipped")
+        self.assertEqual((self.available("M"), self.available("L")), (1, 0))
         self.assert_refunds()
 
     def test_cancelling_a_partly_shipped_order_refunds_only_the_rest(self):

@@ -74,7 +74,8 @@ app.post("/webhooks/refund", async (request, response) => {
     response.status(400).json({ error: "the event needs an id, and its Unix time in created" });
     return;
   }
-  await restock(event);
+  // The shop sets this metadata if it refunds units that are already back in stock.
+  if (event.metadata?.restock !== "no") await restock(event);
   response.json(OK);
 });
 

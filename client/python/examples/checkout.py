@@ -88,6 +88,10 @@ def create_app(ledger: holdfast.Client) -> flask.Flask:
     @app.post("/webhooks/refund")
     def refund() -> ResponseReturnValue:
         # A real service verifies the provider's signature first.
+        event = flask.request.get_json()
+        metadata = event.get("metadata") if isinstance(event, dict) else None
+        if isinstance(metadata, dict) and metadata.get("restock") == "no":
+            return OK  # the shop made this refund for units that are already back in stock
         try:
             created = datetime.datetime.fromtimestamp(field("created", int), datetime.timezone.utc)
         except (ValueError, OverflowError, OSError):

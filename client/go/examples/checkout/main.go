@@ -40,10 +40,11 @@ type cart struct {
 
 // refundEvent is what the payment provider sends. A real service verifies its signature first.
 type refundEvent struct {
-	ID      string             `json:"id"`
-	Created int64              `json:"created"` // Unix time
-	OrderID string             `json:"order_id"`
-	Lines   []*holdfastv1.Line `json:"lines"`
+	ID       string             `json:"id"`
+	Created  int64              `json:"created"` // Unix time
+	OrderID  string             `json:"order_id"`
+	Lines    []*holdfastv1.Line `json:"lines"`
+	Metadata map[string]any     `json:"metadata"`
 }
 
 func (s shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -133,6 +134,9 @@ func (s shop) refund(ctx context.Context, body io.Reader) error {
 	}
 	if event.ID == "" || event.Created <= 0 {
 		return fmt.Errorf("%w: the event needs id and created", errBadRequest)
+	}
+	if event.Metadata["restock"] == "no" {
+		return nil // the shop made this refund for units that are already back in stock
 	}
 	id, lateID := "refund:"+event.ID, "late-refund:"+event.ID
 	request := &holdfastv1.ReturnOrderRequest{

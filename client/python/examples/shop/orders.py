@@ -1,4 +1,8 @@
-"""The shop's order database. It has no rules of its own, so you can replace SQLite with your database."""
+"""The shop's order database. It has no rules of its own, so you can replace SQLite with your database.
+
+Each statement must commit at once, outside any transaction of your driver or framework. A rollback cannot take back a
+parcel or a refund, so an order could get both. docs/guides/order-database.md shows how with psycopg and Django.
+"""
 
 from __future__ import annotations
 
@@ -58,7 +62,9 @@ class Orders:
         return found[0]
 
     def load_or_add(self, order: Order) -> Order:
-        statement = "INSERT OR IGNORE INTO orders VALUES (:id, :status, :cart, :charged, :paid_at, :version)"
+        statement = (
+            "INSERT INTO orders VALUES (:id, :status, :cart, :charged, :paid_at, :version) ON CONFLICT DO NOTHING"
+        )
         self.write(statement, **to_row(order))
         return self.load(order.id)
 

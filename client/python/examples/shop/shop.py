@@ -22,6 +22,8 @@ from orders import IDLE, Order, Orders, Units
 ENDED = (pb.Order.EXPIRED, pb.Order.RELEASED, pb.Order.RETURNED)
 # These refusals mean that a late payment cannot have its units back.
 UNITS_GONE = (Verdict.INSUFFICIENT_STOCK, Verdict.LIMIT_EXCEEDED, Verdict.SKU_NOT_FOUND, Verdict.WAREHOUSE_DISABLED)
+# The shop refunds only units that the order no longer has, so a refund webhook must not return them again.
+REFUND_METADATA = {"restock": "no"}
 
 
 class Shop:
@@ -32,8 +34,11 @@ class Shop:
     # ---- Replace these two with your own ----
 
     def send_refund(self, order_id: str, idempotency_key: str, units: Units | None = None) -> None:
-        """Asks the payment provider to refund these units, or else the whole payment. Must raise on failure."""
-        print("refund:", order_id, units or "in full")
+        """Asks the payment provider to refund these units, or else the whole payment. Must raise on failure.
+
+        Attach REFUND_METADATA to the refund, so that the provider includes it in the refund's event.
+        """
+        print("refund:", order_id, units or "in full", REFUND_METADATA)
 
     def alert(self, order_id: str, problem: object) -> None:
         print("alert:", order_id, problem)

@@ -54,6 +54,7 @@ public final class Checkout implements HttpHandler {
         long created; // Unix time
         String orderId;
         List<Item> lines;
+        Map<String, Object> metadata;
     }
 
     private final Shop shop;
@@ -114,7 +115,10 @@ public final class Checkout implements HttpHandler {
             require(event.id != null && !event.id.isEmpty(), "id");
             require(event.created > 0, "created");
             require(event.orderId != null, "order_id");
-            shop.refund(event.id, event.created, event.orderId, lines(event.lines));
+            // The shop sets this metadata if it refunds units that are already back in stock.
+            if (event.metadata == null || !"no".equals(event.metadata.get("restock"))) {
+                shop.refund(event.id, event.created, event.orderId, lines(event.lines));
+            }
         } else {
             respond(exchange, 404, Map.of("error", "no such path"));
             return;
