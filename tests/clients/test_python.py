@@ -142,7 +142,7 @@ class PythonPackage(harness.TestCase):
 
     def test_first_order(self):
         """The README's first program, as it stands there but for the addresses."""
-        (code,) = re.findall(r"^```python\n(import holdfast\n.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        (code,) = re.findall(r"^```python\n(from datetime import timezone\n.*?)^```", (PACKAGE / "README.md").read_text(), re.DOTALL | re.MULTILINE)
         self.assertRegex(run(*self.with_package, "-c", programs.first_order(self, code)), "^held until 20")
 
 

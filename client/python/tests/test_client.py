@@ -95,6 +95,43 @@ class Mistakes(Node):
             self.refused(words, "execute", commands=[{kind: fields}])
         self.refused("lines is empty", "execute", commands=[{"deduct": {"order_id": "o", "lines": iter([])}}])
 
+    def test_a_blank_or_a_bool_is_no_quantity(self):
+        for value in ("", " ", False, True):
+            lots = [{"sku": "A", "lot": "L1", "quantity": value}]
+            for kind, fields in (
+                ("set_stock", {"sku": "A", "on_hand": value}),
+                ("set_stock", {"sku": "A", "on_hand": 1, "lots": lots}),
+                ("put_quota", {"sku": "A", "channel": "app", "quantity": value}),
+                ("submit_count", {"count_id": "c", "lines": [{"sku": "A", "quantity": value}]}),
+                ("submit_count", {"count_id": "c", "lines": [{"sku": "A", "quantity": 1}], "lots": lots}),
+            ):
+                # The newest protobuf rejects a bool too, but then the message differs.
+                words = f"must be an int, not {value}" if isinstance(value, bool) else "must be an int"
+                self.refused(words, kind, **fields)
+                self.refused(words, "execute", commands=[{kind: fields}])
+
+    def test_a_second_event_loop_is_refused_before_anything_is_sent(self):
+        client = holdfast.AsyncClient(self.address, timeout=PATIENCE)
+
+        async def watch():
+            async with client.watch() as events:
+                return (await events.__anext__()).position
+
+        def in_other_loops():
+            for call in (watch(), client.adjust_stock(sku="A", change=1), client.execute(commands=[])):
+                self.assertRaisesRegex(holdfast.Invalid, "another event loop", asyncio.run, call)
+
+        async def in_first_loop():
+            self.assertEqual(await watch(), "x")
+            await asyncio.to_thread(in_other_loops)
+            self.assertEqual(await watch(), "x")
+
+        asyncio.run(in_first_loop())
+        in_other_loops()
+        self.assertEqual(self.callers, [])
+        asyncio.run(client.close())
+        self.assertRaises(holdfast.Closed, asyncio.run, client.adjust_stock(sku="A", change=1))
+
     def test_addresses(self):
         holdfast.Client(f"{self.address}, {self.address}").close()
         for endpoints in ("", "host", "two words:1", "host:65536"):

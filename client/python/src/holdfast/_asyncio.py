@@ -2,6 +2,7 @@
 
 import asyncio
 import contextlib
+import threading
 import time
 from collections.abc import AsyncIterator, Iterable
 from typing import Any, Optional, Union
@@ -22,6 +23,8 @@ from holdfast.v1 import ledger_pb2 as pb
 
 class AsyncClient(AsyncCalls):
     """An asyncio client, shared by the tasks of one event loop. Takes the same arguments as Client, with interceptors of grpc.aio.
+
+    The client belongs to the loop of its first call. In any other loop, a call raises Invalid and sends nothing.
 
     Cancelling a task ends its call immediately. Cancelled.of(error) reports whether it may have been executed.
     """
@@ -45,6 +48,8 @@ class AsyncClient(AsyncCalls):
         self._channels: dict[str, Any] = {}
         self._waits: set[Any] = set()  # attempts and pauses under way: what `close` ends
         self._is_closed = False
+        self._loop: Optional[asyncio.AbstractEventLoop] = None
+        self._loop_lock = threading.Lock()
 
     async def close(self) -> None:
         """Closes the client. Calls in flight raise Closed."""
@@ -59,6 +64,17 @@ class AsyncClient(AsyncCalls):
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
+
+    def _check_loop(self) -> None:
+        """A channel of grpc.aio that is used in a second loop may send a request, but cannot return its reply."""
+        loop = asyncio.get_running_loop()
+        with self._loop_lock:
+            if self._loop is None:
+                self._loop = loop
+        if self._loop is not loop and not self._is_closed:
+            raise errors.Invalid(
+                "this AsyncClient belongs to another event loop, so nothing was sent. Create an AsyncClient in each loop, or use holdfast.Client."
+            )
 
     def _channel(self, address: str) -> Any:
         if address not in self._channels:
@@ -80,6 +96,7 @@ class AsyncClient(AsyncCalls):
                 yield item
 
     async def _call(self, call: Call, method: Method) -> Any:
+        self._check_loop()
         steps = call.steps()
         end = None
         while True:
@@ -162,6 +179,7 @@ class AsyncWatch:
         return self
 
     async def __anext__(self) -> pb.WatchEvent:
+        self._client._check_loop()
         until = float("inf") if self._timeout is None else time.monotonic() + self._timeout
         while True:
             if self._client._is_closed:

@@ -95,22 +95,36 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
     lines = fields.get("lines")
     if isinstance(fields.get("skus"), (str, Mapping)):  # protobuf would take each letter or key for a SKU
         raise errors.Invalid(f"{kind}: skus must be a list, such as ['TEAPOT']")
-    if kind in _NEEDED and fields.get(_NEEDED[kind]) is None:
-        raise errors.Invalid(f"{kind}: {_NEEDED[kind]} is required")
+    if kind in _NEEDED:
+        _require_quantity(fields.get(_NEEDED[kind]), f"{kind}: {_NEEDED[kind]} is required")
     if kind in _LINES_OR_ABSENT and lines is not None and not lines:
         raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it.")
-    if kind == "submit_count" and any(isinstance(line, Mapping) and line.get("quantity") is None for line in lines or ()):
-        raise errors.Invalid(f"{kind}: every line requires a quantity")
+    if kind == "submit_count":
+        _require_quantities(lines, f"{kind}: every line requires a quantity")
     for name in ("purchase_limits", "lots"):
         if isinstance(fields.get(name), list):
             fields[name] = [_with_times(part) for part in fields[name]]
-    if kind in ("set_stock", "submit_count") and any(isinstance(lot, Mapping) and lot.get("quantity") is None for lot in fields.get("lots") or ()):
-        raise errors.Invalid(f"{kind}: every lot requires a quantity")
+    if kind in ("set_stock", "submit_count"):
+        _require_quantities(fields.get("lots"), f"{kind}: every lot requires a quantity")
     if kind == "execute":
         if isinstance(fields.get("commands"), (str, Mapping)) and fields["commands"]:
             raise errors.Invalid(f"{kind}: commands must be a list, such as [{{'reserve': {{...}}}}]")
         fields["commands"] = [_checked_command(command) for command in fields.get("commands") or ()]
     return fields
+
+
+def _require_quantity(value: Any, requirement: str) -> None:
+    """Some releases of protobuf would read a bool as 0 or 1. All of them reject a string."""
+    if value is None:
+        raise errors.Invalid(requirement)
+    if isinstance(value, bool):
+        raise errors.Invalid(f"{requirement}; it must be an int, not {value}")
+
+
+def _require_quantities(parts: Any, requirement: str) -> None:
+    for part in parts or ():
+        if isinstance(part, Mapping):
+            _require_quantity(part.get("quantity"), requirement)
 
 
 def _checked_command(command: Any) -> Any:
