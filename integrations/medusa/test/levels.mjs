@@ -24,6 +24,17 @@ test("a new level gets a SKU and a warehouse of its own", async (context) => {
   await assert.rejects(shop.addLevel("TEA", 1.5), /1.5 is not a whole number/);
 });
 
+test("a blank quantity, which Medusa reads as NaN, or a boolean changes nothing", async (context) => {
+  const shop = await testShop(context);
+  const [level] = await shop.addLevel("TEAPOT", 3);
+  for (const stocked of [NaN, "", " ", false, true]) {
+    await assert.rejects(updateLevels(shop, shop.db, [level.id], [{ ...level, stocked }]), /not a whole number/);
+    const changes = new Map([[level.id, stocked]]);
+    await assert.rejects(adjustLevels(shop, shop.db, [level], changes, "ADJUST"), /not a whole number/);
+  }
+  assert.deepEqual(await shop.stock("TEAPOT"), [3, 0, 0]);
+});
+
 test("a new location skips the warehouses that have stock, except the default one", async (context) => {
   const shop = await testShop(context);
   for (const warehouse of [1, 2, 3]) {

@@ -376,6 +376,25 @@ static void json_of_other_serializers_is_accepted(void **state)
     assert_reads("sell", "{'payload':'{}'}", "table.expand.json.payload");
 }
 
+static void a_blank_or_a_boolean_is_no_quantity(void **state)
+{
+    (void)state;
+    static const char *const values[] = {"''", "' '", "false", "true", "null", "[]"};
+    static const char *const actions[] = {
+        "set quantity=n",     "adjust quantity=n", "sell quantity=n", "hold quantity=n",
+        "release quantity=n", "return quantity=n", "set damaged=n",   "set lot=lot lots=all"};
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
+        char body[200];
+        snprintf(body, sizeof body,
+                 "{'order_id':1,'sku':'A','as_of':1795169100,'num':1,'n':%s,"
+                 "'all':[{'lot':'L','num':%s}]}",
+                 values[i], values[i]);
+        for (size_t k = 0; k < sizeof actions / sizeof *actions; k++) {
+            assert_reads(actions[k], body, "not an integer");
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -398,6 +417,7 @@ int main(void)
         cmocka_unit_test(keys_are_read_wherever_they_stand),
         cmocka_unit_test(the_source_identifies_an_event_only_on_request),
         cmocka_unit_test(json_of_other_serializers_is_accepted),
+        cmocka_unit_test(a_blank_or_a_boolean_is_no_quantity),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
