@@ -311,6 +311,27 @@ static bool report_unpaid_lines(struct executor *executor, struct delivery *deli
     return ok;
 }
 
+/* Reports a payment that a release has overtaken. An order that was confirmed before its release
+ * was cancelled after its payment, which is no fault. Returns false if it was interrupted. */
+static bool report_released_order(struct executor *executor, const struct event *event)
+{
+    hf_order *order = read_order(executor, event->subject);
+    if (order == NULL) {
+        return false;
+    }
+    if (order->verdict != HF_OK || hf_order_message(order)->confirmed_at_ms == 0) {
+        worker_count(executor->worker, (struct worker_counts){.paid_released = 1});
+        log_warning(
+            "released order paid", LOG_TEXT("cause", event->row->name),
+            LOG_TEXT("order", event->subject),
+            LOG_TEXT("message",
+                     "the order was released before its payment event arrived, so it has no units. "
+                     "Unless the shop has cancelled it, take its units again or refund it"));
+    }
+    hf_free(order);
+    return true;
+}
+
 /* Lets the events that wait for this order resume, after a pause in which holds for its other
  * products may follow. */
 static void note_new_lines(struct executor *executor, const char *order_id)
@@ -341,6 +362,10 @@ static bool handle_result(struct executor *executor, size_t at, hf_result result
     }
     if (result.verdict == HF_ORDER_EXPIRED && event_action_is_payment(event->row->action)) {
         return handle_late_payment(executor, at, result);
+    }
+    if (result.verdict == HF_ORDER_RELEASED && event_action_is_payment(event->row->action) &&
+        !report_released_order(executor, event)) {
+        return false;
     }
     if (result.verdict == HF_OK && event_action_is_payment(event->row->action) &&
         !report_unpaid_lines(executor, delivery)) {

@@ -102,6 +102,7 @@ void worker_count(struct worker *worker, struct worker_counts more)
     worker->counts.ignored += more.ignored;
     worker->counts.deleted += more.deleted;
     worker->counts.mismatched += more.mismatched;
+    worker->counts.paid_released += more.paid_released;
     uv_mutex_unlock(&worker->queues->lock);
 }
 
@@ -278,6 +279,9 @@ void queues_write_metrics(struct queues *queues, struct metrics_text *text)
     metric_counter(text, "holdfast_gateway_mismatched_events_total",
                    "Number of cancellations and payments whose lines differ from their order.",
                    events.mismatched);
+    metric_counter(text, "holdfast_gateway_paid_released_orders_total",
+                   "Number of payment events for an order that had been released as unpaid.",
+                   events.paid_released);
     metric_gauge(text, "holdfast_gateway_waiting_events",
                  "Number of events that wait for their order, its lines or a late check.",
                  queues->workers[INTAKE].waiting_events);

@@ -11,11 +11,12 @@
 
 /* Totals since the gateway started. */
 struct worker_counts {
-    uint64_t done;       /* events acknowledged, or changes published and confirmed */
-    uint64_t unreadable; /* events that were dead-lettered; included in `done` */
-    uint64_t ignored;    /* refused events that have no result to publish; included in `done` */
-    uint64_t deleted;    /* events that the broker deleted before they were consumed */
-    uint64_t mismatched; /* events whose lines differ from their order */
+    uint64_t done;          /* events acknowledged, or changes published and confirmed */
+    uint64_t unreadable;    /* events that were dead-lettered; included in `done` */
+    uint64_t ignored;       /* refused events that have no result to publish; included in `done` */
+    uint64_t deleted;       /* events that the broker deleted before they were consumed */
+    uint64_t mismatched;    /* events whose lines differ from their order */
+    uint64_t paid_released; /* payment events for an order that was released as unpaid */
 };
 
 struct worker {

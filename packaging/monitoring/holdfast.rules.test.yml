@@ -84,6 +84,7 @@ tests:
       - {series: 'holdfast_gateway_expiry_abandoned_late_checks_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
       - {series: 'holdfast_gateway_mismatched_events_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
       - {series: 'holdfast_gateway_sold_cancelled_orders_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
+      - {series: 'holdfast_gateway_paid_released_orders_total{job="holdfast-gateway", instance="g"}', values: "2x360"}
     promql_expr_test:
       - expr: 'count(ALERTS) or vector(0)'
         eval_time: 6h
@@ -223,6 +224,7 @@ tests:
       - {series: 'holdfast_gateway_expiry_abandoned_late_checks_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
       - {series: 'holdfast_gateway_mismatched_events_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
       - {series: 'holdfast_gateway_sold_cancelled_orders_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
+      - {series: 'holdfast_gateway_paid_released_orders_total{job="holdfast-gateway", instance="g"}', values: "0x100 2x20"}
       - {series: 'holdfast_gateway_lost_orders_total{job="holdfast-gateway", instance="new"}', values: "_x100 2x20"}
     promql_expr_test:
       - expr: 'count by (alertname, instance) (ALERTS{alertstate="firing"})'
@@ -264,4 +266,5 @@ tests:
           - {labels: '{alertname="HoldfastLateChecksAbandoned", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastEventLinesDiffer", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastCancelledOrderSold", instance="g"}', value: 1}
+          - {labels: '{alertname="HoldfastReleasedOrderPaid", instance="g"}', value: 1}
           - {labels: '{alertname="HoldfastUnreadableEvents"}', value: 1}

@@ -487,7 +487,16 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "gateway {{ $labels.instance }} found a paid order whose hold has expired, and which has no units"
-          description: "Find stock for it, or refund it once the order service answers `release`. The log event `paid order lost` has the order."
+          description: "Check first whether the shop has refunded or served the order. If not, find stock for it, or refund it once the order service answers `release`. The log event `paid order lost` or `paid order left expired` has the order."
+
+      - alert: HoldfastReleasedOrderPaid
+        expr: >-
+          increase(holdfast_gateway_paid_released_orders_total[1h]) > 0
+          or (holdfast_gateway_paid_released_orders_total > 0 and time() - process_start_time_seconds < 3600)
+        labels: {severity: warning}
+        annotations:
+          summary: "gateway {{ $labels.instance }} received a payment for an order that had been released as unpaid"
+          description: "A timeout may have overtaken the payment. Unless the shop has cancelled the order, take its units again or refund it. The log event `released order paid` has the order."
 
       - alert: HoldfastCancelledOrderSold
         expr: >-

@@ -354,5 +354,43 @@ class ScopedToken(AccessCase):
         shop.wait_for_state("DEDUCTED", order)
 
 
+class ReleasedOrders(harness.TestCase):
+    def play(self, count, *names):
+        """The events wait in the broker in this order. Returns the orders."""
+        self.cluster = self.open_cluster(1)
+        self.shop = shop = Shop(self, "--sell-holds", "on")
+        self.product, orders = shop.new_product(count), [new_order() for _ in range(count)]
+        for order in orders:
+            self.assertEqual(
+                shop.post("/Inventory/Sell", orderSn=order, goodsInfo=[{"goodsId": self.product, "num": 1}]), 200
+            )
+        with outage("down", shop.gateway):
+            for name in names:
+                for order in orders:
+                    shop.publish(name, order_id=order)
+        shop.drain()
+        return orders
+
+    def check_reported(self, orders):
+        self.assertEqual(self.shop.metric("paid_released_orders_total"), len(orders))
+        self.assertEqual(self.shop.metric("lost_orders_total"), 0)
+        for order in orders:
+            self.shop.logged("released order paid", order=order)
+
+    def test_payments_that_their_timeouts_overtake_are_reported(self):
+        self.check_reported(self.play(40, "order_timeout", "OrderPaid"))
+        self.assertEqual(self.shop.stock(self.product), (40, 0))
+
+    def test_timeouts_after_their_payments_are_not_reported(self):
+        self.play(40, "OrderPaid", "order_timeout")
+        self.check_reported([])
+        self.assertEqual(self.shop.stock(self.product), (0, 0))
+
+    def test_a_duplicate_payment_of_an_order_that_was_cancelled_later_is_not_reported(self):
+        [order] = self.play(1, "OrderConfirmed", "OrderCanceled", "OrderConfirmed")
+        self.assertEqual(self.shop.results(order, 3), ["StockConfirmed", "StockReleased", "ORDER_RELEASED"])
+        self.check_reported([])
+
+
 if __name__ == "__main__":
     harness.main()
