@@ -483,9 +483,21 @@ static bool open_order_service(const struct gateway_options *options,
     return *service != NULL;
 }
 
+static void open_jobs(struct gateway *gateway, const struct gateway_options *options)
+{
+    const struct expiry_worker worker = {
+        .options = &options->expiry, .client = gateway->client, .service = gateway->order_service};
+    jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = gateway->loop,
+                                                   .late_calls = {worker, gateway->late_orders},
+                                                   .options = options->services,
+                                                   .leader = &gateway->leader,
+                                                   .changed = finish_stop_if_idle,
+                                                   .refused = on_refused,
+                                                   .context = gateway});
+}
+
 static void start_expiry_checker(struct gateway *gateway, const struct gateway_options *options)
 {
-    gateway->late_orders = late_orders_new(&options->expiry);
     gateway->expiry_checker = expiry_checker_start(&(struct expiry_checker_config){
         .loop = gateway->loop,
         .options = &options->expiry,
@@ -571,13 +583,10 @@ struct gateway *gateway_start(uv_loop_t *loop, const struct gateway_options *opt
     gateway->breaker.open_after_ms = options->fail_fast_after_ms;
     gateway->tracer = tracer_open(loop, "holdfast-gateway", options->address);
     gateway_apply_options(gateway, options);
-    jobs_open(&gateway->jobs, &(struct jobs_owner){.loop = loop,
-                                                   .client = gateway->client,
-                                                   .options = options->services,
-                                                   .leader = &gateway->leader,
-                                                   .changed = finish_stop_if_idle,
-                                                   .refused = on_refused,
-                                                   .context = gateway});
+    if (gateway->order_service != NULL) {
+        gateway->late_orders = late_orders_new(&options->expiry);
+    }
+    open_jobs(gateway, options);
     gateway->timer.data = gateway;
     gateway->probed.data = gateway;
     int status = uv_timer_init(loop, &gateway->timer) +

@@ -62,6 +62,8 @@ struct job {
     unsigned restarts;
     bool may_restart; /* this attempt is linearizable, and the next may fall back */
     uv_work_t blocking;
+    uint64_t queued_at_ms; /* when the job was passed to the thread pool */
+    uint64_t waited_ms;    /* how long it then waited for a thread */
     /* The outcome */
     bool is_answered;
     enum rpc_status status;
@@ -371,8 +373,10 @@ static hf_result send_again(struct job *job, hf_request request)
 
 static hf_result resolve_late_payment(struct job *job, const hf_request *request, hf_result refusal)
 {
-    enum late_call decision = late_call_decide(job->jobs->owner.client, job->client,
-                                               job_options(job), request->command.order_id);
+    const struct call_check check = {.order_id = request->command.order_id,
+                                     .deadline_ms = (int64_t)job->deadline_at_ms,
+                                     .waited_ms = (int64_t)job->waited_ms};
+    enum late_call decision = late_call_decide(&job->jobs->owner.late_calls, job->client, check);
     if (decision == LATE_CALL_EXPIRED) {
         return refusal;
     }
@@ -522,6 +526,7 @@ static uint64_t deadline_of(const struct rpc_call *call)
 static void run_blocking(uv_work_t *work)
 {
     struct job *job = work->data;
+    job->waited_ms = clock_ms() - job->queued_at_ms;
     if (job->next_step != NULL) {
         job->next_step(job, job->results);
     } else {
@@ -544,6 +549,7 @@ static void begin_blocking(struct job *job)
     jobs->blocking++;
     job->is_blocking = true;
     job->blocking.data = job;
+    job->queued_at_ms = clock_ms();
     int status = uv_queue_work(jobs->owner.loop, &job->blocking, run_blocking, end_blocking);
     assert(status == 0);
     (void)status;

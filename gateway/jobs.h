@@ -13,13 +13,14 @@
 
 #include "base/limits.h"
 
+#include "expiry/late_call.h"
 #include "job.h"
 #include "leader_watch.h"
 #include "rpc/server.h"
 
 struct jobs_owner {
     uv_loop_t *loop;
-    hf_client *client; /* has the gateway's own identity */
+    struct late_calls late_calls;
     struct service_options options;
     struct leader_watch *leader;
     void (*changed)(void *context); /* called after a job has ended */

@@ -125,8 +125,9 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN);
     setenv("UV_THREADPOOL_SIZE", GATEWAY_THREADS, 0);
+    /* The expiry check's workers and the payment calls each have that many connections. */
     process_allow_descriptors(LIMIT_CONNECTIONS + GATEWAY_OWN_DESCRIPTORS +
-                              options.expiry.concurrency * EXPIRY_DESCRIPTORS_PER_THREAD);
+                              2 * options.expiry.concurrency * EXPIRY_DESCRIPTORS_PER_THREAD);
     run(&options, argc, argv);
     log_file_flush();
     gateway_options_free(&options);

@@ -6,6 +6,7 @@
 
 #include "base/hash.h"
 #include "batch_failure.h"
+#include "expiry/deadline.h"
 #include "expiry/late_payment.h"
 
 #define IDS_PER_HOLD 16
@@ -41,14 +42,17 @@ static hf_results *send_batch(hf_client *client, const hf_call_options *options,
 }
 
 /* Returns the verdict under the first id that no earlier lookup has used up. A retry of this call's
- * own lookup also counts as earlier, which only costs an id. */
+ * own lookup also counts as earlier, which only costs an id. The timeout applies to the whole
+ * series. */
 static hf_verdict send_series(hf_client *client, const hf_call_options *options,
                               struct answer_key key, int64_t requested_at_ms, struct error *why)
 {
     hf_verdict verdict = HF_REQUEST_EXPIRED;
     bool is_used_up = true;
+    const int64_t deadline_ms = expiry_monotonic_ms() + options->timeout_ms;
     for (int number = 0; is_used_up && number < IDS_PER_HOLD; number++) {
-        hf_results *results = send_batch(client, options, key, number, requested_at_ms);
+        const hf_call_options rest = {.timeout_ms = expiry_time_left_ms(deadline_ms)};
+        hf_results *results = send_batch(client, &rest, key, number, requested_at_ms);
         verdict = results->verdict;
         is_used_up = verdict == HF_REQUEST_EXPIRED && results->items[0].replayed;
         if (failure_is_unsupported(verdict, batch_failure_message(results))) {

@@ -8,9 +8,6 @@
 
 /* The shortest hold is due for 3.75 s (schedule.h), so a longer gap than this can miss it. */
 #define GAP_MS 3000
-/* The window ends this long before the ledger forgets the request id of a late payment. It is the
- * error that the ledger allows a client's clock. */
-#define RETENTION_MARGIN_MS INT64_C(3600000)
 
 static const hf_call_options call_options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
 
@@ -56,16 +53,7 @@ bool catch_up_is_behind(const struct catch_up *catch_up)
 static bool read_window(struct catch_up *catch_up, struct error *error)
 {
     int64_t window_ms = (int64_t)catch_up->options->window_ms;
-    hf_settings *settings;
-    bool ok = hf_get_settings(catch_up->client, &call_options, &settings) == HF_OK ||
-              error_set(error, "%s", settings->message);
-    for (size_t i = 0; ok && i < settings->count; i++) {
-        int64_t longest_ms = settings->items[i].value - RETENTION_MARGIN_MS;
-        if (strcmp(settings->items[i].name, "request_retention") == 0 && longest_ms < window_ms) {
-            window_ms = longest_ms;
-        }
-    }
-    hf_free(settings);
+    bool ok = late_payment_limit_window(catch_up->client, &call_options, &window_ms, error);
     if (ok && window_ms < (int64_t)catch_up->options->window_ms &&
         window_ms != catch_up->window_ms) {
         log_warning("options",
@@ -88,10 +76,9 @@ static bool queue_expired(struct catch_up *catch_up, const hf_history *page)
         }
         /* A reacquired order may lack its second answer, and have expired before the window. */
         bool needs_check = row->op == HF_OP_EXPIRE || late_payment_is_reacquisition(row);
-        if (needs_check && late_orders_covers(catch_up->orders, row->order_id) &&
-            !late_orders_add(catch_up->orders, row->order_id, row->time_ms,
-                             (struct expiry_findings){0}, now_ms)) {
-            add_gap(catch_up, catch_up->search_index);
+        if (needs_check && late_orders_covers(catch_up->orders, row->order_id)) {
+            late_orders_add(catch_up->orders, row->order_id, row->time_ms,
+                            (struct expiry_findings){0}, now_ms);
         }
     }
     return true;

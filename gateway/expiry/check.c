@@ -156,15 +156,14 @@ static enum expiry_outcome extend_automatically(struct check *check)
 
 /* ---- the question and its answer ---- */
 
-bool expiry_ask(const struct expiry_worker *worker, const hf_order *order, bool is_late,
+bool expiry_ask(struct order_service_connection *connection, const hf_order *order, bool is_late,
                 int64_t timeout_ms, struct expiry_answer *answer, struct error *error)
 {
     struct buffer question = {0};
     struct buffer body = {0};
     expiry_question_write(&question, order, is_late);
-    bool ok =
-        order_service_ask(worker->connection, buffer_bytes(&question), timeout_ms, &body, error) &&
-        expiry_answer_parse(buffer_bytes(&body), order->order_id, answer, error);
+    bool ok = order_service_ask(connection, buffer_bytes(&question), timeout_ms, &body, error) &&
+              expiry_answer_parse(buffer_bytes(&body), order->order_id, answer, error);
     buffer_free(&question);
     buffer_free(&body);
     return ok;
@@ -180,7 +179,7 @@ static bool ask(struct check *check, struct expiry_answer *answer)
     if (timeout_ms > (int64_t)worker->options->timeout_ms) {
         timeout_ms = (int64_t)worker->options->timeout_ms;
     }
-    return expiry_ask(worker, check->order, false, timeout_ms, answer, &check->problem);
+    return expiry_ask(worker->connection, check->order, false, timeout_ms, answer, &check->problem);
 }
 
 /* Returns the TTL for an "extend" answer. `requested_ms` is 0 if the answer has no TTL. Holds are

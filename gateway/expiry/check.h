@@ -46,7 +46,7 @@ struct expiry_worker {
     const struct expiry_options *options;
     const struct expiry_schedule *schedule;
     hf_client *client;
-    const struct order_service *service;
+    struct order_service *service;
     struct order_service_connection *connection;
 };
 
@@ -54,7 +54,7 @@ struct expiry_worker {
 int64_t expiry_now_ms(void);
 
 /* Asks the order service about the order. Returns false and sets `error` without a valid answer. */
-bool expiry_ask(const struct expiry_worker *worker, const hf_order *order, bool is_late,
+bool expiry_ask(struct order_service_connection *connection, const hf_order *order, bool is_late,
                 int64_t timeout_ms, struct expiry_answer *answer, struct error *error);
 
 /* Checks the order's hold, unless its expiry time is no longer `expires_at_ms`. Blocks until the

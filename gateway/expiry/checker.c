@@ -12,7 +12,6 @@
 #include "expiry/checker.h"
 
 #include <jansson.h>
-#include <stdatomic.h>
 #include <stdlib.h>
 
 #include "daemon/log.h"
@@ -52,8 +51,7 @@ struct expiry_checker {
     struct catch_up catch_up; /* for the scanner only */
     _Atomic bool has_search_failed;
     _Atomic int64_t window_ms;
-    _Atomic bool is_behind;        /* a copy of catch_up_is_behind */
-    _Atomic bool has_dropped_hold; /* the queue of late orders was full */
+    _Atomic bool is_behind; /* a copy of catch_up_is_behind */
     uv_thread_t scanner;
     uv_async_t done; /* signaled when the scanner has joined all workers */
     uv_mutex_t lock; /* protects all following members */
@@ -166,10 +164,9 @@ static void check_hold(struct expiry_checker *checker, const struct expiry_worke
         outcome == OUTCOME_GIVEN_UP || outcome == OUTCOME_MISSED || outcome == OUTCOME_INTERRUPTED;
     struct late_orders *late_orders = checker->config.late_orders;
     if ((is_unanswered || findings.is_unrecorded) &&
-        late_orders_covers(late_orders, hold->order_id) &&
-        !late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, findings,
-                         expiry_now_ms())) {
-        checker->has_dropped_hold = true;
+        late_orders_covers(late_orders, hold->order_id)) {
+        late_orders_add(late_orders, hold->order_id, hold->expires_at_ms, findings,
+                        expiry_now_ms());
     }
     uv_mutex_lock(&checker->lock);
     checker->outcomes[outcome]++;
@@ -292,7 +289,7 @@ static void search_history(struct expiry_checker *checker, uint64_t due_ms)
     struct catch_up *catch_up = &checker->catch_up;
     struct error error;
     enum catch_up_step step;
-    if (atomic_exchange(&checker->has_dropped_hold, false)) {
+    if (late_orders_take_overflow(checker->config.late_orders)) {
         catch_up_reset(catch_up);
     }
     checker->is_behind = catch_up_is_behind(catch_up);

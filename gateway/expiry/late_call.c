@@ -1,6 +1,7 @@
 /* late_call.c - see late_call.h. */
 #include "expiry/late_call.h"
 
+#include "expiry/deadline.h"
 #include "expiry/late_payment.h"
 #include "order_scope.h"
 
@@ -19,8 +20,8 @@ static hf_verdict decline(hf_client *client, const hf_call_options *options, con
     return verdict;
 }
 
-enum late_call late_call_decide(hf_client *own, hf_client *caller, const hf_call_options *options,
-                                const char *order_id)
+static enum late_call decline_as_either(hf_client *own, hf_client *caller,
+                                        const hf_call_options *options, const char *order_id)
 {
     hf_verdict verdict = decline(own, options, order_id);
     if (verdict == HF_DENIED && caller != own) {
@@ -36,4 +37,27 @@ enum late_call late_call_decide(hf_client *own, hf_client *caller, const hf_call
         return LATE_CALL_UNKNOWN;
     }
     return verdict == HF_OK ? LATE_CALL_REACQUIRED : LATE_CALL_EXPIRED;
+}
+
+enum late_call late_call_decide(const struct late_calls *calls, hf_client *caller,
+                                struct call_check call)
+{
+    bool needs_check = late_orders_covers(calls->orders, call.order_id) &&
+                       !late_orders_has_refusal(calls->orders, call.order_id);
+    bool is_unfinished = needs_check && !late_check_in_call(&calls->worker, &call);
+
+    /* A cancelled order is refused even if its reacquired units could not be released yet. */
+    const hf_call_options options = {.timeout_ms = expiry_time_left_ms(call.deadline_ms)};
+    enum late_call decision = call.is_cancelled ? LATE_CALL_EXPIRED
+                                                : decline_as_either(calls->worker.client, caller,
+                                                                    &options, call.order_id);
+
+    /* An order that may lie outside the window is queued only if its check cannot sell it. */
+    bool is_refused = decision == LATE_CALL_EXPIRED;
+    bool is_in_window = call.expired_at_ms != 0;
+    if (is_unfinished && (is_in_window || is_refused)) {
+        late_orders_add_call(calls->orders, call.order_id,
+                             is_in_window ? call.expired_at_ms : expiry_now_ms(), is_refused);
+    }
+    return decision;
 }

@@ -1,14 +1,17 @@
 /*
- * late_call.h - decides the race between a late check and a payment call that has found its hold
- * expired. A shop that is told "expired" refunds the order or takes the units in another way, so no
- * late check may sell the order afterwards.
+ * late_call.h - decides a payment call that has found its hold expired.
  *
- * A gateway without the expiry check takes this step too, because another gateway may have it.
+ * The call first runs the order's late check, if the expiry check covers the order. If the order is
+ * still expired, the call then declines it (late_payment.h): a shop that is told "expired" refunds
+ * the order or takes the units in another way, so no late check may sell it afterwards. A gateway
+ * without the expiry check declines the order too, because another gateway may have the check.
  */
 #ifndef GATEWAY_EXPIRY_LATE_CALL_H
 #define GATEWAY_EXPIRY_LATE_CALL_H
 
 #include <holdfast/holdfast.h>
+
+#include "expiry/late_check.h"
 
 enum late_call {
     LATE_CALL_EXPIRED,    /* only a payment event can still make a gateway sell the order */
@@ -16,8 +19,14 @@ enum late_call {
     LATE_CALL_UNKNOWN,
 };
 
-/* Blocks. `own` has the gateway's identity, and `caller` that of the call; they may be the same. */
-enum late_call late_call_decide(hf_client *own, hf_client *caller, const hf_call_options *options,
-                                const char *order_id);
+/* Without the expiry check, `orders` and worker.service are NULL. */
+struct late_calls {
+    struct expiry_worker worker; /* its client has the gateway's own identity */
+    struct late_orders *orders;
+};
+
+/* Blocks. `caller` has the identity of the call, which may be the gateway's own. */
+enum late_call late_call_decide(const struct late_calls *calls, hf_client *caller,
+                                struct call_check call);
 
 #endif

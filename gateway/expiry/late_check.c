@@ -1,8 +1,11 @@
 /* late_check.c - see late_check.h. */
 #include "expiry/late_check.h"
 
+#include <sys/param.h>
+
 #include "daemon/log.h"
 #include "expiry/answers.h"
+#include "expiry/deadline.h"
 #include "expiry/late_payment.h"
 #include "order_scope.h"
 
@@ -10,7 +13,7 @@
 #define FIRST_PAUSE_MS   1000
 #define LONGEST_PAUSE_MS 64000
 
-static const hf_call_options call_options = {.timeout_ms = EXPIRY_LEDGER_TIMEOUT_MS};
+#define LONGEST_CALL_QUESTION_MS 2000
 
 enum step {
     STEP_DONE,
@@ -27,24 +30,55 @@ struct late_check {
     int64_t answered_expiry_ms;
     hf_order *order; /* as last read */
     struct error problem;
+    struct call_check *call; /* NULL unless a payment call runs the check */
+    hf_call_options options;
 };
+
+static uint32_t call_step_ms(const struct call_check *call)
+{
+    return (expiry_time_left_ms(call->deadline_ms) + 3) / 4;
+}
+
+static const hf_call_options *ledger_options(struct late_check *check)
+{
+    check->options.timeout_ms =
+        check->call != NULL ? call_step_ms(check->call) : EXPIRY_LEDGER_TIMEOUT_MS;
+    return &check->options;
+}
 
 /* Returns false if the cluster did not answer. An order outside the token's scope is an answer. */
 static bool read_order(struct late_check *check)
 {
     hf_free(check->order);
     hf_client *client = check->worker->client;
-    hf_verdict verdict = hf_get_order(client, check->order_id, &call_options, &check->order);
+    const hf_call_options options = *ledger_options(check);
+    hf_verdict verdict = hf_get_order(client, check->order_id, &options, &check->order);
     return verdict > 0 ||
            (verdict == HF_DENIED &&
-            order_is_out_of_scope(client, &call_options, check->order_id)) ||
+            order_is_out_of_scope(client, ledger_options(check), check->order_id)) ||
            error_set(&check->problem, "cannot read the order: %s", check->order->message);
 }
 
 static bool ask(struct late_check *check, struct expiry_answer *answer)
 {
-    return expiry_ask(check->worker, check->order, true,
-                      (int64_t)check->worker->options->timeout_ms, answer, &check->problem);
+    const struct expiry_worker *worker = check->worker;
+    const int64_t timeout_ms = (int64_t)worker->options->timeout_ms;
+    if (check->call == NULL) {
+        return expiry_ask(worker->connection, check->order, true, timeout_ms, answer,
+                          &check->problem);
+    }
+    int64_t left_ms = call_step_ms(check->call);
+    left_ms = MIN(left_ms, LONGEST_CALL_QUESTION_MS) - check->call->waited_ms;
+    check->call->waited_ms = 0;
+    struct order_service_connection *connection = order_service_borrow(worker->service, &left_ms);
+    if (connection == NULL) {
+        error_set(&check->problem, "too many payment calls are waiting for the order service");
+        return false;
+    }
+    bool ok = expiry_ask(connection, check->order, true, MIN(left_ms, timeout_ms), answer,
+                         &check->problem);
+    order_service_give_back(connection);
+    return ok;
 }
 
 static bool means_paid(enum expiry_action action)
@@ -68,7 +102,8 @@ static bool end_hold(struct late_check *check, hf_command_kind kind)
     request.command.order_id = check->order_id;
     request.command.reason = EXPIRY_REASON;
     hf_result *result;
-    hf_verdict verdict = hf_call_request(check->worker->client, &request, &call_options, &result);
+    hf_verdict verdict =
+        hf_call_request(check->worker->client, &request, ledger_options(check), &result);
     error_set(&check->problem, "%s: %s", hf_verdict_name(verdict), result->message);
     hf_free(result);
     if (verdict > 0 && verdict != HF_OK) {
@@ -87,6 +122,9 @@ static bool has_units(const hf_order *order)
 /* Releases the reacquired units of a cancelled order, and reports those that it keeps. */
 static enum step give_back(struct late_check *check)
 {
+    if (check->call != NULL) {
+        check->call->is_cancelled = true;
+    }
     if (!end_hold(check, HF_RELEASE) || !read_order(check)) {
         return STEP_FAILED;
     }
@@ -95,7 +133,7 @@ static enum step give_back(struct late_check *check)
     }
     bool is_sold;
     hf_verdict verdict =
-        late_payment_was_sold(check->worker->client, &call_options, check->order, &is_sold);
+        late_payment_was_sold(check->worker->client, ledger_options(check), check->order, &is_sold);
     if (verdict < 0) {
         return fail_history(check, verdict);
     }
@@ -112,7 +150,7 @@ static enum step settle(struct late_check *check)
         return STEP_DONE;
     }
     bool is_reacquired;
-    hf_verdict verdict = late_payment_was_reacquired(check->worker->client, &call_options,
+    hf_verdict verdict = late_payment_was_reacquired(check->worker->client, ledger_options(check),
                                                      check->order, &is_reacquired);
     if (verdict < 0) {
         return fail_history(check, verdict);
@@ -147,8 +185,9 @@ static enum step record_answer(struct late_check *check)
 {
     hf_client *client = check->worker->client;
     check->stage = LATE_RECORD;
-    bool ok = late_payment_decline(client, &call_options, check->order, &check->problem) > 0 &&
-              answers_record(client, &call_options, check->order, &check->problem) > 0;
+    bool ok =
+        late_payment_decline(client, ledger_options(check), check->order, &check->problem) > 0 &&
+        answers_record(client, ledger_options(check), check->order, &check->problem) > 0;
     return ok ? STEP_DONE : STEP_FAILED;
 }
 
@@ -159,8 +198,8 @@ static bool stops_at_late_sale(struct late_check *check, enum step *step)
         return false;
     }
     bool is_sold;
-    hf_verdict verdict =
-        late_payment_was_sold_late(check->worker->client, &call_options, check->order, &is_sold);
+    hf_verdict verdict = late_payment_was_sold_late(check->worker->client, ledger_options(check),
+                                                    check->order, &is_sold);
     *step = verdict < 0 ? fail_history(check, verdict) : STEP_DONE;
     return verdict < 0 || is_sold;
 }
@@ -177,8 +216,8 @@ static enum step reacquire(struct late_check *check)
     if (stops_at_late_sale(check, &step)) {
         return step;
     }
-    hf_verdict verdict = late_payment_reacquire(check->worker->client, &call_options, check->order,
-                                                check->has_payment, &check->problem);
+    hf_verdict verdict = late_payment_reacquire(check->worker->client, ledger_options(check),
+                                                check->order, check->has_payment, &check->problem);
     if (verdict < 0 || !read_order(check)) {
         return STEP_FAILED;
     }
@@ -186,9 +225,7 @@ static enum step reacquire(struct late_check *check)
         return settle(check);
     }
     if (verdict == HF_REQUEST_EXPIRED) {
-        log_warning("paid order left expired", LOG_TEXT("order", check->order_id),
-                    LOG_TEXT("message", "a payment call was refused, or the order service let the "
-                                        "hold expire, so the shop may have settled the order"));
+        late_payment_report_declined(check->order_id);
         return record_answer(check);
     }
     late_payment_report_loss(check->order_id, check->problem.text);
@@ -228,8 +265,8 @@ static enum step check_expired(struct late_check *check)
 {
     if (has_unrecorded_answer(check)) {
         /* The order is not declined, because another gateway may have got a paid answer since. */
-        hf_verdict verdict =
-            answers_record(check->worker->client, &call_options, check->order, &check->problem);
+        hf_verdict verdict = answers_record(check->worker->client, ledger_options(check),
+                                            check->order, &check->problem);
         return verdict > 0 ? STEP_DONE : STEP_FAILED;
     }
     if (check->stage == LATE_RECORD) {
@@ -237,8 +274,8 @@ static enum step check_expired(struct late_check *check)
     }
     if (check->stage == LATE_LOOK_UP) {
         bool is_answered;
-        hf_verdict verdict = answers_look_up(check->worker->client, &call_options, check->order,
-                                             &is_answered, &check->problem);
+        hf_verdict verdict = answers_look_up(check->worker->client, ledger_options(check),
+                                             check->order, &is_answered, &check->problem);
         if (is_answered) {
             return STEP_DONE;
         }
@@ -330,4 +367,38 @@ int64_t late_check(const struct expiry_worker *worker, struct late_order *order,
     int64_t again_ms =
         now_ms + (is_unpaid ? (int64_t)worker->options->extension_ms : next_pause_ms(order));
     return again_ms < end_ms ? again_ms : end_ms;
+}
+
+static enum step run_in_call(struct late_check *check)
+{
+    if (!read_order(check)) {
+        return STEP_FAILED;
+    }
+    if (!late_payment_is_expired(check->order)) {
+        return STEP_DONE;
+    }
+    int64_t window_ms = (int64_t)check->worker->options->window_ms;
+    if (!late_payment_limit_window(check->worker->client, ledger_options(check), &window_ms,
+                                   &check->problem)) {
+        return STEP_FAILED;
+    }
+    if (expiry_now_ms() >= check->order->expires_at_ms + window_ms) {
+        return STEP_DONE;
+    }
+    check->call->expired_at_ms = check->order->expires_at_ms;
+    return check_expired(check);
+}
+
+bool late_check_in_call(const struct expiry_worker *worker, struct call_check *call)
+{
+    struct late_check check = {
+        .worker = worker, .order_id = call->order_id, .stage = LATE_LOOK_UP, .call = call};
+    enum step step = run_in_call(&check);
+    hf_free(check.order);
+    if (step == STEP_FAILED) {
+        log_warning("late_check",
+                    LOG_TEXT("message", "cannot finish the check during the payment call"),
+                    LOG_TEXT("order", call->order_id), LOG_TEXT("reason", check.problem.text));
+    }
+    return step == STEP_DONE;
 }

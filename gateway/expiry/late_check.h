@@ -28,4 +28,21 @@
 int64_t late_check(const struct expiry_worker *worker, struct late_order *order, int64_t window_ms,
                    bool *is_abandoned);
 
+/* The late check that a payment call runs itself. */
+struct call_check {
+    const char *order_id;
+    int64_t deadline_ms; /* of the call, on the monotonic clock */
+    /* How long the call has waited for a thread. That counts toward its first question, so that
+     * a hanging order service cannot build up a backlog of calls. */
+    int64_t waited_ms;
+    /* Results */
+    int64_t expired_at_ms; /* 0 unless the expiry is known to lie within the window */
+    bool is_cancelled;     /* the second answer was "release" */
+};
+
+/* Makes one attempt, if the order expired within the window. No step takes more than a quarter of
+ * the call's remaining time. Uses neither the worker's schedule nor its connection. Returns false
+ * if the check is unfinished. */
+bool late_check_in_call(const struct expiry_worker *worker, struct call_check *call);
+
 #endif

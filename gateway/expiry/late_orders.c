@@ -16,6 +16,7 @@ struct late_entry {
     struct entry_list *list; /* NULL while a worker has the entry */
     int64_t due_ms;
     bool must_repeat; /* a payment or an answer was reported during the check */
+    bool has_refusal;
     char id[];
 };
 
@@ -29,6 +30,7 @@ struct late_orders {
     struct entry_list postponed;
     void *by_id; /* a tree of <search.h> */
     size_t count;
+    bool has_overflowed;
 };
 
 static int compare_orders(const void *a, const void *b)
@@ -111,17 +113,28 @@ uint64_t late_orders_answer_ms(const struct late_orders *orders)
     return 2 * orders->options->timeout_ms; /* a check asks twice */
 }
 
-bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
-                     struct expiry_findings findings, int64_t now_ms)
+/* Returns NULL if the queue is full. */
+static struct late_entry *find_or_add(struct late_orders *orders, const char *order_id,
+                                      int64_t expired_at_ms, struct entry_list *list)
 {
-    uv_mutex_lock(&orders->lock);
     struct late_entry *entry = find(orders, order_id);
     if (entry == NULL && orders->count < LATE_ORDERS_MAX) {
         entry = create(orders, order_id);
         entry->order.expired_at_ms = expired_at_ms;
         entry->due_ms = expired_at_ms;
-        move_to(expired_at_ms <= now_ms ? &orders->due : &orders->postponed, entry);
+        move_to(list, entry);
     }
+    orders->has_overflowed |= entry == NULL;
+    return entry;
+}
+
+void late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
+                     struct expiry_findings findings, int64_t now_ms)
+{
+    uv_mutex_lock(&orders->lock);
+    struct late_entry *entry =
+        find_or_add(orders, order_id, expired_at_ms,
+                    expired_at_ms <= now_ms ? &orders->due : &orders->postponed);
     if (entry != NULL && findings.is_unrecorded) {
         entry->order.answered_expiry_ms = expired_at_ms;
         entry->must_repeat = entry->list == NULL;
@@ -131,7 +144,6 @@ bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t e
         entry->must_repeat = entry->list == NULL;
     }
     uv_mutex_unlock(&orders->lock);
-    return entry != NULL;
 }
 
 void late_orders_add_payment(struct late_orders *orders, const char *order_id)
@@ -148,6 +160,37 @@ void late_orders_add_payment(struct late_orders *orders, const char *order_id)
         make_due(orders, entry);
     }
     uv_mutex_unlock(&orders->lock);
+}
+
+void late_orders_add_call(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
+                          bool is_refused)
+{
+    uv_mutex_lock(&orders->lock);
+    struct late_entry *entry = find_or_add(orders, order_id, expired_at_ms, &orders->due);
+    if (entry != NULL) {
+        entry->has_refusal |= is_refused;
+        entry->must_repeat = entry->list == NULL;
+        entry->due_ms = 0;
+    }
+    uv_mutex_unlock(&orders->lock);
+}
+
+bool late_orders_has_refusal(struct late_orders *orders, const char *order_id)
+{
+    uv_mutex_lock(&orders->lock);
+    const struct late_entry *entry = find(orders, order_id);
+    bool has_refusal = entry != NULL && entry->has_refusal;
+    uv_mutex_unlock(&orders->lock);
+    return has_refusal;
+}
+
+bool late_orders_take_overflow(struct late_orders *orders)
+{
+    uv_mutex_lock(&orders->lock);
+    bool has_overflowed = orders->has_overflowed;
+    orders->has_overflowed = false;
+    uv_mutex_unlock(&orders->lock);
+    return has_overflowed;
 }
 
 enum late_progress late_orders_progress(struct late_orders *orders, const char *order_id)

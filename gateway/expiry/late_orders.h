@@ -46,13 +46,19 @@ bool late_orders_covers(const struct late_orders *orders, const char *order_id);
 uint64_t late_orders_answer_ms(const struct late_orders *orders);
 
 /* Adds an order whose hold expires or has expired at that time, unless it is queued already.
- * `findings` are those of the hold's check, if any; `is_paid` overrules an earlier answer. Returns
- * false if the queue is full. */
-bool late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
+ * `findings` are those of the hold's check, if any; `is_paid` overrules an earlier answer. */
+void late_orders_add(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
                      struct expiry_findings findings, int64_t now_ms);
 /* Queues a check that begins after this call, behind earlier payments but before all other orders.
  * The order's window begins now. */
 void late_orders_add_payment(struct late_orders *orders, const char *order_id);
+/* Queues a check that begins after this call, because a payment call could not finish its own. */
+void late_orders_add_call(struct late_orders *orders, const char *order_id, int64_t expired_at_ms,
+                          bool is_refused);
+/* Returns true if the order is still queued after a refused payment call. */
+bool late_orders_has_refusal(struct late_orders *orders, const char *order_id);
+/* Returns true if the queue was too full for an order since the last call of this function. */
+bool late_orders_take_overflow(struct late_orders *orders);
 
 enum late_progress {
     LATE_QUEUED,  /* the check is due, and waits for a worker */

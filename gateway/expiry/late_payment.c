@@ -13,6 +13,9 @@
 #define REQUEST_ID_PREFIX "late-payment-"
 #define SECOND_ID_SUFFIX  "-event"
 #define REQUEST_ID_BYTES  64
+/* The window ends this long before the ledger forgets the request id of a late payment. It is the
+ * error that the ledger allows a client's clock. */
+#define RETENTION_MARGIN_MS INT64_C(3600000)
 
 static _Atomic uint64_t reacquired_count;
 static _Atomic uint64_t lost_count;
@@ -34,6 +37,22 @@ bool late_payment_is_expired(const hf_order *order)
     return order->verdict == HF_OK &&
            (order->state == HF_STATE_EXPIRED || order->state == HF_STATE_DEDUCTED) &&
            *hf_order_message(order)->replaced_by == '\0' && late_payment_has_expired_units(order);
+}
+
+bool late_payment_limit_window(hf_client *client, const hf_call_options *options,
+                               int64_t *window_ms, struct error *error)
+{
+    hf_settings *settings;
+    bool ok = hf_get_settings(client, options, &settings) == HF_OK ||
+              error_set(error, "%s", settings->message);
+    for (size_t i = 0; ok && i < settings->count; i++) {
+        int64_t longest_ms = settings->items[i].value - RETENTION_MARGIN_MS;
+        if (strcmp(settings->items[i].name, "request_retention") == 0 && longest_ms < *window_ms) {
+            *window_ms = longest_ms;
+        }
+    }
+    hf_free(settings);
+    return ok;
 }
 
 static void make_request_id(const hf_order *order, const char *suffix, char id[REQUEST_ID_BYTES])
@@ -190,6 +209,16 @@ void late_payment_report_loss(const char *order_id, const char *reason)
         LOG_TEXT("message",
                  "the order was paid, but its hold has expired and it has no "
                  "units. Find stock for it, or refund it once the order service answers release"));
+}
+
+void late_payment_report_declined(const char *order_id)
+{
+    lost_count++;
+    log_error("paid order left expired", LOG_TEXT("order", order_id),
+              LOG_TEXT("message",
+                       "the order is paid but has no units, because its payment call was "
+                       "refused or the order service let its hold expire. Check first whether the "
+                       "shop has refunded or served it"));
 }
 
 void late_payment_write_metrics(struct metrics_text *text)

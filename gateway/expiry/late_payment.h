@@ -29,6 +29,10 @@ bool late_payment_has_expired_units(const hf_order *order);
 /* Returns true if the order was found, and has expired units that it may take again. */
 bool late_payment_is_expired(const hf_order *order);
 
+/* Lowers *window_ms to the time for which the ledger safely remembers a decision. */
+bool late_payment_limit_window(hf_client *client, const hf_call_options *options,
+                               int64_t *window_ms, struct error *error);
+
 /* Confirms the order with `reacquire`. Returns a negative verdict if the call should be repeated.
  * Otherwise only a new read shows the order's state, because the verdict may be a replay. Sets
  * `why` unless the verdict is HF_OK. Without a payment event, a declined order gets
@@ -63,6 +67,8 @@ bool late_payment_is_reacquisition(const hf_history_row *row);
 void late_payment_report_cancelled_sale(const char *order_id);
 /* Logs and counts a paid order that does not get its units. */
 void late_payment_report_loss(const char *order_id, const char *reason);
+/* Likewise, for a paid order that was declined. */
+void late_payment_report_declined(const char *order_id);
 void late_payment_write_metrics(struct metrics_text *text);
 
 #endif

@@ -9,6 +9,7 @@
 #include "base/shown_path.h"
 #include "daemon/log.h"
 #include "daemon/watched_file.h"
+#include "expiry/deadline.h"
 #include "libcurl/library.h"
 #include "tls/secret.h"
 
@@ -21,11 +22,17 @@ struct order_service {
     uv_mutex_t lock;
     struct buffer authorization; /* the header line with a NUL, or empty; protected by `lock` */
     _Atomic bool is_cancelled;
+    /* The connections of payment calls; protected by `lock` */
+    struct order_service_connection *idle;
+    uint64_t borrowed;
+    uv_cond_t given_back;
 };
 
 struct order_service_connection {
     struct order_service *service;
     CURL *handle;
+    bool is_shared;
+    struct order_service_connection *next_idle;
 };
 
 /* ---- the URL ---- */
@@ -133,7 +140,7 @@ struct order_service *order_service_open(const struct expiry_options *options, s
     struct order_service *service = memory_zalloc(sizeof *service);
     service->options = options;
     service->token_file.path = options->token_file;
-    if (uv_mutex_init(&service->lock) != 0) {
+    if (uv_mutex_init(&service->lock) != 0 || uv_cond_init(&service->given_back) != 0) {
         log_fatal("start", "cannot create a mutex");
     }
     service->curl = curl_library_load(error);
@@ -157,6 +164,13 @@ bool order_service_is_cancelled(const struct order_service *service)
 void order_service_free(struct order_service *service)
 {
     if (service != NULL) {
+        assert(service->borrowed == 0);
+        while (service->idle != NULL) {
+            struct order_service_connection *connection = service->idle;
+            service->idle = connection->next_idle;
+            order_service_connection_free(connection);
+        }
+        uv_cond_destroy(&service->given_back);
         secret_free(&service->authorization);
         uv_mutex_destroy(&service->lock);
         free(service);
@@ -202,6 +216,41 @@ void order_service_connection_free(struct order_service_connection *connection)
     free(connection);
 }
 
+struct order_service_connection *order_service_borrow(struct order_service *service,
+                                                      int64_t *timeout_ms)
+{
+    const int64_t end_ms = expiry_monotonic_ms() + *timeout_ms;
+    struct order_service_connection *connection = NULL;
+    uv_mutex_lock(&service->lock);
+    while (*timeout_ms > 0 && service->borrowed == service->options->concurrency) {
+        (void)uv_cond_timedwait(&service->given_back, &service->lock,
+                                (uint64_t)*timeout_ms * 1000000);
+        *timeout_ms = end_ms - expiry_monotonic_ms();
+    }
+    if (*timeout_ms > 0) {
+        connection = service->idle != NULL ? service->idle : order_service_connection_new(service);
+        connection->is_shared = true;
+        service->idle = connection->next_idle;
+        service->borrowed++;
+    } else if (service->idle != NULL) {
+        uv_cond_signal(&service->given_back); /* this thread may have consumed the signal */
+    }
+    uv_mutex_unlock(&service->lock);
+    return connection;
+}
+
+void order_service_give_back(struct order_service_connection *connection)
+{
+    struct order_service *service = connection->service;
+    assert(connection->is_shared);
+    uv_mutex_lock(&service->lock);
+    connection->next_idle = service->idle;
+    service->idle = connection;
+    service->borrowed--;
+    uv_cond_signal(&service->given_back);
+    uv_mutex_unlock(&service->lock);
+}
+
 static struct curl_slist *add_header(const struct order_service *service, struct curl_slist *list,
                                      const char *line)
 {
@@ -237,7 +286,6 @@ static void set_common_options(struct order_service *service, CURL *handle)
     curl->set(handle, CURLOPT_QUICK_EXIT, 1L); /* a hanging name lookup must not delay a timeout */
     curl->set(handle, CURLOPT_XFERINFOFUNCTION, on_progress);
     curl->set(handle, CURLOPT_XFERINFODATA, service);
-    curl->set(handle, CURLOPT_NOPROGRESS, 0L);
 }
 
 bool order_service_ask(struct order_service_connection *connection, struct bytes question,
@@ -251,6 +299,7 @@ bool order_service_ask(struct order_service_connection *connection, struct bytes
     long status = 0;
 
     set_common_options(connection->service, handle);
+    curl->set(handle, CURLOPT_NOPROGRESS, (long)connection->is_shared);
     curl->set(handle, CURLOPT_HTTPHEADER, headers);
     curl->set(handle, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)question.len);
     curl->set(handle, CURLOPT_POSTFIELDS, question.data);

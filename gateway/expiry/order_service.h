@@ -28,7 +28,8 @@ bool order_service_url_has_tls(const char *url);
 struct order_service *order_service_open(const struct expiry_options *options, struct error *error);
 /* Reloads the token if its file has changed. Call this periodically, from one thread. */
 void order_service_refresh_token(struct order_service *service, uint64_t now_ms);
-/* Makes all current and later questions fail within about a second. */
+/* Makes all current and later questions fail within about a second, except those on borrowed
+ * connections, whose calls must still get their result. */
 void order_service_cancel(struct order_service *service);
 bool order_service_is_cancelled(const struct order_service *service);
 /* Free all connections first. Accepts NULL. */
@@ -37,6 +38,12 @@ void order_service_free(struct order_service *service);
 /* The connection is established by the first question, and again whenever it was lost. */
 struct order_service_connection *order_service_connection_new(struct order_service *service);
 void order_service_connection_free(struct order_service_connection *connection);
+
+/* Lends one of the options->concurrency connections that payment calls share. Subtracts the wait
+ * from *timeout_ms, and returns NULL if no time is left. */
+struct order_service_connection *order_service_borrow(struct order_service *service,
+                                                      int64_t *timeout_ms);
+void order_service_give_back(struct order_service_connection *connection);
 
 /* Posts the question and appends the response body to `answer`. Returns false and sets `error`
  * unless a complete response with status 200 arrives within the timeout, which must be positive. */

@@ -20,7 +20,7 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
-  'interleavings', 'late_payments', 'order_events', 'reads', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
+  'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -44,6 +44,7 @@ foreach each : [
     ['older_cluster', 1200],
     ['order_events', 240],
     ['page', 120],
+    ['payment_calls', 600],
     ['product_service', 30],
     ['rabbitmq4', 300],
     ['reads', 240],

@@ -84,9 +84,12 @@ def outage(kind, *affected):
 
 
 class Shop:
-    def __init__(self, case, *options, events=EVENTS, ahead_s=expiry_checks.DUE_S, program=gateways.PROGRAM):
+    def __init__(
+        self, case, *options, events=EVENTS, ahead_s=expiry_checks.DUE_S, program=gateways.PROGRAM, endpoints=None
+    ):
         self._ahead_s, self._program = ahead_s, program
         self.cluster = case.cluster
+        self._endpoints = endpoints or self.cluster.endpoints
         self.ledger = self.cluster.leader().stubs.ledger
         self.ledger.ChangeSettings(
             ledger_pb2.ChangeSettingsRequest(default_ttl={"seconds": TTL_S}, request_id=new_order())
@@ -114,7 +117,7 @@ class Shop:
         return answer(request) if callable(answer) else request.act(answer)
 
     def add_gateway(self, case):
-        gateway = gateways.listening(self.cluster.endpoints, *self._options)
+        gateway = gateways.listening(self._endpoints, *self._options)
         gateway.clock = Clock()
         gateway.clock.set(self._ahead_s)
         gateway.command[gateway.command.index(gateways.PROGRAM)] = self._program

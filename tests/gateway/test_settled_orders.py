@@ -230,7 +230,7 @@ class DelayedRecords(Checks, harness.TestCase):
 
 
 class Calls(ShopCase):
-    def test_a_refused_order_is_not_sold(self):
+    def test_a_refused_order_is_reported_and_not_sold(self):
         shop, plain = self.open(), self.open_plain_gateway()
         product = shop.new_product(100)
         with outage("down", shop.gateway):
@@ -240,11 +240,11 @@ class Calls(ShopCase):
         shop.wait_until_caught_up()
         self.assertEqual((shop.state(unasked), shop.stock(product)), ("DEDUCTED", (98, 0)))
         self.assertEqual({line["order"] for line in shop.logged("paid order left expired")}, set(refused))
-        self.assertEqual(shop.metric("lost_orders_total"), 0)
+        self.assertEqual(shop.metric("lost_orders_total"), len(refused))
         shop.publish("OrderPaid", order_id=refused[0])
         self.assertEqual((shop.results(refused[0], 1), shop.stock(product)), (["StockDeducted"], (96, 0)))
 
-    def test_calls_that_are_retried_through_an_outage_agree_with_the_stock(self):
+    def test_calls_that_are_retried_through_an_outage_all_succeed(self):
         def retry(order):
             return harness.wait_until(lambda: pay_by_call(shop.gateway, "reduce", order, product), "no reply", 90, 0.1)
 
@@ -255,9 +255,7 @@ class Calls(ShopCase):
             replies = pool.map(retry, orders)
         shop.wait_until_caught_up()
         shop.restart()
-        expected = [{"ok": "DEDUCTED", "expired": "EXPIRED"}[reply] for reply in replies]
-        self.assertEqual([shop.state(order) for order in orders], expected)
-        print(f"{expected.count('EXPIRED')} of 40 calls were refused")
+        self.assertEqual((list(replies), shop.stock(product)), (["ok"] * 40, (0, 0)))
 
     def open_relayed_gateway(self, before_decline):
         relay = Relay(self.cluster.leader().client_address, before_decline, b"late-payment-")
