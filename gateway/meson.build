@@ -58,7 +58,7 @@ gateway_lib = static_library('gateway',
   'queue/amqp.c', 'queue/amqp_address.c', 'queue/amqp_declare.c', 'queue/amqp_reply.c', 'queue/amqp_socket.c', 'queue/broker.c', 'queue/broker_url.c', 'queue/event_reader.c', 'queue/event_rows.c', 'queue/feed.c', 'queue/intake.c', 'queue/kafka.c', 'queue/kafka_address.c', 'queue/kafka_login.c', 'queue/kafka_topics.c', 'queue/outgoing.c', 'queue/queues.c',
   'queue/delivery.c', 'queue/event_json.c', 'queue/executor.c', 'queue/kafka_losses.c', 'queue/listed_lines.c', 'queue/waiting.c',
   'queue/rocketmq/rocketmq.c', 'queue/rocketmq/rocketmq_group.c', 'queue/rocketmq/rocketmq_link.c', 'queue/rocketmq/rocketmq_message.c', 'queue/rocketmq/rocketmq_publish.c', 'queue/rocketmq/rocketmq_route.c',
-  'queue/rocketmq/rocketmq_topics.c',
+  'queue/rocketmq/rocketmq_start.c', 'queue/rocketmq/rocketmq_topics.c',
   include_directories: '.',
   dependencies: [base_dep, daemon_dep, libcurl_dep, trace_dep, client_dep, rpc_server_dep, rpc_json_dep, gateway_proto_dep, tls_dep, tls_token_dep, uv, jansson, rabbitmq, rdkafka, zlib, openssl])
 gateway_dep = declare_dependency(link_with: gateway_lib, include_directories: '.',

@@ -76,6 +76,10 @@ struct broker_topology {
     /* Optional. Called if the broker has deleted messages of a topic before they were consumed. */
     void (*on_deleted)(void *context, const char *topic, uint64_t count);
     void *context;
+    /* The topology that consumes the shop's events, and the queue with the feed's position. On
+     * RocketMQ, every connection needs them to tell a first start from a missing broker. */
+    const struct broker_topology *events;
+    const char *position_queue;
 };
 
 struct broker;

@@ -390,8 +390,11 @@ static bool store_position(struct feed *feed, struct error *error)
 static bool open_broker(struct feed *feed, struct error *error)
 {
     const struct queue_options *options = feed->worker->options;
-    feed->topology = (struct broker_topology){
-        .exchange = options->exchange, .stream = BROKER_CHANGES, .queue = options->position_queue};
+    feed->topology = (struct broker_topology){.exchange = options->exchange,
+                                              .stream = BROKER_CHANGES,
+                                              .queue = options->position_queue,
+                                              .events = feed->worker->events,
+                                              .position_queue = options->position_queue};
     feed->broker = broker_open(options->broker, &feed->topology, error);
     if (feed->broker == NULL) {
         return false;

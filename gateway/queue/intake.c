@@ -69,24 +69,11 @@ static void on_deleted(void *context, const char *topic, uint64_t count)
 static bool open_source(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
-    struct broker_binding bindings[LIMIT_EVENT_ROWS];
-    const char *queues[LIMIT_EVENT_ROWS];
-    struct broker_topology topology = {.queue = options->events_queue,
-                                       .bindings = bindings,
-                                       .queues = queues,
-                                       .prefetch = 2 * EVENT_BATCH + WAITING_MAX_EVENTS,
-                                       .on_denied = on_denied,
-                                       .on_deleted = on_deleted,
-                                       .context = intake->worker};
-    for (size_t i = 0; i < options->events.count; i++) {
-        const struct event_row *row = &options->events.items[i];
-        if (row->queue != NULL) {
-            queues[topology.queue_count++] = row->queue;
-        } else if (row->action->kind != 0) { /* the action is not "ignore" */
-            bindings[topology.binding_count++] = (struct broker_binding){
-                options->events_exchange, row->key != NULL ? row->key : row->name};
-        }
-    }
+    struct broker_topology topology = *intake->worker->events;
+    topology.prefetch = 2 * EVENT_BATCH + WAITING_MAX_EVENTS;
+    topology.on_denied = on_denied;
+    topology.on_deleted = on_deleted;
+    topology.context = intake->worker;
     intake->source = broker_open(options->broker, &topology, error);
     return intake->source != NULL;
 }
@@ -96,7 +83,9 @@ static bool open_target(struct intake *intake, struct error *error)
     const struct queue_options *options = intake->worker->options;
     const struct broker_topology topology = {.exchange = options->exchange,
                                              .stream = BROKER_ANSWERS,
-                                             .publish_queue = options->dead_letter_queue};
+                                             .publish_queue = options->dead_letter_queue,
+                                             .events = intake->worker->events,
+                                             .position_queue = options->position_queue};
     intake->target = broker_open(options->broker, &topology, error);
     return intake->target != NULL;
 }

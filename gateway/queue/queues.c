@@ -21,6 +21,9 @@
 enum { INTAKE, FEED, WORKER_COUNT };
 
 struct queues {
+    struct broker_topology events;
+    struct broker_binding event_bindings[LIMIT_EVENT_ROWS];
+    const char *event_queues[LIMIT_EVENT_ROWS];
     struct worker workers[WORKER_COUNT];
     uv_mutex_t lock;
     uv_cond_t stop_requested;
@@ -159,7 +162,10 @@ void worker_back_off(struct worker *worker, const struct error *error)
     worker->is_connected = false;
     worker->is_recovering = true;
     worker->progress_ms = 0;
-    if (!queues->logged_outage) {
+    /* An outage usually begins with a lost connection, which must not hide later advice. */
+    const bool has_new_advice = error->kind == ERROR_PRECONDITION && !worker->needs_operator;
+    worker->needs_operator = error->kind == ERROR_PRECONDITION;
+    if (!queues->logged_outage || has_new_advice) {
         log_warning("waiting for the broker", LOG_TEXT("broker", broker),
                     LOG_TEXT("message", error->text));
         queues->logged_outage = true;
@@ -216,6 +222,25 @@ static void on_done(uv_async_t *done)
     uv_close((uv_handle_t *)done, on_closed);
 }
 
+static void describe_events(struct queues *queues, const struct queue_options *options)
+{
+    struct broker_topology *events = &queues->events;
+    *events = (struct broker_topology){.queue = options->events_queue,
+                                       .bindings = queues->event_bindings,
+                                       .queues = queues->event_queues,
+                                       .events = events,
+                                       .position_queue = options->position_queue};
+    for (size_t i = 0; i < options->events.count; i++) {
+        const struct event_row *row = &options->events.items[i];
+        if (row->queue != NULL) {
+            queues->event_queues[events->queue_count++] = row->queue;
+        } else if (row->action->kind != 0) { /* the action is not "ignore" */
+            queues->event_bindings[events->binding_count++] = (struct broker_binding){
+                options->events_exchange, row->key != NULL ? row->key : row->name};
+        }
+    }
+}
+
 struct queues *queues_start(const struct queues_config *config)
 {
     static bool (*const serve_functions[WORKER_COUNT])(struct worker *, struct error *) = {
@@ -225,11 +250,13 @@ struct queues *queues_start(const struct queues_config *config)
     queues->context = config->context;
     queues->running = WORKER_COUNT;
     queues->done.data = queues;
+    describe_events(queues, config->options);
     int status = uv_mutex_init(&queues->lock) + uv_cond_init(&queues->stop_requested) +
                  uv_async_init(config->loop, &queues->done, on_done);
     for (int i = 0; i < WORKER_COUNT; i++) {
         struct worker *worker = &queues->workers[i];
         *worker = (struct worker){.options = config->options,
+                                  .events = &queues->events,
                                   .client = config->client,
                                   .late_orders = config->late_orders,
                                   .leader = config->leader,

@@ -21,6 +21,7 @@ struct worker_counts {
 
 struct worker {
     const struct queue_options *options;
+    const struct broker_topology *events; /* where the shop's events come from */
     hf_client *client;
     struct late_orders *late_orders; /* NULL if there is no order service */
     struct leader_watch *leader;
@@ -34,6 +35,7 @@ struct worker {
     uv_thread_t thread;
     bool is_connected;
     bool is_recovering;       /* the worker has processed no message since its last failure */
+    bool needs_operator;      /* the last failure was an ERROR_PRECONDITION */
     uint64_t connected_ms;    /* on the monotonic clock, like progress_ms and logged_ms */
     uint64_t progress_ms;     /* time of the last successful round; 0 if none since a failure */
     uint64_t logged_ms;       /* when a failure was last logged */

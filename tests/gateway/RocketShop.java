@@ -1,18 +1,23 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.rocketmq.client.consumer.DefaultLitePullConsumer;
+import org.apache.rocketmq.client.exception.MQClientException;
 import org.apache.rocketmq.client.producer.DefaultMQProducer;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 import org.apache.rocketmq.common.message.MessageExt;
 import org.apache.rocketmq.common.message.MessageQueue;
 import org.apache.rocketmq.namesrv.NamesrvStartup;
+import org.apache.rocketmq.remoting.protocol.ResponseCode;
+import org.apache.rocketmq.tools.command.MQAdminStartup;
 
 /**
  * A shop that talks to RocketMQ by its makers' own client. rocketmq.py tells it what to do, a line for each:
@@ -23,6 +28,9 @@ import org.apache.rocketmq.namesrv.NamesrvStartup;
  * read READER TOPIC                         from the topic's beginning on, each message as
  *                                           "message READER TAG BODY NAME=VALUE..."
  * deleted TOPIC                             answered by "done NUMBER": the messages that retention has deleted
+ * put BROKER TOPIC TAG BODY                 sends to the first queue on that broker
+ * brokers TOPIC                             answered by "done NAME,NAME...": the broker of each writable queue
+ * admin COMMAND ARGUMENT...                 runs mqadmin
  * close READER
  * </pre>
  *
@@ -32,6 +40,7 @@ import org.apache.rocketmq.namesrv.NamesrvStartup;
  */
 public final class RocketShop {
     private static final Map<String, DefaultLitePullConsumer> READERS = new HashMap<>();
+    private static final PrintStream ANSWERS = System.out;
 
     private RocketShop() {}
 
@@ -44,8 +53,8 @@ public final class RocketShop {
     }
 
     private static synchronized void say(String... words) {
-        System.out.println(String.join("\t", words));
-        System.out.flush();
+        ANSWERS.println(String.join("\t", words));
+        ANSWERS.flush();
     }
 
     private static void send(DefaultMQProducer producer, String[] words) throws Exception {
@@ -72,6 +81,17 @@ public final class RocketShop {
             count += producer.minOffset(queue);
         }
         return count;
+    }
+
+    private static String listBrokers(DefaultMQProducer producer, String topic) throws Exception {
+        try {
+            return String.join(",", producer.fetchPublishMessageQueues(topic).stream().map(MessageQueue::getBrokerName).toList());
+        } catch (MQClientException error) {
+            if (error.getCause() instanceof MQClientException cause && cause.getResponseCode() == ResponseCode.TOPIC_NOT_EXIST) {
+                return "";
+            }
+            throw error;
+        }
     }
 
     private static void read(String names, String reader, String topic) throws Exception {
@@ -106,6 +126,7 @@ public final class RocketShop {
 
     /** With the name server's address, the file of its settings, and the milliseconds after which a broker hangs. */
     public static void main(String[] arguments) throws Exception {
+        System.setOut(System.err); // mqadmin's output goes to the log
         NamesrvStartup.main0(new String[] {"-c", arguments[1]});
         DefaultMQProducer producer = new DefaultMQProducer("shop");
         producer.setNamesrvAddr(arguments[0]);
@@ -123,6 +144,9 @@ public final class RocketShop {
                     case "batch" -> sendBatch(producer, words);
                     case "read" -> read(arguments[0], words[1], words[2]);
                     case "deleted" -> answer = String.valueOf(countDeleted(producer, words[1]));
+                    case "put" -> producer.send(new Message(words[2], words[3], unpack(words[4])), new MessageQueue(words[2], words[1], 0));
+                    case "brokers" -> answer = listBrokers(producer, words[1]);
+                    case "admin" -> MQAdminStartup.main0(Arrays.copyOfRange(words, 1, words.length), null);
                     default -> READERS.remove(words[1]).shutdown();
                 }
                 say("done", answer);

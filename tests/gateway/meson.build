@@ -17,10 +17,10 @@ endif
 list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep, rpc_json_dep], build_by_default: true)
 
 # These install and start a real broker. They run only in the full suite, one at a time.
-real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq']
+real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq', 'rocketmq_pair']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
-  'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
+  'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'rocketmq_start', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
@@ -51,6 +51,8 @@ foreach each : [
     ['released_shops', 1200],
     ['rocketmq', 420],
     ['rocketmq_brokers', 240],
+    ['rocketmq_pair', 900],
+    ['rocketmq_start', 240],
     ['scoped_health', 300],
     ['settled_orders', 1800],
     ['shelf_service', 30],

@@ -83,6 +83,14 @@ class QueueCase(gateways.TestCase):
         """Returns the reason that the gateway logs."""
         return wait_until(lambda: gateway.log_events("waiting for the broker"), f"no failure in {gateway.log_path}", 30)[0]["message"]
 
+    def wait_for_advice(self, gateway, *words):
+        """Waits until the gateway logs a reason with all these words, even if another came first."""
+
+        def is_logged():
+            return any(all(word in line["message"] for word in words) for line in gateway.log_events("waiting for the broker"))
+
+        wait_until(is_logged, f"no failure with {words} in {gateway.log_path}", 60)
+
     def wait_for_metrics(self, gateway, **values):
         """The names are those after holdfast_gateway_."""
         expected = {f"holdfast_gateway_{name}": value for name, value in values.items()}

@@ -141,22 +141,27 @@ class Place:
 
 
 class Broker:
-    def __init__(self):
-        install("rocketmq", JARS)
-        enter_own_network()
+    def __init__(self, name="shop", beside=None):
+        """With `beside`, it shares the name server and the client of that running broker."""
+        if beside is None:
+            install("rocketmq", JARS)
+            enter_own_network()
+        self.name = name
         self.directory = WORK.new("rocketmq")
         # A broker takes the port two below its own, too, for those who publish in a hurry: that is the first one here.
         _, self.names, self.address = (cluster.new_address() for _ in range(3))
         self._numbers = itertools.count(1)
         self._log = (self.directory / "log").open("ab")
         self.process = self.client = None
+        if beside is not None:
+            self.names, self.client = beside.names, beside.client
         (self.directory / "conf").mkdir()
         (self.directory / "logging.xml").write_text(LOGGING)
         host, port = self.address.split(":")
         names_host, names_port = self.names.split(":")
         self._write("names", {"listenPort": names_port, "bindAddress": names_host})
         settings = {
-            "brokerName": "shop",
+            "brokerName": name,
             "brokerIP1": host,
             "bindAddress": host,
             "listenPort": port,
@@ -198,6 +203,14 @@ class Broker:
         except Lost:
             return False
         return True
+
+    def admin(self, command, *arguments):
+        """Runs a command of mqadmin."""
+        self.client.ask("admin", command, "-n", self.names, *map(str, arguments))
+
+    def has_topic(self, topic):
+        """Returns whether the name server lists a writable queue of the topic on this broker."""
+        return self.name in self.client.ask("brokers", topic)[1].split(",")
 
     def new_place(self):
         """The shop's topic is there, with a message that no gateway may take."""

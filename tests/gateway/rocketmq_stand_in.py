@@ -139,7 +139,9 @@ class Broker(Server):
         elif code == SEND_BATCH:
             self._store((fields["b"], int(fields["e"])), body)
         elif code == GET_OFFSET:
-            told = {"offset": self.offsets[group, queue]} if (group, queue) in self.offsets else {"code": NO_OFFSET}
+            # Like a real broker, it answers 0 without a committed offset, unless messages were deleted.
+            has_offset = (group, queue) in self.offsets or self.begins[queue] == 0
+            told = {"offset": self.offsets.get((group, queue), 0)} if has_offset else {"code": NO_OFFSET}
         elif code == SET_OFFSET:
             self.offsets[group, queue] = int(fields["commitOffset"])
         elif code in (GET_BEGIN, GET_END):

@@ -173,49 +173,6 @@ static bool open_producer(struct rocketmq *mq, const struct broker_topology *top
     return rocketmq_ensure_topic(mq, topic, error);
 }
 
-/* Records that the group is initialized, by publishing a message tagged ROCKETMQ_INIT_MARKER to
- * every queue of the topic that is named after the group. Every queue needs one, because any of the
- * topic's brokers may later be the only one running. */
-static bool publish_init_marker(struct rocketmq *mq, size_t group_topic, struct error *error)
-{
-    struct buffer properties = {0};
-    bool ok = true;
-    rocketmq_property_add(&properties, "TAGS", BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
-    for (size_t i = 0; i < mq->send_queue_count && ok; i++) {
-        if (mq->send_queues[i].topic == group_topic) {
-            ok = rocketmq_add_to_batch(mq, &mq->send_queues[i], BYTES_LITERAL("{}"),
-                                       buffer_bytes(&properties), error);
-        }
-    }
-    buffer_free(&properties);
-    return ok && rocketmq_confirm_all(&mq->broker, error);
-}
-
-/* Initializes a new consumer group at the current end of its topics, because the shop has
- * already processed the older events.
- *
- * Meanwhile, another gateway may initialize the group and start accepting events. The end offsets
- * fetched here could then lie beyond events that are not processed yet. To detect that case, this
- * function first fetches the offsets, and then looks for an init marker in the topic named after
- * the group. It commits the offsets only if there is no marker. */
-static bool init_group(struct rocketmq *mq, size_t group_topic, struct error *error)
-{
-    int64_t markers = 0;
-    int64_t *ends = memory_zalloc((mq->source_count + 1) * sizeof *ends);
-    bool ok = true;
-    for (size_t i = 0; i < mq->source_count && ok; i++) {
-        const struct source *source = &mq->sources[i];
-        ok = rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, source->server, source->topic,
-                                   source->queue, &ends[i], error);
-    }
-    ok = ok && rocketmq_count_messages(mq, group_topic, &markers, error);
-    for (size_t i = 0; i < mq->source_count && ok && markers == 0; i++) {
-        ok = rocketmq_set_offset(mq, &mq->sources[i], ends[i], error);
-    }
-    free(ends);
-    return ok && (markers > 0 || publish_init_marker(mq, group_topic, error));
-}
-
 static bool open_consumer(struct rocketmq *mq, const struct broker_topology *topology,
                           struct error *error)
 {
@@ -226,32 +183,19 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
     snprintf(mq->client, sizeof mq->client, "%016llx-%08lx",
              (unsigned long long)now.tv_sec * 1000 + (unsigned long long)now.tv_nsec / 1000000,
              (unsigned long)now.tv_nsec ^ (unsigned long)(uintptr_t)mq);
-    mq->group = rocketmq_name(topology->queue);
     mq->is_exclusive = topology->binding_count == 0 && topology->queue_count == 0;
-    const size_t group_topic = rocketmq_add_topic(mq, topology->queue, true);
-    mq->group_topic = group_topic;
-    mq->topics[group_topic].is_readable = true;
-    if (!rocketmq_ensure_topic(mq, group_topic, error)) {
-        return false;
-    }
-    for (size_t i = 0; i < topology->binding_count; i++) {
-        const struct broker_binding *binding = &topology->bindings[i];
-        rocketmq_add_topic(mq, binding->exchange != NULL ? binding->exchange : binding->key, true);
-    }
-    for (size_t i = 0; i < topology->queue_count; i++) {
-        rocketmq_add_topic(mq, topology->queues[i], true);
-    }
+    rocketmq_add_group(mq, topology);
     int64_t count = 0;
-    if (!rocketmq_count_messages(mq, group_topic, &count, error)) {
+    if (!rocketmq_ensure_topic(mq, mq->group_topic, error) ||
+        !rocketmq_count_messages(mq, mq->group_topic, &count, error)) {
         return false;
     }
     mq->was_idle = count == 0;
     mq->routes_refreshed_at = rocketmq_now_s();
-    /* Initialize the group if it is new. A group is new if the topic named after it is empty,
-     * because init_group publishes a marker to that topic. An exclusive group needs no
-     * initialization, because it reads only the saved position of the change feed. */
+    /* An exclusive group needs no initialization, because it reads only the saved position of the
+     * change feed. */
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
-           (mq->is_exclusive || count > 0 || init_group(mq, group_topic, error));
+           (mq->is_exclusive || count > 0 || rocketmq_init_group(mq, error));
 }
 
 static struct broker *open_rocketmq(const struct broker_address *address,
@@ -260,6 +204,8 @@ static struct broker *open_rocketmq(const struct broker_address *address,
     struct rocketmq *mq = memory_zalloc(sizeof *mq);
     mq->broker.protocol = &rocketmq_protocol;
     mq->address = address;
+    mq->events = topology->events;
+    mq->position_queue = topology->position_queue;
     mq->on_denied = topology->on_denied;
     mq->on_deleted = topology->on_deleted;
     mq->context = topology->context;

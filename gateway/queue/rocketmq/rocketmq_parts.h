@@ -50,6 +50,7 @@ struct topic {
     char *key; /* the name used in broker.h, before rocketmq_name is applied */
     bool is_consumed;
     bool is_readable; /* the user is known to have read access */
+    bool is_denied;   /* the topic exists, but the user may not read it */
     /* This topic carries the ledger's changes. Any message in it shows that the gateway's change
      * feed has published before. */
     bool is_changes_topic;
@@ -71,6 +72,8 @@ struct rocketmq_message {
 struct rocketmq {
     struct broker broker;
     const struct broker_address *address;
+    const struct broker_topology *events; /* this and the next member are as in the topology */
+    const char *position_queue;
     struct rocketmq_link *name_server; /* connection to a name server */
     struct server *servers;
     size_t server_count;
@@ -107,6 +110,8 @@ char *rocketmq_format_number(int64_t number);
 /* Adds a topic to mq->topics unless it is already there, and returns its index. `key` is the name
  * used in broker.h. */
 size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_consumed);
+/* Sets the consumer group, and adds the topics that it consumes. */
+void rocketmq_add_group(struct rocketmq *mq, const struct broker_topology *topology);
 /* Fetches one of a queue's offsets. `code` selects the first offset (ROCKETMQ_GET_BEGIN), the
  * end offset (ROCKETMQ_GET_END) or the committed offset (ROCKETMQ_GET_OFFSET). Sets *offset to
  * -1 if there is no such offset. */
@@ -120,11 +125,22 @@ bool rocketmq_count_messages(struct rocketmq *mq, size_t topic, int64_t *count,
                              struct error *error);
 /* Sets *has_published if the changes topic has ever contained a message. */
 bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct error *error);
+/* Connects to the route's brokers, and adds the topic's queues. */
+bool rocketmq_apply_route(struct rocketmq *mq, size_t topic, const struct rocketmq_route *route,
+                          bool is_published_to, struct error *error);
+/* Refreshes the route of a consumed topic, and adds any new queues to `sources`. */
+bool rocketmq_refresh_route(struct rocketmq *mq, size_t index, struct error *error);
+/* Does that for all consumed topics. */
+bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
+
+/* ---- rocketmq_start.c: the first start. Both functions fail if a broker is missing ---- */
+
 /* Looks up the queues of one of the gateway's own topics, and creates the topic if it is missing.
  * Call this once per topic, before publishing to it. */
 bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error);
-/* Refreshes the routes of all consumed topics, and adds any new queues to `sources`. */
-bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
+/* Initializes a consumer group that has no marker at the current end of its topics, because the
+ * shop has already processed the older events. */
+bool rocketmq_init_group(struct rocketmq *mq, struct error *error);
 
 /* ---- rocketmq_group.c: consuming ---- */
 

@@ -71,6 +71,20 @@ size_t rocketmq_add_topic(struct rocketmq *mq, const char *key, bool is_consumed
     return mq->topic_count - 1;
 }
 
+void rocketmq_add_group(struct rocketmq *mq, const struct broker_topology *topology)
+{
+    mq->group = rocketmq_name(topology->queue);
+    mq->group_topic = rocketmq_add_topic(mq, topology->queue, true);
+    mq->topics[mq->group_topic].is_readable = true;
+    for (size_t i = 0; i < topology->binding_count; i++) {
+        const struct broker_binding *binding = &topology->bindings[i];
+        rocketmq_add_topic(mq, binding->exchange != NULL ? binding->exchange : binding->key, true);
+    }
+    for (size_t i = 0; i < topology->queue_count; i++) {
+        rocketmq_add_topic(mq, topology->queues[i], true);
+    }
+}
+
 bool rocketmq_fetch_offset(struct rocketmq *mq, enum rocketmq_code code, size_t server,
                            size_t topic, int queue, int64_t *offset, struct error *error)
 {
@@ -153,8 +167,8 @@ static void add_sources(struct rocketmq *mq, size_t topic, size_t server, int qu
     }
 }
 
-static bool apply_route(struct rocketmq *mq, size_t topic, const struct rocketmq_route *route,
-                        bool is_published_to, struct error *error)
+bool rocketmq_apply_route(struct rocketmq *mq, size_t topic, const struct rocketmq_route *route,
+                          bool is_published_to, struct error *error)
 {
     for (size_t i = 0; i < route->count; i++) {
         const struct rocketmq_route_entry *entry = &route->items[i];
@@ -178,49 +192,6 @@ bool rocketmq_has_published(struct rocketmq *mq, bool *has_published, struct err
     }
     *has_published = published > 0;
     return true;
-}
-
-/* Checks that it is safe to create the position topic, in which the gateway stores how far it has
- * published the ledger's changes. Called if the name server does not list that topic.
- *
- * Creating it is safe only if no changes were ever published. Otherwise the topic probably still
- * exists on a broker that is down, because the name server omits the topics of such brokers. A new
- * topic on another broker would hide the stored position, as if nothing had ever been published. */
-static bool check_is_first_start(struct rocketmq *mq, size_t topic, struct error *error)
-{
-    bool has_published = false;
-    if (!rocketmq_has_published(mq, &has_published, error)) {
-        return false;
-    }
-    return !has_published ||
-           error_set(error,
-                     "no running broker has topic %s, although changes were published before. "
-                     "Start its broker. If that broker is permanently lost, create the topic with "
-                     "one queue on one broker; the gateway then reports a gap",
-                     mq->topics[topic].name);
-}
-
-bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error)
-{
-    struct rocketmq_route route;
-    const char *name = mq->topics[topic].name;
-    const bool has_one_queue = mq->is_exclusive && mq->topics[topic].is_consumed;
-    const size_t queues_before = mq->send_queue_count;
-    bool ok = rocketmq_route_find(mq->name_server, name, &route, error);
-    if (ok && route.count == 0) {
-        ok =
-            (!has_one_queue || check_is_first_start(mq, topic, error)) &&
-            rocketmq_topic_create(mq->name_server, mq->address, name, has_one_queue, &route, error);
-    }
-    ok = ok && apply_route(mq, topic, &route, true, error);
-    rocketmq_route_free(&route);
-    if (ok && has_one_queue &&
-        (mq->send_queue_count != queues_before + 1 || mq->source_count != 1)) {
-        return error_set(error, "topic %s must have one queue on one broker, readable and writable",
-                         name);
-    }
-    return ok && (mq->send_queue_count > queues_before ||
-                  error_set(error, "topic %s has no writable queue. Check its perm setting", name));
 }
 
 /* Asks a broker whether the user may read the topic. Name servers cannot tell, because they list
@@ -247,6 +218,22 @@ static bool check_access(struct rocketmq *mq, struct topic *topic, const char *s
     return true;
 }
 
+bool rocketmq_refresh_route(struct rocketmq *mq, size_t index, struct error *error)
+{
+    struct topic *topic = &mq->topics[index];
+    struct rocketmq_route route;
+    bool ok = rocketmq_route_find(mq->name_server, topic->name, &route, error);
+    if (ok && route.count > 0 && !topic->is_readable) {
+        ok = check_access(mq, topic, route.items[0].server, error);
+    }
+    if (ok && topic->is_readable) {
+        ok = rocketmq_apply_route(mq, index, &route, false, error);
+    }
+    topic->is_denied = route.count > 0 && !topic->is_readable;
+    rocketmq_route_free(&route);
+    return ok;
+}
+
 /* Fetches the routes again, because a topic's route changes when the topic gets more queues or more
  * brokers, or when one of its brokers comes back. Fails if access to a topic is denied and none of
  * the shop's topics is usable. An exclusive group reads one fixed queue, so it has nothing to
@@ -262,23 +249,15 @@ bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error)
     }
     for (size_t i = 0; i < mq->topic_count && ok; i++) {
         struct topic *topic = &mq->topics[i];
-        struct rocketmq_route route;
         if (!topic->is_consumed) {
             continue;
         }
-        ok = rocketmq_route_find(mq->name_server, topic->name, &route, error);
-        if (ok && route.count > 0 && !topic->is_readable) {
-            ok = check_access(mq, topic, route.items[0].server, error);
-        }
-        if (ok && topic->is_readable) {
-            ok = apply_route(mq, i, &route, false, error);
-        }
-        if (route.count > 0 && !topic->is_readable) {
+        ok = rocketmq_refresh_route(mq, i, error);
+        if (topic->is_denied) {
             denied = topic->name;
         } else if (i != mq->group_topic) {
             usable_topics++;
         }
-        rocketmq_route_free(&route);
     }
     return ok &&
            (denied == NULL || usable_topics > 0 || error_set(error, ALL_TOPICS_DENIED, denied));

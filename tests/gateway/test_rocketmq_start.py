@@ -1,0 +1,120 @@
+#!/usr/bin/python3
+"""A missing RocketMQ broker is not a first start. These brokers are stand-ins; test_rocketmq_pair.py has real ones."""
+
+import types
+
+import gateways  # noqa: F401 - first: it finds grpcio and the stubs
+
+# isort: split
+import harness
+import queue_cases
+import rocketmq_stand_in
+from harness import wait_until
+from shops import new_order
+
+ORDERS, GROUP, CHANGES, POSITION = "orders", "holdfast-events", "holdfast-changes", "holdfast-position"
+OFFSET = (GROUP, (ORDERS, 0))
+
+
+class Start(queue_cases.QueueCase):
+    def setUp(self):
+        names = rocketmq_stand_in.Names(2)
+        self.addCleanup(names.stop)
+        self.a, self.b = names.brokers
+        self.b.make(ORDERS)
+        self.place = types.SimpleNamespace(url=f"rocketmq://{names.address}", options=("--events-from", ORDERS))
+        self.product = self.new_stock(100)
+
+    def send(self, count):
+        for _ in range(count):
+            self.b.put(ORDERS, {"event": "OrderCreated", "order_id": new_order(), "sku": self.product, "quantity": 1})
+
+    def wait_for_both_threads(self, gateway, words):
+        def count():
+            return sum(words in line["message"] for line in gateway.log_events("waiting for the broker"))
+
+        wait_until(lambda: count() >= 2, f"the intake and the feed do not both wait; see {gateway.log_path}", 60)
+
+    def add_b_after_the_first_start(self):
+        self.b.leave()
+        self.start_gateway().stop()
+        self.b.runs = True
+        gateway = self.start_gateway()
+        self.send(1)
+        wait_until(lambda: self.b.offsets.get(OFFSET) == 1, "the gateway does not consume from b", 60)
+        return gateway
+
+    def check_waits_for_a(self, gateway):
+        self.wait_for_both_threads(gateway, "Start the missing broker")
+        self.assertEqual((list(self.b.topics), self.b.offsets), ([ORDERS], {OFFSET: 1}))
+        self.a.runs = True
+        self.wait_for_metrics(gateway, consuming=1, publishing=1)
+        self.wait_for_stock(self.product, 79, 0)
+
+    def test_a_first_start_skips_old_events_and_does_not_wait(self):
+        self.send(5)
+        gateway = self.start_gateway()
+        self.send(1)
+        wait_until(lambda: self.b.offsets[OFFSET] == 6, "the new event is not consumed", 60)
+        self.assertEqual((self.stock_of(self.product), gateway.log_events("waiting for the broker")), ((99, 0), []))
+
+    def test_the_first_broker_restarts(self):
+        gateway = self.add_b_after_the_first_start()
+        self.a.leave()
+        self.wait_for_advice(gateway, "Start the missing broker")
+        self.send(20)
+        self.check_waits_for_a(gateway)
+
+    def test_the_gateway_starts_without_the_first_broker(self):
+        gateway = self.add_b_after_the_first_start()
+        gateway.kill()
+        self.a.leave()
+        self.send(20)
+        gateway.start()
+        self.check_waits_for_a(gateway)
+
+    def test_no_offset_is_set_even_if_all_topics_exist(self):
+        gateway = self.add_b_after_the_first_start()
+        gateway.kill()
+        self.a.leave()
+        for topic in self.a.topics.keys() - {POSITION}:
+            self.b.make(topic)
+        self.send(20)
+        gateway.start()
+        self.wait_for_both_threads(gateway, "Start the missing broker")
+        self.assertEqual((self.b.offsets, self.b.bodies(GROUP)), ({OFFSET: 1}, []))
+
+    def test_the_only_broker_of_the_changes_and_the_position_is_away(self):
+        """The guide advises to keep the changes on one broker. Both have the group's marker."""
+        self.a.make(CHANGES)
+        running = self.start_gateway()
+        self.a.leave()
+        started = self.new_gateway()
+        started.start()
+        for gateway in (running, started):
+            self.wait_for_advice(gateway, f"no running broker has topic {POSITION}")
+        self.assertEqual(self.b.topics.keys() & {CHANGES, POSITION}, set())
+        started.stop()
+        self.a.runs = True
+        self.wait_for_metrics(running, publishing=1)
+
+    def test_a_feed_that_is_late_for_the_first_start_creates_its_topics(self):
+        self.a.allows = lambda topic: topic != CHANGES
+        gateway = self.new_gateway()
+        gateway.start()
+        self.wait_for_metrics(gateway, consuming=1, publishing=0)
+        self.a.allows = lambda _topic: True
+        self.wait_for_metrics(gateway, publishing=1)
+
+    def test_a_second_position_topic_is_named_with_its_repair(self):
+        gateway = self.start_gateway()
+        gateway.kill()
+        self.b.make(POSITION)
+        gateway.start()
+        self.wait_for_advice(gateway, self.a.name, self.a.address, self.b.name, self.b.address, "-r 0 -w 0")
+        self.b.make(POSITION, 0)
+        self.wait_for_metrics(gateway, publishing=1)
+
+
+if __name__ == "__main__":
+    harness.main()
