@@ -18,6 +18,7 @@
 #include "applied_record.h"
 #include "base/bytes.h"
 #include "base/limits.h"
+#include "stagger.h"
 #include "storage/state_db.h"
 #include "throttle.h"
 
@@ -40,15 +41,18 @@
 
 /* A file that compaction has written is compacted again, into the next level, if this many of
  * DELETION_WINDOW consecutive keys are tombstones. That selects the deleted parts of queues, which
- * slow scans down. Tombstones that are scattered among live records are not worth a rewrite. */
-#define DELETION_TRIGGER 3840u
-#define DELETION_WINDOW  4096u
+ * slow scans down. A shorter run is not worth a rewrite. In particular, the purged history of each
+ * best seller is a run of some thousands every day, and the files that hold those runs overlap the
+ * whole history. */
+#define DELETION_TRIGGER 30720u
+#define DELETION_WINDOW  32768u
 
 struct compaction {
     rocksdb_compactionfilter_t *filter;
     atomic_uint records_per_pause;
     uint64_t file_bytes; /* the target file size last set in RocksDB */
-    int64_t suggested_s; /* the time of the last suggestion; 0 before the first check */
+    int64_t due_s;       /* when the next suggestion is due; 0 before the first check */
+    int64_t delay_s;     /* how long this node then waits */
 };
 
 /* ---- the thread ---- */
@@ -132,13 +136,21 @@ static void nothing_to_free(void *context)
 
 void compaction_suggest_if_due(struct compaction *compaction, rocksdb_t *db, int64_t now_s)
 {
-    if (compaction->suggested_s == 0 || now_s < compaction->suggested_s) {
-        compaction->suggested_s = now_s; /* the node has started, or its clock was set back */
+    if (compaction->due_s == 0 || compaction->due_s > now_s + COMPACTION_INTERVAL_S) {
+        /* The node has started, or its clock was set back. */
+        compaction->due_s = now_s + COMPACTION_INTERVAL_S;
     }
-    if (now_s - compaction->suggested_s < COMPACTION_INTERVAL_S || throttle_level0_files(db) == 0) {
+    if (now_s < compaction->due_s) {
         return;
     }
-    compaction->suggested_s = now_s;
+    if (throttle_level0_files(db) == 0) {
+        compaction->due_s = now_s; /* all nodes may flush together, so the delay begins then */
+        return;
+    }
+    if (now_s < compaction->due_s + compaction->delay_s) {
+        return;
+    }
+    compaction->due_s = now_s - compaction->delay_s + COMPACTION_INTERVAL_S;
     /* Every flushed file has an applied index, so this range selects all of level 0. */
     const char first = APPLIED_INDEX_KIND;
     const char end = APPLIED_INDEX_KIND + 1;
@@ -181,9 +193,10 @@ char *compaction_update_file_size(struct compaction *compaction, rocksdb_t *db,
 
 /* ---- lifecycle ---- */
 
-struct compaction *compaction_new(rocksdb_options_t *options)
+struct compaction *compaction_new(rocksdb_options_t *options, uint64_t node_id)
 {
     struct compaction *compaction = memory_zalloc(sizeof *compaction);
+    compaction->delay_s = (int64_t)stagger_offset(COMPACTION_STAGGER_S, node_id);
     compaction->filter =
         rocksdb_compactionfilter_create(compaction, nothing_to_free, keep_record, filter_name);
     rocksdb_options_set_compaction_filter(options, compaction->filter);

@@ -24,7 +24,7 @@ struct compaction;
 /* Installs the pacing in `options`, and starts the process's compaction thread at low priority.
  * Call it before opening any database. Otherwise RocksDB starts that thread itself, at normal
  * priority. */
-struct compaction *compaction_new(rocksdb_options_t *options);
+struct compaction *compaction_new(rocksdb_options_t *options, uint64_t node_id);
 void compaction_free(struct compaction *compaction);
 
 /* Adjusts the pauses to the current number of level-0 files. */
@@ -35,8 +35,10 @@ unsigned compaction_records_per_pause(unsigned long level0_files);
 
 /* Has RocksDB compact level 0 in the background, at most once in COMPACTION_INTERVAL_S. At a shop's
  * ordinary pace, RocksDB's own triggers would take weeks, during which scans step over every
- * deleted record. Call it regularly, with the Unix time. */
+ * deleted record. Each node first waits for its own share of COMPACTION_STAGGER_S (stagger.h). Call
+ * it regularly, with the Unix time. */
 #define COMPACTION_INTERVAL_S (INT64_C(4) * 3600)
+#define COMPACTION_STAGGER_S  3600
 void compaction_suggest_if_due(struct compaction *compaction, rocksdb_t *db, int64_t now_s);
 
 /* Raises the size of compaction's output files to suit the state's size. Call it at startup and as

@@ -310,7 +310,7 @@ struct state_db *state_db_open(const struct state_db_options *options, struct er
     atomic_init(&db->views, 0);
     db->options = state_options_new(options->node_id, write_buffer_bytes,
                                     size_or(options->block_cache_bytes, STATE_BLOCK_CACHE_BYTES));
-    db->compaction = compaction_new(db->options);
+    db->compaction = compaction_new(db->options, options->node_id);
     char *message = NULL;
     db->db = db->is_read_only ? rocksdb_open_for_read_only(db->options, db->path, 0, &message)
                               : rocksdb_open(db->options, db->path, &message);

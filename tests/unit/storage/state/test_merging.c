@@ -30,7 +30,7 @@ static int set_up(void **state)
     snprintf(directory, sizeof directory, "/tmp/holdfast-merging-XXXXXX");
     assert_non_null(mkdtemp(directory));
     options = state_options_new(1, 1 << 20, 1 << 20);
-    compaction = compaction_new(options);
+    compaction = compaction_new(options, 0);
     db = rocksdb_open(options, directory, &words);
     assert_null(words);
     return 0;

@@ -29,7 +29,7 @@ static int set_up(void **state)
     (void)snprintf(directory, sizeof directory, "/tmp/holdfast-tombstones-XXXXXX");
     assert_non_null(mkdtemp(directory));
     options = state_options_new(0, TABLE_BYTES, 1 << 20);
-    compaction = compaction_new(options);
+    compaction = compaction_new(options, 0);
     db = rocksdb_open(options, directory, &message);
     assert_null(message);
     memtables = memtables_new(TABLE_BYTES, 0, 0);
@@ -168,22 +168,60 @@ static void small_files_are_compacted_at_most_once_in_an_interval(void **state)
     assert_int_equal(compact_at(START_S + COMPACTION_INTERVAL_S), 0);
 }
 
-static void a_run_of_tombstones_reaches_the_last_level(void **state)
+static void nodes_that_flush_together_compact_at_different_times(void **state)
 {
     (void)state;
+    struct compaction *own = compaction;
+    rocksdb_options_t *unused = rocksdb_options_create();
+    int64_t delays_s[3] = {0};
+    flush_small_files(1);
+    for (unsigned node = 0; node < 3; node++) {
+        compaction = compaction_new(unused, node + 1);
+        compact_at(START_S);
+        compact_at(START_S + DAY_S);
+        flush_small_files(1);
+        while (compact_at(START_S + DAY_S + delays_s[node]) != 0) {
+            delays_s[node] += 300;
+            assert_in_range(delays_s[node], 0, COMPACTION_STAGGER_S);
+        }
+        compaction_free(compaction);
+    }
+    for (unsigned node = 0; node < 3; node++) {
+        assert_true(llabs(delays_s[node] - delays_s[(node + 1) % 3]) >= 600);
+    }
+    compaction = own;
+    rocksdb_options_destroy(unused);
+}
+
+/* Deletes a run of records that are in the last level. Returns the tombstones that remain after
+ * compaction. */
+static uint64_t compact_run(uint8_t kind, int count)
+{
     const char *const name = "max_bytes_for_level_base";
     const char *const size = "1000000"; /* so that this small state has several levels */
     char *message = NULL;
     rocksdb_set_options(db, 1, &name, &size, &message);
     assert_null(message);
-    commit(PUT, LEDGER_KIND_ORDER, 0, 20 * ROWS);
+    commit(PUT, kind, 0, 20 * ROWS);
     flush();
     assert_true(property("rocksdb.base-level") < 6);
     flush_small_files(1); /* occupies the base level */
-    commit(REMOVE, LEDGER_KIND_ORDER, 1, ROWS);
+    commit(REMOVE, kind, 1, count);
     flush();
     assert_int_equal(compact_at(START_S + DAY_S), 0);
-    assert_int_equal(scan(LEDGER_KIND_ORDER, "", 1, 19 * ROWS), 0);
+    return scan(kind, "", 1, (20 * ROWS) - count);
+}
+
+static void a_run_of_tombstones_reaches_the_last_level(void **state)
+{
+    (void)state;
+    assert_int_equal(compact_run(LEDGER_KIND_ORDER, 32768), 0);
+}
+
+static void a_days_purge_of_best_sellers_does_not_rewrite_the_history(void **state)
+{
+    (void)state;
+    assert_int_equal(compact_run(LEDGER_KIND_HISTORY, 13000), 13000);
 }
 
 static void reading_ahead_stops_at_the_end_of_the_scan(void **state)
@@ -242,6 +280,8 @@ int main(void)
         WITH_DB(nightly_flushes_leave_no_purged_orders),
         WITH_DB(small_files_are_compacted_at_most_once_in_an_interval),
         WITH_DB(a_run_of_tombstones_reaches_the_last_level),
+        WITH_DB(a_days_purge_of_best_sellers_does_not_rewrite_the_history),
+        WITH_DB(nodes_that_flush_together_compact_at_different_times),
         WITH_DB(reading_ahead_stops_at_the_end_of_the_scan),
         WITH_DB(a_scan_with_an_earlier_end_shares_the_window),
         WITH_DB(a_sweep_steps_over_the_tombstones_in_the_files_once),
