@@ -40,7 +40,9 @@ storage_sources = [storage_log_sources, files(
   'state/state_db.c',
   'state/state_db_interface.c',
   'state/state_options.c',
-  'state/state_read.c')]
+  'state/state_read.c',
+  'state/state_view.c',
+  'state/slowness.c')]
 storage_lib = static_library('storage', storage_sources,
   include_directories: 'include', dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])
 storage_dep = declare_dependency(link_with: storage_lib, include_directories: 'include',

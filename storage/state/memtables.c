@@ -251,6 +251,14 @@ const struct memtables_view *memtables_newest(const struct memtables *memtables)
     return &memtables->newest;
 }
 
+uint64_t memtables_applied_index(struct memtables *memtables)
+{
+    pthread_mutex_lock(&memtables->mutex);
+    uint64_t applied_index = memtables->newest.applied_index;
+    pthread_mutex_unlock(&memtables->mutex);
+    return applied_index;
+}
+
 void memtables_freeze(struct memtables *memtables, struct memtables_view *view)
 {
     pthread_mutex_lock(&memtables->mutex);

@@ -54,6 +54,8 @@ struct memtables_view {
 
 /* Returns the owner's live view, which every commit updates. */
 const struct memtables_view *memtables_newest(const struct memtables *memtables);
+/* Returns the applied index of the last commit. May be called from any thread. */
+uint64_t memtables_applied_index(struct memtables *memtables);
 /* Creates a view of the state as of the last commit. It is valid until memtables_release. */
 void memtables_freeze(struct memtables *memtables, struct memtables_view *view);
 void memtables_release(struct memtables *memtables, struct memtables_view *view);

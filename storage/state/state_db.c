@@ -1,5 +1,5 @@
 /*
- * state_db.c - opens the state database, and implements commits, views and checkpoints.
+ * state_db.c - opens the state database, and implements commits and checkpoints.
  *
  * Invariant: the database on disk always corresponds exactly to the applied index that it stores.
  * There is no write-ahead log, so a crash reverts to the last flushed file. Each such file holds an
@@ -33,6 +33,7 @@
 #include "prefetch.h"
 #include "state_options.h"
 #include "state_read.h"
+#include "state_view.h"
 #include "throttle.h"
 
 /* Marks a disk failure in RocksDB's messages (Status::IOError). It appears at the beginning, or
@@ -68,14 +69,6 @@ struct state_db {
     bool is_read_only;
     bool failed;
     atomic_uint views; /* open views, plus checkpoints in progress */
-};
-
-struct state_db_view {
-    struct state_db *owner;
-    const rocksdb_snapshot_t *snapshot;
-    struct memtables_view memtables;
-    struct state_reader reader;
-    uint64_t applied_index;
 };
 
 /* ---- opening ---- */
@@ -523,7 +516,7 @@ static void count_misses(struct state_db *db)
 bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *error)
 {
     assert(applied_index > db->applied_index); /* each entry is applied only once */
-    assert(db->reader.trial == NULL);
+    assert(db->reader.trial == NULL && db->reader.attempt == NULL);
     if (db->failed) {
         return report_earlier_failure(db, error);
     }
@@ -593,6 +586,11 @@ bool state_db_check(struct state_db *db, struct error *error)
                            "unknown reason; if the disk was full, " ADVICE_DISK_FULL
                            "; otherwise " ADVICE_DISK_FAILED,
                            db->path);
+}
+
+void state_db_set_attempt(struct state_db *db, struct state_attempt *attempt)
+{
+    db->reader.attempt = attempt;
 }
 
 void state_db_rollback(struct state_db *db)
@@ -685,103 +683,13 @@ uint64_t state_db_stock_prefetched(const struct state_db *db)
 
 struct state_db_view *state_db_view_open(struct state_db *db)
 {
-    struct state_db_view *view = memory_zalloc(sizeof *view);
-    view->owner = db;
-    view->applied_index = db->applied_index;
-    /* Take the snapshot before freezing the memtables. Changes that are flushed in between are
-     * still visible through the memtables, which take precedence. */
-    view->snapshot = rocksdb_create_snapshot(db->db);
-    struct memory_layers layers = {0};
-    if (db->memtables != NULL) {
-        memtables_freeze(db->memtables, &view->memtables);
-        layers = (struct memory_layers){.memtables = db->memtables, .view = &view->memtables};
-    }
-    layers.sequential = sequential_gets_new(db->db, view->snapshot);
-    state_reader_open(&view->reader, db->db, db->path, &layers);
-    rocksdb_readoptions_set_snapshot(view->reader.options, view->snapshot);
-    view->reader.is_frozen = true;
-    /* Views are used for long scans, which would evict useful blocks from the cache. */
-    rocksdb_readoptions_set_fill_cache(view->reader.options, 0);
-    atomic_fetch_add(&db->views, 1);
-    return view;
-}
-
-void state_db_view_close(struct state_db_view *view)
-{
-    struct state_db *owner = view->owner;
-    sequential_gets_free(view->reader.layers.sequential);
-    state_reader_close(&view->reader);
-    rocksdb_release_snapshot(owner->db, view->snapshot);
-    if (owner->memtables != NULL) {
-        memtables_release(owner->memtables, &view->memtables);
-    }
-    free(view);
-    atomic_fetch_sub(&owner->views, 1);
-}
-
-static enum store_result view_get(void *store, enum ledger_kind kind, struct bytes key,
-                                  struct bytes *value, struct error *error)
-{
-    struct state_db_view *view = store;
-    return state_reader_get(&view->reader, (uint8_t)kind, key, value, error);
-}
-
-static bool view_put(void *store, enum ledger_kind kind, struct bytes key, struct bytes value,
-                     struct error *error)
-{
-    const struct state_db_view *view = store;
-    (void)kind;
-    (void)key;
-    (void)value;
-    return error_set(error, "a view of the state database %s is read-only", view->owner->path);
-}
-
-static bool view_remove(void *store, enum ledger_kind kind, struct bytes key, struct error *error)
-{
-    return view_put(store, kind, key, bytes_of(NULL, 0), error);
-}
-
-static bool view_scan(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
-                      store_visit visit, void *context, struct error *error)
-{
-    struct state_db_view *view = store;
-    const struct state_range range = {(uint8_t)kind, from, to, false, NULL};
-    return state_reader_scan(&view->reader, &range, visit, context, error);
-}
-
-static bool view_scan_back(void *store, enum ledger_kind kind, struct bytes from, struct bytes to,
-                           store_visit visit, void *context, struct error *error)
-{
-    struct state_db_view *view = store;
-    const struct state_range range = {(uint8_t)kind, from, to, true, NULL};
-    return state_reader_scan(&view->reader, &range, visit, context, error);
-}
-
-static bool view_scan_seeking(void *store, enum ledger_kind kind, struct bytes from,
-                              struct bytes to, struct bytes *seek, store_visit visit, void *context,
-                              struct error *error)
-{
-    struct state_db_view *view = store;
-    const struct state_range range = {(uint8_t)kind, from, to, false, seek};
-    return state_reader_scan(&view->reader, &range, visit, context, error);
-}
-
-struct ledger_store state_db_view_store(struct state_db_view *view)
-{
-    static const struct store_ops ops = {
-        .get = view_get,
-        .put = view_put,
-        .remove = view_remove,
-        .scan = view_scan,
-        .scan_back = view_scan_back,
-        .scan_seeking = view_scan_seeking,
-    };
-    return (struct ledger_store){&ops, view};
-}
-
-uint64_t state_db_view_applied_index(const struct state_db_view *view)
-{
-    return view->applied_index;
+    return state_view_open(&(struct state_view_source){
+        .db = db->db,
+        .path = db->path,
+        .memtables = db->memtables,
+        .read_only_index = db->is_read_only ? db->applied_index : 0,
+        .views = &db->views,
+    });
 }
 
 /* ---- checkpoints ---- */

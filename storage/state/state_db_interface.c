@@ -9,6 +9,11 @@ static struct ledger_store interface_records(void *state)
     return state_db_store(state);
 }
 
+static void interface_set_attempt(void *state, struct state_attempt *attempt)
+{
+    state_db_set_attempt(state, attempt);
+}
+
 static bool interface_commit(void *state, uint64_t applied_index, struct error *error)
 {
     return state_db_commit(state, applied_index, error);
@@ -39,6 +44,11 @@ static uint64_t interface_view_applied_index(const void *view)
     return state_db_view_applied_index(view);
 }
 
+static void interface_view_set_attempt(void *view, struct state_attempt *attempt)
+{
+    state_db_view_set_attempt(view, attempt);
+}
+
 static void interface_view_close(void *view)
 {
     state_db_view_close(view);
@@ -64,12 +74,14 @@ struct state_store state_db_interface(struct state_db *db)
 {
     static const struct state_store_ops ops = {
         .records = interface_records,
+        .set_attempt = interface_set_attempt,
         .commit = interface_commit,
         .rollback = interface_rollback,
         .applied_index = interface_applied_index,
         .view_open = interface_view_open,
         .view_records = interface_view_records,
         .view_applied_index = interface_view_applied_index,
+        .view_set_attempt = interface_view_set_attempt,
         .view_close = interface_view_close,
         .checkpoint = interface_checkpoint,
         .check = interface_check,

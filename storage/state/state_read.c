@@ -116,9 +116,13 @@ bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind,
 enum sequential_result state_reader_cache_stock(struct state_reader *reader, struct bytes key)
 {
     struct bytes value;
+    if (!slowness_begin(reader->attempt)) {
+        return SEQUENTIAL_UNKNOWN;
+    }
     set_key(&reader->key, LEDGER_KIND_STOCK, key);
     enum sequential_result result =
         sequential_gets_find(reader->layers.sequential, buffer_bytes(&reader->key), &value);
+    slowness_update(reader->attempt);
     if (result == SEQUENTIAL_UNKNOWN) {
         return result;
     }
@@ -161,6 +165,10 @@ static enum store_result get_from_files(struct state_reader *reader, struct byte
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error)
 {
+    if (reader->attempt != NULL && reader->attempt->gave_up) {
+        slowness_give_up(reader->attempt, error);
+        return STORE_ERROR;
+    }
     const struct overlay_key hashed = overlay_key_of(kind, key);
     enum overlay_found change = find_change(&reader->layers, &hashed, value);
     if (change != OVERLAY_UNCHANGED) {
@@ -174,10 +182,15 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
         reader->has_trial_missed = true;
         return STORE_ABSENT;
     }
+    if (!slowness_begin(reader->attempt)) {
+        slowness_give_up(reader->attempt, error);
+        return STORE_ERROR;
+    }
     /* Copy the key before releasing the last value, because the key may point into that value. */
     set_key(&reader->key, kind, key);
     state_reader_release(reader);
     enum store_result result = get_from_files(reader, value, error);
+    slowness_update(reader->attempt);
     if (result == STORE_FOUND && reader->layers.hot != NULL) {
         /* Use the copy of the key, because the caller's may have been released above. */
         const struct overlay_key copied = {
@@ -201,6 +214,8 @@ enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, st
 /* History scans may share one iterator. It is recreated after this many scans, because an open
  * iterator keeps RocksDB from deleting files that compaction has made obsolete. */
 #define SCANS_PER_ITERATOR 64u
+/* A scan in an attempt reads the clock once for this many records from the files. */
+#define RECORDS_PER_UPDATE 8u
 /* The maximum number of overlays in a scan: the pending overlay and the memtables. */
 #define SOURCES (1 + STATE_WRITE_BUFFERS)
 
@@ -220,6 +235,9 @@ struct walk {
     const struct state_range *range;
     rocksdb_iterator_t *iterator; /* NULL if records from the files come from `cursor` */
     struct read_ahead_cursor cursor;
+    struct state_attempt *attempt;
+    unsigned file_records; /* the number that the scan has passed */
+    bool is_slow;          /* the scan was cut short, and must fail */
     bool back;
     bool has_change;
     struct overlay_record change; /* the next change, if has_change is set */
@@ -364,6 +382,10 @@ static struct bytes file_value(const struct walk *walk)
 
 static void advance_file_record(struct walk *walk)
 {
+    if (++walk->file_records % RECORDS_PER_UPDATE == 0 && !slowness_update(walk->attempt)) {
+        walk->is_slow = true;
+        return;
+    }
     if (walk->iterator == NULL) {
         read_ahead_next(&walk->cursor);
         return;
@@ -394,7 +416,7 @@ static int compare_next(const struct walk *walk)
  * visitor returns false. */
 static void merge(struct walk *walk, store_visit visit, void *context)
 {
-    while (walk->has_change || has_file_record(walk)) {
+    while (!walk->is_slow && (walk->has_change || has_file_record(walk))) {
         int order = compare_next(walk);
         if (order > 0) {
             if (!visit(context, file_key(walk), file_value(walk))) {
@@ -431,6 +453,7 @@ static void merge_after_seeks(struct walk *walk, store_visit visit, void *contex
         if (has_file_record(walk) && bytes_compare(file_key(walk), rest.from) < 0) {
             rocksdb_iter_seek(walk->iterator, (char *)target.data, target.len);
             read_iterator(walk);
+            walk->is_slow = !slowness_update(walk->attempt);
         }
         merge(walk, visit, context);
     }
@@ -516,12 +539,22 @@ bool state_reader_scan(struct state_reader *reader, const struct state_range *ra
     if (range->kind != LEDGER_KIND_HISTORY && range->kind != LEDGER_KIND_STOCK) {
         drop_history_iterator(reader);
     }
-    struct walk walk;
+    if (!slowness_begin(reader->attempt)) {
+        return slowness_give_up(reader->attempt, error);
+    }
+    struct walk walk; /* too large to be zeroed for each scan */
     walk.range = &copied;
+    walk.attempt = reader->attempt;
+    walk.file_records = 0;
+    walk.is_slow = false;
     begin_changes(&walk, &reader->layers, &copied);
     bool reads_ahead = reader->layers.ahead != NULL && !range->back && range->seek == NULL &&
                        read_ahead_has_kind(range->kind);
     char *message = reads_ahead ? merge_with_cursor(reader, &walk, visit, context)
                                 : merge_with_iterator(reader, &walk, visit, context);
-    return message == NULL || state_fail(error, reader->path, "read", message);
+    slowness_update(reader->attempt);
+    if (message != NULL) {
+        return state_fail(error, reader->path, "read", message);
+    }
+    return !walk.is_slow || slowness_give_up(reader->attempt, error);
 }

@@ -20,6 +20,7 @@
 #include "prefetch.h"
 #include "read_ahead.h"
 #include "sequential_gets.h"
+#include "slowness.h"
 
 /* The in-memory layers that are consulted before RocksDB. NULL layers are skipped. */
 struct memory_layers {
@@ -44,6 +45,7 @@ struct state_reader {
     /* During a trial (state_db.h), the batch that collects the keys of missed stock levels. */
     struct prefetch *trial;
     bool has_trial_missed;
+    struct state_attempt *attempt; /* NULL unless reads may be given up as slow */
     /* The owner sets is_frozen if `options` has a RocksDB snapshot. Forward scans of the history
      * then share history_iterator. A new iterator for each scan would read and decompress each
      * file's current block again. */
@@ -63,7 +65,7 @@ void state_reader_close(struct state_reader *reader);
 bool state_reader_has_in_memory(const struct state_reader *reader, uint8_t kind, struct bytes key);
 /* Looks up a stock level in the records that layers.sequential has read ahead. If they span the
  * key, caches the result in layers.hot, even if the result is "absent". Call this only if
- * state_reader_has_in_memory is false for the key. */
+ * state_reader_has_in_memory is false for the key. In a slow attempt, it finds nothing. */
 enum sequential_result state_reader_cache_stock(struct state_reader *reader, struct bytes key);
 enum store_result state_reader_get(struct state_reader *reader, uint8_t kind, struct bytes key,
                                    struct bytes *value, struct error *error);

@@ -36,6 +36,8 @@ struct sim_state {
     size_t committed;    /* old records that the last commit covers */
     struct handle *open; /* NULL: none, or none that a crash has spared */
     size_t handles;
+    struct state_attempt *attempt;
+    uint64_t reads_left;             /* until an attempt is given up; 0 means never */
     const struct file_system *files; /* for checkpoints; NULL: none are taken */
 };
 
@@ -133,12 +135,40 @@ static bool fail_dead(struct error *error)
     return error_set(error, "the state was open when its machine crashed: open it again");
 }
 
+/* Counts a read. Returns false, with an error, if the current attempt is given up. */
+static bool allow_read(struct sim_state *state, struct error *error)
+{
+    if (state->attempt == NULL) {
+        return true;
+    }
+    state->attempt->gave_up |= state->reads_left != 0 && --state->reads_left == 0;
+    return !state->attempt->gave_up || error_set(error, "the attempt is slow");
+}
+
+struct counted_scan {
+    struct sim_state *state;
+    store_visit visit;
+    void *context;
+    struct error *error;
+    bool gave_up;
+};
+
+static bool visit_counted(void *context, struct bytes key, struct bytes value)
+{
+    struct counted_scan *scan = context;
+    scan->gave_up = !allow_read(scan->state, scan->error);
+    return !scan->gave_up && scan->visit(scan->context, key, value);
+}
+
 static enum store_result records_get(void *store, enum ledger_kind kind, struct bytes key,
                                      struct bytes *value, struct error *error)
 {
     const struct handle *handle = store;
     if (!is_alive(handle)) {
         fail_dead(error);
+        return STORE_ERROR;
+    }
+    if (!allow_read(handle->state, error)) {
         return STORE_ERROR;
     }
     return handle->live.ops->get(handle->live.store, kind, key, value, error);
@@ -173,7 +203,11 @@ static bool records_scan(void *store, enum ledger_kind kind, struct bytes from, 
     if (!is_alive(handle)) {
         return fail_dead(error);
     }
-    return handle->live.ops->scan(handle->live.store, kind, from, to, visit, context, error);
+    struct counted_scan scan = {handle->state, visit, context, error, false};
+    return allow_read(handle->state, error) &&
+           handle->live.ops->scan(handle->live.store, kind, from, to, visit_counted, &scan,
+                                  error) &&
+           !scan.gave_up;
 }
 
 static bool records_scan_back(void *store, enum ledger_kind kind, struct bytes from,
@@ -184,7 +218,11 @@ static bool records_scan_back(void *store, enum ledger_kind kind, struct bytes f
     if (!is_alive(handle)) {
         return fail_dead(error);
     }
-    return handle->live.ops->scan_back(handle->live.store, kind, from, to, visit, context, error);
+    struct counted_scan scan = {handle->state, visit, context, error, false};
+    return allow_read(handle->state, error) &&
+           handle->live.ops->scan_back(handle->live.store, kind, from, to, visit_counted, &scan,
+                                       error) &&
+           !scan.gave_up;
 }
 
 /* ---- views ---- */
@@ -257,6 +295,12 @@ static uint64_t state_view_applied_index(const void *view)
     return ((const struct view *)view)->applied_index;
 }
 
+static void state_view_set_attempt(void *view, struct state_attempt *attempt)
+{
+    (void)view;
+    (void)attempt;
+}
+
 static void state_view_close(void *context)
 {
     struct view *view = context;
@@ -272,6 +316,15 @@ static struct ledger_store state_records(void *state)
     static const struct store_ops ops = {
         records_get, records_put, records_remove, records_scan, records_scan_back, NULL, NULL};
     return (struct ledger_store){&ops, state};
+}
+
+static void state_set_attempt(void *context, struct state_attempt *attempt)
+{
+    struct sim_state *state = ((struct handle *)context)->state;
+    state->attempt = attempt;
+    if (attempt == NULL) {
+        state->reads_left = 0;
+    }
 }
 
 static bool state_commit(void *context, uint64_t applied_index, struct error *error)
@@ -383,12 +436,14 @@ void sim_state_open(struct sim_state *state, struct state_store *out)
 {
     static const struct state_store_ops ops = {
         .records = state_records,
+        .set_attempt = state_set_attempt,
         .commit = state_commit,
         .rollback = state_rollback,
         .applied_index = state_applied_index,
         .view_open = state_view_open,
         .view_records = state_view_records,
         .view_applied_index = state_view_applied_index,
+        .view_set_attempt = state_view_set_attempt,
         .view_close = state_view_close,
         .checkpoint = state_checkpoint,
         .check = state_check,
@@ -452,6 +507,11 @@ void sim_state_crash(struct sim_state *state)
 void sim_state_fail_at(struct sim_state *state, uint64_t n)
 {
     memory_store_fail_at(state->live, n);
+}
+
+void sim_state_give_up_at(struct sim_state *state, uint64_t n)
+{
+    state->reads_left = n;
 }
 
 uint64_t sim_state_failures(const struct sim_state *state)

@@ -49,6 +49,10 @@ void sim_state_crash(struct sim_state *state);
  * a copy and do not fail. */
 void sim_state_fail_at(struct sim_state *state, uint64_t n);
 
+/* The next attempt (storage/attempt.h) is given up at its n-th read, if it gets that far. A read is
+ * a get, the start of a scan, or a record of a scan. 0 means never. Views give up nothing. */
+void sim_state_give_up_at(struct sim_state *state, uint64_t n);
+
 /* Calls so far that failed because they were told to: whoever made them must not go on as if they
  * had not. */
 uint64_t sim_state_failures(const struct sim_state *state);

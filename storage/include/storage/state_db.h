@@ -9,8 +9,8 @@
  *
  * Memory: bounded by the options, except for uncommitted changes.
  *
- * Threads: one at a time, except for views and checkpoints. Another thread may read and close a
- * view.
+ * Threads: one at a time, except for views and checkpoints. Another thread may open, read and close
+ * a view.
  *
  * Errors: opening fails if the database is damaged or has a newer format, or if the disk has no
  * space for one write buffer. The error includes the remedy. After any failed write, the node must
@@ -72,6 +72,8 @@ bool state_db_commit(struct state_db *db, uint64_t applied_index, struct error *
  * to report a failed compaction. Call it regularly, because it also starts the periodic compaction.
  */
 bool state_db_check(struct state_db *db, struct error *error);
+/* Makes the following reads part of `attempt` (attempt.h). NULL ends that. */
+void state_db_set_attempt(struct state_db *db, struct state_attempt *attempt);
 /* Discards all changes since the last commit. */
 void state_db_rollback(struct state_db *db);
 /* Returns the applied index of the last commit, or 0 for a new database. */
@@ -131,6 +133,7 @@ struct state_db_view;
 struct state_db_view *state_db_view_open(struct state_db *db);
 struct ledger_store state_db_view_store(struct state_db_view *view); /* put and remove fail */
 uint64_t state_db_view_applied_index(const struct state_db_view *view);
+void state_db_view_set_attempt(struct state_db_view *view, struct state_attempt *attempt);
 void state_db_view_close(struct state_db_view *view);
 
 /*

@@ -8,8 +8,8 @@
  *
  * Ownership: the code that opened a store closes it, after closing its views.
  *
- * Threads: one at a time, except that another thread may create a checkpoint, or read and close a
- * view.
+ * Threads: one at a time, except that another thread may create a checkpoint, or open, read and
+ * close a view.
  *
  * Errors: a failed commit is fatal.
  */
@@ -18,9 +18,12 @@
 
 #include "base/error.h"
 #include "ledger/store.h"
+#include "storage/attempt.h"
 
 struct state_store_ops {
     struct ledger_store (*records)(void *state);
+    /* Makes the following reads part of `attempt`. NULL ends that, and must precede a commit. */
+    void (*set_attempt)(void *state, struct state_attempt *attempt);
     /* Commits the pending changes. The applied index must increase with each commit. */
     bool (*commit)(void *state, uint64_t applied_index, struct error *error);
     /* Discards the changes since the last commit. */
@@ -31,6 +34,7 @@ struct state_store_ops {
     void *(*view_open)(void *state);
     struct ledger_store (*view_records)(void *view);
     uint64_t (*view_applied_index)(const void *view);
+    void (*view_set_attempt)(void *view, struct state_attempt *attempt);
     void (*view_close)(void *view);
     /* Creates an independent store at `path`, at an applied index that was current during the call.
      * Also flushes this store up to that index, so the log may then be trimmed. May be called from

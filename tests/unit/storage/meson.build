@@ -10,7 +10,7 @@ foreach path : [
     'snapshot/backup', 'snapshot/checkpoint', 'snapshot/checkpoint_receiver', 'snapshot/snapshot_life',
     'state/hot_records', 'state/id_filter', 'state/merging', 'state/overlay', 'state/pace', 'state/recent',
     'state/state_db', 'state/state_db_checkpoint', 'state/state_db_files', 'state/state_db_kill',
-    'state/sequential_gets', 'state/view_scans', 'state/state_db_prefetch', 'state/tombstones',
+    'state/sequential_gets', 'state/view_scans', 'state/state_db_prefetch', 'state/tombstones', 'state/slowness',
   ] + (sanitized ? [] : ['state/large_pages']) # with sanitizers there are none
   name = fs.name(path)
   test('storage_' + name,
