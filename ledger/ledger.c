@@ -94,14 +94,19 @@ static struct ledger *new_ledger(struct ledger_store store, uint16_t version_kno
     return ledger;
 }
 
-/* Loads the cached state from the store. On failure, closes the ledger and returns NULL. */
+static bool load_cached_state(struct ledger *ledger, struct error *error)
+{
+    return (ledger_load_times(ledger, error) && load_clock(ledger, error) &&
+            load_digest(ledger, error) && ledger_load_settings(ledger, error) &&
+            ledger_load_users(ledger, error) && ledger_load_trimmed(ledger, error) &&
+            ledger_load_disabled(ledger, error) && ledger_take_error(ledger, error)) ||
+           error_wrap(error, "cannot open the ledger");
+}
+
+/* On failure, closes the ledger and returns NULL. */
 static struct ledger *load_ledger(struct ledger *ledger, struct error *error)
 {
-    if (!ledger_load_times(ledger, error) || !load_clock(ledger, error) ||
-        !load_digest(ledger, error) || !ledger_load_settings(ledger, error) ||
-        !ledger_load_users(ledger, error) || !ledger_load_trimmed(ledger, error) ||
-        !ledger_load_disabled(ledger, error) || !ledger_take_error(ledger, error)) {
-        error_wrap(error, "cannot open the ledger");
+    if (!load_cached_state(ledger, error)) {
         ledger_close(ledger);
         return NULL;
     }
@@ -127,11 +132,34 @@ struct ledger *ledger_open_read_only(struct ledger_store store, uint16_t version
     return load_ledger(new_ledger(store, version_known), error);
 }
 
-/* Replaces a ledger whose ledger_try gave up at the work limit. The new ledger has the state from
- * before that attempt. */
+struct ledger *ledger_new_view(const struct ledger *live, struct ledger_store view)
+{
+    struct ledger *ledger = new_ledger(view, live->version_known);
+    ledger->queues = live->queues;
+    ledger->first_expiry_hold_ms = live->first_expiry_hold_ms;
+    ledger->first_purge_ms = live->first_purge_ms;
+    ledger->first_confirmed_ms = live->first_confirmed_ms;
+    ledger->first_quota_ms = live->first_quota_ms;
+    ledger->last_quota_ms = live->last_quota_ms;
+    ledger->first_lot_ms = live->first_lot_ms;
+    return ledger;
+}
+
+bool ledger_load_view(struct ledger *ledger, struct error *error)
+{
+    return load_cached_state(ledger, error);
+}
+
+void ledger_discard_query(struct ledger *ledger)
+{
+    ledger->error = (struct error){0};
+    record_cache_clear(&ledger->cache); /* it has the refused records as absent */
+}
+
+/* Replaces a ledger whose ledger_try was given up, at the work limit or by the store. The new
+ * ledger has the state from before that attempt. */
 struct ledger *ledger_reopen(const struct ledger *given_up, struct error *error)
 {
-    assert(given_up->gave_up);
     struct ledger *ledger = new_ledger(given_up->store, given_up->version_known);
     ledger->entry_lines = given_up->entry_lines;
     ledger->first_expiry_hold_ms = given_up->first_before_try.expiry_hold_ms;

@@ -14,4 +14,17 @@
 struct ledger *ledger_open_read_only(struct ledger_store store, uint16_t version_known,
                                      struct error *error);
 
+/*
+ * Opens a read-only ledger that answers every query as `live` does now, and as cheaply: it inherits
+ * the queue heads and due times. `view` must hold the same state as the store of `live`.
+ *
+ * ledger_new_view reads no record. ledger_load_view completes the ledger, and may run on another
+ * thread. The caller closes the ledger, even if loading fails or is skipped.
+ */
+struct ledger *ledger_new_view(const struct ledger *live, struct ledger_store view);
+bool ledger_load_view(struct ledger *ledger, struct error *error);
+
+/* Makes a ledger usable again after its store has given up a query. */
+void ledger_discard_query(struct ledger *ledger);
+
 #endif
