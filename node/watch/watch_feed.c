@@ -20,6 +20,12 @@
 /* Maximum number of holds that one call of watch_feed examines. */
 #define MAX_HOLDS_PER_CALL 32
 
+/* Any row may cost a read of the disk, so a watch's turn is limited by time as well as by rows. */
+static bool is_turn_over(uint64_t began_ns)
+{
+    return uv_hrtime() - began_ns >= UINT64_C(1000) * LOOP_WATCH_BUDGET_US;
+}
+
 /* Sends an encoded event, together with the position from which the client can resume. Returns
  * false if the stream does not accept the event. The position has three parts:
  * - `next` is the next change to send.
@@ -95,6 +101,7 @@ static enum watch_feed_result feed_changes(struct watch *watch, struct error *er
     if (!is_retained) {
         return WATCH_PURGED;
     }
+    uint64_t began_ns = uv_hrtime();
     for (size_t i = 0; i < batch->count; i++) {
         struct watch_change *change = &batch->changes[i];
         struct bytes sku = watch_batch_text(batch, change->sku_at, change->sku_len);
@@ -102,6 +109,7 @@ static enum watch_feed_result feed_changes(struct watch *watch, struct error *er
             !watch_wants_stock(watch->request, sku, change->warehouse)) {
             continue;
         }
+        bool reads_row = !change->is_loaded;
         if (!watch_batch_load(batch, ledger, change, &requests->replies, &is_retained, error)) {
             return WATCH_FAILED;
         }
@@ -110,6 +118,11 @@ static enum watch_feed_result feed_changes(struct watch *watch, struct error *er
         }
         if (!send_change(watch, change)) {
             return WATCH_FULL;
+        }
+        if (reads_row && is_turn_over(began_ns)) {
+            watch->next.sub++;
+            watch->change_sent = false;
+            return WATCH_HAS_MORE;
         }
     }
     watch->next = batch->to;
@@ -121,7 +134,9 @@ static enum watch_feed_result feed_changes(struct watch *watch, struct error *er
 
 struct hold_scan {
     struct watch *watch;
+    uint64_t began_ns;
     unsigned holds;
+    bool is_paused; /* the scan has reached one of its limits */
     bool is_full;
 };
 
@@ -151,13 +166,15 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
     }
     set_hold_cursor(watch, text);
     hold_scan->holds++;
-    return hold_scan->holds < MAX_HOLDS_PER_CALL;
+    hold_scan->is_paused =
+        hold_scan->holds == MAX_HOLDS_PER_CALL || is_turn_over(hold_scan->began_ns);
+    return !hold_scan->is_paused;
 }
 
 static enum watch_feed_result feed_holds(struct watch *watch, struct error *error)
 {
     struct requests *requests = watch->requests;
-    struct hold_scan hold_scan = {.watch = watch};
+    struct hold_scan hold_scan = {.watch = watch, .began_ns = uv_hrtime()};
     struct buffer resume_cursor = {0};
     const struct ledger_order_filter filter = {
         .state = ORDER_ACTIVE,
@@ -167,7 +184,7 @@ static enum watch_feed_result feed_holds(struct watch *watch, struct error *erro
     bool listed = ledger_list_orders(requests->core->applier.ledger, &filter,
                                      page_token_decode(&requests->arena, watch->expiring),
                                      visit_hold, &hold_scan, &resume_cursor, error);
-    bool has_more = resume_cursor.len > 0 || hold_scan.holds == MAX_HOLDS_PER_CALL;
+    bool has_more = resume_cursor.len > 0 || hold_scan.is_paused;
     buffer_free(&resume_cursor);
     if (!listed) {
         return error->kind == ERROR_ARGUMENT ? WATCH_REFUSED : WATCH_FAILED;
