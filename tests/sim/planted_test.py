@@ -141,7 +141,7 @@ CAUGHT = {
     "repair-resets-log": Planted(("repair",), 20, DAMAGE),
     "repair-too-old": Planted(("repair",), 60, DAMAGE),
     "repair-ahead-of-log": Planted(("repair",), 60, DAMAGE),
-    "repair-serves-early": Planted(("read",), 1500, DAMAGE, first=3628),
+    "repair-serves-early": Planted(("read",), 20, DAMAGE),
     "damaged-state-offered": Planted(("repair",), 60, DAMAGE),
     "damage-forgotten": Planted(("repair",), 20, DAMAGE),
     "incarnations-not-read": Planted(("members",), 60, DAMAGE),

@@ -73,8 +73,13 @@ static void finish(void *owner, void *object, uint64_t life)
     bool has_failed = work->has_failed;
     bool is_look = node_is_look(node, pool_work);
     uint64_t free_bytes = work->free_bytes;
+    uint64_t applied_index = core_applied_index(&node->core);
     remove_work(node, work);
     pool_work->done(pool_work);
+    if (core_has_usable_state(&node->core) && core_applied_index(&node->core) < applied_index) {
+        world_fail(node->world, CHECK_READ, "n%zu accepts reads of an older state than before",
+                   node->number + 1);
+    }
     if (is_look && !node->core.failed && !node->is_crashing) {
         node_has_looked(node, free_bytes);
     }
