@@ -29,4 +29,17 @@ static inline bool node_check_state_read(struct core *core, bool ok, const struc
     return ok;
 }
 
+/* Returns the ledger for permission checks (applier_readable_ledger), or NULL if the state is not
+ * usable. */
+static inline struct ledger *node_readable_ledger(struct core *core)
+{
+    struct error error;
+    if (!core_has_usable_state(core)) {
+        return NULL;
+    }
+    struct ledger *ledger = applier_readable_ledger(&core->applier, &error);
+    node_check_state_read(core, ledger != NULL, &error);
+    return ledger;
+}
+
 #endif

@@ -15,7 +15,7 @@
  * entry never has to queue behind an audit. The jobs are:
  * - the core: one job each for applying an entry, auditing, taking a snapshot, taking a backup,
  *   receiving a snapshot, checking the disk space and updating the log mark (storage/log_mark.h),
- *   plus LIMIT_CHECKPOINT_READERS and LIMIT_VIEW_READS
+ *   plus LIMIT_CHECKPOINT_READERS, and LIMIT_VIEW_READS for each enum view_kind
  * - the RPC server: LIMIT_POOL_JOBS
  * - the scrubber and Verify: one disk scan each
  * - ReadLog: one read
@@ -25,7 +25,7 @@
  * DNS lookups, prefetching for reads and the check for missing segments use whichever threads are
  * idle.
  */
-#define POOL_THREADS "24"
+#define POOL_THREADS "28"
 
 void node_size_pool(void)
 {

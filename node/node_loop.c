@@ -97,6 +97,7 @@ static void on_iteration_end(uv_check_t *iteration_check)
         transport_flush(node->peers.transport);
     }
     node_must("replication", core_end_iteration(&node->core, &error), &error);
+    node->requests.checks = (struct state_attempt){0};
     read_prefetch_poll(&node->requests.prefetch);
     cluster_changes_poll(&node->cluster.changes);
     watch_service_run(&node->watches);

@@ -49,7 +49,11 @@ bool stock_prefetch_delays(struct stock_prefetch *prefetch, struct core *core,
         return false;
     }
     *prefetch = (struct stock_prefetch){.core = core, .db = db, .index = entry->index};
+    /* Sorted keys are read at once. If that is slow, the remaining ones go to the pool too. */
+    struct state_attempt attempt = {0};
+    state_db_set_attempt(db, &attempt);
     ledger_visit_named_stock(core->applier.ledger, entry->data, add_key, db);
+    state_db_set_attempt(db, NULL);
     size_t parts = state_db_prefetch_begin(db, STATE_BATCH_ENTRY);
     for (size_t i = 0; i < parts; i++) {
         prefetch->parts[i] = (struct prefetch_part){{run_part, part_done}, prefetch};

@@ -18,6 +18,7 @@
 #include "core/core.h"
 #include "daemon/exposure.h"
 #include "daemon/log.h"
+#include "fatal.h"
 #include "login.h"
 #include "requests/forwarder.h"
 #include "services/pages.h"
@@ -446,12 +447,6 @@ static enum rpc_status status_of(enum scope_answer answer)
     return answer == SCOPE_OUTSIDE ? RPC_PERMISSION_DENIED : RPC_UNAVAILABLE;
 }
 
-/* Returns NULL if the ledger cannot be read right now. */
-static struct ledger *ledger_of(const struct access *access)
-{
-    return applier_is_busy(&access->core->applier) ? NULL : access->core->applier.ledger;
-}
-
 bool access_begin_commands(struct access *access, struct rpc_call *call,
                            struct access_authorization *authorization)
 {
@@ -461,7 +456,7 @@ bool access_begin_commands(struct access *access, struct rpc_call *call,
         return false;
     }
     if (scope->caller != NULL) {
-        scope->ledger = ledger_of(access);
+        scope->ledger = node_readable_ledger(access->core);
         scope->ledger_version = access->core->applier.facts.version;
         scope->claims = (struct claims){.table = &access->claims, .caller = rpc_call_caller(call)};
     }
@@ -496,7 +491,8 @@ bool access_authorize_read(struct access *access, struct rpc_call *call,
     if (caller == NULL || caller_may_all(caller, NEED_READ)) {
         return true;
     }
-    enum rpc_status status = status_of(scope_read(caller, ledger_of(access), type, request, &why));
+    enum rpc_status status =
+        status_of(scope_read(caller, node_readable_ledger(access->core), type, request, &why));
     if (status != RPC_OK) {
         access_refuse(access, call, status, &why);
     }

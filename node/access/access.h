@@ -100,7 +100,8 @@ bool access_begin_commands(struct access *access, struct rpc_call *call,
 
 /* Returns true if the caller may send this command. May also set command->lacks_stock_role (see
  * scope_authorize). If the command is refused, returns false, and sets `error` and
- * authorization->status. `authorization` points to a struct access_authorization. */
+ * authorization->status. `authorization` points to a struct access_authorization. If that has its
+ * own ledger and no claim table, any thread may call this. */
 bool access_authorize_command(void *authorization, struct ledger_command *command,
                               struct error *error);
 

@@ -243,8 +243,8 @@ static enum callers_result look_up(const struct callers *callers, enum credentia
         return CALLER_FOUND;
     }
     if (users->is_busy(users->context)) {
-        error_set(why, "this node is applying a large command or repairing its state, and cannot "
-                       "look up the caller; nothing was executed, try again");
+        error_set(why, "this node is repairing its state, and cannot look up the caller; "
+                       "nothing was executed, try again");
         return CALLER_UNAVAILABLE;
     }
     if (is_token) {

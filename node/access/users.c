@@ -18,7 +18,7 @@ static uint64_t changes(void *context)
 
 static bool is_busy(void *context)
 {
-    return applier_is_busy(&core_of(context)->applier);
+    return !core_has_usable_state(core_of(context));
 }
 
 /* Returns the permission (enum access_need) that a role grants. */
@@ -51,7 +51,11 @@ static bool grant(void *context, struct bytes name, struct caller *to)
     struct ledger_grant grants[LIMIT_GRANTS] = {0};
     struct error error = {.text = "cannot decode a user's grants"};
     bool found;
-    bool ok = ledger_get_user(core_of(context)->applier.ledger, name, &user, &found, &error) &&
+    struct ledger *ledger = node_readable_ledger(context);
+    if (ledger == NULL) {
+        return false;
+    }
+    bool ok = ledger_get_user(ledger, name, &user, &found, &error) &&
               (!found || ledger_grants_read(&user.grants, grants));
     if (!node_check_state_read(context, ok, &error)) {
         return false;
@@ -85,9 +89,10 @@ static bool find(void *context, const char *text, char name[LIMIT_ID_BYTES + 1],
     struct error error;
     bool found;
     struct bytes hash = bytes_of_string(text);
-    if (!node_check_state_read(
-            context, ledger_get_token_user(core->applier.ledger, hash, &user, &found, &error),
-            &error) ||
+    struct ledger *ledger = node_readable_ledger(context);
+    if (ledger == NULL ||
+        !node_check_state_read(context, ledger_get_token_user(ledger, hash, &user, &found, &error),
+                               &error) ||
         !found) {
         return false;
     }

@@ -17,6 +17,7 @@
 
 #include "base/limits.h"
 #include "base/planted.h"
+#include "ledger/read_only.h"
 
 /* The number of entries that go straight to the pool once an entry turns out to be heavy, including
  * that entry. The entries after a heavy one are likely to be heavy too, and an aborted attempt on
@@ -187,6 +188,66 @@ bool applier_replace(struct applier *applier, const struct state_store *state,
     return true;
 }
 
+/* ---- queries on the event loop ---- */
+
+static void close_view(struct applier *applier)
+{
+    if (applier->view != NULL) {
+        ledger_close(applier->view_ledger);
+        applier->state.ops->view_close(applier->view);
+        applier->view_ledger = NULL;
+        applier->view = NULL;
+    }
+}
+
+struct ledger *applier_readable_ledger(struct applier *applier, struct error *error)
+{
+    assert(applier_is_usable(applier));
+    if (!applier_is_applying(applier)) {
+        return applier->ledger;
+    }
+    if (applier->view == NULL) {
+        const struct state_store_ops *ops = applier->state.ops;
+        applier->view = ops->view_open(applier->state.state);
+        applier->view_ledger =
+            ledger_open_read_only(ops->view_records(applier->view), applier->version_known, error);
+        if (applier->view_ledger == NULL) {
+            close_view(applier);
+        }
+    }
+    return applier->view_ledger;
+}
+
+static void set_attempt(const struct applier *applier, struct state_attempt *attempt)
+{
+    if (applier_is_applying(applier)) {
+        assert(applier->view != NULL);
+        applier->state.ops->view_set_attempt(applier->view, attempt);
+    } else {
+        applier->state.ops->set_attempt(applier->state.state, attempt);
+    }
+}
+
+void applier_begin_attempt(struct applier *applier, struct state_attempt *attempt)
+{
+    if (attempt != NULL) {
+        attempt->gave_up = false;
+        set_attempt(applier, attempt);
+    }
+}
+
+bool applier_end_attempt(struct applier *applier, const struct state_attempt *attempt)
+{
+    if (attempt == NULL) {
+        return true;
+    }
+    set_attempt(applier, NULL);
+    if (attempt->gave_up) {
+        ledger_discard_query(applier_is_applying(applier) ? applier->view_ledger : applier->ledger);
+    }
+    return !attempt->gave_up;
+}
+
 /* ---- finishing an entry ---- */
 
 static bool commit(struct applier *applier, const struct entry *entry, struct error *error)
@@ -265,6 +326,8 @@ static void apply_in_pool_done(struct pool_work *work)
     const struct applier_env env = applier->env;
     struct entry *entry = applier->entry;
     applier->entry = NULL;
+    applier->iteration_ended = false;
+    close_view(applier);
     if (applier->is_committed && report_results(applier, entry, &applier->error)) {
         env.applied_in_pool(env.context);
     } else {
@@ -279,8 +342,8 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
 {
     /* Reads cannot be answered while the pool applies an entry. If reads are ready, postpone the
      * entry until they are answered at the end of this event-loop iteration. A steady stream of
-     * reads must not starve the entry, however. If an iteration has ended since the last heavy
-     * entry started, the entry therefore starts now. */
+     * reads must not starve the entry, however. If an iteration has ended since the last entry
+     * returned from the pool, the entry therefore starts now. */
     if (applier->env.has_reads(applier->env.context) && !applier->iteration_ended) {
         return REPLICA_APPLY_LATER;
     }
@@ -303,31 +366,18 @@ static enum replica_apply begin_in_pool(struct applier *applier, struct entry *e
 
 /* ---- applying on the event loop ---- */
 
-/* Tries to apply and commit an entry within the limit for light entries. There are three
- * outcomes:
- * - true: the entry is committed.
- * - false with *gave_up set: the entry touched too many lines, and was rolled back.
- * - false without *gave_up: an error occurred. */
-static bool try_on_loop(struct applier *applier, const struct entry *entry, bool *gave_up,
-                        struct error *error)
+/* Restores the state and the ledger from before ledger_try. */
+static bool roll_back(struct applier *applier, struct error *error)
 {
-    results_clear(&applier->results);
-    if (ledger_try(applier->ledger, entry->index, entry->data, applier->light_lines, results_add,
-                   &applier->results, gave_up, error)) {
-        return commit(applier, entry, error);
-    }
-    if (!*gave_up) {
-        return error_wrap(error, "cannot apply entry %" PRIu64, entry->index);
-    }
     applier->state.ops->rollback(applier->state.state);
     struct ledger *ledger = ledger_reopen(applier->ledger, error);
-    *gave_up = ledger != NULL; /* a failed reopen is an error, so the entry is not retried */
-    if (ledger != NULL) {
-        ledger_close(applier->ledger);
-        applier->ledger = ledger;
-        applier->nodes_seen = 0; /* the new ledger counts its registrations from 0 */
+    if (ledger == NULL) {
+        return false;
     }
-    return false;
+    ledger_close(applier->ledger);
+    applier->ledger = ledger;
+    applier->nodes_seen = 0; /* the new ledger counts its registrations from 0 */
+    return true;
 }
 
 /* Predicts whether an entry is heavy, without decoding it. */
@@ -339,16 +389,28 @@ static bool is_likely_heavy(const struct applier *applier, const struct entry *e
 static enum replica_apply apply_commands(struct applier *applier, struct entry *entry,
                                          struct error *error)
 {
-    bool gave_up = false;
     if (is_likely_heavy(applier, entry)) {
         return begin_in_pool(applier, entry, error);
     }
-    bool is_committed = try_on_loop(applier, entry, &gave_up, error);
-    if (!gave_up) {
-        return finish_on_loop(applier, entry, is_committed, error);
+    struct state_attempt attempt = {0};
+    bool is_heavy = false;
+    results_clear(&applier->results);
+    set_attempt(applier, &attempt);
+    bool is_applied = ledger_try(applier->ledger, entry->index, entry->data, applier->light_lines,
+                                 results_add, &applier->results, &is_heavy, error);
+    set_attempt(applier, NULL);
+    if (is_heavy || attempt.gave_up) {
+        /* One cold entry says little about the next, so its successors start on the event loop. */
+        applier->heavy_expected = is_heavy ? ASSUME_HEAVY_ENTRIES : 1;
+        applier->tally.slow_entries += attempt.gave_up;
+        return roll_back(applier, error) ? begin_in_pool(applier, entry, error)
+                                         : REPLICA_APPLY_FAILED;
     }
-    applier->heavy_expected = ASSUME_HEAVY_ENTRIES;
-    return begin_in_pool(applier, entry, error);
+    if (!is_applied) {
+        error_wrap(error, "cannot apply entry %" PRIu64, entry->index);
+        return REPLICA_APPLY_FAILED;
+    }
+    return finish_on_loop(applier, entry, commit(applier, entry, error), error);
 }
 
 enum replica_apply applier_apply(struct applier *applier, struct entry *entry, struct error *error)

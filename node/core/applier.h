@@ -11,14 +11,15 @@
  *
  * Invariants:
  * - While an entry is being applied in the pool (applier_is_busy), the event loop does not touch
- *   the ledger or the database. Reads, views and later entries wait. The values that the loop needs
- *   at all times are cached in struct ledger_facts, which is updated only between entries.
+ *   the ledger or the database. Reads and later entries wait. The values that the loop needs at all
+ *   times are cached in struct ledger_facts, which is updated only between entries. Permission
+ *   checks read a view meanwhile (applier_readable_ledger).
  * - Results are reported only after the entry's changes are committed to the state.
  *
  * An entry's size does not show how much it touches. For example, a Deduct lists no lines, but its
  * order may have ten thousand. The ledger therefore counts lines while it applies an entry, and
  * aborts above LIMIT_LIGHT_LINES. The changes are then rolled back, and the entry is applied again
- * in the pool.
+ * in the pool. The same happens to a slow entry, which waits for the disk (storage/attempt.h).
  *
  * All functions run on the event loop. Errors are reported by REPLICA_APPLY_FAILED or env.failed,
  * and leave the state unusable.
@@ -62,6 +63,7 @@ struct applied_tally {
     struct ledger_moves moves;
     uint64_t verdicts[LEDGER_VERDICTS]; /* commands by verdict, excluding retries */
     uint64_t ended_limits; /* commands whose result has ended_limits, excluding retries */
+    uint64_t slow_entries; /* entries that were given up as slow */
 };
 
 struct applier_env {
@@ -113,8 +115,11 @@ struct applier {
     struct error error;      /* the pool's error, if is_committed is false */
     struct results results;  /* results of the entry being applied */
     unsigned applied;        /* entries applied in the current event-loop iteration */
-    bool iteration_ended;    /* an iteration has ended since the last heavy entry started */
+    bool iteration_ended;    /* an iteration has ended since the pool last had an entry */
     unsigned heavy_expected; /* number of upcoming entries that are assumed to be heavy */
+    /* Opened on demand while `entry` is in the pool, and closed when it returns. */
+    void *view;
+    struct ledger *view_ledger;
 };
 
 /* Opens the ledger in applier->state, which the caller has set. `version_known` is the newest
@@ -142,6 +147,15 @@ bool applier_is_usable(const struct applier *applier);
 /* Returns true if the ledger must not be read now, because an entry is being applied in the pool or
  * the state is not usable. */
 bool applier_is_busy(const struct applier *applier);
+
+/* Returns a ledger for short queries on the event loop, or NULL if it cannot be opened. The state
+ * must be usable. While an entry is in the pool, this is a view of the state either before or after
+ * that entry. The ledger is valid until the caller returns to the event loop. */
+struct ledger *applier_readable_ledger(struct applier *applier, struct error *error);
+/* Between these two calls, queries of that ledger are part of `attempt`. applier_end_attempt
+ * returns false if they were given up. A NULL attempt is never given up. */
+void applier_begin_attempt(struct applier *applier, struct state_attempt *attempt);
+bool applier_end_attempt(struct applier *applier, const struct state_attempt *attempt);
 
 /* Returns the incarnation that the state has registered for the node, or 0 if there is none. */
 uint64_t applier_incarnation(const struct applier *applier, uint64_t node_id);

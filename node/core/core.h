@@ -243,9 +243,9 @@ struct core {
     struct startup_load *found; /* log loaded by core_open, kept until core_start */
     bool is_auditing;           /* an audit is running in the pool */
     atomic_bool audits_stopped;
-    struct audit *waiting_audit;                    /* audit waiting for its log index, or NULL */
-    struct view_read *view_reads[LIMIT_VIEW_READS]; /* running view reads */
-    unsigned view_read_count;
+    struct audit *waiting_audit; /* audit waiting for its log index, or NULL */
+    struct view_read *view_reads[VIEW_KINDS][LIMIT_VIEW_READS]; /* running view reads */
+    unsigned view_read_counts[VIEW_KINDS];
     unsigned pool_jobs; /* jobs running in the pool, including audits */
     bool is_fenced;     /* see core_set_fenced */
     bool is_abandoned;

@@ -143,9 +143,14 @@ static bool reads_join(void *context, uint64_t *round)
     return replica_read_join(core->replica, round);
 }
 
+static bool reads_has_view(void *context, enum view_kind kind)
+{
+    return view_read_can_start(context, kind);
+}
+
 struct reads_env core_reads_env(struct core *core)
 {
-    return (struct reads_env){.context = core, .join = reads_join};
+    return (struct reads_env){.context = core, .join = reads_join, .has_view = reads_has_view};
 }
 
 /* ---- callbacks for the proposer ---- */

@@ -6,7 +6,8 @@
  * arrival, which is also the order of their rounds. The heap `due` holds reads that wait for an
  * index to be applied, ordered by index and then by arrival.
  *
- * Every accepted read is in one of the two or in `suspended`, and counts in `count` and `bytes`.
+ * Every accepted read is in one of the two, in `suspended` or in `awaiting_view`, and counts in
+ * `count` and `bytes`.
  */
 #include "reads.h"
 
@@ -19,7 +20,8 @@
 struct reads {
     struct reads_env env;
     TAILQ_HEAD(unconfirmed_reads, state_read) unconfirmed;
-    TAILQ_HEAD(, state_read) suspended;
+    TAILQ_HEAD(suspended_reads, state_read) suspended;
+    struct suspended_reads awaiting_view[VIEW_KINDS];
     struct state_read **due; /* binary min-heap */
     size_t due_count;
     size_t due_capacity;
@@ -35,6 +37,9 @@ struct reads *reads_new(const struct reads_env *env)
     reads->env.max_bytes = env->max_bytes != 0 ? env->max_bytes : LIMIT_WAITING_READ_BYTES;
     TAILQ_INIT(&reads->unconfirmed);
     TAILQ_INIT(&reads->suspended);
+    for (unsigned kind = 0; kind < VIEW_KINDS; kind++) {
+        TAILQ_INIT(&reads->awaiting_view[kind]);
+    }
     return reads;
 }
 
@@ -175,9 +180,28 @@ void reads_failed(struct reads *reads, uint64_t round)
 
 /* ---- answering reads ---- */
 
+/* Returns a kind whose first waiting read can have a view now, or VIEW_KINDS. */
+static enum view_kind ready_view_kind(const struct reads *reads)
+{
+    enum view_kind kind = 0;
+    while (kind < VIEW_KINDS && (TAILQ_EMPTY(&reads->awaiting_view[kind]) ||
+                                 !reads->env.has_view(reads->env.context, kind))) {
+        kind++;
+    }
+    return kind;
+}
+
 bool reads_has_ready(const struct reads *reads, uint64_t applied_index)
 {
-    return reads->due_count > 0 && reads->due[0]->index <= applied_index;
+    return (reads->due_count > 0 && reads->due[0]->index <= applied_index) ||
+           ready_view_kind(reads) != VIEW_KINDS;
+}
+
+static struct state_read *pop_first(struct suspended_reads *list)
+{
+    struct state_read *read = TAILQ_FIRST(list);
+    TAILQ_REMOVE(list, read, next);
+    return read;
 }
 
 bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, struct error *error)
@@ -186,7 +210,10 @@ bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, s
     if (!*answered) {
         return true;
     }
-    struct state_read *read = due_pop(reads);
+    /* A read that waits for a view goes first, so that a newer one cannot take that view. */
+    enum view_kind kind = ready_view_kind(reads);
+    struct state_read *read =
+        kind != VIEW_KINDS ? pop_first(&reads->awaiting_view[kind]) : due_pop(reads);
     if (read->cancelled) {
         end_failed(reads, read, READ_CANCELLED);
         return true;
@@ -195,13 +222,23 @@ bool reads_answer(struct reads *reads, uint64_t applied_index, bool *answered, s
     return read->ops->answer(read, error);
 }
 
-void reads_suspend(struct reads *reads, struct state_read *read, uint64_t batch)
+static void suspend_in(struct reads *reads, struct suspended_reads *list, struct state_read *read)
 {
-    read->round = batch;
     read->until_ms = 0; /* its index has been reached */
     reads->count++;
     reads->bytes += read->bytes;
-    TAILQ_INSERT_TAIL(&reads->suspended, read, next);
+    TAILQ_INSERT_TAIL(list, read, next);
+}
+
+void reads_await_view(struct reads *reads, struct state_read *read, enum view_kind kind)
+{
+    suspend_in(reads, &reads->awaiting_view[kind], read);
+}
+
+void reads_suspend(struct reads *reads, struct state_read *read, uint64_t batch)
+{
+    read->round = batch;
+    suspend_in(reads, &reads->suspended, read);
 }
 
 void reads_resume(struct reads *reads, uint64_t batch)
@@ -213,13 +250,13 @@ void reads_resume(struct reads *reads, uint64_t batch)
     }
 }
 
-static void sweep_suspended(struct reads *reads)
+static void sweep_suspended(struct reads *reads, struct suspended_reads *list)
 {
     struct state_read *following;
-    for (struct state_read *read = TAILQ_FIRST(&reads->suspended); read != NULL; read = following) {
+    for (struct state_read *read = TAILQ_FIRST(list); read != NULL; read = following) {
         following = TAILQ_NEXT(read, next);
         if (read->cancelled) {
-            TAILQ_REMOVE(&reads->suspended, read, next);
+            TAILQ_REMOVE(list, read, next);
             end_failed(reads, read, READ_CANCELLED);
         }
     }
@@ -227,7 +264,10 @@ static void sweep_suspended(struct reads *reads)
 
 void reads_sweep(struct reads *reads, uint64_t now_ms)
 {
-    sweep_suspended(reads);
+    sweep_suspended(reads, &reads->suspended);
+    for (unsigned kind = 0; kind < VIEW_KINDS; kind++) {
+        sweep_suspended(reads, &reads->awaiting_view[kind]);
+    }
     struct unconfirmed_reads unconfirmed = TAILQ_HEAD_INITIALIZER(unconfirmed);
     TAILQ_CONCAT(&unconfirmed, &reads->unconfirmed, next);
     for (struct state_read *read; (read = TAILQ_FIRST(&unconfirmed)) != NULL;) {
@@ -259,6 +299,9 @@ void reads_sweep(struct reads *reads, uint64_t now_ms)
 void reads_abandon(struct reads *reads)
 {
     reads_failed(reads, UINT64_MAX);
+    for (unsigned kind = 0; kind < VIEW_KINDS; kind++) {
+        TAILQ_CONCAT(&reads->suspended, &reads->awaiting_view[kind], next);
+    }
     reads_resume(reads, UINT64_MAX);
     while (reads->due_count > 0) {
         end_failed(reads, due_pop(reads), READ_UNANSWERED);

@@ -28,6 +28,7 @@
 #include <sys/queue.h>
 
 #include "base/error.h"
+#include "view_kind.h"
 
 enum read_consistency {
     READ_LINEARIZABLE = 0, /* sees every write that any node acknowledged before the read */
@@ -43,7 +44,7 @@ enum read_failure {
 struct state_read;
 
 /* Callbacks to the read's owner, which is the code that added the read. They must not call
- * functions of this module, except reads_suspend. */
+ * functions of this module, except reads_suspend and reads_await_view. */
 struct state_read_ops {
     /* Answers the read from the current state, and ends it. Not called for a cancelled read.
      * Returns false if the state cannot be read. */
@@ -78,6 +79,8 @@ struct reads_env {
     /* Joins the next ReadIndex round and stores the round's number in *round. Round numbers never
      * decrease. Returns false if no leader is known. */
     bool (*join)(void *context, uint64_t *round);
+    /* Returns true if work of this kind can start on a view now. */
+    bool (*has_view)(void *context, enum view_kind kind);
     size_t max_bytes; /* memory limit for waiting reads; 0 means LIMIT_WAITING_READ_BYTES */
 };
 
@@ -108,6 +111,9 @@ bool reads_has_ready(const struct reads *reads, uint64_t applied_index);
  * for this batch or a later one. Batch numbers never decrease. */
 void reads_suspend(struct reads *reads, struct state_read *read, uint64_t batch);
 void reads_resume(struct reads *reads, uint64_t batch);
+/* `answer` may also call this. It is called again, in order of arrival, once env.has_view is true.
+ */
+void reads_await_view(struct reads *reads, struct state_read *read, enum view_kind kind);
 
 /* Fails all cancelled reads, and all reads whose deadline has passed. Call it periodically, because
  * the index that a read waits for may never be applied. */

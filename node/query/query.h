@@ -24,7 +24,7 @@
 struct query;
 /* Returns the read method with this request type, or NULL if there is none. */
 const struct query *query_of(const ProtobufCMessageDescriptor *request);
-/* Returns true if the read can be slow, and must therefore run in the thread pool on a read-only
+/* Returns true if the read can be long, and therefore always runs in the thread pool on a read-only
  * view of the state (view_query.h). */
 bool query_needs_view(const struct query *query);
 /* Returns true if the read may run as a trial (read_prefetch.h): it looks up stock levels by key,
@@ -66,7 +66,10 @@ struct query_state {
 enum query_outcome {
     QUERY_DONE,
     QUERY_REFUSED, /* ERROR_ARGUMENT, or ERROR_PRECONDITION for too low a ledger version */
-    QUERY_FAILED   /* the state could not be read */
+    QUERY_FAILED,  /* the state could not be read */
+    /* Only read_outcome_run returns these: */
+    QUERY_DENIED,   /* the request is outside the caller's scope */
+    QUERY_UNCHECKED /* the scope could not be checked */
 };
 /*
  * Runs a read and appends the encoded response to `response`.

@@ -2,8 +2,8 @@
  * view_query.c - runs a query in the thread pool, with its own arenas.
  *
  * The call can fail with these statuses:
- * - RESOURCE_EXHAUSTED: the maximum number of slow reads is already running.
- * - INVALID_ARGUMENT: the ledger refused the request.
+ * - RESOURCE_EXHAUSTED: the maximum number of long reads is already running.
+ * - Any status of read_outcome_send.
  * - CANCELLED: the client stopped waiting, so the read was aborted.
  * - UNAVAILABLE: the node is stopping, or its state is damaged. Damage also halts the core.
  */
@@ -12,11 +12,12 @@
 #include <stdlib.h>
 
 #include "core/core.h"
-#include "rpc/server.h"
+#include "requests/read_outcome.h"
 #include "view_breaks.h"
 
 struct view_query {
     struct view_read read; /* must be the first member */
+    struct requests *requests;
     struct rpc_call *call; /* NULL if the query only refreshes a cached report */
     const struct query *query;
     struct caller *scoped_caller; /* if set, limits the reply to what this caller may read */
@@ -29,6 +30,8 @@ struct view_query {
     bool is_stale; /* a stale read, whose reply reports age_ms */
     uint64_t age_ms;
     bool is_cancelled;
+    enum query_outcome outcome; /* valid if read.ok is set */
+    uint32_t lookups;
 };
 
 static void view_query_free(struct view_query *running, const struct core *core)
@@ -52,23 +55,25 @@ static bool run(struct view_read *read, struct ledger *ledger)
         .applied_index = read->applied_index,
         .now_ms = running->ledger_now_ms,
         .age_ms = running->is_stale ? &running->age_ms : NULL,
-        .breaks = &throttle.breaks,
+        .breaks = read->kind == VIEW_LONG_READ ? &throttle.breaks : NULL,
+        .lookups = &running->lookups,
         .scoped_caller = running->scoped_caller,
         .report = &running->report.source,
     };
-    return query_run(running->query, &running->arena, &running->replies, &state,
-                     buffer_bytes(&running->request), &running->reply, &read->error) == QUERY_DONE;
+    running->outcome =
+        read_outcome_run(running->query, &running->arena, &running->replies, &state,
+                         buffer_bytes(&running->request), &running->reply, &read->error);
+    return running->outcome != QUERY_FAILED;
 }
 
 static void answer(struct view_query *running)
 {
     const struct view_read *read = &running->read;
     if (read->ok) {
-        rpc_call_reply_take(running->call, &running->reply);
+        read_outcome_send(running->requests, running->call, running->outcome, &running->reply,
+                          running->lookups, &read->error);
     } else if (running->is_cancelled) {
         rpc_call_fail(running->call, RPC_CANCELLED, "cancelled before completion");
-    } else if (read->error.kind == ERROR_ARGUMENT) {
-        rpc_call_fail(running->call, RPC_INVALID_ARGUMENT, "%s", read->error.text);
     } else if (read->error.kind == ERROR_DAMAGED) {
         rpc_call_fail(running->call, RPC_UNAVAILABLE,
                       "this node cannot read its state; try another node");
@@ -94,12 +99,17 @@ static void cancelled(void *context, struct rpc_call *call)
     atomic_store(&running->read.stop, true);
 }
 
-void view_query_start(struct core *core, struct rpc_call *call, const struct query *query,
+void view_query_start(struct requests *requests, struct rpc_call *call, const struct query *query,
                       struct buffer *request, const uint64_t *age_ms, struct caller *scoped_caller,
                       const struct report_use *report)
 {
     struct view_query *running = memory_zalloc(sizeof *running);
     struct error error;
+    struct core *core = requests->core;
+    running->requests = requests;
+    bool is_cached_summary = call != NULL && report->is_summary && report->source.cached != NULL;
+    running->read.kind =
+        query_needs_view(query) && !is_cached_summary ? VIEW_LONG_READ : VIEW_SLOW_READ;
     running->read.run = run;
     running->read.ended = ended;
     running->call = call;

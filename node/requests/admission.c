@@ -335,3 +335,10 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
     }
     return message_read(&reading, descriptor, message, admit_batch_command, &batch);
 }
+
+bool admission_call(struct admission *admission, enum ledger_command_kind kind,
+                    struct bytes message, struct admitted *admitted, struct error *error)
+{
+    return kind == 0 ? admission_execute(admission, message, admitted, error)
+                     : admission_command(admission, kind, message, admitted, error);
+}

@@ -81,5 +81,8 @@ bool admission_command(struct admission *admission, enum ledger_command_kind kin
  * the command by its zero-based index. */
 bool admission_execute(struct admission *admission, struct bytes message, struct admitted *admitted,
                        struct error *error);
+/* Calls admission_execute if `kind` is 0, and admission_command otherwise. */
+bool admission_call(struct admission *admission, enum ledger_command_kind kind,
+                    struct bytes message, struct admitted *admitted, struct error *error);
 
 #endif

@@ -194,12 +194,15 @@ static void load_limits(const struct call_limits *limits, struct account *accoun
     struct user_record user;
     struct error error = {.text = "cannot decode a user's limits"};
     bool found;
-    if ((account->has_loaded_limits &&
-         account->users_changed_at_load == applier->facts.users_changed) ||
-        applier_is_busy(applier)) {
+    if (account->has_loaded_limits &&
+        account->users_changed_at_load == applier->facts.users_changed) {
         return;
     }
-    bool is_read = ledger_get_user(applier->ledger, bytes_of_string(name), &user, &found, &error) &&
+    struct ledger *ledger = node_readable_ledger(limits->peers->core);
+    if (ledger == NULL) {
+        return;
+    }
+    bool is_read = ledger_get_user(ledger, bytes_of_string(name), &user, &found, &error) &&
                    (!found || ledger_limits_read(&user.limits, own));
     if (!node_check_state_read(limits->peers->core, is_read, &error)) {
         return;

@@ -18,8 +18,8 @@
 #include <stdlib.h>
 
 #include "bounded_read.h"
-#include "call_limits.h"
 #include "query/view_query.h"
+#include "read_outcome.h"
 #include "result_reply.h"
 #include "telemetry/call_trace.h"
 
@@ -29,8 +29,7 @@ static void refuse_full(struct rpc_call *call)
                   "too many pending requests; nothing was executed, try again later");
 }
 
-/* Fails a call whose command or read the core did not accept. */
-static void refuse_unaccepted(const struct requests *requests, struct rpc_call *call)
+void pending_call_refuse_unaccepted(const struct requests *requests, struct rpc_call *call)
 {
     if (core_has_usable_state(requests->core)) {
         refuse_full(call);
@@ -191,7 +190,7 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
         requests_flag_on_cancel(call, &pending->proposal.cancelled);
         return;
     }
-    refuse_unaccepted(requests, call);
+    pending_call_refuse_unaccepted(requests, call);
     buffer_free(&pending->proposal.data);
     pending_command_free(pending);
 }
@@ -232,14 +231,20 @@ static bool deferred_resume(struct state_read *read, struct error *error)
     return true;
 }
 
+void pending_call_fail_deferred(const struct requests *requests, struct rpc_call *call,
+                                enum read_failure failure)
+{
+    if (failure == READ_CANCELLED) {
+        fail_cancelled(call);
+    } else {
+        peers_refuse_call(requests->peers, call, "");
+    }
+}
+
 static void deferred_failed(struct state_read *read, enum read_failure failure)
 {
     struct deferred_command *deferred = (struct deferred_command *)read;
-    if (failure == READ_CANCELLED) {
-        fail_cancelled(deferred->call);
-    } else {
-        peers_refuse_call(deferred->requests->peers, deferred->call, "");
-    }
+    pending_call_fail_deferred(deferred->requests, deferred->call, failure);
     deferred_command_free(deferred);
 }
 
@@ -258,7 +263,7 @@ void pending_call_wait_for_catch_up(struct requests *requests, struct rpc_call *
         requests_flag_on_cancel(call, &deferred->read.cancelled);
         return;
     }
-    refuse_unaccepted(requests, call);
+    pending_call_refuse_unaccepted(requests, call);
     deferred_command_free(deferred);
 }
 
@@ -274,6 +279,7 @@ struct pending_read {
     const struct query *query;
     struct bounded_read bounded;
     unsigned failed_trials;
+    bool is_slow; /* it was given up on the event loop */
     uint32_t lookups;
     struct buffer request;
     struct buffer reply;
@@ -286,25 +292,18 @@ static void pending_read_free(struct pending_read *pending)
     free(pending);
 }
 
-/* Authorizes the read against the state that will answer it, because the caller's roles may have
+/* Authenticates the caller against the state that will answer the read, because its roles may have
  * changed while the read waited. If access is denied, fails the call and returns false. Sets
  * *scoped_caller to the caller if it may read only some stock levels, and otherwise to NULL. */
-static bool authorize_read(struct pending_read *pending, struct caller **scoped_caller)
+static bool authenticate_read(const struct pending_read *pending, struct caller **scoped_caller)
 {
-    struct requests *requests = pending->requests;
     const struct caller *caller;
-    const ProtobufCMessageDescriptor *type;
-    *scoped_caller = NULL;
-    if (!access_caller(requests->access, pending->call, &caller)) {
+    if (!access_caller(pending->requests->access, pending->call, &caller)) {
         return false;
     }
-    if (caller == NULL || caller_may_all(caller, NEED_READ)) {
-        return true;
-    }
-    *scoped_caller = rpc_call_caller(pending->call);
-    const void *request = query_read_request(pending->query, &requests->arena,
-                                             buffer_bytes(&pending->request), &type);
-    return access_authorize_read(requests->access, pending->call, caller, type, request);
+    bool is_scoped = caller != NULL && !caller_may_all(caller, NEED_READ);
+    *scoped_caller = is_scoped ? rpc_call_caller(pending->call) : NULL;
+    return true;
 }
 
 static void trace_read_step(const struct pending_read *pending, const char *name)
@@ -349,36 +348,42 @@ static enum query_outcome run_on_loop(struct pending_read *pending, const uint64
         .lookups = &pending->lookups,
         .hot_reads = hot_skus_sample(requests->hot_reads) ? requests->hot_reads : NULL,
     };
-    return query_run(pending->query, &requests->arena, &requests->replies, &state,
-                     buffer_bytes(&pending->request), &pending->reply, error);
+    return read_outcome_run(pending->query, &requests->arena, &requests->replies, &state,
+                            buffer_bytes(&pending->request), &pending->reply, error);
 }
 
 /* Returns false only if the state could not be read. */
 static bool send_outcome(struct pending_read *pending, enum query_outcome outcome,
                          const struct error *error)
 {
-    call_limits_charge_lookups(pending->call, pending->lookups);
-    switch (outcome) {
-    case QUERY_DONE:
-        rpc_call_reply_take(pending->call, &pending->reply);
-        break;
-    case QUERY_REFUSED:
-        rpc_call_fail(pending->call,
-                      error->kind == ERROR_ARGUMENT ? RPC_INVALID_ARGUMENT
-                                                    : RPC_FAILED_PRECONDITION,
-                      "%s", error->text);
-        break;
-    case QUERY_FAILED:
-        rpc_call_fail(pending->call, RPC_UNAVAILABLE,
-                      "this node cannot read its state; try another node");
-        break;
-    }
+    read_outcome_send(pending->requests, pending->call, outcome, &pending->reply, pending->lookups,
+                      error);
     return outcome != QUERY_FAILED;
 }
 
-/* Starts the read in the thread pool, unless a cached summary answers it. Returns false only if the
- * state could not be read. */
-static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_ms,
+/* Passes a slow read to the thread pool and frees it, or lets it wait for a view. */
+static void move_to_view(struct pending_read *pending, const uint64_t *age_ms,
+                         struct caller *scoped_caller, struct report_use use)
+{
+    struct requests *requests = pending->requests;
+    requests->slow_reads += !pending->is_slow;
+    pending->is_slow = true;
+    buffer_free(&pending->reply);
+    if (!view_read_can_start(requests->core, VIEW_SLOW_READ)) {
+        report_use_end(&use, core_now_ms(requests->core));
+        reads_await_view(requests->core->reads, &pending->read, VIEW_SLOW_READ);
+        return;
+    }
+    bounded_read_allow_caching(&pending->bounded, requests, pending->call,
+                               age_ms != NULL ? *age_ms : 0);
+    view_query_start(requests, pending->call, pending->query, &pending->request, age_ms,
+                     scoped_caller, &use);
+    pending_read_free(pending);
+}
+
+/* Starts the read in the thread pool, unless a cached summary answers it. Frees the read, unless it
+ * waits for a view. Returns false only if the state could not be read. */
+static bool answer_long_read(struct pending_read *pending, const uint64_t *age_ms,
                              struct caller *scoped_caller, struct error *error)
 {
     struct requests *requests = pending->requests;
@@ -386,6 +391,10 @@ static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_m
     const ProtobufCMessageDescriptor *type;
     const void *request = query_read_request(pending->query, &requests->arena,
                                              buffer_bytes(&pending->request), &type);
+    if (!access_authorize_read(requests->access, pending->call, scoped_caller, type, request)) {
+        pending_read_free(pending);
+        return true;
+    }
     struct report_moment now = {.now_ms = core_now_ms(core),
                                 .state_age_ms = age_ms != NULL ? *age_ms : 0,
                                 .state_generation = core->state_generation};
@@ -399,27 +408,39 @@ static bool answer_slow_read(struct pending_read *pending, const uint64_t *age_m
     }
     bounded_read_allow_caching(&pending->bounded, requests, pending->call, use.age_ms);
     if (!use.is_summary || use.source.cached == NULL) {
-        view_query_start(core, pending->call, pending->query, &pending->request, age_ms,
+        view_query_start(requests, pending->call, pending->query, &pending->request, age_ms,
                          scoped_caller, &use);
+        pending_read_free(pending);
         return true;
     }
-    bool ok = send_outcome(
-        pending, run_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error), error);
+    struct state_attempt attempt = {0}; /* the reply looks up the name of each row's item */
+    applier_begin_attempt(&core->applier, &attempt);
+    enum query_outcome outcome =
+        run_on_loop(pending, &use.age_ms, scoped_caller, &use.source, error);
+    if (!applier_end_attempt(&core->applier, &attempt)) {
+        move_to_view(pending, &use.age_ms, scoped_caller, use);
+        return true;
+    }
+    bool ok = send_outcome(pending, outcome, error);
     /* Refresh the cached summary in the background if that is due. At most LIMIT_VIEW_READS reads
      * can run in the pool, so leave at least one of those slots free for a client. */
-    if (ok && core->view_read_count + 1 < LIMIT_VIEW_READS && report_use_begin_refresh(&use)) {
-        view_query_start(core, NULL, pending->query, &pending->request, NULL, NULL, &use);
+    if (ok && core->view_read_counts[VIEW_LONG_READ] + 1 < LIMIT_VIEW_READS &&
+        report_use_begin_refresh(&use)) {
+        view_query_start(requests, NULL, pending->query, &pending->request, NULL, NULL, &use);
     } else {
         report_use_end(&use, now.now_ms);
     }
+    pending_read_free(pending);
     return ok;
 }
 
-/* Answers and frees the read, unless it must first wait for stock levels from the disk. Returns
- * false only if the state could not be read. */
+/* Answers and frees the read, unless it must wait for the disk. Returns false only if the state
+ * could not be read. */
 static bool answer_or_suspend(struct pending_read *pending, const uint64_t *age_ms,
-                              const struct caller *scoped_caller, struct error *error)
+                              struct caller *scoped_caller, struct error *error)
 {
+    struct applier *applier = &pending->requests->core->applier;
+    struct state_attempt attempt = {0};
     struct read_prefetch *prefetch = &pending->requests->prefetch;
     bool is_trial =
         pending->failed_trials < READ_PREFETCH_TRIALS && query_allows_trial(pending->query);
@@ -427,11 +448,17 @@ static bool answer_or_suspend(struct pending_read *pending, const uint64_t *age_
     if (is_trial) {
         read_prefetch_begin_trial(prefetch);
     }
+    applier_begin_attempt(applier, &attempt);
     enum query_outcome outcome = run_on_loop(pending, age_ms, scoped_caller, NULL, error);
+    bool is_slow = !applier_end_attempt(applier, &attempt);
     if (is_trial && !read_prefetch_end_trial(prefetch, &pending->read)) {
         pending->failed_trials++;
         buffer_free(&pending->reply);
-        return outcome != QUERY_FAILED;
+        return is_slow || outcome != QUERY_FAILED;
+    }
+    if (is_slow) {
+        move_to_view(pending, age_ms, scoped_caller, (struct report_use){0});
+        return true;
     }
     bounded_read_allow_caching(&pending->bounded, pending->requests, pending->call,
                                age_ms != NULL ? *age_ms : 0);
@@ -460,17 +487,19 @@ static bool read_answer(struct state_read *read, struct error *error)
         return true;
     }
     struct caller *scoped_caller;
-    if (!authorize_read(pending, &scoped_caller)) {
+    if (!authenticate_read(pending, &scoped_caller)) {
         pending_read_free(pending);
         return true;
     }
     const uint64_t *age = stale || is_bounded ? &age_ms : NULL;
-    if (!query_needs_view(pending->query)) {
-        return answer_or_suspend(pending, age, scoped_caller, error);
+    if (query_needs_view(pending->query)) {
+        return answer_long_read(pending, age, scoped_caller, error);
     }
-    bool ok = answer_slow_read(pending, age, scoped_caller, error);
-    pending_read_free(pending);
-    return ok;
+    if (pending->is_slow) {
+        move_to_view(pending, age, scoped_caller, (struct report_use){0});
+        return true;
+    }
+    return answer_or_suspend(pending, age, scoped_caller, error);
 }
 
 static void read_failed(struct state_read *read, enum read_failure failure)
@@ -553,7 +582,7 @@ void pending_call_read(struct requests *requests, struct rpc_call *call, const s
     if (pending->read.round_times_out) { /* no leader is known */
         bounded_read_refuse(&pending->bounded, call);
     } else {
-        refuse_unaccepted(requests, call);
+        pending_call_refuse_unaccepted(requests, call);
     }
     pending_read_free(pending);
 }

@@ -31,6 +31,11 @@ void pending_call_wait_for_catch_up(struct requests *requests, struct rpc_call *
                                     struct bytes message, rpc_handler resume, void *context);
 void pending_call_read(struct requests *requests, struct rpc_call *call, const struct query *query,
                        const struct query_freshness *freshness, struct bytes request);
+/* Fails a call whose command or read the core did not accept. */
+void pending_call_refuse_unaccepted(const struct requests *requests, struct rpc_call *call);
+/* Fails a call whose commands waited in the queue of reads. */
+void pending_call_fail_deferred(const struct requests *requests, struct rpc_call *call,
+                                enum read_failure failure);
 /* Fails the call and returns true if free disk space is below the reserve. */
 bool pending_call_refused_for_disk(struct requests *requests, struct rpc_call *call);
 /* These two functions shed load before a request is decoded, so that rejecting it under overload is

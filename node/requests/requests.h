@@ -19,6 +19,12 @@ struct requests {
     struct report_reuse *reports;
     struct hot_skus *hot_reads;
     struct read_prefetch prefetch;
+    /* The permission checks of one event-loop iteration share this attempt, because one read of a
+     * socket can deliver hundreds of calls. */
+    struct state_attempt checks;
+    /* The numbers of reads and of commands' permission checks that were given up as slow. */
+    uint64_t slow_reads;
+    uint64_t slow_checks;
     struct arena arena;   /* memory for decoding the current request */
     struct arena replies; /* memory for building the current reply */
     bool is_stopping;     /* the node has received a stop signal */

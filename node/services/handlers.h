@@ -17,7 +17,6 @@ struct ledger_service {
     struct call_traces *traces;
 };
 void ledger_service_command(void *context, struct rpc_call *call, struct bytes message);
-void ledger_service_execute(void *context, struct rpc_call *call, struct bytes message);
 void ledger_service_read(void *context, struct rpc_call *call, struct bytes message);
 void ledger_service_identify(void *context, struct rpc_call *call, struct bytes message);
 

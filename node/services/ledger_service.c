@@ -25,6 +25,7 @@
 #include "requests/message_check.h"
 #include "requests/pending_call.h"
 #include "requests/read_only.h"
+#include "requests/slow_check.h"
 #include "service.h"
 #include "telemetry/call_trace.h"
 
@@ -98,43 +99,47 @@ static void refuse_unadmitted(const struct requests *requests, struct rpc_call *
     }
 }
 
-typedef bool (*admit_function)(struct admission *admission, enum ledger_command_kind kind,
-                               struct bytes message, struct admitted *admitted,
-                               struct error *error);
-
-/* Handles a single command or an Execute batch. A follower forwards the call. The leader
- * authenticates the caller and sheds load. Then `admit` validates, authorizes and encodes the
- * commands, and they are proposed. */
-static void handle_commands(struct ledger_service *service, struct rpc_call *call,
-                            struct bytes message, admit_function admit, enum pending_shape shape)
+/* Returns true if this node can admit commands now. Otherwise forwards, defers or fails the call.
+ */
+static bool can_admit(struct ledger_service *service, struct rpc_call *call, struct bytes message)
 {
     struct requests *requests = service->requests;
-    struct access_authorization authorization;
     /* A fenced node no longer serves, because a recovered cluster has replaced its own. */
     if (fence_is_set(&requests->peers->fence)) {
         refuse_leaderless(requests, call);
-        return;
+        return false;
     }
     if (forward_unless_leader(requests, call, message)) {
-        return;
+        return false;
     }
     if (!core_is_caught_up_leader(requests->core)) {
-        pending_call_wait_for_catch_up(
-            requests, call, message,
-            shape == PENDING_BATCH ? ledger_service_execute : ledger_service_command, service);
-        return;
+        pending_call_wait_for_catch_up(requests, call, message, ledger_service_command, service);
+        return false;
     }
-    if (!access_begin_commands(requests->access, call, &authorization)) {
-        return;
+    return true;
+}
+
+/* Handles a single command or an Execute batch, as a slow_check_handler. The leader authenticates
+ * the caller and sheds load. Then it validates, authorizes, encodes and proposes the commands. */
+static bool handle_commands(void *context, struct rpc_call *call, struct bytes message,
+                            struct state_attempt *attempt)
+{
+    struct ledger_service *service = context;
+    struct requests *requests = service->requests;
+    struct access_authorization authorization;
+    if (!can_admit(service, call, message) ||
+        !access_begin_commands(requests->access, call, &authorization)) {
+        return true;
     }
     uint32_t queue_key = call_queue_key(requests->peers, call);
     enum ledger_command_kind kind = service_method_of(service->methods, call)->command;
+    enum pending_shape shape = kind == 0 ? PENDING_BATCH : PENDING_SINGLE;
     /* Revocations and settings must work even if disk space is low. A batch is not decoded yet, so
      * assume for now that it contains a revocation. */
     bool may_be_exempt =
         shape == PENDING_BATCH || kind == LEDGER_CHANGE_SETTINGS || command_may_be_revocation(kind);
     if (pending_call_shed_command(requests, call, message.len, queue_key, may_be_exempt)) {
-        return;
+        return true;
     }
     struct call_batch rate_count = call_batch_of(service->limits, call);
     const struct command_trace_hook trace_hook =
@@ -162,7 +167,13 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
         admitted.authorize = access_authorize_command;
         admitted.authorization = &authorization;
     }
-    if (admit(service->admission, kind, message, &admitted, &error)) {
+    attempt = authorization.scope.ledger != NULL ? attempt : NULL;
+    applier_begin_attempt(&requests->core->applier, attempt);
+    bool is_admitted = admission_call(service->admission, kind, message, &admitted, &error);
+    bool is_decided = applier_end_attempt(&requests->core->applier, attempt);
+    if (!is_decided) {
+        call_trace_discard_commands(rpc_call_trace(call));
+    } else if (is_admitted) {
         if (authorization.has_admin_command && shape == PENDING_BATCH) {
             access_audit_batch(requests->access, call);
         }
@@ -182,23 +193,17 @@ static void handle_commands(struct ledger_service *service, struct rpc_call *cal
     }
     claims_release(&authorization.scope.claims);
     buffer_free(&admitted.encoded);
-}
-
-static bool admit_batch(struct admission *admission, enum ledger_command_kind kind,
-                        struct bytes message, struct admitted *admitted, struct error *error)
-{
-    (void)kind;
-    return admission_execute(admission, message, admitted, error);
+    return is_decided;
 }
 
 void ledger_service_command(void *context, struct rpc_call *call, struct bytes message)
 {
-    handle_commands(context, call, message, admission_command, PENDING_SINGLE);
-}
-
-void ledger_service_execute(void *context, struct rpc_call *call, struct bytes message)
-{
-    handle_commands(context, call, message, admit_batch, PENDING_BATCH);
+    struct ledger_service *service = context;
+    if (!handle_commands(service, call, message, &service->requests->checks)) {
+        slow_check_start(service->requests, call,
+                         service_method_of(service->methods, call)->command, message,
+                         handle_commands, service);
+    }
 }
 
 void ledger_service_read(void *context, struct rpc_call *call, struct bytes message)

@@ -75,12 +75,10 @@ static void describe_ledger(const ProtobufCMessageDescriptor *request, struct se
     info->command = command_of(request);
     info->query = query_of(request);
     out->reads = info->query != NULL;
-    if (info->command != 0) {
+    if (info->command != 0 || request == &holdfast__v1__execute_request__descriptor) {
         out->handler = ledger_service_command;
     } else if (info->query != NULL) {
         out->handler = ledger_service_read;
-    } else if (request == &holdfast__v1__execute_request__descriptor) {
-        out->handler = ledger_service_execute;
     } else if (request == &holdfast__v1__identify_request__descriptor) {
         out->handler = ledger_service_identify;
         out->reads = true;

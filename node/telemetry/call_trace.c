@@ -75,11 +75,11 @@ void call_trace_answered(void *context, void *trace_data, const struct rpc_call_
     }
 }
 
-void call_trace_end(void *context, void *trace_data)
+void call_trace_discard_commands(struct call_trace *trace)
 {
-    struct call_trace *trace = trace_data;
-    (void)context;
-    call_trace_export(trace);
+    if (trace == NULL) {
+        return;
+    }
     for (size_t i = 0; i < trace->command_count; i++) {
         free(trace->commands[i].order_id);
         free(trace->commands[i].product_id);
@@ -88,7 +88,17 @@ void call_trace_end(void *context, void *trace_data)
         free(trace->commands[i].metadata);
         free(trace->commands[i].statement);
     }
-    trace->traces->count -= 1 + trace->command_count; /* the call and each of its commands */
+    trace->traces->count -= trace->command_count;
+    trace->command_count = 0;
+}
+
+void call_trace_end(void *context, void *trace_data)
+{
+    struct call_trace *trace = trace_data;
+    (void)context;
+    call_trace_export(trace);
+    call_trace_discard_commands(trace);
+    trace->traces->count--;
     free(trace->commands);
     free(trace);
 }

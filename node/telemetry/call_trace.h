@@ -59,6 +59,8 @@ struct command_trace_hook {
 };
 struct command_trace_hook call_trace_command_hook(struct call_traces *traces, struct rpc_call *call,
                                                   bool is_single);
+/* Discards the recorded commands, so that they can be admitted again. Accepts NULL. */
+void call_trace_discard_commands(struct call_trace *trace);
 /* Records the result of the call's next command. Results must be passed in command order. */
 void call_trace_result(struct call_trace *trace, const struct ledger_result *result);
 

@@ -421,6 +421,19 @@ static void write_queues(const struct metrics *metrics, struct metrics_text *tex
         peers.frames_dropped);
 }
 
+static void write_slow_work(const struct requests *requests, struct metrics_text *text)
+{
+    metric_begin(text, METRIC_COUNTER, "holdfast_slow_work_total",
+                 "Work that the main thread gave up and repeated because it waited for disk reads, "
+                 "by kind: entry, read or permission_check.");
+    metric_label(text, "kind", "entry");
+    metric_number(text, requests->core->applier.tally.slow_entries);
+    metric_label(text, "kind", "read");
+    metric_number(text, requests->slow_reads);
+    metric_label(text, "kind", "permission_check");
+    metric_number(text, requests->slow_checks);
+}
+
 static const char *verdict_name(size_t verdict)
 {
     return ledger_verdict_name((enum ledger_verdict)verdict);
@@ -436,6 +449,7 @@ void metrics_page(struct metrics *metrics, struct buffer *out)
     write_members(metrics, &status, &text);
     write_disk(metrics, &text);
     write_state(metrics, &text);
+    write_slow_work(metrics->ledger->requests, &text);
     write_damage(metrics, &text);
     write_stock_and_orders(metrics, &text);
     /* The census counts the stock levels. Write its latest result. If a new census is due, start

@@ -38,10 +38,10 @@ static void ended(struct view_read *read)
 void stock_census_refresh(struct stock_census *census, struct core *core)
 {
     struct error busy;
-    /* Slow reads from clients take priority. If one is running, a later metrics scrape starts the
+    /* Long reads from clients take priority. If one is running, a later metrics scrape starts the
      * count. */
     if (census->is_running || !core_is_working(core) || !core_can_serve(core) ||
-        core->view_read_count > 0 || core_now_ms(core) < census->due_ms) {
+        core->view_read_counts[VIEW_LONG_READ] > 0 || core_now_ms(core) < census->due_ms) {
         return;
     }
     census->read.run = count_levels;

@@ -380,7 +380,7 @@ void watch_service_upkeep(struct watches *watches)
     if (watches->count == 0) {
         return;
     }
-    if (!applier_is_busy(&requests->core->applier)) { /* otherwise, check on a later call */
+    if (core_has_usable_state(requests->core)) { /* otherwise, they all end below */
         end_unauthorized(requests, &watches->reading);
         end_unauthorized(requests, &watches->waiting);
         end_unauthorized(requests, &watches->full);

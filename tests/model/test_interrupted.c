@@ -45,13 +45,11 @@ static bool attempt(struct run *run, enum interruption how, uint32_t steps, uint
     memory_store_fail_at(run->store, 0);
     assert_int_equal(applied, !gave_up && memory_store_failures(run->store) == failures);
     journal_end(run->store, applied);
-    if (gave_up) {
+    if (!applied) {
         struct ledger *reopened = ledger_reopen(run->ledger, &error);
         assert_non_null(reopened);
         ledger_close(run->ledger);
         run->ledger = reopened;
-    } else if (!applied) {
-        open_ledger(run);
     }
     return applied;
 }

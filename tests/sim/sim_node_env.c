@@ -265,6 +265,7 @@ struct store {
     struct sim_state *state;
     struct state_store inner;
     struct state_store_ops ops;
+    const struct state_attempt *attempt;
 };
 
 static bool is_cores(const struct store *store)
@@ -346,6 +347,22 @@ static bool state_commit(void *context, uint64_t applied_index, struct error *er
         trace_note(&node->world->trace, node->number, TRACE_STATE_FLUSHED, applied_index);
     }
     return true;
+}
+
+/* In an eighth of the seeds, each node gives up some entries at a random read. */
+static void state_set_attempt(void *context, struct state_attempt *attempt)
+{
+    struct store *store = context;
+    struct world *world = store->node->world;
+    if (attempt == NULL && store->attempt->gave_up) {
+        world_count(world, STAT_SLOW_ENTRIES);
+    }
+    if (attempt != NULL && world->seed % 8 == 5 && sim_random_chance(&world->random, 300)) {
+        uint64_t max_reads = UINT64_C(1) << sim_random_between(&world->random, 1, 7);
+        sim_state_give_up_at(store->state, sim_random_between(&world->random, 1, max_reads));
+    }
+    store->attempt = attempt;
+    store->inner.ops->set_attempt(store->inner.state, attempt);
 }
 
 static void state_rollback(void *context)
@@ -430,6 +447,7 @@ static bool open_state(void *context, const char *path, struct state_store *stat
         .ops =
             {
                 .records = state_records,
+                .set_attempt = state_set_attempt,
                 .commit = state_commit,
                 .rollback = state_rollback,
                 .applied_index = state_applied_index,
@@ -437,6 +455,7 @@ static bool open_state(void *context, const char *path, struct state_store *stat
                 /* A view is the inner store's own. */
                 .view_records = inner.ops->view_records,
                 .view_applied_index = inner.ops->view_applied_index,
+                .view_set_attempt = inner.ops->view_set_attempt,
                 .view_close = inner.ops->view_close,
                 .checkpoint = state_checkpoint,
                 .check = state_check,

@@ -71,6 +71,7 @@
     X(STARTS, "starts", true)                                                                      \
     X(ENTRIES_APPLIED, "entries applied", true)                                                    \
     X(HEAVY_ENTRIES, "of them in the pool", true)                                                  \
+    X(SLOW_ENTRIES, "entries given up as slow", true)                                              \
     X(LEFT_OVER, "commands left over by an entry", true)                                           \
     X(TRUNCATIONS, "truncations", true)                                                            \
     X(SNAPSHOTS, "snapshots taken", true)                                                          \

@@ -115,13 +115,22 @@ void fetching_install(struct fetching *fetching)
     fetching_run_step(fetching, FETCHING_INSTALLING, persist_install, finish_install);
 }
 
+static bool view_reads_are_running(const struct core *core)
+{
+    unsigned count = 0;
+    for (unsigned kind = 0; kind < VIEW_KINDS; kind++) {
+        count += core->view_read_counts[kind];
+    }
+    return count > 0;
+}
+
 /* Suspends snapshots. Returns true once no snapshot, backup, audit or background query reads the
  * state. */
 static bool quiesce_state(const struct core *core)
 {
     bool snapshots_are_idle = snapshots_suspend(core->snapshots);
     return snapshots_are_idle && !backups_is_taking(core->backups) && !core->is_auditing &&
-           core->view_read_count == 0;
+           !view_reads_are_running(core);
 }
 
 static void try_repair(struct fetching *fetching)

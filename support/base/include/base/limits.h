@@ -188,8 +188,8 @@
 #define IMPORTED_LEVEL_BYTES       400
 /* Maximum consecutive imports that set a policy to the same value and can still be undone. */
 #define LIMIT_POLICY_IMPORTS 8
-/* Maximum concurrent reads of a frozen (point-in-time) view of the state. They share the thread
- * pool with large entries and snapshots. */
+/* Maximum concurrent reads of a frozen view of the state, of each enum view_kind. They share the
+ * thread pool with large entries and snapshots. */
 #define LIMIT_VIEW_READS 2
 /* Once a page of sums has covered this many history rows, it finishes the current stock level
  * and ends. This takes some seconds in the thread pool. */
