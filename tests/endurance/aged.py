@@ -9,7 +9,11 @@ The part `due` compares the cost of many records that are due together with that
 
 The part `disk` measures the space that a checkout takes, and how fast an idle node purges its history.
 
-Times are processor time, except for that rate and the replay.
+The part `purges` measures what compaction writes for the daily purges of a large history (aged_purges.py).
+
+The part `cloud` needs --replay. Three nodes take those orders on cloud disks with a cold cache (aged_cloud.py).
+
+Times are processor time, except for that rate and the replays.
 """
 
 import argparse
@@ -21,11 +25,13 @@ import subprocess
 import time
 import uuid
 
+import aged_cloud
 import aged_midnight
+import aged_purges
 import aged_reads
 from aged_shop import Shop, lines_of
 from endurance import log
-from probed_node import DAY, HOUR, TOOLS, ProbedNode, api, command, dated_lot
+from probed_node import DAY, HOUR, TOOLS, ProbedNode, api, command, compaction_bytes, dated_lot
 
 # isort: split
 import harness
@@ -34,15 +40,21 @@ from cluster import Cluster
 
 
 @contextlib.contextmanager
-def new_node(days_ago):
+def new_cluster():
     cluster = Cluster(1)
     try:
-        yield ProbedNode(cluster, days_ago)
+        yield cluster
     except BaseException:
         harness.WORK.keep = True
         raise
     finally:
         cluster.stop()
+
+
+@contextlib.contextmanager
+def new_node(days_ago):
+    with new_cluster() as cluster:
+        yield ProbedNode(cluster, days_ago)
 
 
 @contextlib.contextmanager
@@ -71,8 +83,15 @@ def age(probed, days, daily_orders):
     daily = []
     for day in range(1, days + 1):
         before_s = probed.process_s()
+        before_bytes = compaction_bytes(probed.node)
         shop.run_day()
-        daily.append({"state_mib": state_mib(probed), "node_s": round(probed.process_s() - before_s, 2)})
+        daily.append(
+            {
+                "state_mib": state_mib(probed),
+                "node_s": round(probed.process_s() - before_s, 2),
+                "compaction_bytes": compaction_bytes(probed.node) - before_bytes,
+            }
+        )
         if day == days * 3 // 4:
             shop.purge_history()
         if day in {days * quarter // 4 for quarter in (1, 2, 3, 4)}:
@@ -162,16 +181,21 @@ def disk_use(orders=30_000):
 
 
 def main():
-    parts = ("days", "due", "disk")
+    parts = ("days", "due", "disk", "purges", "cloud")
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", choices=parts, nargs="+", default=parts)
     parser.add_argument("--days", type=int, default=60)
     parser.add_argument("--daily-orders", type=int, default=17_000)
     parser.add_argument("--due", type=int, default=100_000, help="the number of records that are due together")
+    parser.add_argument("--state-mib", type=int, default=420, help="the size of the ledger for `purges`")
+    parser.add_argument("--levels", type=int, default=1_000_000, help="the number of stock levels for `cloud`")
+    parser.add_argument("--clients", type=int, default=1, help="the clients that replay orders in `cloud`")
     parser.add_argument("--replay", metavar="FILE", help="orders for `holdfast replay`")
     options = parser.parse_args()
-    if options.days < 1 or options.daily_orders < 170 or options.due < 1000:
-        parser.error("use at least 1 day, 170 daily orders and 1000 due records")
+    if options.days < 1 or options.daily_orders < 170 or options.due < 1000 or options.levels < 20_000:
+        parser.error("use at least 1 day, 170 daily orders, 1000 due records and 20000 stock levels")
+    if options.only is not parts and "cloud" in options.only and not options.replay:
+        parser.error("the part `cloud` needs --replay")
     harness.begin()
     if "days" in options.only:
         with new_node(options.days) as probed:
@@ -184,7 +208,13 @@ def main():
             costs = {count: cost_of_due_records(kind, count) for count in (options.due // 10, options.due)}
             print(json.dumps({kind: costs}), flush=True)
     if "disk" in options.only:
-        print(json.dumps(disk_use()))
+        print(json.dumps(disk_use()), flush=True)
+    if "purges" in options.only:
+        with new_node(days_ago=60) as probed:
+            print(json.dumps(aged_purges.run(probed, options.state_mib)), flush=True)
+    if "cloud" in options.only and options.replay:
+        with new_cluster() as cluster:
+            print(json.dumps(aged_cloud.run(cluster, options.replay, options.levels, options.clients)))
 
 
 if __name__ == "__main__":

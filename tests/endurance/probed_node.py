@@ -4,6 +4,8 @@ import contextlib
 import ctypes
 import itertools
 import mmap
+import pathlib
+import re
 import time
 import urllib.request
 
@@ -48,13 +50,30 @@ def dated_lot(name, quantity, expires_s):
     return {"lot": name, "quantity": quantity, "expires": date, "expires_at": {"seconds": expires_s}}
 
 
-def metric(address, name):
+def metric(address, name, token=None):
     """Returns the sum of the metric's series."""
-    with urllib.request.urlopen(f"http://{address}/metrics", timeout=harness.seconds(10)) as reply:
+    headers = {"Authorization": f"Bearer {token}"} if token else {}
+    request = urllib.request.Request(f"http://{address}/metrics", headers=headers)
+    with urllib.request.urlopen(request, timeout=harness.seconds(10)) as reply:
         lines = reply.read().decode().splitlines()
     values = [float(line.split()[-1]) for line in lines if line.startswith((name + " ", name + "{"))]
     assert values, f"{address} has no metric {name}"
     return sum(values)
+
+
+def thread_files(node, name, thread_name=""):
+    """Yields a file from /proc for each of the node's threads whose name begins with `thread_name`."""
+    for thread in pathlib.Path(f"/proc/{node.process.pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
+            if (thread / "comm").read_text().startswith(thread_name):
+                yield (thread / name).read_text()
+
+
+def compaction_bytes(node):
+    """Returns what compaction has written since the node started."""
+    counts = [int(re.search(r"wchar: (\d+)", text)[1]) for text in thread_files(node, "io", "rocksdb:low")]
+    assert counts, f"node {node.id} has no compaction thread"
+    return sum(counts)
 
 
 class Probe(ctypes.Structure):

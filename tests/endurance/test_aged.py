@@ -12,6 +12,7 @@ class Aged(harness.TestCase):
             report = aged.age(probed, days=3, daily_orders=200)
             probed.cluster.check_sound()
         self.assertEqual(report["orders"], 600)
+        self.assertGreater(report["daily"][-1]["compaction_bytes"], 0)
         measured = {name.split()[0] for name, times in report["aged_and_compacted_page_ms"].items() if min(times) > 0}
         self.assertEqual(measured, aged_reads.all_reads())
 
