@@ -24,6 +24,11 @@ class NegativeRows(FeedCase):
         changed = BOLTS.replace("-8", "-7")
         self.assertEqual(self.agreed(changed, *CLAMP, "--overwrite", status=REFUSED), {"unchanged": 2, "refused": 1})
 
+    def test_a_negative_row_can_be_corrected_after_a_dry_run(self):
+        self.load("sku,on_hand\nBOLT,7\n")
+        self.load(BOLTS.replace("-8", "-80"), *CLAMP, "--overwrite", "--dry-run")
+        self.assert_imports(BOLTS, TOTALS, *CLAMP, "--overwrite")
+
     def test_a_feed(self):
         self.apply(BOLTS, *CLAMP)
         self.assertEqual(self.levels(), TOTALS)

@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """Repeats, resumes and corrects imports of release 0.5.0, which clamped each negative row."""
 
+import secrets
 from unittest import mock
 
 import harness
@@ -35,6 +36,10 @@ class ImportsOfRelease050(FeedCase):
         self.load("sku,on_hand\nBOLT,1\nNUT,1\nPIN,1\n")
         self.check_repeat("--overwrite")
 
+    def test_repeating_an_import_that_left_the_quantity_as_it_was(self):
+        self.load("sku,on_hand\nBOLT,10\n")
+        self.check_repeat("--overwrite")
+
     def test_repeating_a_feed(self):
         self.check_repeat("--as-of", self.moment(), "--marks")
 
@@ -64,6 +69,52 @@ class ImportsOfRelease050(FeedCase):
         as_of = self.moment()
         self.import_and_sell("--as-of", as_of)
         self.check_correction(as_of)
+
+
+class RepeatedByAnotherUser(ImportsOfRelease050):
+    """The ledger executes another user's request with a known id as a new one if its quantity differs."""
+
+    def setUp(self):
+        self.directory = harness.WORK.new("import")
+        token = secrets.token_urlsafe(32)
+        token_file = self.directory / "token"
+        token_file.touch(0o600)
+        token_file.write_text(token)
+        self.cluster = self.new_cluster(1, flags=("--access", "on", "--admin-token", token_file))
+        self.cluster.nodes[0].token = token
+        self.cluster.start()
+        self.endpoints = self.cluster.endpoints
+        self.environment = {"HOLDFAST_TOKEN": token}
+
+    def change_user(self):
+        self.holdfast("user", "set", "bea", "admin")
+        self.environment = {"HOLDFAST_TOKEN": self.holdfast("user", "token", "add", "bea").stdout.strip()}
+
+    def import_and_sell(self, *options, **arguments):
+        import_id = super().import_and_sell(*options, **arguments)
+        self.change_user()
+        return import_id
+
+    def check_repeat(self, *options, content=BOLTS):
+        if "--as-of" not in options:
+            super().check_repeat(*options, content=content)
+            return
+        self.import_and_sell(*options, content=content)
+        self.load(content, *CLAMP, *options)
+        self.assertEqual([self.levels()[sku] for sku in ("BOLT", "PIN")], [1, 3])  # corrected, with the sales kept
+
+    def test_release_050_applies_nothing_twice_either(self):
+        self.import_and_sell("--overwrite")
+        with mock.patch.object(harness, "HOLDFAST", released.find(released.SEVENTH).holdfast):
+            self.assertEqual(self.figures(BOLTS, *CLAMP, "--overwrite"), {"unchanged": 4})
+
+    def test_an_import_of_this_release_is_applied_once(self):
+        self.load("sku,on_hand\nBOLT,7\n")
+        self.assertEqual(self.agreed(BOLTS, *CLAMP, "--overwrite"), {"created": 3, "changed": 1})
+        self.holdfast("order", "sell", "order", "BOLT=1")
+        self.change_user()
+        self.assertEqual(self.agreed(BOLTS, *CLAMP, "--overwrite"), {"unchanged": 4})
+        self.assertEqual(self.levels()["BOLT"], 1)
 
 
 if __name__ == "__main__":

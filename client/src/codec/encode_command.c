@@ -17,6 +17,7 @@
 #include <pthread.h>
 
 #include "base/limits.h"
+#include "base/probe.h"
 #include "codecs.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "method.h"
@@ -597,14 +598,14 @@ static void put_field(struct message *message, uint32_t number, const hf_request
 }
 
 /* Writes the request id and time. Sets `resent` if the application supplied the id, because an
- * earlier call may have sent the same id. */
+ * earlier call may have sent the same id. A probe is the exception (base/probe.h). */
 static void put_request_id(struct message *message, const hf_result *result, bool is_given)
 {
     put_text(message, NUMBER_REQUEST_ID, result->request_id);
     if (result->requested_at_ms != HF_UNDATED) {
         put_time(message, NUMBER_REQUESTED_AT, result->requested_at_ms);
     }
-    put_number(message, NUMBER_RESENT, is_given);
+    put_number(message, NUMBER_RESENT, is_given && result->requested_at_ms != PROBE_TIME_MS);
 }
 
 /* Writes the fields of one command. `result` is NULL in an atomic batch, where only the batch has a

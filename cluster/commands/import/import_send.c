@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/probe.h"
 #include "cli/batch_size.h"
 #include "cli/completion.h"
 #include "output/readable.h"
@@ -25,10 +26,6 @@
 #define ID_BYTES 64
 /* An upper bound for an encoded lot: its SKU, its id, and its numbers and dates. */
 #define LOT_BYTES (LIMIT_ID_BYTES + LIMIT_LOT_BYTES + 64)
-/* The request time of a probe, which asks for a command's earlier result without executing the
- * command. The time lies in 1970, so the ledger treats the request as expired under any retention
- * setting. */
-#define PROBE_TIME_MS 1000
 
 /* The state that the slots share. Protected by completion.lock while calls are in flight. */
 struct run {
@@ -235,8 +232,7 @@ bool sending_run(const struct sending *sending)
         }
     }
     free(slots);
-    bool may_be_denied = sending->is_probe || sending->is_optional;
-    if (!run.failed || (may_be_denied && run.failure_verdict == HF_DENIED)) {
+    if (!run.failed || (sending->is_optional && run.failure_verdict == HF_DENIED)) {
         return true;
     }
     if (run.failure_verdict == HF_IMPORT_UNDONE) {

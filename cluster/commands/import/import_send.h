@@ -40,7 +40,7 @@ struct sending {
     bool has_final_ids; /* true if the hashes from `make` already include --request-id */
     /* If true, only asks for the earlier result of each command. The command is given a request
      * time so old that the ledger will not execute it. The result is therefore either a replay or
-     * HF_REQUEST_EXPIRED. If the user lacks permission, probing ends without an error. */
+     * HF_REQUEST_EXPIRED. */
     bool is_probe;
     bool is_optional; /* if true, sending ends without an error if the user lacks permission */
     void *user;

@@ -25,7 +25,8 @@ struct stock_row {
     /* The shortfall that the file gives. */
     int64_t exported_shortfall;
     /* The units that clamping each row to 0 has added, and the inspection units that capping them
-     * at each row's quantity has removed (stock_totals.c). */
+     * at each row's quantity has removed (stock_totals.c). Once a list without lots is read,
+     * on_hand + clamped_units is the sum of its clamped rows. */
     int64_t clamped_units;
     int64_t capped_inspection;
     bool retired;
@@ -37,7 +38,7 @@ struct stock_row {
     /* True if the file omits a blocked (for example, recalled) lot that has units in the ledger. */
     bool omits_blocked_lots : 1;
     bool has_misspelled_lot : 1; /* the row is refused without being sent */
-    bool has_used_id : 1;        /* a dry run found its request id in use for other values */
+    bool has_used_id : 1;        /* a probe found its request id in use for other values */
     uint32_t lots;               /* identifies the row's lots in stock_list.lots */
 };
 

@@ -139,6 +139,12 @@ static void refuse_retired(struct stocks_import *run, size_t row)
              : "is retired; to reactivate it, use --overwrite");
 }
 
+static void refuse_used_id(struct stocks_import *run, size_t row)
+{
+    stock_list_row(&run->list, row)->has_used_id = true;
+    note_used_id(LEVEL(run, &run->refused, row));
+}
+
 /* ---- sending ---- */
 
 /* Returns true if the row may overwrite an existing stock level. Even with --overwrite, two kinds
@@ -212,7 +218,8 @@ static struct hash128 make_row_command(void *user, struct attempt attempt, hf_re
 static bool is_skipped(void *user, size_t item)
 {
     const struct stocks_import *run = user;
-    return stock_list_row(&run->list, item)->has_misspelled_lot;
+    const struct stock_row *row = stock_list_row(&run->list, item);
+    return row->has_misspelled_lot || row->has_used_id;
 }
 
 static enum outcome outcome_of(const hf_result *result)
@@ -499,9 +506,9 @@ static bool handle_probe_result(void *user, struct attempt attempt, const hf_res
     const struct probe *probe = user;
     probe->run->was_applied[probe->rows[attempt.item]] =
         result->verdict == HF_OK && result->replayed;
-    struct stock_row *row = stock_list_row(&probe->run->list, probe->rows[attempt.item]);
+    const struct stock_row *row = stock_list_row(&probe->run->list, probe->rows[attempt.item]);
     if (result->verdict == HF_IDEMPOTENCY_MISMATCH && row->clamped_units > 0) {
-        row->has_used_id = true;
+        refuse_used_id(probe->run, probe->rows[attempt.item]);
     }
     /* Follow the same sequence of request ids as a real import, which does not retry a command that
      * is pending approval. */
@@ -515,6 +522,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
                               .what = "differences",
                               .import_id = run->id,
                               .is_probe = true,
+                              .is_optional = true,
                               .user = &probe,
                               .make = make_probe,
                               .handle_result = handle_probe_result};
@@ -522,7 +530,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
         const struct stock_row *row = stock_list_row(&run->list, first + i);
         const hf_stock *stock = &levels->items[i].stock;
         const hf_stock_details *details = hf_stock_list_details(levels, i);
-        if (levels->items[i].verdict == HF_OK &&
+        if (levels->items[i].verdict == HF_OK && !is_skipped(run, first + i) &&
             (!has_row_quantities(row, stock) || details->retired || row->clamped_units > 0 ||
              hf_stock_message_at(levels, i)->shortfall > 0 ||
              !import_policy_is_met(row->policy, import_policy_of(stock, details)))) {
@@ -531,6 +539,54 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     }
     bool good = sending.count == 0 || sending_run(&sending);
     free(probe.rows);
+    return good;
+}
+
+static struct hash128 make_legacy_probe(void *user, struct attempt attempt, hf_request *request)
+{
+    const struct probe *probe = user;
+    struct hash128 hash = make_probe(user, attempt, request);
+    request->command.quantity +=
+        stock_list_row(&probe->run->list, probe->rows[attempt.item])->clamped_units;
+    return hash;
+}
+
+static bool handle_legacy_result(void *user, struct attempt attempt, const hf_result *result)
+{
+    const struct probe *probe = user;
+    if (result->verdict == HF_OK || result->verdict == HF_AWAITS_APPROVAL) {
+        refuse_used_id(probe->run, probe->rows[attempt.item]);
+        return true;
+    }
+    return !is_replayed_refusal(attempt, result);
+}
+
+/* Releases up to 0.5.0 read each negative row as 0. This refuses the stock levels that such a
+ * release has set from the same file. The ledger refuses their new totals only from the same user,
+ * so another user would overwrite the sales made since. */
+static bool refuse_legacy_totals(struct stocks_import *run)
+{
+    if (run->was_empty || run->list.lots.columns.is_by_lot) {
+        return true;
+    }
+    struct buffer rows = {0};
+    for (size_t i = 0; i < stock_list_count(&run->list); i++) {
+        if (overwrites(run, i) && stock_list_row(&run->list, i)->clamped_units > 0) {
+            buffer_append(&rows, &i, sizeof i);
+        }
+    }
+    struct probe probe = {run, (size_t *)(void *)rows.data};
+    const struct sending sending = {.cli = run->import->cli,
+                                    .count = rows.len / sizeof(size_t),
+                                    .what = "stock levels to check",
+                                    .import_id = run->id,
+                                    .is_probe = true,
+                                    .is_optional = run->import->dry_run,
+                                    .user = &probe,
+                                    .make = make_legacy_probe,
+                                    .handle_result = handle_legacy_result};
+    bool good = sending.count == 0 || sending_run(&sending);
+    buffer_free(&rows);
     return good;
 }
 
@@ -575,8 +631,6 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
         }
         if (run->was_applied[first + i]) {
             run->unchanged++;
-        } else if (stock_list_row(&run->list, first + i)->has_used_id) {
-            note_used_id(LEVEL(run, &run->refused, first + i));
         } else {
             predict_row(run, first + i, levels, i, &lots[i]);
         }
@@ -634,7 +688,7 @@ static bool detect_empty_ledger(struct stocks_import *run)
 static bool inspect_ledger(struct stocks_import *run)
 {
     return stock_list_count(&run->list) == 0 ||
-           (detect_empty_ledger(run) && check_ledger_version(run) &&
+           (detect_empty_ledger(run) && check_ledger_version(run) && refuse_legacy_totals(run) &&
             (!run->import->dry_run || ledger_rules_read_settings(&run->rules, run->import->cli)));
 }
 

@@ -151,7 +151,8 @@ static void check_lot_totals(struct stock_reader *reader)
 /* Clamps the stock level's total in place of its rows, and caps its marks at that total. */
 static void clamp_total(const struct import *import, struct stock_row *sum)
 {
-    sum->on_hand -= smaller(sum->clamped_units, sum->on_hand);
+    sum->clamped_units = smaller(sum->clamped_units, sum->on_hand);
+    sum->on_hand -= sum->clamped_units;
     if (import->net.confirmed || import->net.unsellable) {
         return; /* a net quantity need not cover its marks */
     }
