@@ -67,13 +67,17 @@ function isWholeMessage(method: string, request: Fields): boolean {
 }
 
 /** The encoder would read a blank string or `false` as 0, and `true` as 1. */
+function refuseBlank(value: unknown, subject: string): void {
+  if (typeof value === "boolean" || (typeof value === "string" && value.trim() === "")) {
+    throw new TypeError(`${subject} must be an integer, not ${typeof value === "string" ? "a blank string" : String(value)}`);
+  }
+}
+
 function requireQuantity(value: unknown, requirement: string): void {
   if (value === undefined || value === null) {
     throw new TypeError(requirement);
   }
-  if (typeof value === "boolean" || (typeof value === "string" && value.trim() === "")) {
-    throw new TypeError(`${requirement}; it must be an integer, not ${typeof value === "string" ? "a blank string" : String(value)}`);
-  }
+  refuseBlank(value, `${requirement}; it`);
 }
 
 function checkAbsence(method: string, request: Fields): void {
@@ -83,6 +87,10 @@ function checkAbsence(method: string, request: Fields): void {
     for (const holder of holders) {
       requireQuantity(holder[quantity.field], `${quantity.field} is required`);
     }
+  }
+  // A mark may be omitted, but 0 puts the marked units back on sale.
+  for (const mark of method === "setStock" ? ["damaged", "inspection"] : []) {
+    refuseBlank(request[mark], mark);
   }
   const statesLots = method === "setStock" || method === "submitCount";
   for (const lot of statesLots ? elements(request["lots"]) : []) {

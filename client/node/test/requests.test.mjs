@@ -35,6 +35,18 @@ test("a blank or a boolean is refused wherever a quantity is required", () => {
   assert.deepEqual(encoded(["setPolicy", { safetyStock: "" }]), encoded(["setPolicy", { safetyStock: 0n }]));
 });
 
+test("a blank or a boolean does not clear a mark", () => {
+  for (const mark of ["damaged", "inspection"]) {
+    const request = (value) => ({ sku: "A", onHand: 7, [mark]: value });
+    for (const value of ["", " ", false, true]) {
+      refused("setStock", request(value), new RegExp(`${mark} must be an integer`));
+      refused("execute", { commands: [{ setStock: request(value) }] }, /must be an integer/);
+    }
+    const sent = (value) => SetStockRequest.decode(makeCall("setStock", request(value)).bytes)[mark];
+    assert.deepEqual([undefined, null, 0, "2"].map(sent), [undefined, undefined, 0n, 2n]);
+  }
+});
+
 test("a Date from another realm is a Date", () => {
   for (const onHand of [1, 1n]) {
     const { bytes } = makeCall("setStock", { sku: "A", onHand, asOf: runInNewContext("new Date(1234)") });

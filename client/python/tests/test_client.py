@@ -101,6 +101,8 @@ class Mistakes(Node):
             for kind, fields in (
                 ("set_stock", {"sku": "A", "on_hand": value}),
                 ("set_stock", {"sku": "A", "on_hand": 1, "lots": lots}),
+                ("set_stock", {"sku": "A", "on_hand": 1, "damaged": value}),
+                ("set_stock", {"sku": "A", "on_hand": 1, "inspection": value}),
                 ("put_quota", {"sku": "A", "channel": "app", "quantity": value}),
                 ("submit_count", {"count_id": "c", "lines": [{"sku": "A", "quantity": value}]}),
                 ("submit_count", {"count_id": "c", "lines": [{"sku": "A", "quantity": 1}], "lots": lots}),

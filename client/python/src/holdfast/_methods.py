@@ -97,6 +97,9 @@ def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
         raise errors.Invalid(f"{kind}: skus must be a list, such as ['TEAPOT']")
     if kind in _NEEDED:
         _require_quantity(fields.get(_NEEDED[kind]), f"{kind}: {_NEEDED[kind]} is required")
+    for mark in ("damaged", "inspection") if kind == "set_stock" else ():
+        if isinstance(fields.get(mark), bool):  # 0 would put the marked units back on sale
+            raise errors.Invalid(f"{kind}: {mark} must be an int, not {fields[mark]}")
     if kind in _LINES_OR_ABSENT and lines is not None and not lines:
         raise errors.Invalid(f"{kind}: lines is empty. To select all lines, omit it.")
     if kind == "submit_count":
