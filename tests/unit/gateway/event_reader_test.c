@@ -395,6 +395,28 @@ static void a_blank_or_a_boolean_is_no_quantity(void **state)
     }
 }
 
+static void a_cancelled_line_without_a_valid_quantity_means_all_units(void **state)
+{
+    (void)state;
+    static const char body[] =
+        "{\"event\":\"OrderCanceled\",\"order_id\":1,\"items\":[{\"sku\":\"A\",\"quantity\":2},"
+        "{\"sku\":\"B\"},{\"sku\":\"C\",\"quantity\":null},{\"sku\":\"D\",\"quantity\":\"\"},"
+        "{\"sku\":\"E\",\"quantity\":false},{\"sku\":\"F\",\"quantity\":true}]}";
+    struct event_rows rows;
+    struct event event;
+    struct error error;
+    assert_true(event_rows_read(&rows, NULL, &error));
+    assert_true(event_read(&event, &rows, &nameless, bytes_of_string(body), &error));
+    struct event_lines lines = event_list_lines(&event, NULL);
+    assert_int_equal(lines.count, 6);
+    for (size_t i = 0; i < lines.count; i++) {
+        assert_int_equal(lines.items[i].quantity, i == 0 ? 2 : 0); /* 0 stands for all units */
+    }
+    free(lines.items);
+    event_free(&event);
+    event_rows_free(&rows);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -418,6 +440,7 @@ int main(void)
         cmocka_unit_test(the_source_identifies_an_event_only_on_request),
         cmocka_unit_test(json_of_other_serializers_is_accepted),
         cmocka_unit_test(a_blank_or_a_boolean_is_no_quantity),
+        cmocka_unit_test(a_cancelled_line_without_a_valid_quantity_means_all_units),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
