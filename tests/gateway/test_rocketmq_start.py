@@ -58,6 +58,35 @@ class Start(queue_cases.QueueCase):
         wait_until(lambda: self.b.offsets[OFFSET] == 6, "the new event is not consumed", 60)
         self.assertEqual((self.stock_of(self.product), gateway.log_events("waiting for the broker")), ((99, 0), []))
 
+    def refuse_markers(self):
+        """Returns a gateway whose first start has failed after it set the offsets."""
+
+        def take(connection, request, fields, body):
+            if request["code"] == rocketmq_stand_in.SEND_BATCH and fields["b"] == GROUP:
+                rocketmq_stand_in.answer(connection, request, rocketmq_stand_in.NO_PERMISSION)
+            else:
+                rocketmq_stand_in.Broker.take(self.b, connection, request, fields, body)
+
+        self.a.leave()
+        self.b.take = take
+        self.send(5)
+        gateway = self.new_gateway()
+        gateway.start()
+        self.wait_for_failure(gateway)
+        self.assertEqual(self.b.offsets[OFFSET], 5)
+        return gateway
+
+    def test_a_gateway_finishes_its_own_first_start_after_an_error(self):
+        gateway = self.refuse_markers()
+        del self.b.take
+        self.wait_for_metrics(gateway, consuming=1, publishing=1)
+
+    def test_the_next_gateway_waits_after_an_interrupted_first_start(self):
+        gateway = self.refuse_markers()
+        gateway.kill()
+        gateway.start()
+        self.wait_for_advice(gateway, "first start was interrupted")
+
     def test_the_first_broker_restarts(self):
         gateway = self.add_b_after_the_first_start()
         self.a.leave()

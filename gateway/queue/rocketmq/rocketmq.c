@@ -195,7 +195,7 @@ static bool open_consumer(struct rocketmq *mq, const struct broker_topology *top
     /* An exclusive group needs no initialization, because it reads only the saved position of the
      * change feed. */
     return rocketmq_refresh_routes(mq, error) && rocketmq_send_heartbeats(mq, error) &&
-           (mq->is_exclusive || count > 0 || rocketmq_init_group(mq, error));
+           (mq->is_exclusive || rocketmq_init_group(mq, count > 0, error));
 }
 
 static struct broker *open_rocketmq(const struct broker_address *address,

@@ -140,7 +140,7 @@ bool rocketmq_refresh_routes(struct rocketmq *mq, struct error *error);
 bool rocketmq_ensure_topic(struct rocketmq *mq, size_t topic, struct error *error);
 /* Initializes a consumer group that has no marker at the current end of its topics, because the
  * shop has already processed the older events. */
-bool rocketmq_init_group(struct rocketmq *mq, struct error *error);
+bool rocketmq_init_group(struct rocketmq *mq, bool has_marker, struct error *error);
 
 /* ---- rocketmq_group.c: consuming ---- */
 

@@ -16,6 +16,8 @@
 
 /* Keeps this process's other connections from seeing a half-initialized group. */
 static pthread_mutex_t start_lock = PTHREAD_MUTEX_INITIALIZER;
+/* This process has begun to set the offsets, and has seen no marker since. It may begin again. */
+static _Atomic bool is_marker_due;
 /* This process has initialized the group, and its feed has yet to create the position topic. */
 static _Atomic bool is_position_due;
 
@@ -38,7 +40,7 @@ static bool check_group(struct rocketmq *mq, bool *is_new, struct error *error)
         return false;
     }
     *is_new = markers == 0;
-    return markers > 0 || offset <= 0 ||
+    return markers > 0 || offset <= 0 || is_marker_due ||
            error_refuse(error, ERROR_PRECONDITION,
                         "group %s has offsets, but no running broker has its marker. Start the "
                         "missing broker. If it is permanently lost, create a topic with the "
@@ -103,6 +105,7 @@ static bool begin_at(struct rocketmq *mq, const int64_t *offsets, struct error *
     bool has_position = false;
     bool ok = find_position_topic(mq, &has_position, error);
     is_position_due = ok && !has_position;
+    is_marker_due = true;
     for (size_t i = 0; i < mq->source_count && ok; i++) {
         ok = rocketmq_set_offset(mq, &mq->sources[i], offsets[i], error);
     }
@@ -111,7 +114,7 @@ static bool begin_at(struct rocketmq *mq, const int64_t *offsets, struct error *
 
 /* Another gateway may initialize the group meanwhile, and start accepting events. The end offsets
  * could then lie beyond unprocessed events, so they are fetched before the group is checked. */
-bool rocketmq_init_group(struct rocketmq *mq, struct error *error)
+static bool init_if_new(struct rocketmq *mq, struct error *error)
 {
     int64_t *ends = memory_zalloc((mq->source_count + 1) * sizeof *ends);
     bool is_new = false;
@@ -126,6 +129,15 @@ bool rocketmq_init_group(struct rocketmq *mq, struct error *error)
     pthread_mutex_unlock(&start_lock);
     free(ends);
     return ok;
+}
+
+bool rocketmq_init_group(struct rocketmq *mq, bool has_marker, struct error *error)
+{
+    if (!has_marker && !init_if_new(mq, error)) {
+        return false;
+    }
+    is_marker_due = false;
+    return true;
 }
 
 /* ---- topics ---- */
