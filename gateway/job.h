@@ -72,12 +72,13 @@ void job_send(struct job *job, const hf_request *request, job_answer answer);
  * pool, as a blocking handler. The callback must not use the job afterwards. */
 void job_continue(struct job *job, job_answer next);
 /* Resolves a repeated order command, and logs a failure. For blocking handlers; job_send does this
- * itself. The returned result may point into `result`. Call it at most once for a job.
+ * itself. The returned result may point into `result`, and is valid until the next call.
  *
  * If a payment was refused as expired, and a late check then reacquires the order
  * (expiry/late_call.h), `request` is sent again. If its id comes from an `operation`
  * (job_set_request_id), that must therefore be the id which a retry of the call would use after the
- * refusal. */
+ * refusal. If a duplicate of the call has used up that id, the verdict is HF_UNREACHABLE, with
+ * `replayed` set. */
 hf_result job_resolve(struct job *job, const hf_request *request, const hf_result *result);
 
 /* job_read reads the current stock level for each key, and passes the list to `answer`. */

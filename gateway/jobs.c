@@ -356,7 +356,7 @@ void job_log_warnings(const struct job *job, const hf_results *results)
 
 static hf_result send_again(struct job *job, hf_request request)
 {
-    assert(job->second_result == NULL);
+    hf_free(job->second_result);
     const char *key = job_key(job);
     if (key != NULL) { /* the ledger has stored the refusal under the key */
         struct hash128 hash = hash128_of(bytes_of_string(key));
@@ -373,9 +373,12 @@ static hf_result send_again(struct job *job, hf_request request)
 
 static hf_result resolve_late_payment(struct job *job, const hf_request *request, hf_result refusal)
 {
-    const struct call_check check = {.order_id = request->command.order_id,
-                                     .deadline_ms = (int64_t)job->deadline_at_ms,
-                                     .waited_ms = (int64_t)job->waited_ms};
+    struct call_check check = {.order_id = request->command.order_id,
+                               .deadline_ms = (int64_t)job->deadline_at_ms,
+                               .waited_ms = (int64_t)job->waited_ms};
+    for (size_t i = 0; i < request->command.line_count; i++) {
+        check.units += request->command.lines[i].quantity;
+    }
     enum late_call decision = late_call_decide(&job->jobs->owner.late_calls, job->client, check);
     if (decision == LATE_CALL_EXPIRED) {
         return refusal;
@@ -388,6 +391,7 @@ static hf_result resolve_late_payment(struct job *job, const hf_request *request
         }
     }
     refusal.verdict = HF_UNREACHABLE;
+    refusal.replayed = decision == LATE_CALL_REACQUIRED;
     refusal.message = "cannot determine yet whether the order gets its units. Retry the call";
     refusal.failed_line_count = 0;
     return refusal;

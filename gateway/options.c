@@ -316,14 +316,14 @@ static const struct option_row rows[OPTION_COUNT] = {
          .default_text = "1h",
          .help = "also ask about holds that expired unchecked up to this long ago, and reacquire "
                  "the units of those that were paid. With 0, never ask about an expired hold"},
-    [OPTION_EXPIRY_CONCURRENCY] =
-        {.name = "expiry-check-concurrency",
-         .value = "N",
-         .kind = OPTION_NUMBER,
-         .low = 1,
-         .high = 256,
-         .initial = 16,
-         .help = "maximum number of questions in flight; payment calls can ask as many again"},
+    [OPTION_EXPIRY_CONCURRENCY] = {.name = "expiry-check-concurrency",
+                                   .value = "N",
+                                   .kind = OPTION_NUMBER,
+                                   .low = 1,
+                                   .high = 256,
+                                   .initial = 16,
+                                   .help = "maximum number of questions in flight; payment calls "
+                                           "can ask as many again, up to 32"},
     [OPTION_LOG_LEVEL] = LOG_LEVEL_OPTION_ROW,
     [OPTION_LOG_FILE] = LOG_FILE_OPTION_ROW,
     [OPTION_LOG_OPERATIONS] = {.name = "log-operations",

@@ -1,6 +1,7 @@
 /* late_call.c - see late_call.h. */
 #include "expiry/late_call.h"
 
+#include "daemon/log.h"
 #include "expiry/deadline.h"
 #include "expiry/late_payment.h"
 #include "order_scope.h"
@@ -51,6 +52,15 @@ enum late_call late_call_decide(const struct late_calls *calls, hf_client *calle
     enum late_call decision = call.is_cancelled ? LATE_CALL_EXPIRED
                                                 : decline_as_either(calls->worker.client, caller,
                                                                     &options, call.order_id);
+
+    if (decision == LATE_CALL_REACQUIRED && call.units != 0 && call.units < call.expired_units) {
+        log_warning(
+            "other units reacquired", LOG_TEXT("order", call.order_id),
+            LOG_NUMBER("in_call", call.units), LOG_NUMBER("in_order", call.expired_units),
+            LOG_TEXT("message",
+                     "the payment call names only a part of the reacquired order. If the shop has "
+                     "released other units since the expiry, release or return them again"));
+    }
 
     /* An order that may lie outside the window is queued only if its check cannot sell it. */
     bool is_refused = decision == LATE_CALL_EXPIRED;

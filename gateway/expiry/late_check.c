@@ -31,6 +31,8 @@ struct late_check {
     hf_order *order; /* as last read */
     struct error problem;
     struct call_check *call; /* NULL unless a payment call runs the check */
+    /* A call keeps its connection, so that other calls cannot crowd out its second question. */
+    struct order_service_connection *borrowed;
     hf_call_options options;
 };
 
@@ -68,17 +70,16 @@ static bool ask(struct late_check *check, struct expiry_answer *answer)
                           &check->problem);
     }
     int64_t left_ms = call_step_ms(check->call);
-    left_ms = MIN(left_ms, LONGEST_CALL_QUESTION_MS) - check->call->waited_ms;
-    check->call->waited_ms = 0;
-    struct order_service_connection *connection = order_service_borrow(worker->service, &left_ms);
-    if (connection == NULL) {
+    left_ms = MIN(left_ms, LONGEST_CALL_QUESTION_MS);
+    if (check->borrowed == NULL) {
+        check->borrowed = order_service_borrow(worker->service, check->call->waited_ms, &left_ms);
+    }
+    if (check->borrowed == NULL) {
         error_set(&check->problem, "too many payment calls are waiting for the order service");
         return false;
     }
-    bool ok = expiry_ask(connection, check->order, true, MIN(left_ms, timeout_ms), answer,
-                         &check->problem);
-    order_service_give_back(connection);
-    return ok;
+    return expiry_ask(check->borrowed, check->order, true, MIN(left_ms, timeout_ms), answer,
+                      &check->problem);
 }
 
 static bool means_paid(enum expiry_action action)
@@ -229,7 +230,8 @@ static enum step reacquire(struct late_check *check)
         return record_answer(check);
     }
     late_payment_report_loss(check->order_id, check->problem.text);
-    return STEP_DONE;
+    /* Without a record, each retry of the call would ask and report again. */
+    return check->call != NULL ? record_answer(check) : STEP_DONE;
 }
 
 static enum step ask_and_apply(struct late_check *check)
@@ -386,6 +388,9 @@ static enum step run_in_call(struct late_check *check)
         return STEP_DONE;
     }
     check->call->expired_at_ms = check->order->expires_at_ms;
+    for (size_t i = 0; i < check->order->line_count; i++) {
+        check->call->expired_units += check->order->lines[i].expired;
+    }
     return check_expired(check);
 }
 
@@ -394,6 +399,9 @@ bool late_check_in_call(const struct expiry_worker *worker, struct call_check *c
     struct late_check check = {
         .worker = worker, .order_id = call->order_id, .stage = LATE_LOOK_UP, .call = call};
     enum step step = run_in_call(&check);
+    if (check.borrowed != NULL) {
+        order_service_give_back(check.borrowed);
+    }
     hf_free(check.order);
     if (step == STEP_FAILED) {
         log_warning("late_check",

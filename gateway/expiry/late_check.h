@@ -32,10 +32,10 @@ int64_t late_check(const struct expiry_worker *worker, struct late_order *order,
 struct call_check {
     const char *order_id;
     int64_t deadline_ms; /* of the call, on the monotonic clock */
-    /* How long the call has waited for a thread. That counts toward its first question, so that
-     * a hanging order service cannot build up a backlog of calls. */
-    int64_t waited_ms;
+    int64_t waited_ms;   /* how long the call has waited for a thread */
+    int64_t units;       /* in the call's lines; 0 if it is for the whole order */
     /* Results */
+    int64_t expired_units;
     int64_t expired_at_ms; /* 0 unless the expiry is known to lie within the window */
     bool is_cancelled;     /* the second answer was "release" */
 };

@@ -3,6 +3,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
+#include <sys/param.h>
 #include <uv.h>
 
 #include "base/limits.h"
@@ -14,6 +15,8 @@
 #include "tls/secret.h"
 
 #define HTTP_OK 200
+/* Half of GATEWAY_THREADS, so that hanging questions leave threads for other calls. */
+#define MAX_BORROWED 32
 
 struct order_service {
     const struct expiry_options *options;
@@ -22,6 +25,7 @@ struct order_service {
     uv_mutex_t lock;
     struct buffer authorization; /* the header line with a NUL, or empty; protected by `lock` */
     _Atomic bool is_cancelled;
+    _Atomic bool has_timed_out; /* the latest question of a payment call */
     /* The connections of payment calls; protected by `lock` */
     struct order_service_connection *idle;
     uint64_t borrowed;
@@ -217,17 +221,19 @@ void order_service_connection_free(struct order_service_connection *connection)
 }
 
 struct order_service_connection *order_service_borrow(struct order_service *service,
-                                                      int64_t *timeout_ms)
+                                                      int64_t waited_ms, int64_t *timeout_ms)
 {
+    const uint64_t limit = MIN(service->options->concurrency, MAX_BORROWED);
     const int64_t end_ms = expiry_monotonic_ms() + *timeout_ms;
+    const int64_t spent_ms = service->has_timed_out ? waited_ms : 0;
     struct order_service_connection *connection = NULL;
     uv_mutex_lock(&service->lock);
-    while (*timeout_ms > 0 && service->borrowed == service->options->concurrency) {
+    while (*timeout_ms > spent_ms && service->borrowed == limit) {
         (void)uv_cond_timedwait(&service->given_back, &service->lock,
-                                (uint64_t)*timeout_ms * 1000000);
+                                (uint64_t)(*timeout_ms - spent_ms) * 1000000);
         *timeout_ms = end_ms - expiry_monotonic_ms();
     }
-    if (*timeout_ms > 0) {
+    if (*timeout_ms > 0 && service->borrowed < limit) {
         connection = service->idle != NULL ? service->idle : order_service_connection_new(service);
         connection->is_shared = true;
         service->idle = connection->next_idle;
@@ -311,6 +317,9 @@ bool order_service_ask(struct order_service_connection *connection, struct bytes
     curl->info(handle, CURLINFO_RESPONSE_CODE, &status);
     curl->reset(handle); /* keeps the connection open */
     curl->list_free(headers);
+    if (connection->is_shared) {
+        connection->service->has_timed_out = code == CURLE_OPERATION_TIMEDOUT;
+    }
 
     if (code == CURLE_WRITE_ERROR) {
         return error_set(error, "the answer exceeds %d bytes", ORDER_SERVICE_MAX_ANSWER_BYTES);

@@ -39,10 +39,11 @@ void order_service_free(struct order_service *service);
 struct order_service_connection *order_service_connection_new(struct order_service *service);
 void order_service_connection_free(struct order_service_connection *connection);
 
-/* Lends one of the options->concurrency connections that payment calls share. Subtracts the wait
- * from *timeout_ms, and returns NULL if no time is left. */
+/* Lends one of the connections that payment calls share. Subtracts the wait from *timeout_ms, and
+ * returns NULL if no time is left. While their questions time out, the wait is shorter by the
+ * `waited_ms` that the call has waited for a thread, so that no backlog of calls builds up. */
 struct order_service_connection *order_service_borrow(struct order_service *service,
-                                                      int64_t *timeout_ms);
+                                                      int64_t waited_ms, int64_t *timeout_ms);
 void order_service_give_back(struct order_service_connection *connection);
 
 /* Posts the question and appends the response body to `answer`. Returns false and sets `error`

@@ -97,13 +97,17 @@ bool shop_line_close(struct job *job, hf_command_kind kind, const struct shop_li
         return false;
     }
     hf_result *result = NULL;
+    hf_result resolved;
     int attempts = 0;
     do {
-        hf_free(result);
-        result = send_close(job, with_request_id(job, request, line->is_rest, attempts++));
-    } while (may_retry && attempts < MAX_ATTEMPTS && is_replayed_refusal(result));
-    request = with_request_id(job, request, line->is_rest, attempts);
-    const hf_result resolved = job_resolve(job, &request, result);
+        do {
+            hf_free(result);
+            result = send_close(job, with_request_id(job, request, line->is_rest, attempts++));
+        } while (may_retry && attempts < MAX_ATTEMPTS && is_replayed_refusal(result));
+        request = with_request_id(job, request, line->is_rest, attempts);
+        resolved = job_resolve(job, &request, result);
+    } while (may_retry && attempts < MAX_ATTEMPTS && resolved.verdict == HF_UNREACHABLE &&
+             resolved.replayed);
     if (resolved.verdict != HF_OK) {
         job_refuse_result(job, &resolved);
     }

@@ -31,6 +31,7 @@ TIMES = ("--expiry-check-ahead", "5m", "--expiry-check-extend-by", "10m")
 
 class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # otherwise each body waits 40 ms behind its headers
 
     def handle(self):
         with contextlib.suppress(ConnectionResetError):  # the gateway was killed

@@ -18,6 +18,8 @@ from holdfast.v1 import ledger_pb2
 from seven_shops import REFUSED, SOLD, Result
 from shops import CHECKED, PAYMENT_CALLS, Shop, new_order, pay_by_call
 
+from cluster import reserve
+
 
 class SevenShops(harness.TestCase):
     """test_released_shops.py compares them with the previous release."""
@@ -113,6 +115,56 @@ class Calls(harness.TestCase):
         shop.answers[order] = "deduct"
         self.assertEqual((self.pay(order), shop.stock(self.product)), ("expired", (1000, 999)))
         shop.logged("paid order lost", order=order)
+        shop.wait_until_caught_up()
+        shop.service.requests.clear()
+        self.check_unasked(order)
+
+    def test_a_call_for_a_part_logs_that_the_rest_was_reacquired(self):
+        shop, order = self.open(), new_order(CHECKED)
+        other = shop.new_product(10)
+        shop.answers[order] = "confirm"
+        shop.ledger.Reserve(reserve(order, (str(self.product), 2), (str(other), 3), ttl={"seconds": 1}))
+        [whole] = self.expired("confirm")
+        self.assertEqual(shop.post("/inventory/release", order_id=order, product_id=str(other)), 200)
+        self.assertEqual([self.pay(each, "line") for each in (whole, order)], ["ok"] * 2)
+        [line] = shop.logged("other units reacquired")
+        self.assertEqual((line["order"], line["in_call"], line["in_order"]), (order, 2, 5))
+        self.assertEqual(shop.post("/inventory/release", order_id=order, product_id=str(other)), 200)
+        self.assertEqual(shop.stock(other), (10, 0))
+
+    def test_duplicates_that_overlap_both_succeed_and_sell_once(self):
+        def answer(request):
+            if len(shop.service.requests) >= 2:
+                self.may_answer.set()
+            self.may_answer.wait()
+            request.act("confirm")
+
+        shop, order = self.open(), new_order(CHECKED)
+        shop.answers[order] = answer
+        shop.hold(order, self.product, 6, 1)
+        shop.wait_for_state("EXPIRED", order)
+        with ThreadPoolExecutor(2) as pool:
+            self.assertEqual(list(pool.map(self.pay, [order] * 2, ["line"] * 2)), ["ok"] * 2)
+        self.assertEqual(shop.stock(self.product), (998, 4))
+
+    @test_mode.timing
+    def test_waiting_calls_do_not_crowd_out_a_second_question(self):
+        shop = self.open("--expiry-check-concurrency", "1")
+        self.pay_at_once(self.expired(self.paid_then("release"), 10), 10)
+        asked = shop.service.asked()
+        self.assertEqual((len(asked), asked[::2], shop.stock(self.product)), (20, asked[1::2], (1000, 0)))
+
+    @test_mode.timing
+    def test_a_burst_that_waits_for_threads_is_sold(self):
+        """The order service needs over two seconds for all questions."""
+
+        def answer(request):
+            self.may_answer.wait(0.04)
+            request.act("deduct")
+
+        shop = self.open()
+        self.assertEqual(self.pay_at_once(self.expired(answer, 500), 10), {grpc.StatusCode.OK})
+        self.assertEqual(shop.stock(self.product), (0, 0))
 
     def check_unasked(self, order):
         self.assertEqual((self.pay(order), self.shop.service.asked()), ("expired", []))
