@@ -173,6 +173,7 @@ static bool flush_proposals(struct core *core, struct error *error)
 bool core_upkeep(struct core *core, struct error *error)
 {
     reads_sweep(core->reads, core_now_ms(core));
+    proposer_sweep(core->proposer);
     if (core_is_working(core)) {
         fitness_upkeep(core);
         leadership_upkeep(core);

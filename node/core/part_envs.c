@@ -182,6 +182,11 @@ static bool proposer_submit(void *context, struct entry *entry, uint64_t *index,
                         error);
 }
 
+static uint64_t proposer_now_ms(void *context)
+{
+    return core_now_ms(context);
+}
+
 struct proposer_env core_proposer_env(struct core *core)
 {
     return (struct proposer_env){
@@ -189,5 +194,6 @@ struct proposer_env core_proposer_env(struct core *core)
         .can_submit = proposer_can_submit,
         .stamp = proposer_stamp,
         .submit = proposer_submit,
+        .now_ms = proposer_now_ms,
     };
 }

@@ -57,12 +57,27 @@ struct proposal {
     /* True if the proposal revokes access or changes settings. It is then accepted even if free
      * space is below the disk reserve. */
     bool may_use_reserve;
+    bool has_reservation; /* proposal_is_reservation is true for one of the commands */
+    /* When the caller stops waiting, on the core's clock, or 0 if it never does. The owner must
+     * still set `cancelled` at that time. */
+    uint64_t deadline_ms;
 
     /* Private to the proposer. */
-    STAILQ_ENTRY(proposal) next;
-    uint64_t sequence;       /* sequence number; within a lane, lower numbers are submitted first */
+    TAILQ_ENTRY(proposal) next;
+    uint64_t sequence; /* the position in its lane */
+    uint64_t queued_ms;
+    uint64_t queued_service; /* its lane's service when it was queued */
     uint32_t results;        /* commands completed by the current entry */
+    bool was_skipped;
     bool is_partly_executed; /* an earlier entry executed some of the commands */
 };
+
+/* Returns true if the command asks for stock for a new order, so that an overloaded leader may skip
+ * it (waiting.h). A forced DeductNow records a sale that has already happened. */
+static inline bool proposal_is_reservation(const struct ledger_command *command)
+{
+    return command->kind == LEDGER_RESERVE ||
+           (command->kind == LEDGER_DEDUCT_NOW && !command->force);
+}
 
 #endif

@@ -21,6 +21,7 @@
 struct flight {
     uint64_t index;
     uint64_t term;
+    uint64_t submitted_ms;
     struct proposal_queue proposals;
     struct proposal *current; /* proposal that receives the next result */
     bool is_traced;           /* at least one proposal has a `reached` callback */
@@ -76,7 +77,7 @@ struct proposer *proposer_new(const struct proposer_env *env, const struct propo
 
 void proposer_free(struct proposer *proposer)
 {
-    assert(waiting_first(&proposer->waiting) == NULL && proposer->flight_count == 0);
+    assert(proposer->waiting.commands == 0 && proposer->flight_count == 0);
     buffer_free(&proposer->entry);
     free(proposer);
 }
@@ -97,6 +98,16 @@ size_t proposer_waiting(const struct proposer *proposer)
     return proposer->waiting.commands;
 }
 
+uint64_t proposer_timeouts(const struct proposer *proposer)
+{
+    return proposer->waiting.timeouts;
+}
+
+uint64_t proposer_overtakes(const struct proposer *proposer)
+{
+    return proposer->waiting.overtakes;
+}
+
 bool proposer_add(struct proposer *proposer, struct proposal *proposal)
 {
     assert(proposal->command_count > 0);
@@ -104,6 +115,7 @@ bool proposer_add(struct proposer *proposer, struct proposal *proposal)
         return false;
     }
     proposal->results = 0;
+    proposal->queued_ms = proposer->env.now_ms(proposer->env.context);
     waiting_add(&proposer->waiting, proposal);
     return true;
 }
@@ -116,7 +128,10 @@ static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
 {
     uint32_t commands = 0;
     uint32_t lines = 0;
-    for (struct proposal *proposal; (proposal = waiting_first(&proposer->waiting)) != NULL;) {
+    uint64_t now_ms = proposer->env.now_ms(proposer->env.context);
+    flight->submitted_ms = now_ms;
+    for (struct proposal *proposal;
+         (proposal = waiting_next(&proposer->waiting, now_ms)) != NULL;) {
         /* The first proposal is always taken, even if it alone exceeds the limits of an entry. */
         bool fits = commands == 0 ||
                     (lines + proposal->line_count <= proposer->limits.entry_lines &&
@@ -124,7 +139,7 @@ static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
         if (!proposal->cancelled && !fits) {
             break;
         }
-        waiting_take_first(&proposer->waiting);
+        waiting_take(&proposer->waiting, proposal, now_ms);
         if (proposal->cancelled) {
             end_failed(proposal, PROPOSAL_CANCELLED);
         } else {
@@ -132,7 +147,7 @@ static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
             buffer_free(&proposal->data);
             commands += proposal->command_count;
             lines += proposal->line_count;
-            STAILQ_INSERT_TAIL(&flight->proposals, proposal, next);
+            TAILQ_INSERT_TAIL(&flight->proposals, proposal, next);
             if (proposal->ops->reached != NULL) {
                 flight->is_traced = true;
                 proposal->ops->reached(proposal, PROPOSAL_SUBMITTED);
@@ -149,10 +164,10 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     buffer_clear(&proposer->entry);
     ledger_entry_begin(&proposer->entry, &header);
 
-    /* Build the flight in its ring slot, because a STAILQ head cannot be copied. */
+    /* Build the flight in its ring slot, because a TAILQ head cannot be copied. */
     size_t slot = (proposer->flight_head + proposer->flight_count) % LIMIT_INFLIGHT_ENTRIES;
     struct flight *flight = &proposer->flights[slot];
-    STAILQ_INIT(&flight->proposals);
+    TAILQ_INIT(&flight->proposals);
     flight->is_traced = false;
     uint32_t commands = fill_entry(proposer, flight);
     /* An entry without commands is needed only as a tick, or to record outage credit: time without
@@ -162,7 +177,7 @@ static bool submit_one(struct proposer *proposer, struct error *error)
     }
     proposer->tick_wanted = false;
     ledger_entry_finish(&proposer->entry, commands);
-    flight->current = STAILQ_FIRST(&flight->proposals);
+    flight->current = TAILQ_FIRST(&flight->proposals);
     struct entry *entry = entry_new_take(ENTRY_COMMAND, &proposer->entry);
     /* The entry cannot be applied during `submit`, because the log writer must write it first. */
     proposer->flight_count++;
@@ -171,7 +186,7 @@ static bool submit_one(struct proposer *proposer, struct error *error)
 
 bool proposer_flush(struct proposer *proposer, struct error *error)
 {
-    while ((waiting_first(&proposer->waiting) != NULL || proposer->tick_wanted) &&
+    while ((proposer->waiting.commands > 0 || proposer->tick_wanted) &&
            proposer->flight_count < proposer->limits.inflight_entries &&
            proposer->env.can_submit(proposer->env.context)) {
         if (!submit_one(proposer, error)) {
@@ -205,7 +220,7 @@ void proposer_committed(struct proposer *proposer, const struct entry *entry)
         return;
     }
     struct proposal *proposal;
-    STAILQ_FOREACH(proposal, &flight->proposals, next)
+    TAILQ_FOREACH(proposal, &flight->proposals, next)
     {
         if (proposal->ops->reached != NULL) {
             proposal->ops->reached(proposal, PROPOSAL_COMMITTED);
@@ -230,7 +245,11 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
     }
     proposal->results++;
     if (proposal->results == proposal->command_count) {
-        flight->current = STAILQ_NEXT(proposal, next);
+        flight->current = TAILQ_NEXT(proposal, next);
+        if (proposal->cancelled) {
+            waiting_note_timeout(&proposer->waiting, proposal,
+                                 proposer->env.now_ms(proposer->env.context));
+        }
     }
 }
 
@@ -277,11 +296,11 @@ static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
     struct ledger_command_lines scratch = {0};
     struct error error;
     struct proposal *partly_executed = NULL;
-    struct proposal_queue untouched = STAILQ_HEAD_INITIALIZER(untouched);
+    struct proposal_queue untouched = TAILQ_HEAD_INITIALIZER(untouched);
     bool opened = ledger_entry_open(&reader, entry->data, &error);
     assert(opened);
-    for (struct proposal *proposal; (proposal = STAILQ_FIRST(&flight->proposals)) != NULL;) {
-        STAILQ_REMOVE_HEAD(&flight->proposals, next);
+    for (struct proposal *proposal; (proposal = TAILQ_FIRST(&flight->proposals)) != NULL;) {
+        TAILQ_REMOVE(&flight->proposals, proposal, next);
         if (proposal->results == proposal->command_count) {
             uint32_t lines;
             read_commands(&reader, &scratch, proposal->command_count, &lines);
@@ -294,7 +313,7 @@ static void requeue_unexecuted(struct proposer *proposer, struct flight *flight,
             proposal->results = 0;
             partly_executed = proposal;
         } else {
-            STAILQ_INSERT_TAIL(&untouched, proposal, next);
+            TAILQ_INSERT_TAIL(&untouched, proposal, next);
         }
     }
     waiting_return(&proposer->waiting, &untouched);
@@ -310,12 +329,14 @@ void proposer_applied(struct proposer *proposer, const struct entry *entry)
     if (flight == NULL) {
         return;
     }
+    proposer->waiting.flight_ms =
+        proposer->env.now_ms(proposer->env.context) - flight->submitted_ms;
     /* A proposal still awaits results if the entry reached its work limit and skipped commands. */
     if (flight->current != NULL) {
         requeue_unexecuted(proposer, flight, entry);
     }
-    for (struct proposal *proposal; (proposal = STAILQ_FIRST(&flight->proposals)) != NULL;) {
-        STAILQ_REMOVE_HEAD(&flight->proposals, next);
+    for (struct proposal *proposal; (proposal = TAILQ_FIRST(&flight->proposals)) != NULL;) {
+        TAILQ_REMOVE(&flight->proposals, proposal, next);
         proposal->ops->applied(proposal);
     }
     remove_first_flight(proposer);
@@ -323,10 +344,17 @@ void proposer_applied(struct proposer *proposer, const struct entry *entry)
 
 static void fail_queue(struct proposal_queue *queue, enum proposal_failure failure)
 {
-    for (struct proposal *proposal; (proposal = STAILQ_FIRST(queue)) != NULL;) {
-        STAILQ_REMOVE_HEAD(queue, next);
+    for (struct proposal *proposal; (proposal = TAILQ_FIRST(queue)) != NULL;) {
+        TAILQ_REMOVE(queue, proposal, next);
         end_failed(proposal, failure);
     }
+}
+
+void proposer_sweep(struct proposer *proposer)
+{
+    struct proposal_queue cancelled = TAILQ_HEAD_INITIALIZER(cancelled);
+    waiting_sweep(&proposer->waiting, proposer->env.now_ms(proposer->env.context), &cancelled);
+    fail_queue(&cancelled, PROPOSAL_CANCELLED);
 }
 
 void proposer_abandon(struct proposer *proposer)
@@ -337,9 +365,8 @@ void proposer_abandon(struct proposer *proposer)
                    PLANTED(UNKNOWN_AS_FAILED) ? PROPOSAL_NOT_EXECUTED : PROPOSAL_OUTCOME_UNKNOWN);
         remove_first_flight(proposer);
     }
-    for (struct proposal *proposal; (proposal = waiting_first(&proposer->waiting)) != NULL;) {
-        waiting_take_first(&proposer->waiting);
-        end_failed(proposal, PROPOSAL_NOT_EXECUTED);
-    }
+    struct proposal_queue queued = TAILQ_HEAD_INITIALIZER(queued);
+    waiting_clear(&proposer->waiting, &queued);
+    fail_queue(&queued, PROPOSAL_NOT_EXECUTED);
     proposer->tick_wanted = false;
 }

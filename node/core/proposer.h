@@ -31,6 +31,7 @@ struct proposer_env {
      * fatal error. */
     bool (*submit)(void *context, struct entry *entry, uint64_t *index, uint64_t *term,
                    struct error *error);
+    uint64_t (*now_ms)(void *context); /* monotonic */
 };
 
 /* A limit of 0 selects the default in base/limits.h. The owner must keep each proposal within
@@ -55,6 +56,10 @@ void proposer_free(struct proposer *proposer);
 bool proposer_is_full(const struct proposer *proposer, uint32_t caller, size_t bytes);
 /* Returns the number of commands that are waiting to be submitted. */
 size_t proposer_waiting(const struct proposer *proposer);
+/* Returns how many proposals have timed out before they were applied. */
+uint64_t proposer_timeouts(const struct proposer *proposer);
+/* Returns how many proposals were submitted before a skipped one (waiting.h). */
+uint64_t proposer_overtakes(const struct proposer *proposer);
 /* Queues a proposal. Returns false if the queue is full, in which case the proposal stays with its
  * owner. */
 bool proposer_add(struct proposer *proposer, struct proposal *proposal);
@@ -77,6 +82,9 @@ void proposer_result(struct proposer *proposer, uint64_t index, uint64_t term,
  * a result were not executed, because the entry had reached its work limit (ledger_apply). They are
  * queued again for a later entry. */
 void proposer_applied(struct proposer *proposer, const struct entry *entry);
+
+/* Ends the skipped proposals that have been cancelled. Call it several times a second. */
+void proposer_sweep(struct proposer *proposer);
 
 /* Fails all proposals. Called when the node loses leadership or stops. */
 void proposer_abandon(struct proposer *proposer);

@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "base/phrases.h"
 #include "command_reader.h"
+#include "core/proposal.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "json_input.h"
 #include "read_only.h"
@@ -146,6 +147,7 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
     }
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
+    admitted->has_reservation |= proposal_is_reservation(command);
     /* needs_disk_reserve makes the node refuse the call when disk space is low. Commands that
      * revoke access are exempt, and so are settings, which can free space. A LEDGER_BATCH is
      * skipped here, because admit_atomic takes the flag from the commands in the batch. */
@@ -299,6 +301,7 @@ static bool admit_atomic(struct batch *batch, struct bytes message, struct admit
     bool ok = message_read(&reading, descriptor, message, admit_batch_command, batch);
     if (ok) {
         admitted->needs_disk_reserve = members.needs_disk_reserve;
+        admitted->has_reservation = members.has_reservation;
         batch->batch_command.kind = LEDGER_BATCH;
         batch->batch_command.commands =
             (struct ledger_commands){members.command_count, buffer_bytes(&members.encoded)};

@@ -66,6 +66,7 @@ struct admitted {
     /* True if the call must be refused when disk space is low. That is the case unless all its
      * commands only revoke access or change settings. */
     bool needs_disk_reserve;
+    bool has_reservation; /* see struct proposal */
 };
 
 struct admission *admission_new(void);

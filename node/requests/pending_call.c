@@ -170,6 +170,7 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
     if (trace != NULL) {
         call_trace_step(trace, "wait");
     }
+    uint64_t deadline_ms = rpc_call_deadline_ms(call);
     struct pending_command *pending = memory_zalloc(sizeof *pending);
     *pending = (struct pending_command){
         .proposal = {.ops = trace != NULL ? &traced_ops : &ops,
@@ -177,7 +178,9 @@ void pending_call_propose(struct requests *requests, struct rpc_call *call,
                      .command_count = admitted->command_count,
                      .line_count = admitted->line_count,
                      .caller = admitted->queue_key,
-                     .may_use_reserve = !admitted->needs_disk_reserve},
+                     .may_use_reserve = !admitted->needs_disk_reserve,
+                     .has_reservation = admitted->has_reservation,
+                     .deadline_ms = deadline_ms != UINT64_MAX ? deadline_ms : 0},
         .requests = requests,
         .call = call,
         .shape = shape,

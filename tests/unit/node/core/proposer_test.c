@@ -90,6 +90,12 @@ static bool submit(void *context, struct entry *entry, uint64_t *index, uint64_t
     return true;
 }
 
+static uint64_t now_ms(void *context)
+{
+    (void)context;
+    return 1;
+}
+
 static struct proposer *setup_with(const struct proposer_limits *limits)
 {
     for (size_t i = 0; i < MOST_ENTRIES; i++) {
@@ -98,7 +104,7 @@ static struct proposer *setup_with(const struct proposer_limits *limits)
     }
     taking = true;
     last_index = 0;
-    const struct proposer_env env = {NULL, can_submit, stamp, submit};
+    const struct proposer_env env = {NULL, can_submit, stamp, submit, now_ms};
     return proposer_new(&env, limits);
 }
 
@@ -114,20 +120,28 @@ static void flush(struct proposer *proposer)
     assert_true(proposer_flush(proposer, &error));
 }
 
-static bool adds_command_of(struct proposer *proposer, struct call *call, uint32_t caller)
+static bool adds_batch(struct proposer *proposer, struct call *call, uint32_t caller,
+                       uint32_t count)
 {
     *call = (struct call){
-        .proposal = {.ops = &ops, .command_count = 1, .line_count = 1, .caller = caller}};
+        .proposal = {.ops = &ops, .command_count = count, .line_count = count, .caller = caller}};
     struct ledger_command command = {.kind = LEDGER_SET_STOCK,
                                      .sku = BYTES_LITERAL("sku"),
                                      .request_id = BYTES_LITERAL("r"),
                                      .quantity = 1};
-    ledger_command_encode(&call->proposal.data, &command);
+    for (uint32_t i = 0; i < count; i++) {
+        ledger_command_encode(&call->proposal.data, &command);
+    }
     if (!proposer_add(proposer, &call->proposal)) {
         buffer_free(&call->proposal.data);
         return false;
     }
     return true;
+}
+
+static bool adds_command_of(struct proposer *proposer, struct call *call, uint32_t caller)
+{
+    return adds_batch(proposer, call, caller, 1);
 }
 
 static bool adds_command(struct proposer *proposer, struct call *call)
@@ -278,12 +292,7 @@ static void what_was_not_executed_leaves_again(void **state)
     struct call calls[3];
     struct call later;
     commands_with(proposer, &calls[0]);
-    commands_with(proposer, &calls[1]);
-    struct buffer twice = {0};
-    buffer_append_bytes(&twice, buffer_bytes(&calls[1].proposal.data));
-    buffer_append_bytes(&calls[1].proposal.data, buffer_bytes(&twice));
-    buffer_append_bytes(&calls[1].proposal.data, buffer_bytes(&twice));
-    calls[1].proposal.command_count = 3; /* the queue has counted one: nothing is full here */
+    assert_true(adds_batch(proposer, &calls[1], 0, 3));
     commands_with(proposer, &calls[2]);
     flush(proposer);
     assert_int_equal(command_count(1), 5);
@@ -302,7 +311,6 @@ static void what_was_not_executed_leaves_again(void **state)
     proposer_abandon(proposer);
     assert_ended(&calls[1], PROPOSAL_OUTCOME_UNKNOWN);
     assert_ended(&later, PROPOSAL_OUTCOME_UNKNOWN);
-    buffer_free(&twice);
     proposer_free(proposer);
 }
 
@@ -390,16 +398,11 @@ static void what_was_begun_has_an_unknown_outcome(void **state)
     (void)state;
     struct proposer *proposer = setup();
     struct call call;
-    commands_with(proposer, &call);
-    struct buffer twice = {0};
-    buffer_append_bytes(&twice, buffer_bytes(&call.proposal.data));
-    buffer_append_bytes(&call.proposal.data, buffer_bytes(&twice));
-    call.proposal.command_count = 2;
+    assert_true(adds_batch(proposer, &call, 0, 2));
     flush(proposer);
     applied_with(proposer, 1, 1);
     proposer_abandon(proposer); /* it waits, and was not submitted again */
     assert_ended(&call, PROPOSAL_OUTCOME_UNKNOWN);
-    buffer_free(&twice);
     proposer_free(proposer);
 }
 

@@ -470,11 +470,63 @@ static void test_what_orders_ask_for_is_counted(void **state)
     admission_free(admission);
 }
 
+/* Admits an Execute of `first` and a Release. */
+static bool has_reservation(Holdfast__V1__Command *first, bool atomic)
+{
+    Holdfast__V1__ReleaseRequest release = HOLDFAST__V1__RELEASE_REQUEST__INIT;
+    release.order_id = (char *)(uintptr_t)"o-2";
+    Holdfast__V1__Command second = HOLDFAST__V1__COMMAND__INIT;
+    second.command_case = HOLDFAST__V1__COMMAND__COMMAND_RELEASE;
+    second.release = &release;
+    Holdfast__V1__Command *commands[] = {first, &second};
+    Holdfast__V1__ExecuteRequest request = HOLDFAST__V1__EXECUTE_REQUEST__INIT;
+    request.n_commands = 2;
+    request.commands = commands;
+    request.atomic = atomic;
+    request.request_id = (char *)(uintptr_t)(atomic ? "r-1" : "");
+    struct buffer message = pack(&request.base);
+    struct admission *admission = admission_new();
+    struct admitted admitted = {.ledger_version = LEDGER_VERSION};
+    struct error error = {0};
+    if (!admission_execute(admission, buffer_bytes(&message), &admitted, &error)) {
+        fail_msg("refused: %s", error.text);
+    }
+    buffer_free(&admitted.encoded);
+    buffer_free(&message);
+    admission_free(admission);
+    return admitted.has_reservation;
+}
+
+static void test_reserves_and_unforced_sales_are_reservations(void **state)
+{
+    (void)state;
+    Holdfast__V1__Line line = line_of("sku", 1);
+    Holdfast__V1__Line *lines[] = {&line};
+    Holdfast__V1__ReserveRequest reserve = reserve_of(lines, 1);
+    Holdfast__V1__DeductNowRequest sale = HOLDFAST__V1__DEDUCT_NOW_REQUEST__INIT;
+    sale.order_id = reserve.order_id;
+    sale.n_lines = 1;
+    sale.lines = lines;
+    for (int atomic = 0; atomic < 2; atomic++) {
+        Holdfast__V1__Command command = HOLDFAST__V1__COMMAND__INIT;
+        command.command_case = HOLDFAST__V1__COMMAND__COMMAND_RESERVE;
+        command.reserve = &reserve;
+        assert_true(has_reservation(&command, atomic));
+        command.command_case = HOLDFAST__V1__COMMAND__COMMAND_DEDUCT_NOW;
+        command.deduct_now = &sale;
+        sale.force = false;
+        assert_true(has_reservation(&command, atomic));
+        sale.force = true;
+        assert_false(has_reservation(&command, atomic));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_good_reserve_comes_out_as_it_went_in),
         cmocka_unit_test(test_refused_forms),
+        cmocka_unit_test(test_reserves_and_unforced_sales_are_reservations),
         cmocka_unit_test(test_a_command_of_a_later_version_waits_for_it),
         cmocka_unit_test(test_10001_lines),
         cmocka_unit_test(test_bytes_that_protobuf_would_let_pass),
