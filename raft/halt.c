@@ -32,7 +32,7 @@ void replica_end_halt(struct replica *replica)
 bool replica_avoids_leadership(const struct replica *replica)
 {
     return replica->is_halted || replica->stall.fitness.is_state_stalled ||
-           replica_resigned_recently(replica);
+           replica->stall.fitness.has_backlog || replica_resigned_recently(replica);
 }
 
 bool replica_postpones_campaign(const struct replica *replica)

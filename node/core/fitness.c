@@ -205,6 +205,33 @@ uint64_t fitness_commands_stalled_ms(const struct core *core)
     return ms >= stalled_after_ms(core) ? ms : 0;
 }
 
+uint64_t fitness_backlog(const struct core *core)
+{
+    uint64_t applied = core_applied_index(core);
+    uint64_t due = core->fitness.older_commit_index;
+    return applied < due ? due - applied : 0;
+}
+
+/* Returns true if this node has a backlog, and a fit follower has applied more. If all followers
+ * have a backlog, as during an import, the most advanced one thus campaigns without delay. */
+static bool is_behind_another_follower(const struct core *core)
+{
+    uint64_t applied = core_applied_index(core);
+    if (fitness_backlog(core) == 0) {
+        return false;
+    }
+    uint64_t voters[LIMIT_NODES];
+    size_t count = list_voters(core, voters);
+    for (size_t i = 0; i < count; i++) {
+        const struct peer_fitness *report = fitness_of(core, voters[i]);
+        if (voters[i] != core->leader_id && report != NULL && report->condition == PEER_FIT &&
+            report->applied_index > applied) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void send_reports(struct core *core, uint64_t now_ms)
 {
     struct fitness *fitness = &core->fitness;
@@ -241,6 +268,7 @@ void fitness_upkeep(struct core *core)
     track_progress(core, now_ms);
     survey_voters(core, &found);
     found.is_state_stalled = fitness_state_stalled_ms(core) != 0;
+    found.has_backlog = is_behind_another_follower(core);
     replica_set_fitness(core->replica, &found);
     send_reports(core, now_ms);
 }

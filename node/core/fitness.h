@@ -64,6 +64,8 @@ uint64_t fitness_state_stalled_ms(const struct core *core);
 /* Returns how long this leader has applied none of its pending entries, whatever the cause, or 0 if
  * that is less than REPLICA_STALLED_TIMEOUTS. */
 uint64_t fitness_commands_stalled_ms(const struct core *core);
+/* Returns the number of unapplied entries up to older_commit_index. */
+uint64_t fitness_backlog(const struct core *core);
 
 /* Returns the member's current report, or NULL if there is none. */
 const struct peer_fitness *fitness_of(const struct core *core, uint64_t id);

@@ -409,6 +409,9 @@ uint64_t replica_write_ms(const struct replica *replica);
 /* What the owner has concluded from the other members' reports. */
 struct replica_fitness {
     bool is_state_stalled;
+    /* Another voter would serve sooner, because this replica has many entries to apply. It stays
+     * fit, but campaigns last. */
+    bool has_backlog;
     /* The other voters that are connected and fit are a majority of all voters. */
     bool has_fit_quorum;
     uint64_t quorum_write_ms; /* the highest replica_write_ms of the fastest such majority */
