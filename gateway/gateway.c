@@ -24,6 +24,7 @@
 #include "cluster_token.h"
 #include "daemon/log.h"
 #include "daemon/log_file.h"
+#include "daemon/process.h"
 #include "daemon/process_metrics.h"
 #include "daemon/server_certificate.h"
 #include "expiry/checker.h"
@@ -140,13 +141,8 @@ static void publish_health(struct gateway *gateway)
 static void on_probe_result(void *context, hf_verdict verdict, const char *message)
 {
     struct gateway *gateway = context;
-    gateway->is_reachable = verdict == HF_OK;
+    gateway->is_reachable = leader_watch_probed(&gateway->leader, verdict, uv_hrtime() / 1000000);
     gateway->probe_verdict = verdict;
-    if (verdict == HF_UNREACHABLE) {
-        gateway->leader.has_probe_failed = true;
-    } else {
-        leader_watch_answered(&gateway->leader, uv_hrtime() / 1000000);
-    }
     error_set(&gateway->probe_error, "%s", message);
     gateway->has_probe_result = true;
     uv_async_send(&gateway->probed);
@@ -416,6 +412,16 @@ static void on_notice(void *context, const char *text)
     log_info("client", LOG_TEXT("message", text));
 }
 
+/* Raises the limit on open files, and returns how many client connections then fit. */
+static size_t allow_connections(const struct gateway_options *options)
+{
+    /* The expiry check's workers and the payment calls each have that many connections. */
+    size_t own =
+        GATEWAY_OWN_DESCRIPTORS + 2 * options->expiry.concurrency * EXPIRY_DESCRIPTORS_PER_THREAD;
+    process_allow_descriptors(LIMIT_CONNECTIONS + own);
+    return process_connection_limit(own);
+}
+
 static struct rpc_server *open_server(struct gateway *gateway,
                                       const struct gateway_options *options, struct error *error)
 {
@@ -427,6 +433,7 @@ static struct rpc_server *open_server(struct gateway *gateway,
     api_pages_fill(&gateway->pages[1]);
     const struct rpc_server_config config = {
         .address = options->address,
+        .limits.connections = allow_connections(options),
         .methods = methods,
         .method_count = method_count,
         .routes = routes,

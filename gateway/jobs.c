@@ -222,7 +222,8 @@ static void deliver(struct job *job)
         log_operation(job);
     }
     if (job->status == RPC_OK) {
-        if (job->options.consistency == HF_LINEARIZABLE) {
+        bool has_asked_cluster = job->options.timeout_ms != 0; /* set by job_options */
+        if (has_asked_cluster && job->options.consistency == HF_LINEARIZABLE) {
             leader_watch_answered(jobs->owner.leader, clock_ms());
         }
         if (job->http_status != 0) {
@@ -419,6 +420,9 @@ static void on_results(void *user, hf_results *results)
 {
     struct job *job = user;
     job->results = results;
+    if (results->verdict > 0) { /* a refusal, as in a sold-out sale, is an answer too */
+        leader_watch_answered(job->jobs->owner.leader, clock_ms());
+    }
     job_log_warnings(job, results);
     if (order_may_be_repeat(&job->request.command, &results->items[0])) {
         job_continue(job, answer_repeat);

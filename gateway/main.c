@@ -16,7 +16,6 @@
 #include "daemon/option_report.h"
 #include "daemon/process.h"
 #include "daemon/service_manager.h"
-#include "expiry/checker.h"
 #include "gateway.h"
 
 struct daemon {
@@ -125,9 +124,6 @@ int main(int argc, char **argv)
     }
     signal(SIGPIPE, SIG_IGN);
     setenv("UV_THREADPOOL_SIZE", GATEWAY_THREADS, 0);
-    /* The expiry check's workers and the payment calls each have that many connections. */
-    process_allow_descriptors(LIMIT_CONNECTIONS + GATEWAY_OWN_DESCRIPTORS +
-                              2 * options.expiry.concurrency * EXPIRY_DESCRIPTORS_PER_THREAD);
     run(&options, argc, argv);
     log_file_flush();
     gateway_options_free(&options);

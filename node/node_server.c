@@ -1,8 +1,8 @@
 /* node_server.c - opens the RPC server on the client port, and handles its callbacks. */
 #include <inttypes.h>
 #include <stdio.h>
-#include <sys/resource.h>
 
+#include "daemon/process.h"
 #include "fatal.h"
 #include "node_internal.h"
 #include "requests/call_limits.h"
@@ -76,22 +76,6 @@ void node_set_tracing(struct node *node)
     rpc_server_set_tracing(node->server, tracer_is_on(node->traces.tracer));
 }
 
-/* Returns how many clients fit into the limit on open files. A node that cannot open a file of its
- * own must stop, so it keeps NODE_OWN_DESCRIPTORS, or three quarters of a small limit. */
-static size_t connection_limit(void)
-{
-    struct rlimit files;
-    if (getrlimit(RLIMIT_NOFILE, &files) != 0 ||
-        files.rlim_cur >= LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS) {
-        return LIMIT_CONNECTIONS;
-    }
-    size_t own = files.rlim_cur / 4 * 3;
-    size_t connections = files.rlim_cur - (own < NODE_OWN_DESCRIPTORS ? own : NODE_OWN_DESCRIPTORS);
-    log_warning("descriptors", LOG_NUMBER("connections", connections),
-                LOG_TEXT("message", "lowered the maximum number of client connections to fit"));
-    return connections;
-}
-
 bool node_open_server(struct node *node, struct error *error)
 {
     static const struct rpc_call_tracer call_tracer = {begin_trace, call_trace_returned,
@@ -106,7 +90,7 @@ bool node_open_server(struct node *node, struct error *error)
         .pages = node->pages.list,
         .page_count = node->pages.count,
         .limits.call_bytes = node->options->memory.calls,
-        .limits.connections = connection_limit(),
+        .limits.connections = process_connection_limit(NODE_OWN_DESCRIPTORS),
         .needs = json_needs,
         .host_names = node->options->host_names,
         .host_names_option = "--host-names",

@@ -7,7 +7,10 @@
 static void on_result(void *user, hf_health *health)
 {
     struct commands_probe *probe = user;
-    probe->has_succeeded = health->verdict == HF_OK;
+    /* A probe also times out under overload. The gateway's health probe detects an outage. */
+    if (health->verdict != HF_UNREACHABLE) {
+        probe->has_succeeded = health->verdict == HF_OK;
+    }
     probe->is_in_flight = false;
     hf_free(health);
 }

@@ -6,6 +6,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include "base/limits.h"
 #include "daemon/log.h"
 
 static void on_signals(uv_poll_t *handle, int status, int events)
@@ -61,4 +62,18 @@ void process_allow_descriptors(uint64_t wanted)
                     LOG_TEXT("message", "the open file limit is too low for the maximum number of "
                                         "client connections; raise it (ulimit -n)"));
     }
+}
+
+size_t process_connection_limit(size_t own_descriptors)
+{
+    struct rlimit files;
+    if (getrlimit(RLIMIT_NOFILE, &files) != 0 ||
+        files.rlim_cur >= LIMIT_CONNECTIONS + own_descriptors) {
+        return LIMIT_CONNECTIONS;
+    }
+    size_t max_kept = files.rlim_cur / 4 * 3;
+    size_t connections = files.rlim_cur - (max_kept < own_descriptors ? max_kept : own_descriptors);
+    log_warning("descriptors", LOG_NUMBER("connections", connections),
+                LOG_TEXT("message", "lowered the maximum number of client connections to fit"));
+    return connections;
 }

@@ -96,6 +96,7 @@ spec:
           readinessProbe:
             httpGet: {path: /health, port: clients, scheme: {{ empty $gateway.tlsSecret | ternary "HTTP" "HTTPS" }}}
             periodSeconds: 2
+            timeoutSeconds: 5
           livenessProbe:
             tcpSocket: {port: clients}
             periodSeconds: 10

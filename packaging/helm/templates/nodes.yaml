@@ -110,6 +110,7 @@ spec:
               # Keeps the disruption budget from counting a standby in place of a voter. Earlier images ignore it.
               httpHeaders: [{name: Holdfast-Health-Service, value: quorum}]
             periodSeconds: 2
+            timeoutSeconds: 5
           # A node does not listen until it has read its log. Allow ten minutes for that.
           startupProbe:
             tcpSocket: {port: clients}

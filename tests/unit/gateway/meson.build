@@ -1,5 +1,5 @@
 # What needs neither cluster nor broker; tests/gateway has the rest.
-foreach name : ['broker_address', 'event_reader', 'expiry', 'kafka', 'outage', 'rocketmq_message', 'rocketmq_route']
+foreach name : ['broker_address', 'event_reader', 'expiry', 'kafka', 'leader_watch', 'outage', 'rocketmq_message', 'rocketmq_route']
   test('gateway-' + name,
     executable('gateway-' + name + '-test', name + '_test.c', dependencies: [gateway_dep, cmocka], include_directories: test_support),
     suite: name == 'kafka' ? 'gateway' : ['gateway', 'asan'], protocol: 'tap', env: ['CMOCKA_MESSAGE_OUTPUT=TAP'], timeout: 60)

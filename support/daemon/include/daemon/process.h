@@ -25,5 +25,8 @@ void signals_close(struct signals *signals);
 /* Raises the limit on open files toward `wanted`, because a login shell usually allows only 1,024.
  * Logs a warning if the hard limit is lower than `wanted`. */
 void process_allow_descriptors(uint64_t wanted);
+/* Returns how many client connections fit into the limit on open files. A server cannot work
+ * without its own files, so it keeps `own_descriptors`, or three quarters of a small limit. */
+size_t process_connection_limit(size_t own_descriptors);
 
 #endif
