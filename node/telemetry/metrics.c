@@ -405,6 +405,18 @@ static void write_queues(const struct metrics *metrics, struct metrics_text *tex
                  proposer_waiting(core->proposer));
     metric_gauge(text, "holdfast_waiting_commands_limit", "Maximum number of pending commands.",
                  LIMIT_WAITING_COMMANDS);
+    metric_counter(
+        text, "holdfast_queue_timeouts_total",
+        "Calls that timed out while they waited for this leader to apply their commands.",
+        proposer_timeouts(core->proposer));
+    metric_counter(
+        text, "holdfast_queue_overtakes_total",
+        "Calls that an overloaded leader served before an older reservation of the same caller.",
+        proposer_overtakes(core->proposer));
+    metric_gauge(text, "holdfast_apply_backlog_entries",
+                 "Entries that were committed about a second ago or earlier, and that this node "
+                 "has not applied.",
+                 fitness_backlog(core));
     metric_gauge(text, "holdfast_waiting_reads", "Reads waiting for a response.",
                  reads_waiting(core->reads));
     metric_gauge(text, "holdfast_waiting_reads_limit", "Maximum number of pending reads.",

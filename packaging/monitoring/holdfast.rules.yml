@@ -361,6 +361,33 @@ groups:
           summary: "{{ $labels.instance }} is rejecting calls because it is overloaded"
           description: "The load exceeds the node's capacity, or its disk is nearly full. Clients back off and retry."
 
+      - alert: HoldfastQueueTimeouts
+        expr: increase(holdfast_queue_timeouts_total[10m]) > 20
+        labels: {severity: warning}
+        annotations:
+          summary: "calls time out in the command queue of {{ $labels.instance }}"
+          description: "Commands arrive faster than the leader executes them. Limit the callers' calls in flight."
+
+      - alert: HoldfastApplyBacklog
+        expr: holdfast_apply_backlog_entries > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a backlog of {{ $value }} unapplied entries"
+          description: >-
+            If it becomes the leader, orders wait until it has applied them. Compare its processor and disk with those
+            of the other nodes.
+
+      - alert: HoldfastManyConnections
+        expr: holdfast_connections / holdfast_connections_limit >= 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its client connections"
+          description: >-
+            At the limit, it refuses new callers and health checks. Look for a client that leaks connections, and check
+            the limit on open files.
+
       # Only statuses that a server causes. Refused commands, invalid requests and overload do not count.
       - alert: HoldfastErrorRate
         expr: >-
