@@ -19,6 +19,7 @@ foreach name, each : {
     'mixed_shelf': {'command': [files('test_mixed.py'), 'shelf', '1m'], 'timeout': 960, 'suites': ['full']},
     'client_port': {'command': files('test_client_port.py'), 'timeout': 900, 'suites': ['full']},
     'corruption': {'command': files('test_corruption.py'), 'timeout': 960, 'suites': ['full']},
+    'overload': {'command': [files('test_overload.py'), holdfastd_slow_leader], 'timeout': 960, 'suites': ['full']},
     'progress': {'command': files('test_progress.py'), 'timeout': 1800, 'suites': ['full']},
     'runner': {'command': files('test_runner.py'), 'timeout': 900, 'suites': ['full']},
     'sale': {'command': files('test_sale.py'), 'timeout': 1800, 'suites': ['full']},
@@ -29,7 +30,7 @@ foreach name, each : {
     continue
   endif
   # These runs need most of the machine to reach their rate. Beside other tests they would be extended many times.
-  alone = name.startswith('mixed') or name in ['client_port', 'corruption', 'progress', 'sale']
+  alone = name.startswith('mixed') or name in ['client_port', 'corruption', 'overload', 'progress', 'sale']
   test('chaos_' + name, python, args: each['command'], suite: ['chaos', 'integration'] + each['suites'], env: chaos_environment,
     depends: [chaos, recheck, holdfastd, name in ['runner', 'progress', 'planted', 'sale', 'max_age'] ? holdfastd_planted : [], disk_faults], timeout: each['timeout'],
     is_parallel: not alone, priority: alone ? 2 : 1)

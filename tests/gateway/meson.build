@@ -19,12 +19,13 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 # These install and start a real broker. They run only in the full suite, one at a time.
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq', 'rocketmq_pair']
 # The gate runs these. All others are in the suite 'full'.
-gateway_gate = ['broker_options', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
+gateway_gate = ['broker_options', 'capacity', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
   'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'rocketmq_start', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
     ['broker_options', 10],
+    ['capacity', 300],
     ['door', 120],
     ['expiry_check', 180],
     ['expiry_faults', 240],

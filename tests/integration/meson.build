@@ -37,6 +37,8 @@ gate_environment = environment(integration_variables + {'HOLDFAST_MIN_ELECTION_T
 spoil_state = executable('spoil_state', 'spoil_state.c', dependencies: [base_dep, ledger_dep, rocksdb])
 # A release that does not exist yet, whose clock can be set.
 holdfastd_next = executable('holdfastd-next', node_main, 'next_build.c', dependencies: node_dep)
+holdfastd_slow_leader = executable('holdfastd-slow-leader', node_main, 'slow_leader.c', dependencies: node_dep,
+  link_args: '-Wl,--wrap=proposer_new,--wrap=proposer_add,--wrap=proposer_applied,--wrap=proposer_abandon')
 
 # Consumers of the ledger's events, to be killed.
 watchers = executable('watchers', 'watchers.c', dependencies: [client_dep, threads])
@@ -220,6 +222,7 @@ foreach each : [
     ['status_headline', 180, 1],
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],
+    ['flash_sale_load', 600, 0],
   ]
   if each[0] in not_sanitized
     continue
@@ -236,7 +239,7 @@ foreach each : [
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
       suite: suites,
       env: in_gate ? gate_environment : integration_environment,
-      depends: integration_programs + (in_gate ? [] : [run_workload, recheck, order_example, order_example_static, spoil_state, watchers, crowd]),
+      depends: integration_programs + (in_gate ? [] : [run_workload, recheck, order_example, order_example_static, spoil_state, watchers, crowd, holdfastd_slow_leader]),
       timeout: each[1],
       is_parallel: each[2] > 0,
       priority: each[2] > 0 ? 0 : -1)

@@ -71,8 +71,14 @@ static void attempt(void *owner, void *object, uint64_t value)
     bool is_struck = sim_random_chance(random, STRUCK_PERMILLE);
     if (leader == NULL) {
         world_was_idle(handovers->world);
-    } else if (sim_node_hand_over(leader, to) && is_struck) {
-        strike(handovers, leader, to);
+    } else if (sim_node_hand_over(leader, to)) {
+        if (leader->is_up && proposer_overtakes(leader->core.proposer) > 0 &&
+            proposer_waiting(leader->core.proposer) > 0) {
+            world_count(handovers->world, STAT_OVERLOADED_TRANSFERS);
+        }
+        if (is_struck) {
+            strike(handovers, leader, to);
+        }
     }
     attempt_after(handovers, gap_us);
 }

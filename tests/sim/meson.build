@@ -49,6 +49,7 @@ sim_runs = {
   'held_up': ['--seed', '870001', '--seeds', sanitized ? '10' : '100', '--climate', 'held-up'],
   'shelf': ['--seed', '890001', '--seeds', sanitized ? '10' : '100', '--climate', 'shelf'] + (sanitized ? [] : ['--complete']),
   'flash_sale': ['--seed', '920001', '--seeds', sanitized ? '10' : '100', '--climate', 'flash-sale'] + (sanitized ? [] : ['--complete']),
+  'overload': ['--seed', '1960001', '--seeds', sanitized ? '10' : '100', '--climate', 'overload'] + (sanitized ? [] : ['--complete']),
   'lots': ['--seed', '930001', '--seeds', sanitized ? '10' : '100', '--climate', 'lots'] + (sanitized ? [] : ['--complete']),
   'damage': ['--seed', '880001', '--seeds', sanitized ? '10' : '100', '--climate', 'damage'] + (sanitized ? [] : ['--complete']),
   'lost_tails': ['--seed', '910001', '--seeds', sanitized ? '10' : '100', '--climate', 'lost-tails'] + (sanitized ? [] : ['--complete']),

@@ -351,6 +351,9 @@ static void arrive(void *owner, void *object, uint64_t life)
         answer(operation);
         return;
     }
+    if (operation->timeout_ms != 0 && node->is_up) {
+        operation->proposal.deadline_ms = core_now_ms(&node->core) + operation->timeout_ms;
+    }
     operation->is_with_core = true;
     bool taken = operation->is_read ? sim_node_read(node, &operation->read)
                                     : sim_node_propose(node, &operation->proposal);
@@ -382,6 +385,7 @@ static void encode(struct operation *operation, struct request *request)
         ledger_command_encode(data, &command);
         checks_asked(checks, operation->numbers[i],
                      bytes_of(data->data + begin, data->len - begin));
+        operation->proposal.has_reservation |= proposal_is_reservation(&command);
         lines += ledger_command_weight(&command);
     }
     operation->shelf_stat = flash_sale_stat(&request->commands[0]);

@@ -59,6 +59,7 @@ struct operation {
     bool is_over; /* nothing will come of it, and somebody waits all the same */
     enum outcome outcome;
     uint64_t asked_at_us;
+    uint64_t timeout_ms; /* sent to the node; 0: none */
     uint64_t ended_at_us;
     /* NULL: nobody waits */
     void (*heard)(void *context, struct operation *operation);

@@ -431,6 +431,17 @@ static void bend_to_held_up(struct plan *plan, struct random *random)
     plan->change_gap_us = 0;
 }
 
+/* A crowd with short deadlines waits for one small entry at a time, while the leadership moves. */
+static void bend_to_overload(struct plan *plan, struct random *random)
+{
+    draw_crowd(plan, random);
+    plan->proposer_limits.inflight_entries = 1;
+    plan->proposer_limits.entry_lines = between_magnitudes(random, 1, 16);
+    plan->client_timeout_us = between_magnitudes(random, 20000, 200000);
+    plan->sends_deadlines = true;
+    plan->handover_gap_us = between_magnitudes(random, 200000, 1000000);
+}
+
 /* Without spare machines: what a climate is for does not go together with them. */
 static void keep_members(struct plan *plan)
 {
@@ -568,6 +579,9 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
     case CLIMATE_CLONES:
         keep_sound_voters(plan);
         plan->has_clones = true;
+        break;
+    case CLIMATE_OVERLOAD:
+        bend_to_overload(plan, random);
         break;
     case CLIMATE_SHELF:
         plan->has_erp = true;

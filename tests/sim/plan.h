@@ -70,6 +70,7 @@ static inline const char *fault_name(uint64_t fault)
     X(LOW_DISKS, "low-disks")                                                                      \
     X(REPLACEMENTS, "replacements")                                                                \
     X(FLASH_SALE, "flash-sale")                                                                    \
+    X(OVERLOAD, "overload")                                                                        \
     X(SHELF, "shelf")                                                                              \
     X(DAMAGE, "damage")                                                                            \
     X(LOST_TAILS, "lost-tails")                                                                    \
@@ -144,6 +145,7 @@ struct plan {
     /* clients */
     uint64_t think_us; /* between two requests of one client, on average */
     uint64_t client_timeout_us;
+    bool sends_deadlines; /* nodes learn that timeout, and each call is cancelled when it ends */
     unsigned client_loss_permille; /* of requests and of replies */
     unsigned held_up_permille;     /* of requests; 0: none. Then all commands have request ids */
     uint64_t held_up_us;           /* for how long, at most */

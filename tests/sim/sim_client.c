@@ -61,7 +61,8 @@ static void time_out(void *owner, void *object, uint64_t value)
         world_was_idle(world_of(client));
         return;
     }
-    operation_forget(client->current, sim_random_chance(&world_of(client)->random, 400));
+    operation_forget(client->current, client->all->plan->sends_deadlines ||
+                                          sim_random_chance(&world_of(client)->random, 400));
     client->current = NULL;
     client->is_in_doubt = true;
     ask_again(client);
@@ -104,6 +105,9 @@ static void step(void *owner, void *object, uint64_t value)
     }
     client->current = operation_ask(&all->operations, &client->request,
                                     &all->operations.nodes[client->node], is_retry, heard, client);
+    if (all->plan->sends_deadlines) {
+        client->current->timeout_ms = all->plan->client_timeout_us / 1000;
+    }
     world_after(world_of(client), all->plan->client_timeout_us, time_out, client, NULL,
                 ++client->asked);
 }

@@ -114,6 +114,9 @@ static void count_life(struct sim_node *node)
         return; /* it has not got so far */
     }
     replica_status_get(node->core.replica, &status);
+    if (node->core.proposer != NULL) {
+        counts[STAT_OVERTAKES] += proposer_overtakes(node->core.proposer);
+    }
     counts[STAT_EVICTED] += status.evicted_count;
     counts[STAT_DROPPED] += status.dropped_count;
     counts[STAT_SPLIT] += status.split_count;

@@ -58,6 +58,8 @@
     X(REPLAYED, "retries found executed", true)                                                    \
     X(KEPT_REFUSALS, "refusals of orders repeated", false)                                         \
     X(HELD_UP, "requests held up on their way", false)                                             \
+    X(OVERTAKES, "served before a skipped call", false)                                            \
+    X(OVERLOADED_TRANSFERS, "transfers with a queue, after skipping", false)                       \
     X(CANCELLED, "cancelled while they waited", true)                                              \
     X(AUDITS, "audits", true)                                                                      \
     X(QUEUE_FULL, "proposals refused by a full queue", true)                                       \
@@ -198,6 +200,8 @@
     X("lots", LOT_OBSERVATIONS)                                                                    \
     X("lots", LOT_MOVEMENTS)                                                                       \
     X("lots", PINS)                                                                                \
+    X("overload", OVERTAKES)                                                                       \
+    X("overload", OVERLOADED_TRANSFERS)                                                            \
     X("flash-sale", QUOTAS)                                                                        \
     X("flash-sale", SCHEDULED_QUOTAS)                                                              \
     X("flash-sale", CHANNEL_ORDERS)                                                                \

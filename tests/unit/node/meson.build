@@ -3,7 +3,7 @@ foreach path : [
     'answer_first', 'bulk_sender',
     'config/config_file', 'config/data_path', 'config/memory_plan', 'config/options',
     'core/contacts', 'core/digests', 'core/ledger_clock', 'core/proposer', 'core/reads', 'core/registrations',
-    'core/wall_clocks',
+    'core/overload', 'core/waiting', 'core/wall_clocks',
     'query/view_breaks',
     'recovery_advice', 'refusals',
     'requests/admission', 'requests/json_needs', 'requests/result_reply', 'requests/results',
@@ -42,7 +42,7 @@ test('node-ledger-kill',
 # A few cores in one process, without a loop.
 core_world = static_library('core_world', 'core_snapshot_world.c', 'core_world.c',
   dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support)
-foreach name : ['backups', 'snapshots', 'fetching', 'installing', 'repair', 'repair_space', 'slow_work', 'leadership', 'log_tail']
+foreach name : ['backups', 'snapshots', 'fetching', 'installing', 'repair', 'repair_space', 'slow_work', 'leadership', 'log_tail', 'overload']
   test('node-core-' + name,
     executable('node-core-' + name + '-test', 'core/core_' + name + '_test.c', link_with: core_world,
       dependencies: [in_memory_dep, node_core_dep, cmocka], include_directories: test_support),

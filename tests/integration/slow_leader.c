@@ -1,0 +1,87 @@
+/*
+ * slow_leader.c - linked into holdfastd-slow-leader, a node that a small load can overload.
+ *
+ * SLOW_LEADER_LINE_US  The leader sleeps this long for each line that it applies.
+ * SLOW_LEADER_FIFO     If 1, the leader never skips a reservation. This is the benchmark's control.
+ *
+ * A node that stops leading logs the event `queue`, so that a test can see that it was skipping.
+ */
+#include <stdlib.h>
+#include <time.h>
+
+#include "core/core.h"
+#include "daemon/log.h"
+
+/* The longest sleep for an entry of small commands. Heartbeats wait meanwhile. */
+#define ENTRY_US 25000
+
+__typeof__(proposer_new) __real_proposer_new, __wrap_proposer_new;
+__typeof__(proposer_add) __real_proposer_add, __wrap_proposer_add;
+__typeof__(proposer_applied) __real_proposer_applied, __wrap_proposer_applied;
+__typeof__(proposer_abandon) __real_proposer_abandon, __wrap_proposer_abandon;
+
+static const struct core *own_core;
+static long line_us;
+static bool is_fifo;
+
+static long variable(const char *name)
+{
+    const char *text = getenv(name);
+    return text != NULL ? strtol(text, NULL, 10) : 0;
+}
+
+struct proposer *__wrap_proposer_new(const struct proposer_env *env,
+                                     const struct proposer_limits *limits)
+{
+    own_core = env->context;
+    line_us = variable("SLOW_LEADER_LINE_US");
+    is_fifo = variable("SLOW_LEADER_FIFO") == 1;
+    struct proposer_limits scaled = *limits;
+    if (line_us > ENTRY_US / TARGET_ENTRY_LINES) {
+        scaled.entry_lines = (size_t)(ENTRY_US / line_us) + 1;
+    }
+    return __real_proposer_new(env, &scaled);
+}
+
+bool __wrap_proposer_add(struct proposer *proposer, struct proposal *proposal)
+{
+    proposal->has_reservation &= !is_fifo;
+    return __real_proposer_add(proposer, proposal);
+}
+
+static long count_lines(const struct entry *entry)
+{
+    struct ledger_entry_reader reader;
+    struct ledger_command_lines scratch = {0};
+    struct ledger_command command;
+    struct error error;
+    long lines = 0;
+    if (!ledger_entry_open(&reader, entry->data, &error)) {
+        log_fatal("queue", error.text);
+    }
+    while (reader.rest.len > 0) {
+        if (!ledger_entry_next(&reader, &command, &scratch, &error)) {
+            log_fatal("queue", error.text);
+        }
+        lines += ledger_command_weight(&command);
+    }
+    ledger_command_lines_free(&scratch);
+    return lines;
+}
+
+void __wrap_proposer_applied(struct proposer *proposer, const struct entry *entry)
+{
+    if (line_us > 0 && entry->type == ENTRY_COMMAND && core_is_caught_up_leader(own_core)) {
+        long us = line_us * count_lines(entry);
+        nanosleep(&(struct timespec){us / 1000000, us % 1000000 * 1000}, NULL);
+    }
+    __real_proposer_applied(proposer, entry);
+}
+
+void __wrap_proposer_abandon(struct proposer *proposer)
+{
+    if (proposer_waiting(proposer) > 0) {
+        log_info("queue", LOG_NUMBER("overtakes", proposer_overtakes(proposer)));
+    }
+    __real_proposer_abandon(proposer);
+}
