@@ -1,0 +1,3 @@
+module holdfast/bench/buyers
+
+go 1.19
