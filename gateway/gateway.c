@@ -416,8 +416,8 @@ static void on_notice(void *context, const char *text)
 static size_t allow_connections(const struct gateway_options *options)
 {
     /* The expiry check's workers and the payment calls each have that many connections. */
-    size_t own =
-        GATEWAY_OWN_DESCRIPTORS + 2 * options->expiry.concurrency * EXPIRY_DESCRIPTORS_PER_THREAD;
+    size_t askers = options->expiry.url != NULL ? 2 * options->expiry.concurrency : 0;
+    size_t own = GATEWAY_OWN_DESCRIPTORS + askers * EXPIRY_DESCRIPTORS_PER_THREAD;
     process_allow_descriptors(LIMIT_CONNECTIONS + own);
     return process_connection_limit(own);
 }
