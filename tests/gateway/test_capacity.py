@@ -1,13 +1,22 @@
 #!/usr/bin/python3
 """A gateway reports its true connection limit, and only the cluster's answers keep it healthy."""
 
+import concurrent.futures
 import socket
+import time
 
 import gateways  # first: it finds grpcio and the stubs
 
 # isort: split
+import grpc
 import harness
+import product_service_pb2
+import product_service_pb2_grpc
+import test_mode
+from holdfast.v1 import ledger_pb2, ledger_pb2_grpc
 from test_flash_sale_load import metric
+
+from cluster import new_address
 
 
 class Capacity(harness.TestCase):
@@ -25,7 +34,7 @@ class Capacity(harness.TestCase):
     def test_the_connection_limit_fits_into_the_open_files(self):
         gateway = self.start(launcher=["prlimit", "--nofile=1024"])
         limit = metric(gateway.address, "holdfast_connections_limit")
-        self.assertIn(limit, range(512, 1024 - 32))
+        self.assertEqual(limit, 960)
         host, port = gateway.address.split(":")
         for _ in range(limit - 8):
             self.enterContext(socket.create_connection((host, port), harness.seconds(10)))
@@ -46,6 +55,46 @@ class Capacity(harness.TestCase):
             return not gateway.serving()
 
         harness.wait_until(is_unhealthy, "the gateway stays healthy without a cluster", 20)
+
+
+class SoldOutNode(ledger_pb2_grpc.LedgerServicer):
+    """Refuses every order. While it is busy, it answers no probe."""
+
+    is_busy = False
+
+    def Reserve(self, request, context):
+        return ledger_pb2.CommandResult(verdict=ledger_pb2.INSUFFICIENT_STOCK)
+
+    def GetStock(self, request, context):
+        if self.is_busy:
+            context.abort(grpc.StatusCode.DEADLINE_EXCEEDED, "")
+        return ledger_pb2.GetStockResponse(verdict=ledger_pb2.SKU_NOT_FOUND)
+
+    def BatchGetStock(self, request, context):
+        return ledger_pb2.BatchGetStockResponse(stocks=[self.GetStock(key, context) for key in request.keys])
+
+
+class LostProbes(harness.TestCase):
+    @test_mode.timing
+    def test_the_refusals_of_a_sold_out_sale_keep_it_healthy(self):
+        node, address = SoldOutNode(), new_address()
+        server = grpc.server(concurrent.futures.ThreadPoolExecutor(4))
+        ledger_pb2_grpc.add_LedgerServicer_to_server(node, server)
+        server.add_insecure_port(address)
+        server.start()
+        self.addCleanup(server.stop, 0)
+        gateway = gateways.Gateway(address)
+        self.addCleanup(gateway.stop)
+        gateway.start()
+        gateway.wait_ready()
+        reserve = product_service_pb2_grpc.InventoryServiceStub(gateway.channel).ReserveInventory
+        order = product_service_pb2.ReserveInventoryRequest(product_id="1", quantity=1, order_id="order")
+        node.is_busy = True
+        for _ in range(60):
+            self.assertEqual(reserve.future(order).code(), grpc.StatusCode.FAILED_PRECONDITION)
+            self.assertTrue(gateway.serving())
+            time.sleep(0.1)
+        harness.wait_until(lambda: not gateway.serving(), "the gateway stays healthy without any answer", 20)
 
 
 if __name__ == "__main__":
