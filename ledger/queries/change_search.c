@@ -15,8 +15,12 @@
 #include <stdlib.h>
 
 #include "base/codec.h"
+#include "queries/change_batch.h"
 
 enum { CHANGE_CURSOR = 'c' };
+/* Loading a row costs as much as reading this many CHANGES records, or skipping this many changes.
+ */
+enum { RECORDS_PER_ROW = 5, SKIPPED_PER_ROW = 100 };
 
 /* A time range to search: from_ms <= time < to_ms. */
 struct span {
@@ -143,16 +147,28 @@ static bool collect_spans(struct history_search *search, struct spans *spans)
 
 /* ---- searching one span ---- */
 
-static bool visit_change(void *context, struct bytes sku, uint32_t warehouse,
-                         const struct history_record *row)
+/* Returns false on error. */
+static bool examine_batch(struct span_search *in, struct change_batch *batch)
 {
-    struct span_search *in = context;
-    in->is_past_span = row->time_ms < in->span.from_ms || row->time_ms >= in->span.to_ms;
-    if (in->is_past_span) {
-        return false;
+    struct history_search *search = in->search;
+    uint32_t skipping_cost = batch->records / RECORDS_PER_ROW + batch->skipped / SKIPPED_PER_ROW;
+    struct change change;
+    struct history_record row;
+    while (change_batch_next(batch, &change)) {
+        if (!ledger_load_change(search->ledger, &change, &row, search->error)) {
+            return false;
+        }
+        in->is_past_span = row.time_ms < in->span.from_ms || row.time_ms >= in->span.to_ms;
+        if (in->is_past_span) {
+            return true;
+        }
+        set_cursor(search->next_cursor, &row);
+        if (!ledger_search_examine_row(search, change.level, &row)) {
+            return true;
+        }
     }
-    set_cursor(in->search->next_cursor, row);
-    return ledger_search_examine_row(in->search, (struct stock_key){sku, warehouse}, row);
+    search->examined += skipping_cost;
+    return true;
 }
 
 static bool must_stop(const struct history_search *search)
@@ -188,24 +204,20 @@ static bool search_span(struct history_search *search, struct span span,
                         const struct change_cursor *cursor)
 {
     struct span_search in = {search, span, false};
-    struct ledger_position at;
-    if (!find_start(&in, cursor, &at)) {
-        return false;
-    }
-    /* The change feed stores its rows in batches, and each iteration lists one batch. An iteration
-     * that examines no row has reached the end of the feed. */
-    uint32_t examined_before;
-    do {
-        examined_before = search->examined;
-        bool ok =
-            search->filter->newest_first
-                ? ledger_list_changes_back(search->ledger, &at, visit_change, &in, search->error)
-                : ledger_list_changes(search->ledger, &at, visit_change, &in, search->error);
-        if (!ok) {
-            return false;
+    const struct ledger_history_filter *filter = search->filter;
+    /* An order's spans are short, and skipping would run far past their ends. */
+    struct change_batch batch = {.warehouse = filter->order_id.len == 0 ? filter->warehouse : 0,
+                                 .newest_first = filter->newest_first};
+    bool ok = find_start(&in, cursor, &batch.at);
+    while (ok && !in.is_past_span && !must_stop(search)) {
+        ok = change_batch_read(search->ledger, &batch, search->error);
+        if (!ok || batch.selected.len == 0) {
+            break;
         }
-    } while (search->examined > examined_before && !in.is_past_span && !must_stop(search));
-    return true;
+        ok = examine_batch(&in, &batch);
+    }
+    buffer_free(&batch.selected);
+    return ok;
 }
 
 /* ---- searching all spans ---- */

@@ -303,67 +303,6 @@ bool ledger_list_change_refs(struct ledger *ledger, struct ledger_position *at,
     return ok;
 }
 
-/* ---- reading backwards ---- */
-
-/* Visits the record's changes before *at, newest first. A record can only be parsed forwards, so
- * the references are collected before their rows are loaded. */
-static bool visit_record_back(struct ledger *ledger, struct bytes record,
-                              struct ledger_position *at, ledger_change_visit visit, void *context,
-                              bool *has_rows, struct error *error)
-{
-    struct change_reader reader = change_reader_of(record);
-    struct change changes[LIMIT_CHANGES_PER_RECORD];
-    struct change change;
-    struct history_record row;
-    uint32_t count = 0;
-    while (count < LIMIT_CHANGES_PER_RECORD && ledger_read_change(&reader, &change) &&
-           ledger_position_is_before(change.at, *at)) {
-        changes[count++] = change;
-    }
-    *has_rows = count > 0;
-    if (reader.in.failed) {
-        return ledger_contradiction(error, "the changes before index %" PRIu64 " are damaged",
-                                    at->index);
-    }
-    while (count > 0) {
-        count--;
-        if (!ledger_load_change(ledger, &changes[count], &row, error)) {
-            return false;
-        }
-        *at = changes[count].at;
-        if (!visit(context, changes[count].level.sku, changes[count].level.warehouse, &row)) {
-            return true;
-        }
-    }
-    return true;
-}
-
-bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
-                              ledger_change_visit visit, void *context, struct error *error)
-{
-    struct buffer record = {0};
-    bool has_rows = false;
-    /* Try the record that contains the position first. If it has no earlier change, read the
-     * previous record. */
-    bool ok =
-        find_record(ledger, at, &record, error) &&
-        visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &has_rows, error);
-    if (ok && !has_rows) {
-        struct ledger_position first = first_position(ledger);
-        struct ledger_key from;
-        ledger_key_changes(&from, first.index, first.sub);
-        struct ledger_key to;
-        ledger_key_changes(&to, at->index, at->sub);
-        buffer_clear(&record);
-        ok = ledger->store.ops->scan_back(ledger->store.store, LEDGER_KIND_CHANGES,
-                                          ledger_key_bytes(&from), ledger_key_bytes(&to),
-                                          copy_record, &record, error) &&
-             visit_record_back(ledger, buffer_bytes(&record), at, visit, context, &has_rows, error);
-    }
-    buffer_free(&record);
-    return ok;
-}
-
 /* ---- reading changes with their history rows ---- */
 
 struct row_visit {

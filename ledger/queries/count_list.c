@@ -14,6 +14,7 @@
 #include "commands/stock/stock.h"
 #include "ledger/extent.h"
 #include "ledger/lot_queries.h"
+#include "queries/level_walk.h"
 #include "records/store_access.h"
 
 /* The first byte of a cursor, which identifies the kind of list. */
@@ -160,9 +161,9 @@ struct line_list {
     struct bytes count_id;
     struct count_record count;
     enum ledger_count_lines which;
-    bool scans_stock_levels; /* scan stock levels instead of count lines */
-    struct buffer skus;      /* the current batch; each SKU has a u16 length prefix */
-    struct buffer last;      /* the last SKU examined */
+    struct level_walk walk; /* finds the uncounted SKUs of a whole warehouse */
+    struct buffer skus;     /* the current batch; each SKU has a u16 length prefix */
+    struct buffer last;     /* the last SKU examined */
     struct buffer cursor;
     uint32_t found;    /* SKUs in the current batch */
     uint32_t examined; /* records examined in total */
@@ -177,37 +178,37 @@ struct line_list {
     struct error *error;
 };
 
-static bool collect_sku(void *context, struct bytes key, struct bytes value)
+static void set_last(struct line_list *list, struct bytes sku)
 {
-    struct line_list *list = context;
-    /* Parsing a stock key overwrites level.warehouse. A count line's key has no warehouse, so the
-     * count's warehouse is the default. */
-    struct stock_key level = {.warehouse = list->count.warehouse};
-    (void)value;
-    bool is_valid_key = list->scans_stock_levels ? ledger_key_read_stock(key, &level)
-                                                 : ledger_key_read_count_line(key, &level.sku);
-    if (!is_valid_key) {
-        list->failed = true;
-        return ledger_contradiction(list->error, "invalid SKU in a key");
-    }
-    list->examined++;
-    if (level.warehouse == list->count.warehouse) {
-        write_bytes16(&list->skus, level.sku);
-        list->found++;
-        list->examined += LOOKUP_COST;
-    }
     buffer_clear(&list->last);
-    buffer_append_bytes(&list->last, level.sku);
-    /* Stop if the batch or the page is full. Stock keys are sorted by SKU and then by warehouse,
-     * and the next scan resumes with the next SKU. Stopping at a warehouse below the counted one
-     * would therefore skip this SKU. */
-    list->more = list->found == BATCH_SKUS ||
-                 (list->examined >= LIMIT_PAGE_RECORDS && level.warehouse >= list->count.warehouse);
+    buffer_append_bytes(&list->last, sku);
+}
+
+/* Returns false if the batch or the page is full. */
+static bool add_sku(struct line_list *list, struct bytes sku)
+{
+    write_bytes16(&list->skus, sku);
+    set_last(list, sku);
+    list->found++;
+    list->examined += 1 + LOOKUP_COST;
+    list->more = list->found == BATCH_SKUS || list->examined >= LIMIT_PAGE_RECORDS;
     return !list->more;
 }
 
-/* Collects the next batch of SKUs after list->last. */
-static bool find_skus(struct line_list *list)
+static bool collect_line(void *context, struct bytes key, struct bytes value)
+{
+    struct line_list *list = context;
+    struct bytes sku;
+    (void)value;
+    if (!ledger_key_read_count_line(key, &sku)) {
+        list->failed = true;
+        return ledger_contradiction(list->error, "invalid SKU in a key");
+    }
+    return add_sku(list, sku);
+}
+
+/* Collects the SKUs of the next lines after list->last. */
+static bool find_listed_skus(struct line_list *list)
 {
     const struct ledger_store *store = &list->ledger->store;
     struct ledger_key from;
@@ -215,23 +216,68 @@ static bool find_skus(struct line_list *list)
     struct ledger_key to;
     ledger_key_count_end(&to, &list->count);
     struct buffer start = {0};
+    buffer_append_bytes(&start, ledger_key_bytes(&from));
+    if (list->last.len != 0) {
+        write_u8(&start, 0); /* the smallest later key */
+    }
+    bool ok = store->ops->scan(store->store, LEDGER_KIND_COUNT, buffer_bytes(&start),
+                               ledger_key_bytes(&to), collect_line, list, list->error);
+    buffer_free(&start);
+    return ok && !list->failed;
+}
+
+static bool collect_level(void *context, struct stock_key level, struct bytes value,
+                          struct bytes cursor)
+{
+    struct line_list *list = context;
+    (void)value;
+    (void)cursor;
+    list->walk.visitor_work += LOOKUP_COST;
+    return add_sku(list, level.sku);
+}
+
+/* Ends the page at the SKU that the walk has reached. A cursor cannot point into a SKU, so the
+ * SKU's stock level is looked up if the walk stopped before it. */
+static bool end_page_at_sku(struct line_list *list)
+{
+    struct stock_key level;
+    struct stock_record stock;
+    bool found = false;
+    (void)ledger_key_read_stock(ledger_key_bytes(&list->walk.last), &level);
+    if (level.warehouse < list->count.warehouse &&
+        !ledger_get_stock(list->ledger, level.sku, list->count.warehouse, &stock, &found,
+                          list->error)) {
+        return false;
+    }
+    if (found) {
+        add_sku(list, level.sku);
+    }
+    set_last(list, level.sku);
+    list->examined = LIMIT_PAGE_RECORDS;
+    list->more = true;
+    return true;
+}
+
+/* Collects the SKUs of the warehouse's next stock levels after list->last. */
+static bool find_stocked_skus(struct line_list *list)
+{
+    struct level_walk *walk = &list->walk;
+    walk->warehouse = list->count.warehouse;
+    if (list->last.len != 0) {
+        ledger_key_stock(&walk->last,
+                         (struct stock_key){buffer_bytes(&list->last), walk->warehouse});
+    }
+    return level_walk_run(walk, collect_level, list) &&
+           (!walk->is_exhausted || end_page_at_sku(list));
+}
+
+static bool find_skus(struct line_list *list)
+{
     buffer_clear(&list->skus);
     list->found = 0;
     list->more = false;
-    buffer_append_bytes(&start, list->scans_stock_levels ? buffer_bytes(&list->last)
-                                                         : ledger_key_bytes(&from));
-    if (list->last.len != 0) {
-        /* Start after the last SKU. In a stock key the SKU is followed by a NUL and the warehouse,
-         * so appending the byte 1 skips all of the SKU's levels. For a count line, appending a NUL
-         * is enough. */
-        write_u8(&start, list->scans_stock_levels ? 1 : 0);
-    }
-    enum ledger_kind kind = list->scans_stock_levels ? LEDGER_KIND_STOCK : LEDGER_KIND_COUNT;
-    struct bytes end = list->scans_stock_levels ? bytes_of(NULL, 0) : ledger_key_bytes(&to);
-    bool ok = store->ops->scan(store->store, kind, buffer_bytes(&start), end, collect_sku, list,
-                               list->error);
-    buffer_free(&start);
-    return ok && !list->failed;
+    return list->which == COUNT_LINES_TO_COUNT && list->count.whole ? find_stocked_skus(list)
+                                                                    : find_listed_skus(list);
 }
 
 static bool matches_filter(const struct line_list *list, const struct ledger_counted *line)
@@ -322,8 +368,7 @@ static bool visit_batch(struct line_list *list)
             return false;
         }
         if (list->review_cost >= LIMIT_PAGE_RECORDS) { /* end the page within the batch */
-            buffer_clear(&list->last);
-            buffer_append_bytes(&list->last, sku);
+            set_last(list, sku);
             list->examined += list->review_cost;
             list->more = true;
             break;
@@ -340,6 +385,10 @@ bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
     struct line_list list = {.ledger = ledger,
                              .count_id = count_id,
                              .which = which,
+                             .walk = {.ledger = ledger,
+                                      .kind = LEDGER_KIND_STOCK,
+                                      .max_work = LIMIT_PAGE_RECORDS,
+                                      .error = error},
                              .visit = visit,
                              .context = context,
                              .error = error};
@@ -347,7 +396,6 @@ bool ledger_list_count_lines(struct ledger *ledger, struct bytes count_id,
     buffer_clear(next_cursor);
     bool ok = read_cursor(cursor, LINE_CURSOR, &list.last, error) &&
               ledger_get_count(ledger, count_id, &list.count, &found, error);
-    list.scans_stock_levels = which == COUNT_LINES_TO_COUNT && list.count.whole;
     list.more = ok && found;
     while (ok && list.more && !list.ended && list.examined < LIMIT_PAGE_RECORDS) {
         ok = find_skus(&list) && visit_batch(&list);

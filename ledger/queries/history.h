@@ -61,20 +61,4 @@ bool ledger_search_examine_row(struct history_search *search, struct stock_key l
 bool ledger_search_stock(struct history_search *search, struct bytes cursor);
 bool ledger_search_changes(struct history_search *search, struct bytes cursor);
 
-/* ---- stock_walk.c: iterating over all stock levels ---- */
-
-/* Called for each stock level, and may call the store. Returns false to stop the walk. */
-typedef bool (*stock_walk_visit)(void *context, struct bytes sku, uint32_t warehouse,
-                                 const struct stock_record *stock, struct bytes cursor);
-struct stock_walk {
-    struct ledger *ledger;
-    stock_walk_visit visit;
-    void *context;
-    bool ended; /* the visitor stopped the walk */
-    struct error *error;
-};
-/* Visits the stock levels after `cursor`. `list_type` is the first byte of the caller's cursors,
- * which identifies the type of list. Returns false on error. */
-bool ledger_walk_stocks(struct stock_walk *walk, uint8_t list_type, struct bytes cursor);
-
 #endif

@@ -13,6 +13,7 @@
 #include <assert.h>
 
 #include "commands/lines.h"
+#include "queries/level_walk.h"
 
 enum {
     SUMS_CURSOR = 'm',
@@ -28,7 +29,7 @@ struct batch_level {
 };
 
 struct sum_query {
-    struct stock_walk walk; /* its context points to this struct */
+    struct level_walk walk;
     const struct ledger_history_filter *filter;
     const struct ledger_yield_hook *yield_hook;
     struct time_bounds bounds; /* the log position of the start of the range */
@@ -171,18 +172,16 @@ static bool sum_batch(struct sum_query *sums)
     return !sums->failed && !sums->is_page_full;
 }
 
-/* Adds the level to the batch if it can have rows in the range, and is in the wanted warehouse.
+/* Adds the level to the batch if it can have rows in the range.
  * Returns false on error, or if the page is full. */
-static bool add_level(void *context, struct bytes sku, uint32_t warehouse,
+static bool add_level(struct sum_query *sums, struct bytes sku, uint32_t warehouse,
                       const struct stock_record *stock, struct bytes cursor)
 {
-    struct sum_query *sums = context;
     const struct ledger_history_filter *filter = sums->filter;
     if (!record_progress(sums, &sums->levels_read)) {
         return false;
     }
-    if (stock->updated_ms >= filter->since_ms && stock->created_ms < filter->until_ms &&
-        (filter->warehouse == 0 || filter->warehouse == warehouse)) {
+    if (stock->updated_ms >= filter->since_ms && stock->created_ms < filter->until_ms) {
         struct batch_level *added = &sums->levels[sums->count++];
         ledger_key_stock(&added->cursor, (struct stock_key){sku, warehouse});
         added->cursor.data[0] = SUMS_CURSOR;
@@ -198,6 +197,19 @@ static bool add_level(void *context, struct bytes sku, uint32_t warehouse,
     return false;
 }
 
+static bool visit_level(void *context, struct stock_key level, struct bytes value,
+                        struct bytes cursor)
+{
+    struct sum_query *sums = context;
+    struct stock_record stock;
+    if (!stored_stock_decode(&sums->walk.ledger->times, value, &stock, sums->walk.error)) {
+        sums->failed = true;
+        return false;
+    }
+    sums->walk.visitor_work = sums->rows_read;
+    return add_level(sums, level.sku, level.warehouse, &stock, cursor);
+}
+
 bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filter *filter,
                         struct bytes cursor, const struct ledger_yield_hook *yield_hook,
                         ledger_sums_visit visit, void *context, struct buffer *next_cursor,
@@ -205,7 +217,13 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
 {
     struct ledger_history_filter effective = *filter;
     struct sum_query sums = {
-        .walk = {.ledger = ledger, .visit = add_level, .context = &sums, .error = error},
+        .walk = {.ledger = ledger,
+                 .kind = LEDGER_KIND_STOCK,
+                 .list_type = SUMS_CURSOR,
+                 .warehouse = filter->warehouse,
+                 .max_work = LIMIT_SUMMED_ROWS,
+                 .yield_hook = yield_hook,
+                 .error = error},
         .filter = &effective,
         .yield_hook = yield_hook,
         .bounds = ledger_time_bounds(ledger, filter->since_ms),
@@ -220,10 +238,13 @@ bool ledger_sum_changes(struct ledger *ledger, const struct ledger_history_filte
     if (filter->sku.len == 0) {
         /* Find the start of the range once, instead of searching each level's history for it. */
         if (!ledger_narrow_by_changes(ledger, &sums.bounds, error) ||
-            !ledger_walk_stocks(&sums.walk, SUMS_CURSOR, cursor)) {
+            !level_walk_resume(&sums.walk, cursor) ||
+            !level_walk_in_batches(&sums.walk, visit_level, &sums)) {
             return false;
         }
-        sum_batch(&sums);
+        if (sum_batch(&sums)) {
+            buffer_append_bytes(next_cursor, level_walk_rest(&sums.walk));
+        }
         return !sums.failed;
     }
     effective.warehouse = ledger_warehouse(filter->warehouse);

@@ -14,6 +14,7 @@
 #include "commands/orders/order.h"
 #include "commands/orders/terms.h"
 #include "commands/stock/stock.h"
+#include "queries/level_walk.h"
 #include "queries/shortages.h"
 #include "records/store_access.h"
 
@@ -212,20 +213,11 @@ static bool refuse_cursor(struct error *error)
                         "invalid page token for this list; omit it to start from the first page");
 }
 
-/* Starting a new scan costs about as much as skipping this many records. */
-enum { LEVELS_BEFORE_SEEK = 100 };
-
 struct stock_list {
     const struct ledger *ledger;
-    struct bytes prefix;
-    uint32_t warehouse;    /* 0 for all warehouses */
-    uint32_t unwanted_run; /* consecutive unwanted levels, in ascending warehouse order */
-    uint32_t last_warehouse;
-    struct ledger_key seek; /* the start of the next scan, or empty if none is needed */
     struct buffer disabled; /* the keys of the disabled warehouses, in order */
     ledger_stock_visit visit;
     void *context;
-    struct cursor cursor;
     struct error *error;
     bool failed;
 };
@@ -244,98 +236,63 @@ static int compare_warehouse_keys(const void *a, const void *b)
     return memcmp(a, b, WAREHOUSE_KEY_BYTES);
 }
 
-/* Decides whether a listing of one warehouse should skip ahead. Keys are sorted by SKU and then by
- * warehouse, so the scan also reads the stock levels of unwanted warehouses. After
- * LEVELS_BEFORE_SEEK of those in a row, seeking is cheaper than reading on.
- *
- * In that case, returns true and sets list->seek to the current SKU's key in the wanted warehouse.
- * If the scan has already passed that key, list->seek is the end of the SKU's keys. */
-static bool plan_seek(struct stock_list *list, struct stock_key level)
-{
-    if (list->warehouse == 0) {
-        return false;
-    }
-    bool continues = level.warehouse > list->last_warehouse && level.warehouse != list->warehouse;
-    list->unwanted_run = continues ? list->unwanted_run + 1 : 0;
-    list->last_warehouse = level.warehouse;
-    if (list->unwanted_run < LEVELS_BEFORE_SEEK) {
-        return false;
-    }
-    if (level.warehouse < list->warehouse) {
-        ledger_key_stock(&list->seek, (struct stock_key){level.sku, list->warehouse});
-    } else {
-        ledger_key_sku_end(&list->seek, LEDGER_KIND_STOCK, level.sku);
-    }
-    list->unwanted_run = 0;
-    return true;
-}
-
-static bool list_stock_visit(void *context, struct bytes key, struct bytes value)
+static bool list_stock_visit(void *context, struct stock_key level, struct bytes value,
+                             struct bytes cursor)
 {
     struct stock_list *list = context;
-    struct stock_key level;
     struct stock_record stock;
-    if (!ledger_key_read_stock(key, &level)) {
-        list->failed = true;
-        return ledger_contradiction(list->error, "invalid stock level key");
-    }
-    if (!bytes_begin_with(level.sku, list->prefix)) {
-        return false; /* keys with the prefix are contiguous */
-    }
     if (!stored_stock_decode(&list->ledger->times, value, &stock, list->error)) {
         list->failed = true;
         return false;
     }
-    stock.disabled = list->disabled.len != 0 && /* a stock key ends with the warehouse key */
-                     bsearch(key.data + key.len - WAREHOUSE_KEY_BYTES, list->disabled.data,
+    stock.disabled = list->disabled.len != 0 && /* the cursor ends with the warehouse key */
+                     bsearch(cursor.data + cursor.len - WAREHOUSE_KEY_BYTES, list->disabled.data,
                              list->disabled.len / WAREHOUSE_KEY_BYTES, WAREHOUSE_KEY_BYTES,
                              compare_warehouse_keys) != NULL;
-    return list->visit(list->context, level.sku, level.warehouse, &stock,
-                       make_cursor(&list->cursor, STOCK_CURSOR, key)) &&
-           !plan_seek(list, level);
+    return list->visit(list->context, level.sku, level.warehouse, &stock, cursor);
+}
+
+static bool list_stock(struct level_walk *walk, struct bytes cursor, ledger_stock_visit visit,
+                       void *context)
+{
+    const struct bytes none = {NULL, 0};
+    struct ledger *ledger = walk->ledger;
+    struct stock_list list = {
+        .ledger = ledger, .visit = visit, .context = context, .error = walk->error};
+    walk->kind = LEDGER_KIND_STOCK;
+    walk->list_type = STOCK_CURSOR;
+    /* Load the disabled warehouses first, because a scan callback must not call the store. */
+    if (ledger->state.has_disabled_warehouse) {
+        ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
+    }
+    bool ok = ledger_take_error(ledger, walk->error) && level_walk_resume(walk, cursor) &&
+              level_walk_run(walk, list_stock_visit, &list) && !list.failed;
+    buffer_free(&list.disabled);
+    return ok;
 }
 
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
                        ledger_stock_visit visit, void *context, struct error *error)
 {
-    return ledger_list_warehouse_stock(ledger, prefix, 0, cursor, visit, context, error);
+    struct level_walk walk = {
+        .ledger = ledger, .prefix = prefix, .max_work = UINT64_MAX, .error = error};
+    return list_stock(&walk, cursor, visit, context);
 }
 
-bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
-                                 struct bytes cursor, ledger_stock_visit visit, void *context,
-                                 struct error *error)
+bool ledger_find_stock(struct ledger *ledger, struct ledger_level_filter filter,
+                       struct bytes cursor, uint32_t *record_budget, ledger_stock_visit visit,
+                       void *context, struct buffer *next_cursor, struct error *error)
 {
-    struct stock_list list = {.ledger = ledger,
-                              .prefix = prefix,
-                              .warehouse = wanted,
-                              .visit = visit,
-                              .context = context,
+    struct level_walk walk = {.ledger = ledger,
+                              .prefix = filter.sku_prefix,
+                              .warehouse = filter.warehouse,
+                              .max_work = *record_budget,
                               .error = error};
-    struct cursor from = {0};
-    struct bytes from_key = prefix;
-    if (cursor.len != 0) {
-        struct stock_key level;
-        if (cursor.data[0] != STOCK_CURSOR ||
-            !ledger_key_read_stock(bytes_of(cursor.data + 1, cursor.len - 1), &level)) {
-            return refuse_cursor(error);
-        }
-        struct bytes next = key_after(&from, cursor);
-        from_key = bytes_compare(next, prefix) > 0 ? next : prefix;
-    }
-    const struct bytes none = {NULL, 0};
-    /* Load the disabled warehouses first, because a scan callback must not call the store. */
-    if (ledger->state.has_disabled_warehouse) {
-        ledger_scan(ledger, LEDGER_KIND_DISABLED, none, none, collect_key, &list.disabled);
-    }
-    ledger_scan(ledger, LEDGER_KIND_STOCK, from_key, none, list_stock_visit, &list);
-    while (list.seek.len != 0) {
-        const struct ledger_key seek = list.seek;
-        list.seek.len = 0;
-        ledger_scan(ledger, LEDGER_KIND_STOCK, ledger_key_bytes(&seek), none, list_stock_visit,
-                    &list);
-    }
-    buffer_free(&list.disabled);
-    return ledger_take_error(ledger, error) && !list.failed;
+    bool ok = list_stock(&walk, cursor, visit, context);
+    *record_budget = walk.work < walk.max_work ? (uint32_t)(walk.max_work - walk.work) : 0;
+    buffer_clear(next_cursor);
+    buffer_append_bytes(next_cursor, level_walk_rest(&walk));
+    return ok;
 }
 
 struct warehouse_list {

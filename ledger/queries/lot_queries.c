@@ -8,6 +8,8 @@
 
 #include "commands/lots/level_lots.h"
 #include "commands/lots/lot_sweep.h"
+#include "commands/stock/stock.h"
+#include "queries/level_walk.h"
 #include "records/store_access.h"
 #include "records/stored_times.h"
 
@@ -26,11 +28,9 @@ struct lot_search {
     bool is_stopped;       /* the visitor stopped a trace */
     union {
         ledger_lot_visit lot;
-        ledger_lot_stock_visit stock;
         ledger_found_visit row;
     } visit;
     void *context;
-    struct stock_slot level; /* if level.found, the stock level at which the scan stopped */
 };
 
 /* ---- scanning ---- */
@@ -42,22 +42,22 @@ static struct bytes cursor_key(const struct lot_search *search)
 
 /* Derives the key prefix from the filter. In a key, the SKU ends with a zero byte. The lot's id
  * follows in a LOT key, and the warehouse follows in the other kinds. */
-static void set_prefix(struct lot_search *search)
+static void write_prefix(struct buffer *prefix, const struct lot_filter *filter,
+                         enum ledger_kind kind)
 {
-    const struct lot_filter *filter = search->filter;
     struct ledger_key key;
     struct error why;
     if (filter->sku.len == 0) {
-        buffer_append_bytes(&search->prefix, filter->sku_prefix);
-    } else if (search->kind != LEDGER_KIND_LOT && filter->warehouse != 0 &&
+        buffer_append_bytes(prefix, filter->sku_prefix);
+    } else if (kind != LEDGER_KIND_LOT && filter->warehouse != 0 &&
                ledger_id_check("sku", filter->sku, &why)) {
         ledger_key_stock(&key, STOCK_KEY_OF(filter));
-        buffer_append_bytes(&search->prefix, ledger_key_bytes(&key));
+        buffer_append_bytes(prefix, ledger_key_bytes(&key));
     } else {
-        buffer_append_bytes(&search->prefix, filter->sku);
-        write_u8(&search->prefix, 0);
-        if (search->kind == LEDGER_KIND_LOT) {
-            buffer_append_bytes(&search->prefix, filter->lot);
+        buffer_append_bytes(prefix, filter->sku);
+        write_u8(prefix, 0);
+        if (kind == LEDGER_KIND_LOT) {
+            buffer_append_bytes(prefix, filter->lot);
         }
     }
 }
@@ -76,7 +76,7 @@ static bool begin_search(struct lot_search *search, struct bytes cursor, struct 
         return refuse_cursor(error);
     }
     buffer_append_bytes(search->cursor, cursor);
-    set_prefix(search);
+    write_prefix(&search->prefix, search->filter, search->kind);
     return true;
 }
 
@@ -132,11 +132,6 @@ static bool matches_lot(const struct lot_filter *filter, struct bytes lot)
     return filter->lot.len == 0 || bytes_equal(filter->lot, lot);
 }
 
-static bool matches_warehouse(const struct lot_filter *filter, uint32_t warehouse)
-{
-    return filter->warehouse == 0 || filter->warehouse == warehouse;
-}
-
 /* ---- lots ---- */
 
 bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,
@@ -187,61 +182,71 @@ bool ledger_list_lots(struct ledger *ledger, const struct lot_filter *filter, st
 
 /* ---- the lots of stock levels ---- */
 
-/* Finds the next matching stock level that has lots, and stops the scan there. Lots cannot be
- * loaded during a scan, so visit_level loads them afterwards. */
-static bool find_level(void *context, struct bytes key, struct bytes value)
-{
-    struct lot_search *search = context;
-    struct ledger *ledger = search->ledger;
-    struct stock_slot *level = &search->level;
-    if (!examine(search, key) ||
-        !stored_stock_decode(&ledger->times, value, &level->record, &ledger->error)) {
-        return false;
-    }
-    if (!ledger_key_read_stock(cursor_key(search), &level->key)) {
-        ledger_inconsistent(ledger, "invalid stock level key");
-        return false;
-    }
-    level->found =
-        level->record.has_lots != 0 && matches_warehouse(search->filter, level->key.warehouse);
-    return !level->found;
-}
+struct lot_stock_search {
+    struct level_walk walk;
+    const struct lot_filter *filter;
+    ledger_lot_stock_visit visit;
+    void *context;
+};
 
-static bool visit_level(struct lot_search *search)
+static bool visit_lots_of(struct lot_stock_search *search, struct stock_slot *level,
+                          struct bytes cursor)
 {
-    struct ledger *ledger = search->ledger;
-    struct lot_stock stock = {.level = search->level.key, .stock = &search->level.record};
+    struct ledger *ledger = search->walk.ledger;
+    struct lot_stock stock = {.level = level->key, .stock = &level->record};
     record_cache_clear(&ledger->cache);
-    search->examined += NEW_SCAN_COST + LOOKUP_COST;
-    const struct level_lots *lots = ledger_load_lots(ledger, &search->level);
+    search->walk.visitor_work += 2 * (uint64_t)LOOKUP_COST;
+    const struct level_lots *lots = ledger_load_lots(ledger, level);
     for (const struct level_lot *lot = lots->first; lot != NULL; lot = lot->next) {
-        search->examined += LOOKUP_COST;
+        search->walk.visitor_work += LOOKUP_COST;
         if (matches_lot(search->filter, lot->balance.lot)) {
             stock.lots[stock.count++] = (struct stocked_lot){lot->balance, lot->record};
         }
     }
-    return !ledger_failed(ledger) &&
-           search->visit.stock(search->context, &stock, buffer_bytes(search->cursor));
+    bool wants_more = !ledger_failed(ledger) && search->visit(search->context, &stock, cursor);
+    record_cache_clear(&ledger->cache); /* it points to `level` */
+    return wants_more;
+}
+
+static bool visit_level(void *context, struct stock_key key, struct bytes value,
+                        struct bytes cursor)
+{
+    struct lot_stock_search *search = context;
+    struct ledger *ledger = search->walk.ledger;
+    struct stock_slot level = {.key = key, .found = true};
+    if (search->walk.kind == LEDGER_KIND_LOT_TABLE) {
+        ledger_read_stock(ledger, key, &level);
+    } else if (!stored_stock_decode(&ledger->times, value, &level.record, &ledger->error)) {
+        return false;
+    }
+    return !ledger_failed(ledger) && bytes_begin_with(key.sku, search->filter->sku_prefix) &&
+           (level.record.has_lots == 0 || visit_lots_of(search, &level, cursor));
 }
 
 bool ledger_list_lot_stock(struct ledger *ledger, const struct lot_filter *filter,
                            struct bytes cursor, ledger_lot_stock_visit visit, void *context,
                            struct buffer *next_cursor, struct error *error)
 {
-    struct lot_search search = {.ledger = ledger,
-                                .filter = filter,
-                                .kind = LEDGER_KIND_STOCK,
-                                .cursor = next_cursor,
-                                .visit.stock = visit,
-                                .context = context};
-    if (!begin_search(&search, cursor, error)) {
-        return false;
-    }
-    do {
-        search.level.found = false;
-        scan(&search, find_level);
-    } while (search.level.found && visit_level(&search));
-    return end_search(&search, error);
+    struct buffer prefix = {0};
+    write_prefix(&prefix, filter, LEDGER_KIND_STOCK);
+    struct lot_stock_search search = {
+        .walk = {.ledger = ledger,
+                 .kind = filter->needs_lots ? LEDGER_KIND_LOT_TABLE : LEDGER_KIND_STOCK,
+                 .list_type = LEDGER_KIND_STOCK,
+                 .prefix = buffer_bytes(&prefix),
+                 .warehouse = filter->warehouse,
+                 .max_work = LIMIT_PAGE_RECORDS,
+                 .error = error},
+        .filter = filter,
+        .visit = visit,
+        .context = context,
+    };
+    bool ok = level_walk_resume(&search.walk, cursor) &&
+              level_walk_in_batches(&search.walk, visit_level, &search);
+    buffer_free(&prefix);
+    buffer_clear(next_cursor);
+    buffer_append_bytes(next_cursor, level_walk_rest(&search.walk));
+    return ledger_take_error(ledger, error) && ok;
 }
 
 /* ---- movements ---- */

@@ -9,6 +9,7 @@
  * A query fails on a storage error or an invalid cursor.
  */
 #include "history.h"
+#include "queries/level_walk.h"
 
 /* The first byte of this list's cursors. */
 enum { PAST_CURSOR = 'p' };
@@ -87,45 +88,46 @@ bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct l
 }
 
 struct past_list {
-    struct stock_walk walk; /* its context points to this struct */
+    struct level_walk walk;
     struct time_bounds bounds;
     ledger_past_visit visit;
     void *context;
-    struct buffer *next_cursor;
-    uint32_t examined;
-    bool ended; /* the visitor stopped the listing */
     bool failed;
 };
 
-static bool list_one(void *context, struct bytes sku, uint32_t warehouse,
-                     const struct stock_record *current, struct bytes cursor)
+static bool list_one(void *context, struct stock_key level, struct bytes value, struct bytes cursor)
 {
     struct past_list *list = context;
+    struct ledger *ledger = list->walk.ledger;
+    struct stock_record current;
     struct ledger_past_stock stock;
-    list->failed = !compute_past_stock(list->walk.ledger, (struct stock_key){sku, warehouse},
-                                       current, &list->bounds, &stock, list->walk.error);
-    if (list->failed) {
+    if (!stored_stock_decode(&ledger->times, value, &current, list->walk.error) ||
+        !compute_past_stock(ledger, level, &current, &list->bounds, &stock, list->walk.error)) {
+        list->failed = true;
         return false;
     }
-    list->ended = stock.found && !list->visit(list->context, sku, warehouse, &stock, cursor);
-    list->examined++;
-    if (!list->ended && list->examined == LIMIT_PAGE_RECORDS) {
-        buffer_append_bytes(list->next_cursor, cursor);
-    }
-    return !list->ended && list->next_cursor->len == 0;
+    return !stock.found || list->visit(list->context, level.sku, level.warehouse, &stock, cursor);
 }
 
-bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct bytes cursor,
-                            ledger_past_visit visit, void *context, struct buffer *next_cursor,
-                            struct error *error)
+bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct ledger_level_filter filter,
+                            struct bytes cursor, ledger_past_visit visit, void *context,
+                            struct buffer *next_cursor, struct error *error)
 {
     struct past_list list = {
-        .walk = {.ledger = ledger, .visit = list_one, .context = &list, .error = error},
+        .walk = {.ledger = ledger,
+                 .kind = LEDGER_KIND_STOCK,
+                 .list_type = PAST_CURSOR,
+                 .prefix = filter.sku_prefix,
+                 .warehouse = filter.warehouse,
+                 .max_work = LIMIT_PAGE_RECORDS,
+                 .error = error},
         .bounds = ledger_time_bounds(ledger, at_ms + 1),
         .visit = visit,
         .context = context,
-        .next_cursor = next_cursor,
     };
+    bool ok = level_walk_resume(&list.walk, cursor) &&
+              level_walk_in_batches(&list.walk, list_one, &list) && !list.failed;
     buffer_clear(next_cursor);
-    return ledger_walk_stocks(&list.walk, PAST_CURSOR, cursor) && !list.failed;
+    buffer_append_bytes(next_cursor, level_walk_rest(&list.walk));
+    return ok;
 }

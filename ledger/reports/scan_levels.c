@@ -23,6 +23,7 @@
 #include "commands/stock/signed_stock.h"
 #include "numbers.h"
 #include "queries/history.h"
+#include "queries/level_walk.h"
 #include "reports/demand.h"
 #include "reports/expiring.h"
 #include "reports/occurrence.h"
@@ -49,7 +50,7 @@ struct batch_level {
     struct ledger_key key;
     struct bytes sku; /* points into `key` */
     uint32_t warehouse;
-    /* How many levels the warehouse filter skipped directly before this one. */
+    /* An estimate of how many levels the warehouse filter skipped directly before this one. */
     uint64_t unselected_before;
     /* The incoming units that are expected by scan->due_ms. */
     int64_t incoming_due;
@@ -64,11 +65,12 @@ struct level_scan {
     uint64_t first_index; /* entries before this log index precede first_ms */
     struct batch_level *levels;
     uint32_t count;
-    uint32_t at;             /* the level whose history is being read */
-    uint32_t skipped;        /* consecutive rows that were not needed */
-    bool wants_seek;         /* the scan of the history stopped to skip or reread rows */
-    bool is_rereading;       /* this is not the first pass over the history of levels[at] */
-    uint64_t unselected;     /* consecutive levels that the warehouse filter skipped */
+    uint32_t at;       /* the level whose history is being read */
+    uint32_t skipped;  /* consecutive rows that were not needed */
+    bool wants_seek;   /* the scan of the history stopped to skip or reread rows */
+    bool is_rereading; /* this is not the first pass over the history of levels[at] */
+    struct level_walk source;
+    uint64_t copied_work;    /* source.work when the last level was copied */
     struct scanned current;  /* the result for levels[at] */
     int64_t covered_ms;      /* the end of that level's last closed interval */
     double on_hand_integral; /* the integral of that level's on_hand over time */
@@ -455,32 +457,22 @@ static void scan_batch(struct level_scan *walk)
     }
 }
 
-static bool copy_level(void *context, struct bytes key, struct bytes value)
+static bool copy_level(void *context, struct stock_key key, struct bytes value, struct bytes cursor)
 {
     struct level_scan *walk = context;
     struct report_scan *scan = walk->scan;
     struct batch_level *level = &walk->levels[walk->count];
-    struct stock_key parsed;
-    if (!ledger_key_read_stock(key, &parsed)) {
-        return report_scan_check(scan,
-                                 ledger_contradiction(scan->error, "invalid stock level key"));
-    }
-    level->sku = parsed.sku;
-    level->warehouse = parsed.warehouse;
-    if (!bytes_begin_with(level->sku, scan->sku_prefix) || !report_scan_step(scan)) {
+    if (!report_scan_step(scan)) {
         return false;
     }
-    if (scan->warehouse != 0 && level->warehouse != scan->warehouse) {
-        walk->unselected++;
-        return true;
-    }
-    level->unselected_before = walk->unselected;
+    ledger_key_of(&level->key, LEDGER_KIND_STOCK, bytes_of(cursor.data + 1, cursor.len - 1));
+    level->sku = bytes_of(ledger_key_bytes(&level->key).data, key.sku.len);
+    level->warehouse = key.warehouse;
+    level->unselected_before = walk->source.work - walk->copied_work - 1;
     level->incoming_due = 0;
     level->due_lots = (struct buffer){0};
     level->lots = (struct buffer){0};
-    walk->unselected = 0;
-    /* Copy the key, and point the SKU at the copy. A stock key begins with its SKU. */
-    level->sku.data = ledger_key_bytes(ledger_key_of(&level->key, LEDGER_KIND_STOCK, key)).data;
+    walk->copied_work = walk->source.work;
     if (!report_scan_check(
             scan, stored_stock_decode(&scan->ledger->times, value, &level->stock, scan->error))) {
         return false;
@@ -491,7 +483,6 @@ static bool copy_level(void *context, struct bytes key, struct bytes value)
 
 bool report_scan_levels(struct report_scan *scan)
 {
-    const struct ledger_store *store = &scan->ledger->store;
     int64_t lookback_ms = scan->by_occurred ? OBSERVATION_LOOKBACK_MS : 0;
     int64_t first_ms = scan->since_ms > lookback_ms ? scan->since_ms - lookback_ms : 0;
     struct time_bounds bounds = ledger_time_bounds(scan->ledger, first_ms);
@@ -505,21 +496,20 @@ bool report_scan_levels(struct report_scan *scan)
     walk.occurrence.until_ms = scan->until_ms;
     walk.occurrence.max_changes =
         (uint32_t)clamp((int64_t)(scan->work_bytes / BYTES_PER_CHANGE), 2, REPORT_MAX_RECORDS);
-    struct buffer from = {0};
-    buffer_append_bytes(&from, scan->sku_prefix);
+    walk.source = (struct level_walk){.ledger = scan->ledger,
+                                      .kind = LEDGER_KIND_STOCK,
+                                      .prefix = scan->sku_prefix,
+                                      .warehouse = scan->warehouse,
+                                      .max_work = UINT64_MAX,
+                                      .yield_hook = scan->yield_hook,
+                                      .error = scan->error};
     do {
         walk.count = 0;
-        report_scan_check(scan,
-                          store->ops->scan(store->store, LEDGER_KIND_STOCK, buffer_bytes(&from),
-                                           bytes_of(NULL, 0), copy_level, &walk, scan->error));
+        report_scan_check(scan, level_walk_run(&walk.source, copy_level, &walk));
         if (!scan->failed && walk.count > 0) {
             scan_batch(&walk);
-            buffer_clear(&from);
-            buffer_append_bytes(&from, ledger_key_bytes(&walk.levels[walk.count - 1].key));
-            write_u8(&from, 0); /* the smallest key after the batch */
         }
     } while (!scan->failed && walk.count == BATCH_LEVELS);
-    buffer_free(&from);
     free(walk.levels);
     occurrence_free(&walk.occurrence);
     return !scan->failed;

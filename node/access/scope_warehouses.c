@@ -27,8 +27,21 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
     (void)sku;
     (void)stock;
     (void)cursor;
-    search->found = warehouse == search->warehouse;
-    return !search->found && ++search->call->records_read < LIMIT_SCOPE_RECORDS;
+    (void)warehouse;
+    search->found = true;
+    return false;
+}
+
+static bool scan_warehouse(struct search *search, struct error *error)
+{
+    const struct ledger_level_filter filter = {.warehouse = search->warehouse};
+    uint32_t budget = (uint32_t)(LIMIT_SCOPE_RECORDS - search->call->records_read);
+    struct buffer rest = {0};
+    bool ok = ledger_find_stock(search->call->ledger, filter, bytes_of(NULL, 0), &budget,
+                                visit_stock, search, &rest, error);
+    search->call->records_read = LIMIT_SCOPE_RECORDS - budget;
+    buffer_free(&rest);
+    return ok;
 }
 
 static bool is_granted(const struct caller *caller, uint32_t warehouse)
@@ -46,7 +59,6 @@ static bool is_granted(const struct caller *caller, uint32_t warehouse)
  * on a storage error. */
 static bool find_warehouse(struct search *search, struct bytes sku)
 {
-    const struct bytes none = {NULL, 0};
     struct ledger *ledger = search->call->ledger;
     struct warehouse_record record;
     struct stock_record stock;
@@ -61,8 +73,7 @@ static bool find_warehouse(struct search *search, struct bytes sku)
     /* The scan runs only if the warehouse has not been found and the call may still read
      * records. */
     return search->found || search->call->records_read >= LIMIT_SCOPE_RECORDS ||
-           ledger_list_warehouse_stock(ledger, none, search->warehouse, none, visit_stock, search,
-                                       &why);
+           scan_warehouse(search, &why);
 }
 
 enum scope_answer scope_existing_warehouse(struct scope_call *call, struct bytes sku,

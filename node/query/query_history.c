@@ -108,6 +108,12 @@ static bool check_filter_exists(struct query_run *run, const struct ledger_histo
     return true;
 }
 
+/* With a SKU, warehouse 0 means warehouse 1, so there is nothing to narrow. */
+static uint32_t searched_warehouse(const struct query_run *run, const char *sku, uint32_t warehouse)
+{
+    return sku[0] != '\0' ? warehouse : query_levels(run, "", warehouse).warehouse;
+}
+
 bool query_run_list_history(struct query_run *run, const void *decoded)
 {
     const Holdfast__V1__ListHistoryRequest *request = decoded;
@@ -119,7 +125,7 @@ bool query_run_list_history(struct query_run *run, const void *decoded)
     int64_t since_ms;
     const struct ledger_history_filter filter = {
         .sku = bytes_of_string(request->sku),
-        .warehouse = request->warehouse,
+        .warehouse = searched_warehouse(run, request->sku, request->warehouse),
         .order_id = bytes_of_string(request->order_id),
         .actor = bytes_of_string(request->actor),
         .since_ms = query_time_ms(request->since),
@@ -208,7 +214,7 @@ bool query_run_sum_history(struct query_run *run, const void *decoded)
     int64_t since_ms;
     const struct ledger_history_filter filter = {
         .sku = bytes_of_string(request->sku),
-        .warehouse = request->warehouse,
+        .warehouse = searched_warehouse(run, request->sku, request->warehouse),
         .actor = bytes_of_string(request->actor),
         .since_ms = query_time_ms(request->since),
         .until_ms = query_time_ms(request->until),
@@ -299,8 +305,8 @@ bool query_run_list_past_stock(struct query_run *run, const void *decoded)
     }
     bool listed = request->n_keys > 0
                       ? list_keys(run, request, at_ms)
-                      : ledger_list_past_stock(run->ledger, at_ms, cursor, visit_past_stock, &page,
-                                               &resume_cursor, run->error);
+                      : ledger_list_past_stock(run->ledger, at_ms, query_levels(run, "", 0), cursor,
+                                               visit_past_stock, &page, &resume_cursor, run->error);
     if (listed) {
         PAGE_ANSWER(&page, &resume_cursor, &response);
     }

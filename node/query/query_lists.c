@@ -48,12 +48,8 @@ static bool resume(struct paused_page *paused, bool is_shown)
 
 /* Applies the filters of ListStock. Retired stock levels are left out, unless the request asks for
  * them or lists the overcommitted ones. */
-static bool matches_filters(const struct page *page, uint32_t warehouse,
-                            const struct stock_record *stock)
+static bool matches_filters(const struct page *page, const struct stock_record *stock)
 {
-    if (page->warehouse != 0 && page->warehouse != warehouse) {
-        return false;
-    }
     if (page->overcommitted_only && stock_overcommitted(stock) == 0) {
         return false;
     }
@@ -67,9 +63,8 @@ static bool visit_stock(void *context, struct bytes sku, uint32_t warehouse,
                         const struct stock_record *stock, struct bytes cursor)
 {
     struct page *page = context;
-    page->records++;
-    if (!matches_filters(page, warehouse, stock) || !query_shows(page->run, sku, warehouse)) {
-        return page_skip_record(page, cursor);
+    if (!matches_filters(page, stock) || !query_shows(page->run, sku, warehouse)) {
+        return true;
     }
     if (!page_add_row(page, cursor)) {
         return false;
@@ -138,18 +133,18 @@ bool query_run_list_stock(struct query_run *run, const void *decoded)
     page.low_only = request->low_stock_only;
     page.overcommitted_only = request->overcommitted_only;
     page.retired_too = request->retired_too;
-    page.warehouse = request->warehouse;
-    struct bytes prefix = bytes_of_string(request->sku_prefix);
-    if (run->scoped_caller != NULL) {
-        caller_narrow(run->scoped_caller, NEED_READ, &prefix, &page.warehouse);
+    const struct ledger_level_filter filter =
+        query_levels(run, request->sku_prefix, request->warehouse);
+    uint32_t record_budget = LIMIT_PAGE_RECORDS;
+    struct buffer resume_cursor = {0};
+    bool ok = ledger_find_stock(run->ledger, filter, cursor, &record_budget, visit_stock, &page,
+                                &resume_cursor, run->error);
+    if (ok) {
+        Holdfast__V1__ListStockResponse response = HOLDFAST__V1__LIST_STOCK_RESPONSE__INIT;
+        PAGE_ANSWER(&page, &resume_cursor, &response);
     }
-    if (!ledger_list_warehouse_stock(run->ledger, prefix, page.warehouse, cursor, visit_stock,
-                                     &page, run->error)) {
-        return false;
-    }
-    Holdfast__V1__ListStockResponse response = HOLDFAST__V1__LIST_STOCK_RESPONSE__INIT;
-    PAGE_ANSWER(&page, NULL, &response);
-    return true;
+    buffer_free(&resume_cursor);
+    return ok;
 }
 
 static bool visit_order(void *context, struct bytes order_id, const struct order_record *order,

@@ -126,6 +126,11 @@ static uint32_t count_expiring(const struct lot_stock *level,
     return count;
 }
 
+static bool lists_unassigned(const Holdfast__V1__ListLotStockRequest *request)
+{
+    return request->lot[0] == '\0' && request->expires_before == NULL;
+}
+
 /* Adds a stock level to the page: one row for each lot, and one for any units that belong to no lot
  * (`unassigned`). The rows are never split across pages, so that their quantities add up to the
  * level's on_hand. */
@@ -135,8 +140,7 @@ static bool visit_level(void *context, const struct lot_stock *level, struct byt
     struct page *page = &list->page;
     const struct stocked_lot unassigned = {.balance.quantity =
                                                level->stock->on_hand - level->stock->in_lots};
-    bool has_unassigned = unassigned.balance.quantity != 0 && list->request->lot[0] == '\0' &&
-                          list->request->expires_before == NULL;
+    bool has_unassigned = unassigned.balance.quantity != 0 && lists_unassigned(list->request);
     uint32_t lots = count_expiring(level, list->request->expires_before);
     uint32_t rows = lots + has_unassigned;
     if (rows == 0 || !query_shows(page->run, level->level.sku, level->level.warehouse)) {
@@ -161,7 +165,8 @@ bool query_run_list_lot_stock(struct query_run *run, const void *decoded)
     struct lot_filter filter = {.sku = bytes_of_string(request->sku),
                                 .sku_prefix = bytes_of_string(request->sku_prefix),
                                 .warehouse = request->warehouse,
-                                .lot = bytes_of_string(request->lot)};
+                                .lot = bytes_of_string(request->lot),
+                                .needs_lots = !lists_unassigned(request)};
     struct lot_stock_page list = {page_of(run, request->page_size), request};
     struct bytes cursor = page_token_decode(run->arena, request->page_token);
     struct buffer resume_cursor = {0};

@@ -16,7 +16,7 @@ struct page {
     uint32_t size;
     uint32_t rows;
     uint32_t records; /* records examined, including those that were filtered out */
-    bool low_only;    /* this and the next three members are ListStock filters */
+    bool low_only;    /* this and the next three members are filters of stock levels */
     bool retired_too;
     uint32_t warehouse; /* 0 means all warehouses */
     bool overcommitted_only;

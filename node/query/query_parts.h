@@ -37,6 +37,17 @@ static inline bool query_shows(const struct query_run *run, struct bytes sku, ui
            caller_may_touch(run->scoped_caller, NEED_READ, sku, warehouse);
 }
 
+/* Narrows a list's filter to the caller's scope. Its rows must still pass query_shows. */
+static inline struct ledger_level_filter query_levels(const struct query_run *run,
+                                                      const char *sku_prefix, uint32_t warehouse)
+{
+    struct ledger_level_filter filter = {bytes_of_string(sku_prefix), warehouse};
+    if (run->scoped_caller != NULL) {
+        caller_narrow(run->scoped_caller, NEED_READ, &filter.sku_prefix, &filter.warehouse);
+    }
+    return filter;
+}
+
 static inline void query_count_read(const struct query_run *run, const char *sku)
 {
     if (run->hot_reads != NULL) {

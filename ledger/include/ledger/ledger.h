@@ -337,13 +337,16 @@ bool ledger_list_adjustments(struct ledger *ledger, struct bytes cursor,
 /* Lists the stock levels whose SKU begins with `prefix`, which may be empty. */
 bool ledger_list_stock(struct ledger *ledger, struct bytes prefix, struct bytes cursor,
                        ledger_stock_visit visit, void *context, struct error *error);
-/* Like ledger_list_stock, but for a caller that needs only the `wanted` warehouse. To bound the
- * work for each SKU, the function may skip stock levels of other warehouses. It does not skip all
- * of them, so the visitor must check the warehouse itself. The visitor may end a page at any stock
- * level that it receives. */
-bool ledger_list_warehouse_stock(struct ledger *ledger, struct bytes prefix, uint32_t wanted,
-                                 struct bytes cursor, ledger_stock_visit visit, void *context,
-                                 struct error *error);
+/* The stock levels that a list covers. A member that is 0 or empty does not restrict them. */
+struct ledger_level_filter {
+    struct bytes sku_prefix;
+    uint32_t warehouse;
+};
+/* Like ledger_list_stock, but subtracts its work from *record_budget. If that runs out, it sets
+ * `next_cursor` as ledger_list_orders does. */
+bool ledger_find_stock(struct ledger *ledger, struct ledger_level_filter filter,
+                       struct bytes cursor, uint32_t *record_budget, ledger_stock_visit visit,
+                       void *context, struct buffer *next_cursor, struct error *error);
 
 /* Gets a count (a stocktake), whether it is open or closed. */
 bool ledger_get_count(struct ledger *ledger, struct bytes count_id, struct count_record *count,
@@ -412,10 +415,6 @@ typedef bool (*ledger_change_visit)(void *context, struct bytes sku, uint32_t wa
  * call the ledger. Its arguments are valid until it returns. */
 bool ledger_list_changes(struct ledger *ledger, struct ledger_position *at,
                          ledger_change_visit visit, void *context, struct error *error);
-/* Like ledger_list_changes, but visits the changes before *at, newest first. Leaves *at at the last
- * change visited. */
-bool ledger_list_changes_back(struct ledger *ledger, struct ledger_position *at,
-                              ledger_change_visit visit, void *context, struct error *error);
 /* Gets the position of the oldest change that can be listed. Older changes were purged, or are from
  * ledger version 1 and not yet in the change feed. Purging never empties the feed completely. */
 bool ledger_first_change(struct ledger *ledger, struct ledger_position *first, bool *found,
@@ -503,14 +502,14 @@ typedef bool (*ledger_past_visit)(void *context, struct bytes sku, uint32_t ware
                                   const struct ledger_past_stock *stock, struct bytes cursor);
 /* These two functions visit stock levels as they were after all changes up to and including at_ms.
  * ledger_get_past_stocks visits one stock level for each element of `keys`, and ignores the keys'
- * quantities. ledger_list_past_stock lists all stock levels that existed then, like
+ * quantities. ledger_list_past_stock lists the stock levels that existed then, like
  * ledger_list_stock. */
 bool ledger_get_past_stocks(struct ledger *ledger, int64_t at_ms, const struct ledger_line *keys,
                             uint32_t count, ledger_past_visit visit, void *context,
                             struct error *error);
-bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct bytes cursor,
-                            ledger_past_visit visit, void *context, struct buffer *next_cursor,
-                            struct error *error);
+bool ledger_list_past_stock(struct ledger *ledger, int64_t at_ms, struct ledger_level_filter filter,
+                            struct bytes cursor, ledger_past_visit visit, void *context,
+                            struct buffer *next_cursor, struct error *error);
 
 /* A two-step form of ledger_list_changes, for callers that need few of the rows.
  * ledger_list_change_refs visits the position and stock key of each change. ledger_get_change reads

@@ -31,6 +31,8 @@ struct lot_filter {
     struct bytes sku_prefix;
     uint32_t warehouse; /* ignored by ledger_list_lots */
     struct bytes lot;
+    /* Lets ledger_list_lot_stock omit the stock levels that have no lot, which is much cheaper. */
+    bool needs_lots;
 };
 
 bool ledger_get_lot(struct ledger *ledger, struct bytes sku, struct bytes lot,

@@ -323,8 +323,8 @@ static void cursors_of_other_lists_are_refused(void **state)
                                          &stopped, &error));
         assert_int_equal(error.kind, ERROR_ARGUMENT);
     }
-    assert_false(ledger_list_past_stock(fixture.ledger, 0, buffer_bytes(&found.cursor), NULL, NULL,
-                                        &stopped, &error));
+    assert_false(ledger_list_past_stock(fixture.ledger, 0, (struct ledger_level_filter){0},
+                                        buffer_bytes(&found.cursor), NULL, NULL, &stopped, &error));
     assert_int_equal(error.kind, ERROR_ARGUMENT);
     buffer_free(&found.cursor);
     buffer_free(&stopped);
@@ -376,7 +376,8 @@ static bool ask(struct ledger *ledger, int question, struct buffer *stopped, str
         return ledger_get_past_stocks(ledger, since_ms, &key, 1, pass_past, NULL, error);
     }
     if (question == finds + 2) {
-        return ledger_list_past_stock(ledger, since_ms, TEXT(""), pass_past, NULL, stopped, error);
+        return ledger_list_past_stock(ledger, since_ms, (struct ledger_level_filter){0}, TEXT(""),
+                                      pass_past, NULL, stopped, error);
     }
     bool answered = ledger_find_changes(ledger, &filters[question], TEXT(""), add_found, &found,
                                         stopped, error);
@@ -556,8 +557,8 @@ static void assert_past(struct fixture *fixture, int64_t at_ms, const char *expe
     char text[200] = "";
     struct buffer stopped = {0};
     struct error error;
-    assert_true(
-        ledger_list_past_stock(fixture->ledger, at_ms, TEXT(""), add_past, text, &stopped, &error));
+    assert_true(ledger_list_past_stock(fixture->ledger, at_ms, (struct ledger_level_filter){0},
+                                       TEXT(""), add_past, text, &stopped, &error));
     assert_string_equal(text, expected);
     text[0] = '\0';
     assert_true(ledger_get_past_stocks(fixture->ledger, at_ms, keys, 3, add_past, text, &error));

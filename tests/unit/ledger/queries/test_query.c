@@ -491,51 +491,6 @@ static void a_list_looks_at_so_many_orders_at_a_time(void **state)
     fixture_close(&fixture);
 }
 
-struct store_list {
-    uint32_t warehouse;
-    uint32_t visited;
-    char skus[8];
-};
-
-static bool add_store_row(void *context, struct bytes sku, uint32_t warehouse,
-                          const struct stock_record *stock, struct bytes cursor)
-{
-    struct store_list *list = context;
-    (void)stock;
-    (void)cursor;
-    list->visited++;
-    if (warehouse == list->warehouse) {
-        strncat(list->skus, (const char *)sku.data, 1);
-    }
-    return true;
-}
-
-static void one_warehouse_is_listed_without_reading_all_others(void **state)
-{
-    (void)state;
-    enum { WAREHOUSES = 600 };
-    struct fixture fixture;
-    struct error error;
-    fixture_open(&fixture);
-    for (int warehouse = 1; warehouse <= WAREHOUSES; warehouse++) {
-        for (const char *sku = warehouse % 2 == 0 ? "ABC" : "AC"; *sku != '\0'; sku++) {
-            char step[64];
-            snprintf(step, sizeof step, "set %c@%d 1 => OK 1/0 v1\n", *sku, warehouse);
-            fixture_run(&fixture, step);
-        }
-    }
-    for (uint32_t warehouse = 1; warehouse <= WAREHOUSES + 1; warehouse++) {
-        struct store_list list = {.warehouse = warehouse};
-        assert_true(ledger_list_warehouse_stock(fixture.ledger, TEXT(""), warehouse, TEXT(""),
-                                                add_store_row, &list, &error));
-        assert_string_equal(list.skus, warehouse > WAREHOUSES ? ""
-                                       : warehouse % 2 == 0   ? "ABC"
-                                                              : "AC");
-        assert_in_range(list.visited, 3, 3 * 205);
-    }
-    fixture_close(&fixture);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -544,7 +499,6 @@ int main(void)
         cmocka_unit_test(check_sums_lines_and_lists_what_fails),
         cmocka_unit_test(stocks_by_sku_then_warehouse_page_by_page),
         cmocka_unit_test(stocks_that_begin_alike),
-        cmocka_unit_test(one_warehouse_is_listed_without_reading_all_others),
         cmocka_unit_test(history_of_one_stock_oldest_first),
         cmocka_unit_test(a_row_says_who_and_why),
         cmocka_unit_test(foreign_cursors_are_refused),
