@@ -170,7 +170,8 @@ ledger_sources = files(
   'reports/report.c',
   'reports/result.c',
   'reports/scan_counts.c',
-  'reports/scan_levels.c')
+  'reports/scan_levels.c',
+  'reports/warehouse_totals.c')
 ledger_lib = static_library('ledger', ledger_sources, ledger_command_list,
   include_directories: 'include', dependencies: [base_dep, math])
 ledger_dep = declare_dependency(link_with: ledger_lib, sources: ledger_command_list, include_directories: 'include', dependencies: base_dep)

@@ -1,6 +1,6 @@
 /*
  * order_list.c - implements ListOrders. Open orders are listed by expiry time, earliest first.
- * Other listings are sorted by order id. Both can be filtered by SKU.
+ * Other listings are sorted by order id. Both can be filtered by SKU and warehouse.
  *
  * There is no dedicated index, so that Reserve does not pay for faster listings. Open orders are
  * found through their expiry rows, and other listings scan all orders. A listing may thus examine
@@ -27,18 +27,18 @@ struct order_list {
     struct error *error;
 };
 
-/* Returns true if the filter names no SKU, or if the order has a line with that SKU and
- * warehouse. */
-static bool matches_sku(const struct ledger_order_filter *filter, const struct order_record *order)
+/* Returns true if one line has both the SKU and the warehouse, as far as the filter names them. */
+static bool matches_lines(const struct ledger_order_filter *filter,
+                          const struct order_record *order)
 {
     for (uint32_t i = 0; i < order->line_count; i++) {
         const struct order_line *line = &order->lines[i];
-        if (bytes_equal(line->sku, filter->sku) &&
+        if ((filter->sku.len == 0 || bytes_equal(line->sku, filter->sku)) &&
             (filter->warehouse == 0 || line->warehouse == filter->warehouse)) {
             return true;
         }
     }
-    return filter->sku.len == 0;
+    return filter->sku.len == 0 && filter->warehouse == 0;
 }
 
 static void set_cursor(struct buffer *cursor, uint8_t list_type, struct bytes key)
@@ -68,7 +68,7 @@ static bool examine_order(struct order_list *list, uint8_t list_type, struct byt
     order.state = ledger_reported_state(list->ledger, &order);
     bool matches_state =
         list->filter->state == ORDER_STATE_NONE || list->filter->state == order.state;
-    if (matches_state && matches_sku(list->filter, &order) &&
+    if (matches_state && matches_lines(list->filter, &order) &&
         !list->visit(list->context, order_id, &order, buffer_bytes(list->next_cursor))) {
         list->ended = true;
         return false;

@@ -8,8 +8,9 @@
 #include "reports/forecast.h"
 #include "reports/result.h"
 #include "reports/scan.h"
+#include "reports/warehouse_totals.h"
 
-enum { DEFAULT_DAYS = 30, DEFAULT_REORDER_WEEKS = 26, LOW_STOCK_ROWS = 20 };
+enum { DEFAULT_DAYS = 30, DEFAULT_REORDER_WEEKS = 26 };
 enum { MAX_WORK_BYTES = 1 << 30 };
 
 struct builder {
@@ -17,7 +18,6 @@ struct builder {
     struct report *report; /* the summary in `result` */
     struct report_scan scan;
     struct report_result *result;
-    struct ranking low_stock;
     struct reorder_rule rule;
     struct demand demand;
     struct buffer sku; /* the SKU whose stock levels are being summed */
@@ -128,6 +128,15 @@ static void add_reorder_advice(const struct builder *builder, struct scanned *le
     reorder_advise(&builder->rule, level->stock, level->lots, &builder->demand, &level->figures);
 }
 
+static void add_to_warehouse(const struct builder *builder, const struct scanned *level)
+{
+    struct report_figures *totals =
+        warehouse_totals_of(&builder->report->warehouses, level->warehouse);
+    if (totals != NULL) {
+        add_figures(totals, &level->figures);
+    }
+}
+
 static void visit(void *context, struct scanned *scanned)
 {
     struct builder *builder = context;
@@ -137,12 +146,16 @@ static void visit(void *context, struct scanned *scanned)
         add_reorder_advice(builder, scanned);
     }
     add_figures(&builder->report->totals, figures);
+    if (kind == REPORT_STOCK && builder->request->warehouse == 0 &&
+        builder->request->cursor.len == 0) {
+        add_to_warehouse(builder, scanned);
+    }
     if (kind == REPORT_REORDER || kind == REPORT_ACCURACY || kind == REPORT_STOCK) {
         offer_row(builder, scanned->id, scanned->warehouse, figures);
         return;
     }
     if (kind == REPORT_OVERVIEW && figures->low_levels + figures->sold_out_levels > 0) {
-        ranking_offer(&builder->low_stock, (double)report_net_sold(figures), scanned->id,
+        ranking_offer(&builder->result->low_stock, (double)report_net_sold(figures), scanned->id,
                       scanned->warehouse, figures);
     }
     /* The other reports have one row for each SKU. The scan visits a SKU's stock levels
@@ -296,7 +309,6 @@ struct report_result *report_compute(struct ledger *ledger, const struct report_
                  .context = &builder,
                  .yield_hook = yield_hook,
                  .error = error},
-        .low_stock.min_rows = LOW_STOCK_ROWS,
     };
     bool ok = resolve_period(&builder);
     if (ok) {
@@ -306,13 +318,11 @@ struct report_result *report_compute(struct ledger *ledger, const struct report_
     if (ok) {
         result->booked_until_ms = builder.scan.booked_until_ms;
         ranking_finish(&result->rows);
-        ranking_finish(&builder.low_stock);
-        report->low_stock = ranking_rows(&builder.low_stock, 0, LOW_STOCK_ROWS);
+        ranking_finish(&result->low_stock);
     } else {
         report_result_free(result);
         result = NULL;
     }
-    ranking_clear(&builder.low_stock);
     demand_free(&builder.demand);
     buffer_free(&builder.sku);
     return result;
@@ -336,6 +346,7 @@ void report_free(struct report *report)
 {
     free(report->page.items);
     free(report->low_stock.items);
+    free(report->warehouses.items);
     free(report->days);
     buffer_free(&report->next_cursor);
 }

@@ -11,6 +11,7 @@
 
 /* The first byte of a report's cursor. */
 enum { REPORT_CURSOR = 'r' };
+enum { LOW_STOCK_ROWS = 20 };
 
 /*
  * Returns true if the report dates each change by the time when it occurred. Otherwise the report
@@ -141,8 +142,8 @@ bool report_result_has_page(const struct report_result *result,
                             const struct report_request *request)
 {
     uint32_t first;
-    return has_same_times(result, request) && has_same_selection(result, request) &&
-           find_page(result, request, &first) &&
+    return result->warehouse == request->warehouse && has_same_times(result, request) &&
+           has_same_selection(result, request) && find_page(result, request, &first) &&
            (!result->rows.is_truncated || result->rows.count - first >= page_rows(request));
 }
 
@@ -160,8 +161,10 @@ void report_result_page(const struct report_result *result, const struct report_
     (void)is_found;
     *report = result->summary;
     report->days = copy_of(report->days, report->day_count * sizeof *report->days);
-    report->low_stock.items =
-        copy_of(report->low_stock.items, report->low_stock.count * sizeof(struct report_row));
+    report->low_stock = ranking_rows(&result->low_stock, 0, LOW_STOCK_ROWS);
+    struct report_warehouses *warehouses = &report->warehouses;
+    warehouses->count = request->cursor.len == 0 ? warehouses->count : 0;
+    warehouses->items = copy_of(warehouses->items, warehouses->count * sizeof *warehouses->items);
     struct report_rows *page = &report->page;
     *page = ranking_rows(&result->rows, first, page_rows(request));
     for (uint32_t i = 0; i < page->count && result->abc.is_classified; i++) {
@@ -184,6 +187,8 @@ struct report_result *report_result_new(const struct report_request *request)
         .requested_until_ms = request->until_ms,
         .summary = {.log_index = request->log_index, .by_occurred = is_by_occurred(request)},
         .rows.min_rows = page_rows(request),
+        .low_stock.min_rows = LOW_STOCK_ROWS,
+        .warehouse = request->warehouse,
     };
     write_selection(&result->selection, request);
     return result;
@@ -198,7 +203,8 @@ size_t report_result_bytes(const struct report_result *result)
 {
     return sizeof *result + result->selection.capacity + ranking_bytes(&result->rows) +
            result->summary.day_count * sizeof(struct report_day) +
-           result->summary.low_stock.count * sizeof(struct report_row);
+           ranking_bytes(&result->low_stock) +
+           result->summary.warehouses.count * sizeof(struct report_warehouse);
 }
 
 void report_result_free(struct report_result *result)
@@ -207,6 +213,7 @@ void report_result_free(struct report_result *result)
         buffer_free(&result->selection);
         report_free(&result->summary);
         ranking_clear(&result->rows);
+        ranking_clear(&result->low_stock);
         buffer_free(&result->abc.sales);
         free(result);
     }

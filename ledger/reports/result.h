@@ -7,6 +7,7 @@
 
 struct report_result {
     struct buffer selection; /* the encoded members of the request that determine the rows */
+    uint32_t warehouse;      /* also in `selection`; rules out most cached results cheaply */
     /* The period as requested, where 0 stands for a default. */
     int64_t requested_since_ms;
     int64_t requested_until_ms;
@@ -16,6 +17,7 @@ struct report_result {
     bool is_named_in_cursors;
     struct report summary; /* the parts that all pages share */
     struct ranking rows;
+    struct ranking low_stock;
     struct abc abc;
 };
 

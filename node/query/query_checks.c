@@ -264,8 +264,7 @@ bool query_check_list_orders(const void *decoded, struct error *error)
     if (request->expires_before != NULL && request->state != HOLDFAST__V1__ORDER__STATE__ACTIVE) {
         return error_set(error, "expires_before requires state to be ACTIVE");
     }
-    return request->warehouse == 0 || request->sku[0] != '\0' ||
-           error_set(error, "warehouse requires sku");
+    return true;
 }
 
 static bool check_range(const Google__Protobuf__Timestamp *since,

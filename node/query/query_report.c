@@ -207,6 +207,20 @@ static void reply_classes(struct arena *arena, const struct report *report,
     }
 }
 
+static void reply_warehouses(struct arena *arena, const struct report_warehouses *warehouses,
+                             Holdfast__V1__GetReportResponse *response)
+{
+    response->n_warehouse_totals = warehouses->count;
+    response->warehouse_totals =
+        must_alloc(arena, (warehouses->count + 1) * sizeof(Holdfast__V1__ReportRow *));
+    for (uint32_t i = 0; i < warehouses->count; i++) {
+        Holdfast__V1__ReportRow *row =
+            reply_figures(arena, REPORT_STOCK, &warehouses->items[i].totals);
+        row->warehouse = warehouses->items[i].warehouse;
+        response->warehouse_totals[i] = row;
+    }
+}
+
 static bool reply_report(struct query_run *run, const struct report_request *request,
                          const struct report *report)
 {
@@ -230,6 +244,7 @@ static bool reply_report(struct query_run *run, const struct report_request *req
     response.totals = reply_figures(run->arena, request->kind, &report->totals);
     response.totals->warehouse = request->warehouse;
     reply_days(run->arena, report, &response);
+    reply_warehouses(run->arena, &report->warehouses, &response);
     if (request->kind == REPORT_ABC) {
         reply_classes(run->arena, report, &response);
     }

@@ -1060,6 +1060,10 @@ typedef struct hf_v1_get_report_response {
     const hf_v1_report_row *const *low_stock;
     /* the figures go by the time of occurrence; never set by a node that lacks this feature */
     bool by_occurred;
+    size_t warehouse_totals_count;
+    /* The first page of STOCK without a warehouse: `totals` for each warehouse, up to the 5,000
+     * with the lowest numbers. */
+    const hf_v1_report_row *const *warehouse_totals;
 } hf_v1_get_report_response;
 
 /* End of generated code */
@@ -1420,7 +1424,8 @@ typedef struct hf_v1_list_orders_request {
     const char *page_token;
     hf_order_state state; /* ACTIVE orders are sorted by expiry; other lists by id */
     const char *sku; /* only orders with this SKU */
-    uint32_t warehouse; /* the SKU's warehouse; 0: any */
+    /* only orders with a line in this warehouse, which must have `sku` if that is set */
+    uint32_t warehouse;
     int64_t expires_before_ms; /* only with ACTIVE */
     /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
     bool confirmed_only;

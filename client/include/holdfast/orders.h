@@ -56,7 +56,7 @@ typedef struct hf_order_filter {
     size_t size;          /* sizeof this struct, set by the initializer */
     hf_order_state state; /* with HF_STATE_ACTIVE the list is sorted by expiry, otherwise by id */
     const char *sku;      /* only orders with this SKU */
-    uint32_t warehouse;   /* the SKU's warehouse */
+    uint32_t warehouse;   /* only orders with a line in this warehouse */
     int64_t expires_before_ms; /* allowed only with HF_STATE_ACTIVE */
 } hf_order_filter;
 

@@ -86,14 +86,14 @@ const struct subcommand order_list_subcommand = {
     .details = "Listing any state other than active scans all orders, which is slow if there "
                "are millions.",
     .examples = "holdfast order list --expires-within 5m\n"
-                "holdfast order list --confirmed\n"
+                "holdfast order list --confirmed --warehouse 2\n"
                 "holdfast order list --sku apple --state any\n",
     .options = OPTIONS(
         CHOICE_OPTION("state", &state, "S", states,
                       "Filter by state: active, deducted, released, expired, returned or any"),
         ID_OPTION("sku", &filter.sku, "SKU", "Show only orders that contain this SKU"),
         WAREHOUSE_OPTION("warehouse", &filter.warehouse,
-                         "With --sku, match only this warehouse (default: any)", .requires = "sku"),
+                         "Show only orders with a line in this warehouse"),
         FLAG_OPTION("confirmed", &filter.confirmed_only,
                     "Show only confirmed orders that are still open, oldest first",
                     .excludes = "expires-within"),

@@ -161,6 +161,16 @@ struct report_class {
     int64_t net_sold;
 };
 
+struct report_warehouse {
+    uint32_t warehouse;
+    struct report_figures totals;
+};
+
+struct report_warehouses {
+    struct report_warehouse *items; /* by number */
+    uint32_t count;
+};
+
 enum { REPORT_CLASSES = 3 };
 
 struct report {
@@ -177,6 +187,7 @@ struct report {
     uint32_t day_count;
     struct report_class classes[REPORT_CLASSES];
     struct report_rows low_stock;
+    struct report_warehouses warehouses; /* see GetReportResponse.warehouse_totals */
 };
 
 /* The totals and the sorted rows from one scan. It is immutable, so threads may share it, and it
