@@ -1,6 +1,6 @@
 /*
- * report_cache.c - an LRU cache of report results. See report_cache.h. entries[0] is the least
- * recently used entry. The cache holds one reference to each of its entries.
+ * report_cache.c - an LRU cache of report results. See report_cache.h. The cache holds one
+ * reference to each of its entries.
  */
 #include "report_cache.h"
 
@@ -15,67 +15,67 @@ void report_cache_release(struct cached_report *entry)
     }
 }
 
-/* Removes the entry at index `at`, and passes the cache's reference to the caller. */
-static struct cached_report *detach_entry(struct report_cache *cache, size_t at)
+static size_t entry_bytes(const struct cached_report *entry)
 {
-    assert(at < cache->count);
-    struct cached_report *entry = cache->entries[at];
-    cache->bytes -= report_result_bytes(entry->result);
-    cache->count--;
-    for (size_t i = at; i < cache->count; i++) {
-        cache->entries[i] = cache->entries[i + 1];
-    }
-    return entry;
+    return sizeof *entry + report_result_bytes(entry->result);
+}
+
+/* Passes the cache's reference to the caller. */
+static void detach(struct report_cache *cache, struct cached_report *entry)
+{
+    assert(entry->is_cached);
+    *(entry == cache->oldest ? &cache->oldest : &entry->older->newer) = entry->newer;
+    *(entry == cache->newest ? &cache->newest : &entry->newer->older) = entry->older;
+    entry->is_cached = false;
+    cache->bytes -= entry_bytes(entry);
 }
 
 static void append(struct report_cache *cache, struct cached_report *entry, uint64_t now_ms)
 {
     entry->used_ms = now_ms;
-    cache->entries[cache->count++] = entry;
-    cache->bytes += report_result_bytes(entry->result);
+    entry->is_cached = true;
+    entry->older = cache->newest;
+    entry->newer = NULL;
+    *(cache->newest == NULL ? &cache->oldest : &cache->newest->newer) = entry;
+    cache->newest = entry;
+    cache->bytes += entry_bytes(entry);
     assert(cache->bytes <= cache->max_bytes);
-}
-
-static bool may_evict(const struct cached_report *added, const struct cached_report *entry)
-{
-    return added->is_being_paged || !entry->is_being_paged;
 }
 
 /* Returns true if `added` fits beside the entries that it may not evict. */
 static bool can_fit(const struct report_cache *cache, const struct cached_report *added)
 {
-    size_t count = 1;
-    size_t bytes = report_result_bytes(added->result);
-    for (size_t i = 0; i < cache->count; i++) {
-        if (!may_evict(added, cache->entries[i])) {
-            count++;
-            bytes += report_result_bytes(cache->entries[i]->result);
+    size_t bytes = cache->bytes + entry_bytes(added);
+    for (const struct cached_report *entry = cache->oldest;
+         entry != NULL && bytes > cache->max_bytes; entry = entry->newer) {
+        if (added->is_being_paged || !entry->is_being_paged) {
+            bytes -= entry_bytes(entry);
         }
     }
-    return count <= REPORT_CACHE_ENTRIES && bytes <= cache->max_bytes;
+    return bytes <= cache->max_bytes;
 }
 
-/* Returns the index of the least recently used entry, preferring one that is not being paged. */
-static size_t next_victim(const struct report_cache *cache)
+/* Evicts the least recently used entries until `bytes` are free. */
+static void evict(struct report_cache *cache, size_t bytes, bool spares_paged)
 {
-    for (size_t i = 0; i < cache->count; i++) {
-        if (!cache->entries[i]->is_being_paged) {
-            return i;
+    struct cached_report *entry = cache->oldest;
+    while (entry != NULL && cache->bytes + bytes > cache->max_bytes) {
+        struct cached_report *next = entry->newer;
+        if (!spares_paged || !entry->is_being_paged) {
+            report_cache_remove(cache, entry);
         }
+        entry = next;
     }
-    return 0;
 }
 
 void report_cache_add(struct report_cache *cache, struct cached_report report, uint64_t now_ms)
 {
-    size_t bytes = report_result_bytes(report.result);
     if (!can_fit(cache, &report)) {
         report_result_free(report.result);
         return;
     }
-    while (cache->count == REPORT_CACHE_ENTRIES || cache->bytes + bytes > cache->max_bytes) {
-        report_cache_release(detach_entry(cache, next_victim(cache)));
-    }
+    evict(cache, entry_bytes(&report), true);
+    evict(cache, entry_bytes(&report), false);
     struct cached_report *entry = memory_alloc(sizeof *entry);
     *entry = report;
     entry->references = 1;
@@ -85,9 +85,9 @@ void report_cache_add(struct report_cache *cache, struct cached_report report, u
 struct cached_report *report_cache_find(struct report_cache *cache,
                                         const struct report_request *request, uint64_t now_ms)
 {
-    for (size_t i = cache->count; i > 0; i--) {
-        if (report_result_has_page(cache->entries[i - 1]->result, request)) {
-            struct cached_report *entry = detach_entry(cache, i - 1);
+    for (struct cached_report *entry = cache->newest; entry != NULL; entry = entry->older) {
+        if (report_result_has_page(entry->result, request)) {
+            detach(cache, entry);
             append(cache, entry, now_ms);
             entry->references++;
             return entry;
@@ -96,26 +96,33 @@ struct cached_report *report_cache_find(struct report_cache *cache,
     return NULL;
 }
 
-void report_cache_remove(struct report_cache *cache, const struct cached_report *entry)
+void report_cache_remove(struct report_cache *cache, struct cached_report *entry)
 {
-    for (size_t i = 0; i < cache->count; i++) {
-        if (cache->entries[i] == entry) {
-            report_cache_release(detach_entry(cache, i));
-            return;
-        }
+    if (entry != NULL && entry->is_cached) {
+        detach(cache, entry);
+        report_cache_release(entry);
     }
+}
+
+size_t report_cache_count_used(const struct report_cache *cache, uint64_t period_ms,
+                               uint64_t now_ms)
+{
+    size_t count = 0;
+    for (const struct cached_report *entry = cache->newest;
+         entry != NULL && now_ms < entry->used_ms + period_ms; entry = entry->older) {
+        count++;
+    }
+    return count;
 }
 
 void report_cache_expire(struct report_cache *cache, uint64_t now_ms)
 {
-    while (cache->count > 0 && now_ms >= cache->entries[0]->used_ms + cache->kept_ms) {
-        report_cache_release(detach_entry(cache, 0));
+    while (cache->oldest != NULL && now_ms >= cache->oldest->used_ms + cache->kept_ms) {
+        report_cache_remove(cache, cache->oldest);
     }
 }
 
 void report_cache_clear(struct report_cache *cache)
 {
-    while (cache->count > 0) {
-        report_cache_release(detach_entry(cache, cache->count - 1));
-    }
+    evict(cache, cache->max_bytes, false);
 }

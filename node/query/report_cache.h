@@ -9,8 +9,6 @@
 
 #include "ledger/report.h"
 
-enum { REPORT_CACHE_ENTRIES = 128 };
-
 struct cached_report {
     struct report_result *result;
     int64_t state_ms;    /* when the scanned state was last known to be current */
@@ -20,6 +18,9 @@ struct cached_report {
     /* private */
     uint64_t used_ms;
     unsigned references;
+    bool is_cached;
+    struct cached_report *older;
+    struct cached_report *newer;
 };
 
 /* To initialize, set max_bytes and kept_ms, and zero the rest. */
@@ -27,8 +28,8 @@ struct report_cache {
     size_t max_bytes;
     uint64_t kept_ms; /* how long an unused entry stays */
     size_t bytes;
-    size_t count;
-    struct cached_report *entries[REPORT_CACHE_ENTRIES]; /* the most recently used one is last */
+    struct cached_report *oldest; /* by last use */
+    struct cached_report *newest;
 };
 
 /* Takes ownership of report.result, and frees it at once if it cannot fit. An entry that is being
@@ -40,7 +41,10 @@ struct cached_report *report_cache_find(struct report_cache *cache,
                                         const struct report_request *request, uint64_t now_ms);
 void report_cache_release(struct cached_report *entry); /* NULL is allowed */
 /* Evicts the entry, if it is in the cache. */
-void report_cache_remove(struct report_cache *cache, const struct cached_report *entry);
+void report_cache_remove(struct report_cache *cache, struct cached_report *entry);
+/* Returns the number of entries that were used within the last period_ms. */
+size_t report_cache_count_used(const struct report_cache *cache, uint64_t period_ms,
+                               uint64_t now_ms);
 void report_cache_expire(struct report_cache *cache, uint64_t now_ms);
 void report_cache_clear(struct report_cache *cache);
 

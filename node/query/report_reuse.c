@@ -12,8 +12,8 @@
 
 enum {
     PAGES_KEPT_MS = 120000,
-    /* Summaries have their own eighth of the memory, so that a large export cannot evict them. */
-    SUMMARY_DIVISOR = 8,
+    /* Summaries have their own quarter of the memory, so that a large export cannot evict them. */
+    SUMMARY_DIVISOR = 4,
     /*
      * The minimum pause between two refreshes of a summary is MIN_REST_MS plus REST_FACTOR times
      * the duration of the last scan. Refreshes thus run less than 5 % of the time, however many
@@ -21,6 +21,10 @@ enum {
      */
     REST_FACTOR = 20,
     MIN_REST_MS = 1000,
+    /* If many summaries are polled, the factor is this much for each of them. All refreshes
+     * together then run at most a quarter of the time, and every summary gets its turn. */
+    REST_FACTOR_PER_SUMMARY = 4,
+    POLLED_WITHIN_MS = 60000,
 };
 
 struct report_reuse {
@@ -114,7 +118,10 @@ bool report_use_begin_refresh(struct report_use *use)
 {
     assert(use->is_summary && use->source.cached != NULL);
     struct cached_report *entry = use->entry;
-    if (use->began.now_ms < entry->scanned_ms + MIN_REST_MS + REST_FACTOR * entry->scan_ms) {
+    uint64_t shared = REST_FACTOR_PER_SUMMARY *
+                      report_cache_count_used(cache_of(use), POLLED_WITHIN_MS, use->began.now_ms);
+    uint64_t factor = shared > REST_FACTOR ? shared : REST_FACTOR;
+    if (use->began.now_ms < entry->scanned_ms + MIN_REST_MS + factor * entry->scan_ms) {
         return false;
     }
     entry->scanned_ms = use->began.now_ms; /* so that a failed refresh is not retried at once */

@@ -210,7 +210,7 @@ class Summaries(Case):
         changes: list[Message] = [{}, {"warehouse": 2}, {"skuPrefix": "S1"}, {"since": day}, {"until": day}]
         for change in changes:
             self.assertEqual(self.page(1, **SUMMARY, **change), self.page(1, "OVERVIEW", **change))
-        for _ in range(130):  # more results than the cache of pages has entries
+        for _ in range(1000):  # more results than the cache of pages can hold
             self.page(1)
         for change in changes:
             self.page(0, **SUMMARY, **change)
@@ -221,6 +221,21 @@ class Summaries(Case):
         self.page(1, **SUMMARY, maxRows=6)  # refreshes it
         for rows in (6, 50, 100):
             self.assertEqual(self.page(0, **SUMMARY, maxRows=rows), self.page(1, "OVERVIEW", maxRows=rows))
+
+    def test_500_stores_stay_cached_and_share_the_time_for_refreshes(self) -> None:
+        self.ledger.send("duration 100")
+        for ms, scans in ((0, 1), (50_000, 0), (100_000, 0), (150_000, 0), (200_000, 0), (202_000, 1)):
+            self.at(ms)
+            for store in range(1, 501):
+                self.page(scans, **SUMMARY | {"maxAge": "3600s"}, warehouse=store)
+
+    def test_the_totals_by_warehouse_keep_the_lowest_numbers(self) -> None:
+        for store in range(4, 5004):
+            self.ledger.send(f"set A@{store} {store}")
+        self.ledger.send("set Z@5003 1")
+        rows = self.page(1, "STOCK")["warehouseTotals"]
+        self.assertEqual([(row["warehouse"], row["stockLevels"]) for row in rows[:2]], [(1, 60), (2, 60)])
+        self.assertEqual([(row["warehouse"], row["onHand"]) for row in rows[2:]], [(n, n) for n in range(4, 5002)])
 
     def test_a_slow_scan_is_refreshed_less_often(self) -> None:
         self.ledger.send("duration 100")
