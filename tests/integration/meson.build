@@ -53,7 +53,7 @@ gate_programs = [
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'stored_data',
   'cli_mistakes', 'negative_rows',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
-  'allocation', 'cli_allocation', 'lots', 'storefront', 'unverified',
+  'allocation', 'cli_allocation', 'lots', 'storefront', 'stores', 'unverified',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -124,6 +124,7 @@ foreach each : [
     ['file_cases', 400, 3],
     ['feeds', 120, 1],
     ['large_feed', 300, 1],
+    ['stores', 300, 1],
     ['feed_rules', 120, 1],
     ['negative_rows', 120, 1],
     ['released_imports', 600, 1],

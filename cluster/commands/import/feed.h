@@ -34,6 +34,7 @@ struct feed {
     uint64_t awaiting_approval; /* the part of `refused` that is pending approval */
     struct line_errors refused;
     struct line_errors notes;
+    uint64_t listed_index; /* from missing_levels_add */
 };
 
 /* In both macros, `line_errors` names a member of struct feed: `refused` or `notes`. FEED_NOTE adds

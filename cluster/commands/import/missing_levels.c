@@ -22,10 +22,13 @@
 #define LARGE_PERCENT 20
 #define FEW_LEVELS    10
 
+enum { HISTORY_PAGE_ROWS = 500, SPARE_HISTORY_PAGES = 4 };
+
 struct search {
     const struct import *import;
     struct stock_list *list;
     struct id_table warehouses; /* the feed's warehouses, as keys with an empty SKU */
+    uint64_t listed_index;      /* the log index of the first page */
     uint64_t stocked;           /* the number of levels with units in those warehouses */
     uint64_t missing;           /* stocked levels that the file omits */
     uint64_t kept;              /* stocked levels that the file names without a quantity */
@@ -124,6 +127,9 @@ static hf_verdict visit_warehouse(struct search *search, uint32_t warehouse)
         verdict = CLI_CALL(
             cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token, NULL, &page));
         if (pages_accept(&pages, verdict, page)) {
+            if (search->listed_index == 0) {
+                search->listed_index = page->log_index;
+            }
             for (size_t i = 0; i < page->count; i++) {
                 visit(search, hf_stock_message_at(page, i));
             }
@@ -179,11 +185,13 @@ static bool check_missing_share(const struct search *search)
                     readable_number((int64_t)search->stocked, stocked));
 }
 
-bool missing_levels_add(const struct import *import, struct stock_list *list)
+bool missing_levels_add(const struct import *import, struct stock_list *list,
+                        uint64_t *listed_index)
 {
     struct search search = begin_search(import, list);
     char kept[READABLE_BYTES];
     bool good = check_prefix(&search) && visit_all(&search) && check_missing_share(&search);
+    *listed_index = search.listed_index;
     if (good && search.kept > 0) {
         cli_note(import->cli,
                  "%s keeps %s %s, such as %s: the SKU is in the file, but has no "
@@ -224,15 +232,48 @@ static bool declare_complete(const struct import *import, const char *import_id,
     return verdict == HF_OK;
 }
 
+/* Returns true if the history proves that the feed has a row for every stock level that was
+ * created after listed_index, since a creation writes a history row. For one warehouse of many,
+ * that is much cheaper than another listing. A failed call proves nothing. */
+static bool has_all_new_levels(const struct search *search, uint64_t listed_index)
+{
+    struct cli *cli = search->import->cli;
+    const struct bytes prefix = bytes_of_string(search->import->sku_prefix);
+    size_t pages_left = stock_list_count(search->list) / HISTORY_PAGE_ROWS + SPARE_HISTORY_PAGES;
+    struct pages pages = pages_of(NULL, NULL);
+    bool is_proven = false;
+    bool has_unknown = false;
+    hf_history_filter filter = HF_HISTORY_FILTER;
+    filter.warehouse = warehouse_at(search, 0);
+    filter.newest_first = true;
+    while (pages_next(&pages)) {
+        hf_history *page;
+        hf_verdict verdict = CLI_CALL(cli, hf_find_history(cli->client, &filter, HISTORY_PAGE_ROWS,
+                                                           pages.token, NULL, &page));
+        size_t count = pages_accept(&pages, verdict, page) ? page->count : 0;
+        for (size_t i = 0; i < count && !is_proven && !has_unknown; i++) {
+            const char *sku = page->stocks[i].sku;
+            is_proven = page->rows[i].log_index <= listed_index;
+            has_unknown = bytes_begin_with(bytes_of_string(sku), prefix) &&
+                          stock_list_find(search->list, sku, filter.warehouse) == NULL;
+        }
+        pages_left--;
+        pages.more = pages.more && !is_proven && !has_unknown && pages_left > 0;
+    }
+    return is_proven;
+}
+
 bool missing_levels_complete(const struct import *import, struct stock_list *list,
-                             const char *import_id)
+                             const char *import_id, uint64_t listed_index)
 {
     struct search search = begin_search(import, list);
     bool good = true;
     for (uint32_t i = 0; good && i < search.warehouses.count; i++) {
         good = declare_complete(import, import_id, warehouse_at(&search, i));
     }
-    good = good && visit_all(&search);
+    if (good && !(search.warehouses.count == 1 && has_all_new_levels(&search, listed_index))) {
+        good = visit_all(&search);
+    }
     id_table_free(&search.warehouses);
     return good;
 }

@@ -14,13 +14,14 @@
 
 /* Appends a row with quantity 0 for each missing stock level. Does not change the ledger. Reports
  * an error and returns false if a call fails or a safety check refuses the feed, for example
- * because too many levels are missing. */
-bool missing_levels_add(const struct import *import, struct stock_list *list);
+ * because too many levels are missing. All stock levels that existed at *listed_index were seen. */
+bool missing_levels_add(const struct import *import, struct stock_list *list,
+                        uint64_t *listed_index);
 
 /* Records in the ledger that the feed is complete for each warehouse that it covers. Stock levels
  * may have been created since missing_levels_add. If the feed omits any of those, appends rows for
  * them too. Returns false after reporting a failure. */
 bool missing_levels_complete(const struct import *import, struct stock_list *list,
-                             const char *import_id);
+                             const char *import_id, uint64_t listed_index);
 
 #endif

@@ -4,6 +4,8 @@
  */
 #include "past_stocks.h"
 
+#include <stdlib.h>
+
 #include "base/limits.h"
 #include "cli/pages.h"
 #include "output/readable.h"
@@ -28,21 +30,20 @@ static void fail_missing(struct cli *cli, const hf_past_stock *stock)
     buffer_free(&name);
 }
 
-/* Returns true if the stock level matches the filter. The client has to filter, because
- * ListPastStock cannot. */
-static bool matches_filter(const hf_past_stock *stock, const hf_stock_filter *filter)
-{
-    const char *prefix = filter->sku_prefix != NULL ? filter->sku_prefix : "";
-    return (filter->warehouse == 0 || stock->warehouse == filter->warehouse) &&
-           strncmp(stock->sku, prefix, strlen(prefix)) == 0;
-}
+struct past_listing {
+    struct cli *cli;
+    int64_t at_ms;
+    bool omits_missing; /* the keys are today's stock levels, some of which may be newer */
+    struct table table;
+};
 
-static void print_page(struct cli *cli, const hf_past_stock_list *page,
-                       const hf_stock_filter *filter, struct table *table)
+static void print_page(struct past_listing *listing, const hf_past_stock_list *page)
 {
+    struct cli *cli = listing->cli;
+    struct table *table = &listing->table;
     for (size_t i = 0; i < page->count; i++) {
         const hf_past_stock *stock = &page->items[i];
-        if (filter != NULL && !matches_filter(stock, filter)) {
+        if (listing->omits_missing && stock->verdict == HF_SKU_NOT_FOUND) {
             continue;
         }
         if (stock->verdict != HF_OK) {
@@ -61,31 +62,74 @@ static void print_page(struct cli *cli, const hf_past_stock_list *page,
     }
 }
 
-void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, size_t count,
-                      const hf_stock_filter *filter)
+/* Prints all stock levels if `keys` is NULL. */
+static void print_keys(struct past_listing *listing, const hf_stock_key *keys, size_t count)
 {
+    struct cli *cli = listing->cli;
     struct pages pages = pages_of(cli, stdout);
-    struct table table;
     hf_past_stock_list *page;
     size_t keys_sent = 0;
-    table_begin(&table, stdout, past_stock_headings);
     while (pages_next(&pages)) {
         /* The number of keys in this call. Without keys it is 0, and the page token drives the loop
          * instead. */
         size_t part = count - keys_sent < LIMIT_PAGE_ROWS ? count - keys_sent : LIMIT_PAGE_ROWS;
         hf_verdict verdict = CLI_CALL(
             cli,
-            hf_list_past_stock(cli->client, at_ms, keys != NULL ? keys + keys_sent : NULL, part,
-                               LIMIT_PAGE_ROWS, pages.token, &cli->reading.options, &page));
+            hf_list_past_stock(cli->client, listing->at_ms, keys != NULL ? keys + keys_sent : NULL,
+                               part, LIMIT_PAGE_ROWS, pages.token, &cli->reading.options, &page));
         keys_sent += part;
         if (pages_accept(&pages, verdict, page)) {
-            print_page(cli, page, filter, &table);
+            print_page(listing, page);
             pages.more = pages.more || keys_sent < count;
         }
     }
-    /* An empty result still gets the heading. */
-    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE && !table.heading_written) {
-        table_flush(&table);
+}
+
+static void print_past_of(struct past_listing *listing, const hf_stock_list *page)
+{
+    hf_stock_key *keys = memory_alloc(page->count * sizeof *keys);
+    for (size_t i = 0; i < page->count; i++) {
+        const hf_v1_stock *stock = hf_stock_message_at(page, i);
+        keys[i] = (hf_stock_key){stock->sku, stock->warehouse};
     }
-    table_free(&table);
+    print_keys(listing, keys, page->count);
+    free(keys);
+}
+
+/* ListPastStock has no filter, so ListStock finds the keys. Stock levels are never deleted. */
+static void print_filtered(struct past_listing *listing, hf_stock_filter filter)
+{
+    struct cli *cli = listing->cli;
+    struct pages pages = pages_of(cli, stdout);
+    hf_stock_list *page;
+    filter.retired_too = true;
+    listing->omits_missing = true;
+    while (pages_next(&pages)) {
+        hf_verdict verdict =
+            CLI_CALL(cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token,
+                                        &cli->reading.options, &page));
+        if (pages_accept(&pages, verdict, page) && page->count > 0) {
+            print_past_of(listing, page);
+            pages.more = pages.more && cli->exit_code == EXIT_CODE_DONE;
+        }
+    }
+}
+
+void show_past_stocks(struct cli *cli, int64_t at_ms, const hf_stock_key *keys, size_t count,
+                      const hf_stock_filter *filter)
+{
+    struct past_listing listing = {.cli = cli, .at_ms = at_ms};
+    struct table *table = &listing.table;
+    table_begin(table, stdout, past_stock_headings);
+    if (keys == NULL && (filter->warehouse != 0 || filter->sku_prefix != NULL)) {
+        print_filtered(&listing, *filter);
+    } else {
+        print_keys(&listing, keys, count);
+    }
+    /* An empty result still gets the heading. */
+    if (cli->output == OUTPUT_TABLE && cli->exit_code == EXIT_CODE_DONE &&
+        !table->heading_written) {
+        table_flush(table);
+    }
+    table_free(table);
 }

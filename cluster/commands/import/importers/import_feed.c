@@ -232,7 +232,7 @@ static bool send_feed(struct feed *feed, size_t file_rows, bool is_complete)
     }
     if (is_complete) {
         if (!send_rows(feed, file_rows) ||
-            !missing_levels_complete(feed->import, feed->list, feed->id)) {
+            !missing_levels_complete(feed->import, feed->list, feed->id, feed->listed_index)) {
             return false;
         }
         allocate_outcomes(feed);
@@ -357,7 +357,7 @@ void import_feed(const struct import *import, struct stock_list *list)
     bool zeroes_missing = zeroing_option != NULL && list->unidentified_line == 0;
     import_id_make(import, list->content, feed.id);
     if (!cli_connect(cli) || !read_rules(&feed) ||
-        (zeroes_missing && !missing_levels_add(import, list)) ||
+        (zeroes_missing && !missing_levels_add(import, list, &feed.listed_index)) ||
         !import_lot_records(import, list)) {
         return;
     }
