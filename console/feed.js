@@ -48,6 +48,8 @@ const BUSY_PAUSE_MS = 3000;
 const DENIED_PAUSE_MS = 60000;
 /** So long without too many, and it is not busy any more. */
 const CALM_MS = 5000;
+/** The limit of WatchRequest.warehouses. */
+const MAX_WATCHED = 100;
 
 /** @param {number} ms */
 const pause = (ms) => new Promise((done) => setTimeout(done, ms));
@@ -69,8 +71,14 @@ async function* linesOf(body, onSilence) {
   }
 }
 
-/** @param {(news: News) => void} tell @param {() => boolean} isWanted while not, nothing is asked */
+/**
+ * Returns a function that chooses the warehouses to watch; none means all. The feed starts with its first call.
+ * @param {(news: News) => void} tell @param {() => boolean} isWanted while not, nothing is asked
+ */
 export function startFeed(tell, isWanted) {
+  let request = '';
+  /** Ends the current stream, or the pause after it. */
+  let restart = () => {};
   /** @type {Health} */
   const health = { status: null, ahead: 0, lostAt: 0, live: false, busy: false, denied: false, trouble: '' };
   /** @type {HistoryRow[]} */
@@ -126,7 +134,7 @@ export function startFeed(tell, isWanted) {
     const response = await fetch('/holdfast.v1.Ledger/Watch', {
       method: 'POST',
       headers: { 'Content-Type': 'application/json' },
-      body: '{}',
+      body: request,
       signal: end.signal,
     });
     if (!response.ok || response.body === null) {
@@ -155,6 +163,7 @@ export function startFeed(tell, isWanted) {
     for (let pauseMs = 500; ; ) {
       if (isWanted()) {
         const end = new AbortController();
+        const restarted = new Promise((done) => (restart = () => done(end.abort(new Error('reconnecting')))));
         const look = setInterval(() => isWanted() || end.abort(), 1000);
         const why = await follow(end).catch((error) => error);
         clearInterval(look);
@@ -163,7 +172,7 @@ export function startFeed(tell, isWanted) {
         health.live = false;
         health.trouble = why instanceof TypeError ? 'the node is not responding' : why.message;
         health.denied = why.code === 'permission_denied';
-        await pause(health.denied ? DENIED_PAUSE_MS : health.busy ? BUSY_PAUSE_MS : pauseMs);
+        await Promise.race([restarted, pause(health.denied ? DENIED_PAUSE_MS : health.busy ? BUSY_PAUSE_MS : pauseMs)]);
       } else {
         await pause(500);
       }
@@ -192,6 +201,14 @@ export function startFeed(tell, isWanted) {
     }
   }
 
-  void followForever();
-  void askForever();
+  return (/** @type {number[]} */ warehouses) => {
+    const previous = request;
+    request = JSON.stringify({ warehouses: warehouses.length > MAX_WATCHED ? [] : warehouses });
+    if (previous === '') {
+      void followForever();
+      void askForever();
+    } else if (request !== previous) {
+      restart();
+    }
+  };
 }

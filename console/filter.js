@@ -37,6 +37,18 @@ export function warehouseChoice({ query }, isList = false) {
   );
 }
 
+/** Any warehouse can be a destination, also for a scoped user. @param {Address} address */
+export function destinationChoice({ query }) {
+  const chosen = Number(query.get("warehouse") ?? 0);
+  const numbers = new Set([...warehouses().map(({ warehouse }) => warehouse), chosen].filter(Boolean));
+  return el(
+    "select",
+    { name: "warehouse", "aria-label": "Destination", hidden: numbers.size === 0 },
+    el("option", { value: "" }, "To any warehouse"),
+    [...numbers].map((value) => el("option", { value, selected: value === chosen }, `To ${warehouseName(value)}`)),
+  );
+}
+
 /**
  * A form of such controls. A change goes into the address, and the list starts again from its first page.
  * @param {Address} address @param {() => void} again refreshes the page @param {HTMLElement[]} controls

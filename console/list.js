@@ -4,6 +4,7 @@ import { href } from "./address.js";
 import { CallError } from "./calls.js";
 import { el, fill } from "./dom.js";
 import { warn } from "./notices.js";
+import { markCostly } from "./pacing.js";
 import { readAll } from "./paging.js";
 import { counted, number } from "./words.js";
 
@@ -13,12 +14,16 @@ const PAGE_ROWS = 100;
 export const MAX_ARRANGED_ROWS = 10000;
 /** The browser keeps all rows of an export in memory. */
 const MAX_EXPORTED_ROWS = 100000;
+/** A list that needs more calls than this is costly. */
+const MAX_CHEAP_PAGES = 10;
 const PAGER = { class: "pager", "aria-label": "Pagination" };
 
 export class List {
   /** The table has the rows for sorting and filtering, and not one page. */
   #hasAll = false;
   #hasPages = false;
+  /** A filter that the request lacks. @type {((row: any) => boolean) | undefined} */
+  keep;
 
   /**
    * @param {Address} address has the position in the list
@@ -47,15 +52,18 @@ export class List {
     this.asked = { method, part, request };
     const all = this.table.isArranged;
     const count = all ? MAX_ARRANGED_ROWS : PAGE_ROWS;
-    const reading = readAll(method, part, request, count, signal, all ? "" : this.#token);
-    const { rows, next } = await reading.catch((error) => {
+    const reading = readAll(method, part, request, count, signal, { from: all ? "" : this.#token, keep: this.keep });
+    const { rows, next, pages } = await reading.catch((error) => {
       this.node.hidden ||= error instanceof CallError && !error.isPassing; // its rows belong to other filters
       throw error;
     });
     this.node.hidden = false;
     this.#hasAll = all;
-    this.table.setPartial(next !== "");
     this.#hasPages = next !== "" || !(all || this.isAtBeginning);
+    this.table.setPartial(this.#hasPages);
+    if (pages > MAX_CHEAP_PAGES) {
+      markCostly(signal);
+    }
     if (all) {
       const caution = `Only the first ${number(count)} rows of this list are sorted and filtered.`;
       fill(this.pager, next && el("p", { class: "caution" }, caution));
@@ -79,7 +87,7 @@ export class List {
     const all = [];
     let token = "";
     do {
-      const { rows, next } = await readAll(method, part, request, 1000, undefined, token);
+      const { rows, next } = await readAll(method, part, request, 1000, undefined, { from: token, keep: this.keep });
       all.push(...rows);
       token = next;
       fill(this.table.saveButton, counted(all.length, "row"));

@@ -36,19 +36,37 @@ function workerAddress() {
   return types ? types.createPolicy('holdfast', { createScriptURL: () => address }).createScriptURL('') : address;
 }
 
-/** @param {(news: News) => void} listener */
+/** The warehouses whose changes this tab needs; none means all. @type {number[] | undefined} */
+let watched;
+/** @type {(warehouses: number[]) => void} */
+let tellFeed = () => {};
+
+/** Other tabs may add the changes of further warehouses. @param {number[] | undefined} warehouses */
+export function watch(warehouses) {
+  watched = warehouses;
+  if (watched) {
+    tellFeed(watched);
+  }
+}
+
+/** News arrive once a tab has called watch(). @param {(news: News) => void} listener */
 export function follow(listener) {
   /** @param {News} news */
   const take = (news) => {
     health = { ...news.health, status: news.health.status ?? health.status };
+    watch(watched); // shows the worker that this tab is still open
     listener(news);
   };
-  const followHere = () => startFeed(take, () => document.visibilityState === 'visible');
+  const followHere = () => {
+    tellFeed = startFeed(take, () => document.visibilityState === 'visible');
+    watch(watched);
+  };
   if (typeof SharedWorker === 'undefined') {
     followHere();
     return;
   }
   new BroadcastChannel(CHANNEL).addEventListener('message', (event) => take(event.data));
   const worker = new SharedWorker(workerAddress(), { type: 'module', name: 'holdfast' });
+  tellFeed = (warehouses) => worker.port.postMessage(warehouses);
   worker.addEventListener('error', followHere, { once: true });
 }

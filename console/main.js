@@ -11,9 +11,10 @@ import { showHealth } from './health.js';
 import { expireItems } from './items.js';
 import { listenToKeys, showKeys } from './keys.js';
 import { noteLeader } from './leadership.js';
-import { follow, health, ledgerNow, loadStatus } from './live.js';
+import { follow, health, ledgerNow, loadStatus, watch } from './live.js';
 import { countApprovals, listenToMenu, markPage, offerPages } from './menu.js';
 import { warn } from './notices.js';
+import { endRests } from './pacing.js';
 import { approvalsPage } from './pages/approvals.js';
 import { changesPage } from './pages/changes.js';
 import { countPage, countsPage } from './pages/counts.js';
@@ -35,7 +36,7 @@ import { Refresher } from './refresher.js';
 import { expireReports } from './reports/reader.js';
 import { deliver, listenToScanner, unlessScanned } from './scanning/scanner.js';
 import { reminders, showReminders } from './scanning/unsent.js';
-import { loadScope } from './scope.js';
+import { loadScope, ownWarehouses } from './scope.js';
 import { showUser } from './session.js';
 import { expireWarehouses, loadWarehouses, warehouseNumber } from './warehouse_names.js';
 import { countDown, counted } from './words.js';
@@ -79,6 +80,8 @@ const search = /** @type {HTMLInputElement} */ (byId('search').querySelector('in
 const trouble = el('p', { class: 'trouble bad', role: 'status', hidden: true });
 const refresher = new Refresher(
   async (signal) => {
+    const warehouse = page?.warehouse?.();
+    watch(warehouse ? [warehouse] : ownWarehouses());
     await Promise.all([loadWarehouses(undefined, signal), loadScope(signal)]);
     await page?.refresh(signal);
   },
@@ -226,13 +229,14 @@ function onNews(news) {
   showHealth();
   offerPages();
   void countApprovals();
-  if (page !== undefined && (news.began || !health.live || page.heeds?.(news))) {
+  if (page !== undefined && (page.heeds?.(news) || news.began || !health.live)) {
     refresher.soon();
   }
 }
 
 /** This tab has changed the ledger, so nothing that it has cached is current. */
 function onChanged() {
+  endRests();
   expireItems();
   expireReports();
   expireWarehouses();

@@ -2,12 +2,14 @@
 import { CallError } from "./calls.js";
 import { byId, el, fill, set } from "./dom.js";
 import { supportsLots } from "./lots/records.js";
+import { COSTLY_REST_MS } from "./pacing.js";
 import { readAll } from "./paging.js";
 
 const MAX_COUNTED = 99;
 const COUNT_EVERY_MS = 5000;
 
 let countedAt = -Infinity;
+let restMs = COUNT_EVERY_MS;
 let mayCount = true;
 
 /** @param {boolean} isOpen */
@@ -49,13 +51,14 @@ export function listenToMenu() {
 }
 
 /** Updates the badge, unless it is recent enough. A new pending adjustment is not in the change feed. @param {number} [maxAgeMs] */
-export async function countApprovals(maxAgeMs = COUNT_EVERY_MS) {
+export async function countApprovals(maxAgeMs = restMs) {
   if (!mayCount || document.visibilityState !== "visible" || performance.now() - countedAt < maxAgeMs) {
     return;
   }
   const started = (countedAt = performance.now());
   try {
     const { length } = (await readAll("ListWaitingAdjustments", "adjustments", {}, MAX_COUNTED + 1)).rows;
+    restMs = length > MAX_COUNTED ? COSTLY_REST_MS : COUNT_EVERY_MS;
     for (const badge of started === countedAt ? document.querySelectorAll(".badge") : []) {
       set(badge, { hidden: length === 0 });
       fill(badge, length > MAX_COUNTED ? `${MAX_COUNTED}+` : length, el("span", { class: "unseen" }, " pending"));

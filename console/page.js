@@ -10,6 +10,7 @@ import { el } from "./dom.js";
  * @property {Node} node the content of <main>; its h1 gets the focus
  * @property {(signal: AbortSignal) => Promise<void>} refresh reads and shows the page's data
  * @property {(news: News) => boolean} [heeds] whether these changes need a refresh; default: only missed changes do
+ * @property {() => number} [warehouse] the only warehouse whose changes matter; 0 or default: all
  */
 
 /** A card with a title. @param {Child} title @param {Child[]} tools beside the title @param {Child[]} content */

@@ -1,7 +1,18 @@
 // Reads lists across pages. A page of the ledger can be short or empty without being the last.
-import { read } from "./calls.js";
+//
+// A list with a `next` token is partial, and never shows that there is "none". Pass that on to Table.setPartial, or use
+// readWhole.
+import { CallError, read } from "./calls.js";
+import { number } from "./words.js";
 
 const MAX_PAGE_SIZE = 1000;
+
+/**
+ * @typedef {object} Reading
+ * @property {string} [from] the page token at which to start
+ * @property {number} [maxPages] bounds the node's work if few rows match
+ * @property {(row: any) => boolean} [keep] a filter that the request lacks; the last page can then exceed the count
+ */
 
 /**
  * Reads up to `count` rows. `next` is the token of the rest, or empty at the end of the list.
@@ -10,20 +21,35 @@ const MAX_PAGE_SIZE = 1000;
  * @param {object} request
  * @param {number} count
  * @param {AbortSignal} [signal]
- * @param {string} [pageToken] where to start
- * @returns {Promise<{rows: any[], next: string}>}
+ * @param {Reading} [reading]
+ * @returns {Promise<{rows: any[], next: string, pages: number}>}
  */
-export async function readAll(method, part, request, count, signal, pageToken = "") {
+export async function readAll(method, part, request, count, signal, { from = "", maxPages = Infinity, keep } = {}) {
   const rows = [];
-  let next = pageToken;
+  let next = from;
+  let pages = 0;
   do {
-    const pageSize = Math.min(count - rows.length, MAX_PAGE_SIZE);
+    const pageSize = keep ? MAX_PAGE_SIZE : Math.min(count - rows.length, MAX_PAGE_SIZE);
     /** @type {any} */
     const page = await read(method, { ...request, pageToken: next, pageSize }, signal);
-    rows.push(...page[part]);
+    rows.push(...(keep ? page[part].filter(keep) : page[part]));
     next = page.nextPageToken;
-  } while (next !== "" && rows.length < count);
-  return { rows, next };
+    pages++;
+  } while (next !== "" && rows.length < count && pages < maxPages);
+  return { rows, next, pages };
+}
+
+/**
+ * Reads a list of which a part would mislead. Fails if it has more than `count` rows.
+ * @param {string} method @param {string} part @param {object} request @param {number} count @param {AbortSignal} [signal]
+ */
+export async function readWhole(method, part, request, count, signal) {
+  const { rows } = await readAll(method, part, request, count + 1, signal);
+  if (rows.length > count) {
+    const problem = `the list has more than ${number(count)} ${part}. Use the holdfast command instead`;
+    throw new CallError("out_of_range", problem, true);
+  }
+  return rows;
 }
 
 /** Splits a list for a request that takes at most 1,000 entries. @template T @param {T[]} all @returns {T[][]} */

@@ -1,6 +1,7 @@
 // When the page that is open reads: now, if somebody has asked for something; soon, if something has changed.
 //
 // The more a reading takes, the longer it rests: a page that looks through all stocks must not keep the node busy.
+import { COSTLY_REST_MS, wasCostly } from './pacing.js';
 
 const REST_LEAST_MS = 1000;
 /** One stalled read must not freeze the page for minutes. */
@@ -41,7 +42,8 @@ export class Refresher {
     const ended = performance.now();
     this.#isReading = false;
     this.#isWanted ||= error !== null;
-    this.#restsUntil = ended + (error ? AFTER_FAILURE_MS : Math.min(Math.max(REST_LEAST_MS, REST_FACTOR * (ended - began)), MAX_REST_MS));
+    const restMs = wasCostly(signal) ? COSTLY_REST_MS : Math.min(Math.max(REST_LEAST_MS, REST_FACTOR * (ended - began)), MAX_REST_MS);
+    this.#restsUntil = ended + (error ? AFTER_FAILURE_MS : restMs);
     this.onRead(error);
     this.#plan();
   }

@@ -34,7 +34,7 @@ import { number, time } from "./words.js";
 /** Rows that are rendered at first, and added by "Show more". */
 const ROWS_AT_ONCE = 200;
 const NO_MATCH = "No rows match the filter.";
-const NO_MATCH_YET = "No match so far. Only the first rows of this list were searched.";
+const NO_MATCH_YET = "No match so far. Only a part of this list was searched.";
 const collator = new Intl.Collator("en", { numeric: true });
 
 /** @param {Value} value */
@@ -73,6 +73,7 @@ export class Table {
   /** @type {Column<Row> | null} */
   #sortedBy = null;
   #direction = 1;
+  #isPartial = false;
   #limit = ROWS_AT_ONCE;
 
   /**
@@ -89,6 +90,8 @@ export class Table {
     this.body = el("tbody", { role: "rowgroup", onclick: (event) => this.#follow(event) });
     this.empty = el("p", { class: "empty", hidden: true }, whenEmpty);
     this.noMatch = el("p", { class: "empty", hidden: true }, NO_MATCH);
+    /** Replaces both `empty` and `noMatch` after a partial read. */
+    this.noneYet = el("p", { class: "empty", hidden: true }, NO_MATCH_YET);
     this.more = el("button", { type: "button", class: "more", hidden: true, onclick: () => this.#showMore() });
     this.table = el(
       "table",
@@ -96,7 +99,7 @@ export class Table {
       el("thead", { role: "rowgroup" }, el("tr", { role: "row" }, this.heads)),
       this.body,
     );
-    this.node = el("div", { class: "table" }, this.table, this.empty, this.noMatch, this.more);
+    this.node = el("div", { class: "table" }, this.table, this.empty, this.noMatch, this.noneYet, this.more);
     this.finder = el("input", {
       type: "search",
       class: "finder",
@@ -119,9 +122,9 @@ export class Table {
     this.saveButton = exports.button;
   }
 
-  /** @param {boolean} isPartial the table has only the first rows of its list, so a filter can miss some */
+  /** Takes effect with the next show(). @param {boolean} isPartial only a part of the table's list was read */
   setPartial(isPartial) {
-    fill(this.noMatch, isPartial ? NO_MATCH_YET : NO_MATCH);
+    this.#isPartial = isPartial;
   }
 
   get isArranged() {
@@ -315,8 +318,9 @@ export class Table {
       lines.forEach((line) => (line.cells[i].hidden = hidden));
     });
     this.table.hidden = rows.length === 0;
-    this.empty.hidden = this.rows.length > 0;
-    this.noMatch.hidden = rows.length > 0 || this.rows.length === 0;
+    this.noneYet.hidden = !this.#isPartial || rows.length > 0;
+    this.empty.hidden = this.#isPartial || this.rows.length > 0;
+    this.noMatch.hidden = this.#isPartial || rows.length > 0 || this.rows.length === 0;
     this.more.hidden = rows.length === arranged.length;
     fill(this.more, `Show more (${number(arranged.length - rows.length)} left)`);
     this.saveButton.disabled = this.rows.length === 0;

@@ -1,5 +1,6 @@
 // The registered warehouses, cached so that any page can show a name in place of a number. Typed names follow the rules
 // of the holdfast command.
+import { COSTLY_REST_MS } from "./pacing.js";
 import { readAll } from "./paging.js";
 import { Slip } from "./forms/fields.js";
 
@@ -9,6 +10,7 @@ const MAX_NUMBER = 4294967295;
 const MAX_LISTED = 10;
 const MAX_CACHED = 10000;
 const MAX_AGE_MS = 10000;
+const MAX_CHEAP = 100;
 
 /** @type {Map<number, Warehouse>} */
 let known = new Map();
@@ -17,7 +19,7 @@ let shared = new Set();
 let loadedAt = -Infinity;
 
 /** Reads the warehouses, unless the cache is recent enough. @param {number} [maxAgeMs] @param {AbortSignal} [signal] */
-export async function loadWarehouses(maxAgeMs = MAX_AGE_MS, signal) {
+export async function loadWarehouses(maxAgeMs = known.size > MAX_CHEAP ? COSTLY_REST_MS : MAX_AGE_MS, signal) {
   if (performance.now() - loadedAt < maxAgeMs) {
     return;
   }

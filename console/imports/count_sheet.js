@@ -5,7 +5,7 @@ import { el } from "../dom.js";
 import { checkField, field, fieldRow, hint, selectField, Slip, textOf, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { itemLabel } from "../items.js";
-import { readAll } from "../paging.js";
+import { readAll, readWhole } from "../paging.js";
 import { levelsNow } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, name, nameText, number } from "../words.js";
@@ -33,8 +33,8 @@ async function refuseAmbiguousTimes(rows, warehouse) {
     const start = Date.parse(countedAt);
     if (start % MINUTE_MS === 0 && Date.parse(levels[i]?.updatedAt ?? "") >= start) {
       const period = { since: countedAt, until: new Date(start + MINUTE_MS).toISOString() };
-      const history = await readAll("ListHistory", "rows", { sku, warehouse, ...period }, MAX_LINES_READ);
-      if (history.rows.some(({ onHandChange }) => onHandChange !== 0)) {
+      const history = await readWhole("ListHistory", "rows", { sku, warehouse, ...period }, MAX_LINES_READ);
+      if (history.some(({ onHandChange }) => onHandChange !== 0)) {
         ambiguous.push(nameText(sku));
       }
     }
@@ -89,9 +89,9 @@ async function planSubmission(form, data) {
     );
   }
   await refuseAmbiguousTimes(rows, count.warehouse);
-  const submitted = await readAll("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
+  const submitted = await readWhole("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
   /** @type {Map<string, number>} */
-  const earlier = new Map(submitted.rows.map((line) => [line.sku, line.counted]));
+  const earlier = new Map(submitted.map((line) => [line.sku, line.counted]));
   const replaced = add ? 0 : rows.filter(({ sku }) => earlier.has(sku)).length;
   return {
     steps: [...groupBy(rows, ({ countedAt }) => countedAt)].flatMap(([countedAt, all]) =>
@@ -155,6 +155,7 @@ export async function submitCountSheet(form) {
     fields: [
       form.node,
       fieldRow(selectField("Count", "count", choices), countedAt),
+      ...(next === "" ? [] : [hint(`Only the first ${number(MAX_COUNTS_READ)} counts were searched for open ones.`)]),
       checkField("Add to quantities that were submitted before, as for a second shelf", "add"),
     ],
     reasons: ["COUNT", "RECOUNT"],

@@ -4,7 +4,7 @@ import { readNow } from "../calls.js";
 import { el } from "../dom.js";
 import { Slip } from "../forms/fields.js";
 import { hasLedgerVersion, ledgerNow } from "../live.js";
-import { readAll } from "../paging.js";
+import { readWhole } from "../paging.js";
 import { name, nameText } from "../words.js";
 
 /** @typedef {import('../messages.d.ts').Lot} Lot */
@@ -43,7 +43,7 @@ export async function lotNow(sku, lot) {
 
 /** @param {{sku: string, warehouse?: number, lot?: string}} filter @param {AbortSignal} [signal] @returns {Promise<LotStock[]>} */
 export async function readLotStock({ sku, warehouse, lot }, signal) {
-  return (await readAll("ListLotStock", "rows", { sku, warehouse, lot }, MAX_LOT_ROWS, signal)).rows;
+  return readWhole("ListLotStock", "rows", { sku, warehouse, lot }, MAX_LOT_ROWS, signal);
 }
 
 /** @param {LotStock} row @returns {[text: string, look: '' | 'good' | 'warn' | 'bad']} */

@@ -3,7 +3,7 @@ import { CallError } from "../calls.js";
 import { openTask } from "../forms/task_dialog.js";
 import { textOf } from "../forms/fields.js";
 import { action } from "../page.js";
-import { readAll } from "../paging.js";
+import { readWhole } from "../paging.js";
 import { mayStock } from "../scope.js";
 import { countIdField, planCount } from "../tasks/counts.js";
 import { inWarehouse } from "../warehouse_names.js";
@@ -14,7 +14,7 @@ import { MAX_LOT_ROWS } from "./records.js";
 
 /** @param {{sku: string, warehouse?: number}} filter @param {AbortSignal} [signal] @returns {Promise<UnverifiedStock[]>} */
 export async function readUnverified({ sku, warehouse }, signal) {
-  return (await readAll("ListUnverifiedStock", "rows", { sku, warehouse }, MAX_LOT_ROWS, signal)).rows;
+  return readWhole("ListUnverifiedStock", "rows", { sku, warehouse }, MAX_LOT_ROWS, signal);
 }
 
 export const CANNOT_TELL = "Cannot tell which stock levels are unverified.";

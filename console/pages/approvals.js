@@ -62,7 +62,11 @@ export function approvalsPage() {
   return {
     title: 'Approvals',
     node: el('div', {}, heading('Approvals', table.saver, approve), panel([table.finder], selection.allBox, table.node)),
-    refresh: async (signal) => table.show((await readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)).rows),
+    async refresh(signal) {
+      const { rows, next } = await readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal);
+      table.setPartial(next !== '');
+      await table.show(rows);
+    },
     heeds: () => true, // what begins to wait is no change yet
   };
 }

@@ -74,6 +74,7 @@ export function changesPage(address, again) {
       }
       await take(rows);
     },
+    warehouse: () => warehouse,
     heeds({ rows, left }) {
       if (address.query.has('since') || address.query.has('until')) {
         return list.isAtBeginning && left + rows.length > 0;

@@ -2,7 +2,7 @@
 import { href } from '../address.js';
 import { actorColumn } from '../columns.js';
 import { el } from '../dom.js';
-import { choice, filterForm } from '../filter.js';
+import { choice, filterForm, warehouseChoice } from '../filter.js';
 import { itemLabel, itemName } from '../items.js';
 import { List } from '../list.js';
 import { heading, panel, primaryAction, resumable } from '../page.js';
@@ -86,8 +86,8 @@ export const itemsColumn = {
 /** All, or those with one stock. @param {import('../address.js').Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function ordersPage(address, again) {
   const sku = address.query.get('sku') ?? '';
-  const warehouse = Number(address.query.get('warehouse') ?? 0);
-  const [id, ...others] = orderColumns(sku ? { sku, warehouse } : undefined);
+  const key = { sku, warehouse: 0 };
+  const [id, ...others] = orderColumns(sku ? key : undefined);
   const table = new Table(
     'Orders',
     [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: orderStatus, show: stateMark }, itemsColumn, ...others],
@@ -108,6 +108,7 @@ export function ordersPage(address, again) {
       ['RETURNED', 'Returned'],
       ['any', 'All'],
     ]),
+    warehouseChoice(address, true),
   ]);
   const newOrder = newOrderTask();
   const create = maySell() && resumable('order', primaryAction('New order', 'n', newOrder.open));
@@ -116,13 +117,14 @@ export function ordersPage(address, again) {
     title: sku ? `Orders with ${nameText(sku)}` : 'Orders',
     node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver, create), panel([filter, table.finder], list.node)),
     async refresh(signal) {
+      key.warehouse = Number(address.query.get('warehouse') ?? 0);
       const state = address.query.get('state') ?? 'ACTIVE';
       if (state !== sortedFor) {
         sortedFor = state;
         table.sortBy(state === 'confirmed' ? '' : 'Created', -1);
       }
       const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };
-      await Promise.all([list.show('ListOrders', 'orders', { ...which, sku, warehouse }, signal), create && newOrder.refresh(signal)]);
+      await Promise.all([list.show('ListOrders', 'orders', { ...which, ...key }, signal), create && newOrder.refresh(signal)]);
     },
     heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== ''),
   };

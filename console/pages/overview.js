@@ -4,10 +4,12 @@ import { CallError, status as readStatus, unlessDenied } from "../calls.js";
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { filterForm, warehouseChoice } from "../filter.js";
+import { pageOf } from "../history.js";
 import { hasItems, loadItems } from "../items.js";
-import { ledgerNow } from "../live.js";
+import { health, ledgerNow } from "../live.js";
 import { lotsPart } from "../lots/attention.js";
 import { action, heading, mark, primaryAction, section } from "../page.js";
+import { COSTLY_REST_MS, paced } from "../pacing.js";
 import { readAll } from "../paging.js";
 import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
@@ -23,7 +25,7 @@ import { expectDelivery, moveStock } from "../tasks/transfers.js";
 import { change, counted, name, number, span } from "../words.js";
 import { troublesOf } from "./nodes.js";
 import { orderColumns } from "./orders.js";
-import { transferColumns } from "./transfers.js";
+import { goingTo, MAX_SEARCHED_PAGES, transferColumns } from "./transfers.js";
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').Order} Order */
@@ -37,8 +39,13 @@ const ROWS = 6;
 const MAX_COUNTED = 1000;
 /** Orders are large, so fewer are read. */
 const MAX_ORDERS = 100;
-/** The node does not announce a refreshed summary, so the page polls for it. */
+/** The node examines 4,000 order lines for each page, whatever their warehouse. */
+const MAX_ORDER_PAGES = 12;
+/** The node announces neither a refreshed summary nor a pending adjustment, so the page polls for them. */
 const POLL_MS = 3000;
+/** For a summary that the node has not refreshed for this long, although it was polled. */
+const SLOW_POLL_MS = 15000;
+const MAX_CHEAP_APPROVALS = 100;
 
 /** @type {Column<import('../messages.d.ts').ReportRow>[]} */
 const lowColumns = [
@@ -83,8 +90,8 @@ const chosenWarehouse = ({ query }) => Number(query.get("warehouse") ?? ownWareh
 /** @param {string} target */
 const viewAll = (target) => el("a", { href: target }, "View all");
 
-/** @param {{rows: unknown[], next: string}} list @param {number} [count] of its rows that matter */
-const countText = ({ rows, next }, count = rows.length) => `${number(count)}${next ? "+" : ""}`;
+/** @param {{age?: string}} report */
+const ageMs = ({ age = "0" }) => 1000 * parseFloat(age);
 
 /** Shows a part of the page. If the user's role does not cover it, its cards say so instead. @param {Promise<void>} work @param {Table<any>[]} tables */
 async function ifPermitted(work, ...tables) {
@@ -98,14 +105,15 @@ async function ifPermitted(work, ...tables) {
     }
     for (const table of tables) {
       fill(table.empty, "Not available with your role.");
+      table.setPartial(false);
       await table.show([]);
     }
     return false;
   }
 }
 
-/** The parts that come from the overview report. @param {Address} address @param {() => void} again */
-function salesPart(address, again) {
+/** The parts that come from the overview report. @param {Address} address */
+function salesPart(address) {
   const tiles = [tile("Net units sold", "#/reports"), tile("Low stock", "#/stocks"), tile("Sold out", "#/stocks")];
   const links = [viewAll("#/reports"), viewAll("#/stocks")];
   const chart = new DayChart(salesSeries);
@@ -115,20 +123,7 @@ function salesPart(address, again) {
   const age = el("span", { class: "note" });
   /** Identifies the result on display. @type {string | undefined} */
   let shown;
-
-  /** @param {AbortSignal} signal */
-  function pollLater(signal) {
-    setTimeout(() => {
-      if (signal.aborted) {
-        return;
-      }
-      if (document.hidden) {
-        pollLater(signal);
-      } else {
-        show(signal).catch(() => signal.aborted || again()); // a full refresh reports the error
-      }
-    }, POLL_MS);
-  }
+  let pollMs = POLL_MS;
 
   /** @param {AbortSignal} signal */
   async function show(signal) {
@@ -141,12 +136,14 @@ function salesPart(address, again) {
     );
     const period = { ...periodOf(address, DAYS), byOccurred: true };
     const request = { kind: "REPORT_KIND_OVERVIEW", maxRows: ROWS, warehouse, ...period };
+    const previous = shown;
     if (shown === undefined) {
       // A summary with this tab's latest change may need a new scan, so show any summary first.
       await draw(await readSummary({ ...request, minLogIndex: 0 }, signal), warehouse, signal);
     }
-    await draw(await readSummary(request, signal), warehouse, signal);
-    pollLater(signal);
+    const report = await readSummary(request, signal);
+    await draw(report, warehouse, signal);
+    pollMs = shown === previous && ageMs(report) > SLOW_POLL_MS ? SLOW_POLL_MS : POLL_MS;
   }
 
   /** @param {import('../messages.d.ts').GetReportResponse} report @param {number} warehouse @param {AbortSignal} signal */
@@ -179,7 +176,7 @@ function salesPart(address, again) {
       fill(notice, incompleteNotice(report));
       chart.show(report.days);
     }
-    fill(age, `Figures from ${span(1000 * parseFloat(report.age ?? "0"))} ago`);
+    fill(age, `Figures from ${span(ageMs(report))} ago`);
   }
 
   return {
@@ -188,96 +185,146 @@ function salesPart(address, again) {
     sales: section("Sales over time", [age], chart.node),
     best: section("Best sellers", [links[0]], best),
     low: section("Low and sold-out stock", [links[1]], low.node),
-    /** @param {AbortSignal} signal */
-    async refresh(signal) {
-      if (!(await ifPermitted(show(signal), low))) {
-        fill(best, el("p", { class: "empty" }, "Not available. Choose a warehouse that your role covers."));
-        tiles.forEach((each) => each.show("–"));
-        fill(notice);
-        fill(age);
-        chart.show([]);
-        shown = best.dataset.shown = undefined;
-      }
-    },
+    refresh: paced(
+      () => String(address.query),
+      async (signal) => {
+        if (!(await ifPermitted(show(signal), low))) {
+          fill(best, el("p", { class: "empty" }, "Not available. Choose a warehouse that your role covers."));
+          tiles.forEach((each) => each.show("–"));
+          fill(notice);
+          fill(age);
+          chart.show([]);
+          shown = best.dataset.shown = undefined;
+        }
+        return pollMs;
+      },
+    ),
   };
 }
 
-/** The parts that come from lists. @param {Address} address */
-function workPart(address) {
-  const tiles = [
-    tile("Open deliveries", "#/transfers"),
-    tile("Orders to ship", "#/orders?state=confirmed"),
-    tile("Pending approvals", "#/approvals"),
-  ];
-  const { id, to, expected, state } = transferColumns;
-  const deliveries = new Table(
-    "Open deliveries",
-    [id, to, expected, state],
-    (row) => row.transferId,
-    "No deliveries or transfers are in transit.",
-  );
-  const orders = new Table(
-    "Oldest confirmed orders",
-    confirmedColumns,
-    (row) => row.orderId,
-    "No confirmed orders are waiting.",
-  );
-  const approvals = new Table(
-    "Pending approvals",
-    approvalColumns,
-    (row) => String(row.adjustment),
-    "No adjustments await approval.",
-  );
-  /** @param {number} warehouse */
-  const isChosen = (warehouse) => [0, warehouse].includes(chosenWarehouse(address));
-  /** @param {Transfer} transfer */
-  const due = ({ expectedAt }) => Date.parse(expectedAt ?? "") || Number.MAX_SAFE_INTEGER;
+/**
+ * @template Row
+ * @typedef {object} WorkList
+ * @property {string} label of the tile
+ * @property {string} title of the card
+ * @property {Column<Row>[]} columns
+ * @property {(row: Row) => string} key
+ * @property {string} whenEmpty
+ * @property {(warehouse: number) => string} target the page with the whole list
+ * @property {(warehouse: number, signal: AbortSignal) => Promise<{rows: Row[], next: string, pages: number, restMs?: number}>} read
+ * @property {(rows: Row[], isPartial: boolean) => [note: string, look?: '' | 'warn']} describe
+ * @property {(change: import('../messages.d.ts').HistoryRow) => boolean} isChangedBy
+ */
 
-  /** @param {AbortSignal} signal */
-  async function showDeliveries(signal) {
-    /** @type {{rows: Transfer[], next: string}} */
-    const list = await readAll("ListTransfers", "transfers", {}, MAX_COUNTED, signal);
-    const rows = list.rows.filter(({ toWarehouse }) => isChosen(toWarehouse)).sort((a, b) => due(a) - due(b));
+/** @param {Transfer} transfer */
+const due = ({ expectedAt }) => Date.parse(expectedAt ?? "") || Number.MAX_SAFE_INTEGER;
+
+/** @type {WorkList<Transfer>} */
+const DELIVERIES = {
+  label: "Open deliveries",
+  title: "Open deliveries",
+  columns: [transferColumns.id, transferColumns.to, transferColumns.expected, transferColumns.state],
+  key: (row) => row.transferId,
+  whenEmpty: "No deliveries or transfers are in transit.",
+  target: (warehouse) => href(["transfers"], { warehouse }),
+  async read(warehouse, signal) {
+    const reading = { keep: goingTo(warehouse), maxPages: MAX_SEARCHED_PAGES };
+    const list = await readAll("ListTransfers", "transfers", {}, MAX_COUNTED, signal, reading);
+    list.rows.sort((a, b) => due(a) - due(b));
+    return list;
+  },
+  describe(rows, isPartial) {
     const overdue = rows.filter((row) => due(row) < ledgerNow()).length;
-    tiles[0].show(countText(list, rows.length), overdue > 0 ? `${number(overdue)} overdue` : "none overdue");
-    await deliveries.show(rows.slice(0, ROWS));
-  }
+    if (overdue === 0) {
+      return [isPartial ? "not all were checked" : "none overdue"];
+    }
+    return [`${number(overdue)}${isPartial ? "+" : ""} overdue`];
+  },
+  isChangedBy: (row) => pageOf(row) === "transfer",
+};
 
-  /** @param {AbortSignal} signal */
-  async function showOrders(signal) {
-    /** @type {{rows: Order[], next: string}} */
-    const list = hasItems()
-      ? await readAll("ListOrders", "orders", { confirmedOnly: true }, MAX_ORDERS, signal)
-      : { rows: [], next: "" };
-    const rows = list.rows.filter(({ lines }) => lines.some(({ warehouse }) => isChosen(warehouse)));
-    tiles[1].show(
-      countText(list, rows.length),
-      rows.length > 0 && waitingMs(rows[0]) > 0 ? `oldest: ${span(waitingMs(rows[0]))}` : "confirmed",
-    );
-    await orders.show(rows.slice(0, ROWS));
-  }
+/** @type {WorkList<Order>} */
+const ORDERS = {
+  label: "Orders to ship",
+  title: "Oldest confirmed orders",
+  columns: confirmedColumns,
+  key: (row) => row.orderId,
+  whenEmpty: "No confirmed orders are waiting.",
+  target: (warehouse) => href(["orders"], { state: "confirmed", warehouse }),
+  read: async (warehouse, signal) =>
+    hasItems()
+      ? readAll("ListOrders", "orders", { confirmedOnly: true, warehouse }, MAX_ORDERS, signal, {
+          maxPages: MAX_ORDER_PAGES,
+        })
+      : { rows: [], next: "", pages: 0 },
+  describe: ([oldest]) => [oldest && waitingMs(oldest) > 0 ? `oldest: ${span(waitingMs(oldest))}` : "confirmed"],
+  isChangedBy: (row) => row.confirmedAfter !== row.confirmedBefore,
+};
 
-  /** @param {AbortSignal} signal */
-  async function showApprovals(signal) {
-    /** @type {{rows: WaitingAdjustment[], next: string}} */
+/** @type {WorkList<WaitingAdjustment>} */
+const APPROVALS = {
+  label: "Pending approvals",
+  title: "Pending approvals",
+  columns: approvalColumns,
+  key: (row) => String(row.adjustment),
+  whenEmpty: "No adjustments await approval.",
+  target: () => "#/approvals",
+  async read(warehouse, signal) {
     const list = await readAll("ListWaitingAdjustments", "adjustments", {}, MAX_COUNTED, signal);
-    const rows = list.rows.filter(({ warehouse }) => isChosen(warehouse));
-    tiles[2].show(countText(list, rows.length), "large adjustments", rows.length > 0 ? "warn" : "");
-    await approvals.show(rows.slice(0, ROWS));
+    const rows = list.rows.filter((row) => [0, row.warehouse].includes(warehouse));
+    return { ...list, rows, restMs: list.rows.length > MAX_CHEAP_APPROVALS ? COSTLY_REST_MS : POLL_MS };
+  },
+  describe: (rows) => ["large adjustments", rows.length > 0 ? "warn" : ""],
+  isChangedBy: () => false,
+};
+
+/**
+ * A tile and a card for one list. If the whole list took one call, a change to it is shown at once.
+ * @template Row @param {Address} address @param {WorkList<Row>} work
+ */
+function workPart(address, work) {
+  const counter = tile(work.label, work.target(0));
+  const table = new Table(work.title, work.columns, work.key, work.whenEmpty);
+  const [all, rest] = [viewAll(work.target(0)), el("a", {}, "Search the whole list")];
+  table.noneYet.append(" ", rest);
+  let isCheap = false;
+  let changes = 0;
+  let restMs = COSTLY_REST_MS;
+
+  /** @param {AbortSignal} signal */
+  async function show(signal) {
+    const warehouse = chosenWarehouse(address);
+    [counter.node, all, rest].forEach((link) => link.setAttribute("href", work.target(warehouse)));
+    const { rows, next, pages, ...list } = await work.read(warehouse, signal);
+    signal.throwIfAborted();
+    const isPartial = next !== "";
+    isCheap = pages === 1 && !isPartial;
+    restMs = list.restMs ?? COSTLY_REST_MS;
+    const count = `${number(rows.length)}${isPartial ? "+" : ""}`;
+    counter.show(isPartial && rows.length === 0 ? "?" : count, ...work.describe(rows, isPartial));
+    table.setPartial(isPartial);
+    await table.show(rows.slice(0, ROWS));
   }
 
   return {
-    tiles,
-    deliveries: section("Open deliveries", [viewAll("#/transfers")], deliveries.node),
-    orders: section("Oldest confirmed orders", [viewAll("#/orders?state=confirmed")], orders.node),
-    approvals: section("Pending approvals", [viewAll("#/approvals")], approvals.node),
-    /** @param {AbortSignal} signal */
-    refresh: (signal) =>
-      Promise.all([
-        ifPermitted(showDeliveries(signal), deliveries),
-        ifPermitted(showOrders(signal), orders),
-        ifPermitted(showApprovals(signal), approvals),
-      ]),
+    tile: counter,
+    node: section(work.title, [all], table.node),
+    refresh: paced(
+      () => [chosenWarehouse(address), changes],
+      async (signal) => {
+        if (!(await ifPermitted(show(signal), table))) {
+          counter.show("–");
+        }
+        return restMs;
+      },
+    ),
+    /** @param {import('../feed.js').News} news */
+    notice({ rows, left, began }) {
+      const own = rows.filter(({ warehouse }) => [0, warehouse].includes(chosenWarehouse(address)));
+      if (isCheap && (began || left > 0 || own.some(work.isChangedBy))) {
+        changes++;
+      }
+    },
   };
 }
 
@@ -286,7 +333,7 @@ function clusterPart() {
 
   /** @param {AbortSignal} signal */
   async function show(signal) {
-    const status = await readStatus(signal);
+    const status = (health.lostAt === 0 && health.status) || (await readStatus(signal));
     const troubles = troublesOf(status);
     const nodes = status.members.map(({ nodeId, connected }) => {
       const isUp = connected || nodeId === status.nodeId;
@@ -315,6 +362,12 @@ function clusterPart() {
   };
 }
 
+/** @param {AbortSignal} signal */
+async function mayHaveStock(signal) {
+  const list = await unlessDenied(readAll("ListStock", "stocks", { retiredToo: true }, 1, signal, { maxPages: 1 }));
+  return list === undefined || list.rows.length > 0 || list.next !== "";
+}
+
 /** What an empty ledger shows instead of figures. */
 function firstSteps() {
   /** @param {HTMLElement} control @param {string} text */
@@ -334,7 +387,9 @@ function firstSteps() {
 
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function overviewPage(address, again) {
-  const [sales, work, cluster] = [salesPart(address, again), workPart(address), clusterPart()];
+  const [sales, cluster] = [salesPart(address), clusterPart()];
+  const work = [workPart(address, DELIVERIES), workPart(address, ORDERS), workPart(address, APPROVALS)];
+  const [deliveries, orders, approvals] = work.map(({ node }) => node);
   const filter = filterForm(address, again, [...periodChoice(address, DAYS), warehouseChoice(address)]);
   const tools = [
     filter,
@@ -351,11 +406,11 @@ export function overviewPage(address, again) {
     el(
       "div",
       { class: "tiles" },
-      [...sales.tiles, ...work.tiles].map(({ node }) => node),
+      [...sales.tiles, ...work.map((part) => part.tile)].map(({ node }) => node),
     ),
     el("div", { class: "columns lead" }, sales.sales, sales.best),
-    el("div", { class: "columns" }, sales.low, work.deliveries),
-    el("div", { class: "columns thirds" }, work.orders, work.approvals, cluster.node),
+    el("div", { class: "columns" }, sales.low, deliveries),
+    el("div", { class: "columns thirds" }, orders, approvals, cluster.node),
   );
   const head = heading("Overview", ...tools);
   let hasStock = false;
@@ -364,14 +419,20 @@ export function overviewPage(address, again) {
     title: "Overview",
     node: el("div", {}, head, start, figures),
     async refresh(signal) {
-      hasStock ||=
-        (await unlessDenied(readAll("ListStock", "stocks", { retiredToo: true }, 1, signal)))?.rows.length !== 0;
+      hasStock ||= await mayHaveStock(signal);
       start.hidden = hasStock;
       [figures, ...tools].forEach((each) => (each.hidden = !hasStock));
       if (hasStock) {
-        await Promise.all([sales, work, lots, cluster].map((part) => part.refresh(signal)));
+        const parts = [sales, ...work, lots, cluster].map((part) => part.refresh(signal));
+        // The retry after one part's failure would otherwise abort the others, and start them again.
+        await Promise.allSettled(parts);
+        await Promise.all(parts);
       }
     },
-    heeds: () => true,
+    warehouse: () => chosenWarehouse(address),
+    heeds(news) {
+      work.forEach((part) => part.notice(news));
+      return true;
+    },
   };
 }

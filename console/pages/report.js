@@ -118,10 +118,10 @@ export function reportPage(address, again) {
 
   /** @param {Report} report @param {AbortSignal} signal */
   async function show(report, signal) {
+    table.setPartial(Boolean(report.nextPageToken));
     await table.show(report.rows);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
-    table.setPartial(Boolean(report.nextPageToken));
     const notice = report.totals && kind.notice?.(report.totals);
     fill(status, incompleteNotice(report), notice && el("p", { class: "trouble warn" }, notice));
     fill(

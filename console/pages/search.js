@@ -12,16 +12,17 @@ import { heading, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { matchLabel } from "../scanning/codes.js";
 import { GROUP_SEPARATOR, looksLikeGs1 } from "../scanning/gs1.js";
+import { readStockedSkus } from "../sku_list.js";
 import { readSums } from "../stock_sums.js";
 import { Table } from "../table.js";
 import { warehouseName } from "../warehouse_names.js";
-import { name } from "../words.js";
+import { counted, name } from "../words.js";
 import { recordColumns } from "./lots.js";
 import { itemsColumn, orderColumns, stateMark } from "./orders.js";
 import { closedTransfer, transferColumns } from "./transfers.js";
 
 /** @typedef {import('../messages.d.ts').Order} Order */
-/** @typedef {import('../stock_sums.js').Sum} StockSum */
+/** @typedef {{sku: string} & Partial<import('../stock_sums.js').Sum>} StockSum */
 /** @typedef {import('../messages.d.ts').TransferOnItsWay} Transfer */
 
 const MAX_SKUS = 30;
@@ -29,6 +30,11 @@ const MAX_ID_BYTES = 255;
 const MAX_ORDERS = 20;
 const MIN_ID_PART = 3;
 const RECENT_CHANGES = 2000;
+const MAX_HISTORY_PAGES = 3;
+/** A sum comes with each of its stock levels, so in a chain only the first SKUs are summed unless the user asks. */
+const MAX_SUMMED_LEVELS = 2000;
+const SKUS_PER_SUM = 5;
+const MAX_NAMED_WAREHOUSES = 5;
 /** The node examines 10,000 lots for each page. */
 const MAX_LOT_PAGES = 10;
 const MAX_LOTS = 100;
@@ -68,7 +74,9 @@ async function findOrder(orderId, signal) {
 async function recentOrderIds(signal) {
   const request = { allSkus: true, newestFirst: true };
   /** @type {{rows: import('../messages.d.ts').HistoryRow[], next: string} | undefined} */
-  const changes = await ifPossible(readAll("ListHistory", "rows", request, RECENT_CHANGES, signal));
+  const changes = await ifPossible(
+    readAll("ListHistory", "rows", request, RECENT_CHANGES, signal, { maxPages: MAX_HISTORY_PAGES }),
+  );
   const ofOrders = changes?.rows.filter((row) => row.orderId !== "" && pageOf(row) === "order") ?? [];
   return { ids: [...new Set(ofOrders.map(({ orderId }) => orderId))], hasMore: Boolean(changes?.next) };
 }
@@ -118,30 +126,40 @@ async function matchId(text) {
   return sum ? stockHref(sum.sku, 0) : order ? href(["order", text]) : transfer && href(["transfer", text]);
 }
 
-/** @param {string} text @param {AbortSignal} signal */
-async function findSkus(text, signal) {
-  const lists = await Promise.all([
+/** @param {string[]} skus @param {number} maxLevels @param {AbortSignal} signal @returns {Promise<StockSum[]>} */
+async function withSums(skus, maxLevels, signal) {
+  /** @type {StockSum[]} */
+  const sums = [];
+  let size = SKUS_PER_SUM;
+  for (let levels = 0; sums.length < skus.length && levels < maxLevels && size > 0;) {
+    const some = await ifPossible(readSums(skus.slice(sums.length, sums.length + size), signal));
+    if (some) {
+      sums.push(...some);
+      levels += some.flatMap(({ places }) => places).length;
+    } else {
+      size = Math.floor(size / 2); // they have too many warehouses for one call
+    }
+  }
+  return skus.map((sku, i) => sums[i] ?? { sku });
+}
+
+/** @param {string} text @param {number} maxLevels @param {AbortSignal} signal */
+async function findSkus(text, maxLevels, signal) {
+  const [barcoded, stocked, named] = await Promise.all([
     itemSkus({ barcode: text }, signal),
-    ...spellings(text).map((skuPrefix) => skusOf("ListStock", "stocks", { skuPrefix, retiredToo: true }, signal)),
+    Promise.all(spellings(text).map((prefix) => ifPossible(readStockedSkus(prefix, MAX_SKUS + 1, signal)))),
     /[\p{L}\p{N}]/u.test(text) ? itemSkus({ query: text }, signal) : [],
   ]);
-  const skus = [...new Set(lists.flat())];
-  const hasMore = skus.length > MAX_SKUS || lists.some((list) => list.length === 2 * MAX_SKUS);
-  return { sums: await readSums(skus.slice(0, MAX_SKUS), signal), hasMore };
+  const prefixed = stocked.flatMap((list) => list?.rows.map(({ sku }) => sku) ?? []);
+  const skus = [...new Set([...barcoded, ...prefixed, ...named])];
+  const hasMore = skus.length > MAX_SKUS || stocked.some((list) => list?.next);
+  return { sums: await withSums(skus.slice(0, MAX_SKUS), maxLevels, signal), hasMore };
 }
 
 /** The lots of any SKU that have this name. @param {string} lot @param {AbortSignal} signal */
 async function lotsNamed(lot, signal) {
-  const rows = [];
-  let pageToken = "";
-  let pages = 0;
-  do {
-    /** @type {import('../messages.d.ts').ListLotsResponse | undefined} */
-    const page = await ifPossible(read("ListLots", { lot, pageToken, pageSize: MAX_LOTS - rows.length }, signal));
-    rows.push(...(page?.lots ?? []));
-    pageToken = page?.nextPageToken ?? "";
-  } while (pageToken !== "" && ++pages < MAX_LOT_PAGES && rows.length < MAX_LOTS);
-  return { rows, hasMore: pageToken !== "" };
+  const list = await ifPossible(readAll("ListLots", "lots", { lot }, MAX_LOTS, signal, { maxPages: MAX_LOT_PAGES }));
+  return { rows: list?.rows ?? [], hasMore: Boolean(list?.next) };
 }
 
 /** @param {string[]} names @param {AbortSignal} signal */
@@ -150,13 +168,19 @@ async function findLots(names, signal) {
   return { rows: lists.flatMap(({ rows }) => rows), hasMore: lists.some(({ hasMore }) => hasMore) };
 }
 
+/** @param {StockSum} sum */
+function placesText({ places }) {
+  if (places === undefined) {
+    return "not totalled";
+  }
+  const names = places.map(({ stock }) => warehouseName(stock?.warehouse ?? 1));
+  return names.length > MAX_NAMED_WAREHOUSES ? counted(names.length, "warehouse") : names.join(", ") || "nowhere";
+}
+
 /** @type {import('../table.js').Column<StockSum>[]} */
 const skuColumns = [
   itemColumn,
-  {
-    head: "Stocked in",
-    value: ({ places }) => places.map(({ stock }) => warehouseName(stock?.warehouse ?? 1)).join(", ") || "nowhere",
-  },
+  { head: "Stocked in", value: placesText },
   { head: "Available", kind: "number", main: true, value: (sum) => sum.available },
   { head: "On hand", kind: "number", value: (sum) => sum.onHand },
   { head: "Incoming", kind: "number", quiet: true, value: (sum) => sum.incoming },
@@ -191,9 +215,10 @@ export function searchPage(address) {
     node: el("div", {}, heading("Search"), summary, sections),
     async refresh(signal) {
       const text = address.query.get("q") ?? "";
+      const maxLevels = address.query.get("total") === text ? Infinity : MAX_SUMMED_LEVELS;
       const ids = isSearchable(text) ? spellings(text) : [];
       const [found, foundOrders, foundTransfers, foundLots, label] = await Promise.all([
-        ids.length > 0 ? findSkus(text, signal) : { sums: [], hasMore: false },
+        ids.length > 0 ? findSkus(text, maxLevels, signal) : { sums: [], hasMore: false },
         findOrders(ids, signal),
         Promise.all(ids.map((each) => findTransfer(each, signal))),
         findLots(ids, signal),
@@ -211,7 +236,8 @@ export function searchPage(address) {
         "Enter the start of a SKU or of a word in a name, a part of a recent order's id, or a whole barcode, lot or transfer reference.";
       const more = found.hasMore && " Only the first SKUs are shown. Type more to narrow the search.";
       const isEmpty = sections.every((each) => each.hidden);
-      const none = foundLots.hasMore || foundOrders.hasMore ? "No match so far for “" : "Nothing matches “";
+      const none =
+        found.hasMore || foundLots.hasMore || foundOrders.hasMore ? "No match so far for “" : "Nothing matches “";
       fill(
         summary,
         text === ""
@@ -221,6 +247,10 @@ export function searchPage(address) {
             : ["Results for “", name(text), "”.", more],
         foundLots.hasMore && " Only the first lots were searched.",
         foundOrders.hasMore && isEmpty && " Older orders were searched only by their whole id.",
+        found.sums.some(({ places }) => !places) && [
+          " ",
+          el("a", { href: href(["search"], { q: text, total: text }) }, "Total all SKUs"),
+        ],
         text !== "" && [" ", el("a", { href: href(["orders"], { state: "any", find: text }) }, "Look in older orders")],
         foundLots.hasMore && [" ", el("a", { href: href(["lots"], { show: "all", lot: text }) }, "Look in all lots")],
       );

@@ -151,5 +151,6 @@ export function stocksPage(address, again) {
       fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Add a SKU, or import a sheet.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);
     },
     heeds: () => true,
+    warehouse: () => requestOf(address).warehouse,
   };
 }

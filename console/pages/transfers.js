@@ -3,7 +3,7 @@ import { href } from "../address.js";
 import { read } from "../calls.js";
 import { actorColumn, itemColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
-import { choice, filterForm } from "../filter.js";
+import { choice, destinationChoice, filterForm } from "../filter.js";
 import { hasItems } from "../items.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
@@ -11,7 +11,7 @@ import { lotsColumn } from "../lots/records.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
 import { readAll } from "../paging.js";
 import { deliver, takeScans } from "../scanning/scanner.js";
-import { mayRead } from "../scope.js";
+import { mayRead, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { cancelTransfer, expectDelivery, moveStock, receiveTransfer } from "../tasks/transfers.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -24,6 +24,7 @@ import { dayText, name, nameText, number, time } from "../words.js";
 
 /** Lists have no lines, so the search for a SKU reads each transfer. */
 const MAX_SEARCHED = 1000;
+export const MAX_SEARCHED_PAGES = 5;
 /** Of one stock level, while the transfer was open. */
 const MAX_HISTORY_ROWS = 10000;
 
@@ -90,12 +91,19 @@ export const transferColumns = {
   actor: actorColumn,
 };
 
+/** ListTransfers has no filter. @param {number} warehouse 0: any */
+export const goingTo = (warehouse) =>
+  warehouse === 0 ? undefined : (/** @type {Transfer} */ row) => row.toWarehouse === warehouse;
+
 /** The transfers that bring a SKU to a warehouse; 0: to any. @param {string} sku @param {number} warehouse @param {AbortSignal} signal */
 async function transfersOf(sku, warehouse, signal) {
   /** @type {{rows: Transfer[], next: string}} */
-  const { rows, next } = await readAll("ListTransfers", "transfers", {}, MAX_SEARCHED, signal);
+  const { rows, next } = await readAll("ListTransfers", "transfers", {}, MAX_SEARCHED, signal, {
+    keep: goingTo(warehouse),
+    maxPages: MAX_SEARCHED_PAGES,
+  });
   const found = [];
-  for (const { transferId } of rows.filter(({ toWarehouse }) => !warehouse || toWarehouse === warehouse)) {
+  for (const { transferId } of rows) {
     /** @type {import('../messages.d.ts').GetTransferResponse} */
     const { transfer } = await read("GetTransfer", { transferId }, signal);
     if (transfer?.lines.some((line) => line.sku === sku)) {
@@ -119,11 +127,7 @@ export function transfersPage(address, again) {
     ["", "In transit"],
     ["closed", "Closed"],
   ]);
-  const partial = el(
-    "p",
-    { class: "caution", hidden: true },
-    `Only the first ${number(MAX_SEARCHED)} transfers were searched.`,
-  );
+  const partial = el("p", { class: "caution", hidden: true }, "Only the first transfers were searched.");
   const tools = [
     table.saver,
     resumable(
@@ -141,16 +145,21 @@ export function transfersPage(address, again) {
       "div",
       {},
       heading(sku ? ["Transfers of ", name(sku)] : "Transfers", ...tools),
-      panel([!sku && filterForm(address, again, [states]), table.finder], list.node, partial),
+      panel(
+        [!sku && filterForm(address, again, [states, destinationChoice(address)]), table.finder],
+        list.node,
+        partial,
+      ),
     ),
     async refresh(signal) {
+      const warehouse = Number(address.query.get("warehouse") ?? 0);
       if (sku) {
-        const { found, isPartial } = await transfersOf(sku, Number(address.query.get("warehouse") ?? 0), signal);
+        const { found, isPartial } = await transfersOf(sku, warehouse, signal);
         partial.hidden = !isPartial;
         table.setPartial(isPartial);
-        fill(table.empty, isPartial ? "No match so far." : table.whenEmpty);
         await table.show(found);
       } else {
+        list.keep = goingTo(warehouse);
         await list.show("ListTransfers", "transfers", { closed: address.query.get("state") === "closed" }, signal);
       }
     },
@@ -318,6 +327,7 @@ export function transferPage(address) {
         await lines.show(lineRows(shown, damaged.bySku));
       }
     },
-    heeds: ({ rows, left }) => left > 0 || rows.some((row) => row.orderId === transferId),
+    // A scoped user's feed lacks the transfer's other warehouse.
+    heeds: ({ rows, left }) => ownWarehouses().length > 0 || left > 0 || rows.some((row) => row.orderId === transferId),
   };
 }

@@ -20,6 +20,7 @@ import { poolsSection } from './pools.js';
 
 /** Up to so many stock levels are totalled in the browser. */
 const MAX_LEVELS_READ = 10000;
+const MAX_PAGES_READ = 50;
 
 /** @param {number} warehouse */
 const isOwn = (warehouse) => ownWarehouses().length === 0 || ownWarehouses().includes(warehouse);
@@ -60,19 +61,21 @@ function add(sums, stocks) {
   }
 }
 
-/** The node's totals for the registered warehouses and some others. @param {number[]} others @param {() => boolean} isWanted */
-async function reportedSums(others, isWanted) {
+/** The node's totals. One report covers all warehouses, but a scoped user needs one for each. */
+async function reportedSums() {
   /** @type {Map<number, Partial<Sum>>} */
   const sums = new Map();
+  let levels = 0;
   const since = new Date(ledgerNow() - 60000).toISOString(); // a short period reads little history
-  for (const warehouse of new Set([...warehouses().map((each) => each.warehouse), ...others])) {
-    const totals = isWanted() && isOwn(warehouse) && (await readReport({ kind: 'REPORT_KIND_OVERVIEW', warehouse, since, maxRows: 1 })).totals;
-    if (totals) {
-      const low = Number(totals.lowLevels) + Number(totals.soldOutLevels);
-      sums.set(warehouse, { stocks: Number(totals.stockLevels), onHand: totals.onHand, available: totals.available, low });
+  for (const warehouse of ownWarehouses().length > 0 ? ownWarehouses() : [0]) {
+    const { totals, warehouseTotals = [] } = await readReport({ kind: 'REPORT_KIND_STOCK', warehouse, since, maxRows: 1, maxAge: '1s' });
+    levels += Number(totals?.stockLevels);
+    for (const row of warehouse !== 0 && totals ? [totals] : warehouseTotals) {
+      const low = Number(row.lowLevels) + Number(row.soldOutLevels);
+      sums.set(row.warehouse, { stocks: Number(row.stockLevels), onHand: row.onHand, available: row.available, low });
     }
   }
-  return sums;
+  return { sums, levels };
 }
 
 /** @returns {import('../page.js').Page} */
@@ -98,12 +101,13 @@ export function warehousesPage() {
     try {
       /** @type {Map<number, Sum>} */
       const found = new Map();
-      const { rows, next } = await readAll('ListStock', 'stocks', {}, MAX_LEVELS_READ);
+      const { rows, next } = await readAll('ListStock', 'stocks', {}, MAX_LEVELS_READ, undefined, { maxPages: MAX_PAGES_READ });
       add(found, rows);
-      sums = next === '' ? found : await reportedSums([...found.keys()], () => table.node.isConnected);
+      const all = next === '' ? { sums: found, levels: rows.length } : await reportedSums();
+      sums = all.sums;
       await show();
       const levels = [...sums.values()].reduce((count, sum) => count + Number(sum.stocks), 0);
-      fill(told, `Totals include ${counted(levels, 'stock level')}.`, next && ' For so many, reserved units are not totalled, and warehouses that were never added here may be missing.');
+      fill(told, `Totals include ${counted(levels, 'stock level')}.`, next && ' For so many, reserved units are not totalled.', levels < all.levels && ' Some warehouses are left out.');
     } catch (error) {
       fill(told, `Could not calculate the totals: ${/** @type {Error} */ (error).message}.`);
     }

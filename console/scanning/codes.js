@@ -4,6 +4,7 @@ import { read, unlessDenied } from "../calls.js";
 import { Slip } from "../forms/fields.js";
 import { hasItems } from "../items.js";
 import { readAll } from "../paging.js";
+import { readStockedSkus } from "../sku_list.js";
 import { nameText } from "../words.js";
 import { GROUP_SEPARATOR, labelText, looksLikeGs1, parseGs1 } from "./gs1.js";
 
@@ -32,7 +33,7 @@ async function searchItems(request) {
 
 /** @param {string} skuPrefix @param {number} count @returns {Promise<{sku: string}[]>} */
 async function stockedWith(skuPrefix, count) {
-  return (await unlessDenied(readAll("ListStock", "stocks", { skuPrefix, retiredToo: true }, count)))?.rows ?? [];
+  return (await unlessDenied(readStockedSkus(skuPrefix, count)))?.rows ?? [];
 }
 
 /** @param {{sku: string, name?: string}[]} found @returns {Choice[]} */

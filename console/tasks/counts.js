@@ -10,7 +10,7 @@ import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemLabel, loadItems } from "../items.js";
 import { previewCountedLots } from "../lots/counts.js";
 import { markAdvice } from "../lots/marks.js";
-import { readAll } from "../paging.js";
+import { readAll, readWhole } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { unsentText } from "../scanning/unsent.js";
 import { warehouseName } from "../warehouse_names.js";
@@ -122,7 +122,8 @@ async function planSubmission(countId, editor, choice, data) {
     throw new Slip("Scan or enter at least one SKU first.");
   }
   const { openedAt = "", warehouse } = await openCountNow(countId);
-  const earlier = new Map((await readLines(countId, "COUNTED")).rows.map((line) => [line.sku, line]));
+  const submitted = await readWhole("ListCountLines", "lines", { countId, which: "COUNTED" }, MAX_LINES_READ);
+  const earlier = new Map(submitted.map((line) => [line.sku, line]));
   const repeated = lines.filter(({ sku }) => earlier.has(sku)).length;
   if (repeated > 0 && !data.has("earlier")) {
     choice.hidden = false;

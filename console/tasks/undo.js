@@ -52,7 +52,7 @@ async function rowsOf({ importId, at }) {
   const request = { allSkus: true, since: new Date(at - CLOCK_MARGIN_MS).toISOString() };
   let token = "";
   for (let pages = 0; pages < MAX_HISTORY_PAGES; pages++) {
-    const { rows, next } = await readAll("ListHistory", "rows", request, 1000, undefined, token);
+    const { rows, next } = await readAll("ListHistory", "rows", request, 1000, undefined, { from: token });
     const own = rows.filter((row) => row.importId === importId);
     found.push(...own);
     token = next;

@@ -55,7 +55,7 @@ class LongLists(ShopCase):
         page = "#/transfers?sku=POT&warehouse=2"
         self.user.visit(page, "No deliveries or transfers found")
         delivery = {"toWarehouse": HAMBURG, "fromOutside": True, "lines": [{"sku": "POT", "quantity": 1}]}
-        self.execute("shipTransfer", ({"transferId": f"po-{i}", **delivery} for i in range(1001)))
+        self.execute("shipTransfer", ({"transferId": f"po-{i}", **delivery} for i in range(5001)))
         self.user.visit(page, "No match so far")
 
 
