@@ -528,6 +528,9 @@ def execute(*requests):
         ledger_pb2.DeductRequest: "deduct",
         ledger_pb2.ReleaseRequest: "release",
         ledger_pb2.TransferRequest: "transfer",
+        ledger_pb2.ShipTransferRequest: "ship_transfer",
+        ledger_pb2.PutWarehouseRequest: "put_warehouse",
+        ledger_pb2.OpenCountRequest: "open_count",
     }
     commands = [ledger_pb2.Command(**{fields[type(request)]: request}) for request in requests]
     return ledger_pb2.ExecuteRequest(commands=commands)

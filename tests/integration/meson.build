@@ -273,6 +273,10 @@ endif
 test('chain_size', python, suite: ['integration', 'full'],
   args: [files('../../bench/chain-size'), '--levels', '2000', '--orders', '200', '--settle', '0'],
   env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 240)
+test('chain_size_store', python, suite: ['integration', 'full'],
+  args: [files('../../bench/chain-size'), '--store', '--levels', '2000', '--orders', '200', '--settle', '0',
+    '--overviews', '5', '--seconds', '3'],
+  env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 240)
 
 # Needs no node, so that it is quick to build while you work on the ledger.
 test('released_digests', python, args: [files('test_released_digests.py'), 'PreviousRelease'], suite: ['ledger', 'releases'],
