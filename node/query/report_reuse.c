@@ -22,9 +22,10 @@ enum {
     REST_FACTOR = 20,
     MIN_REST_MS = 1000,
     /* If many summaries are polled, the factor is this much for each of them. All refreshes
-     * together then run at most a quarter of the time, and every summary gets its turn. */
+     * together then run about a quarter of the time, and every summary gets its turn. */
     REST_FACTOR_PER_SUMMARY = 4,
     POLLED_WITHIN_MS = 60000,
+    MAX_SHARED_REST_MS = 600000, /* so that one slow scan does not freeze a summary for hours */
 };
 
 struct report_reuse {
@@ -114,14 +115,22 @@ struct report_use report_use_begin(struct report_reuse *reuse, const ProtobufCMe
     return use;
 }
 
+static uint64_t rest_ms(const struct report_use *use)
+{
+    size_t polled = report_cache_count_used(cache_of(use), POLLED_WITHIN_MS, use->began.now_ms);
+    uint64_t own_ms = REST_FACTOR * use->entry->scan_ms;
+    uint64_t shared_ms = REST_FACTOR_PER_SUMMARY * polled * use->entry->scan_ms;
+    if (shared_ms > MAX_SHARED_REST_MS) {
+        shared_ms = MAX_SHARED_REST_MS;
+    }
+    return MIN_REST_MS + (own_ms > shared_ms ? own_ms : shared_ms);
+}
+
 bool report_use_begin_refresh(struct report_use *use)
 {
     assert(use->is_summary && use->source.cached != NULL);
     struct cached_report *entry = use->entry;
-    uint64_t shared = REST_FACTOR_PER_SUMMARY *
-                      report_cache_count_used(cache_of(use), POLLED_WITHIN_MS, use->began.now_ms);
-    uint64_t factor = shared > REST_FACTOR ? shared : REST_FACTOR;
-    if (use->began.now_ms < entry->scanned_ms + MIN_REST_MS + factor * entry->scan_ms) {
+    if (use->began.now_ms < entry->scanned_ms + rest_ms(use)) {
         return false;
     }
     entry->scanned_ms = use->began.now_ms; /* so that a failed refresh is not retried at once */

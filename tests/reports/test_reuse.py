@@ -229,6 +229,13 @@ class Summaries(Case):
             for store in range(1, 501):
                 self.page(scans, **SUMMARY | {"maxAge": "3600s"}, warehouse=store)
 
+    def test_other_summaries_delay_a_refresh_by_at_most_ten_minutes(self) -> None:
+        self.ledger.send("duration 10000")
+        for ms, scans in ((0, 1), *((ms, 0) for ms in range(50_000, 600_001, 50_000)), (611_000, 1)):
+            self.at(ms)
+            for store in range(1, 51):
+                self.page(scans, **SUMMARY | {"maxAge": "3600s"}, warehouse=store)
+
     def test_the_totals_by_warehouse_keep_the_lowest_numbers(self) -> None:
         for store in range(4, 5004):
             self.ledger.send(f"set A@{store} {store}")
