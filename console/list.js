@@ -5,7 +5,7 @@ import { CallError } from "./calls.js";
 import { el, fill } from "./dom.js";
 import { warn } from "./notices.js";
 import { markCostly } from "./pacing.js";
-import { readAll } from "./paging.js";
+import { MAX_PAGE_SIZE, readAll } from "./paging.js";
 import { counted, number } from "./words.js";
 
 /** @typedef {import('./address.js').Address} Address */
@@ -14,8 +14,8 @@ const PAGE_ROWS = 100;
 export const MAX_ARRANGED_ROWS = 10000;
 /** The browser keeps all rows of an export in memory. */
 const MAX_EXPORTED_ROWS = 100000;
-/** A list that needs more calls than this is costly. */
-const MAX_CHEAP_PAGES = 10;
+/** Bounds the search for rows that are rare in their list, such as the closed orders of one store. */
+const MAX_PAGES = 250;
 const PAGER = { class: "pager", "aria-label": "Pagination" };
 
 export class List {
@@ -52,7 +52,11 @@ export class List {
     this.asked = { method, part, request };
     const all = this.table.isArranged;
     const count = all ? MAX_ARRANGED_ROWS : PAGE_ROWS;
-    const reading = readAll(method, part, request, count, signal, { from: all ? "" : this.#token, keep: this.keep });
+    const reading = readAll(method, part, request, count, signal, {
+      from: all ? "" : this.#token,
+      keep: this.keep,
+      maxPages: MAX_PAGES,
+    });
     const { rows, next, pages } = await reading.catch((error) => {
       this.node.hidden ||= error instanceof CallError && !error.isPassing; // its rows belong to other filters
       throw error;
@@ -61,11 +65,12 @@ export class List {
     this.#hasAll = all;
     this.#hasPages = next !== "" || !(all || this.isAtBeginning);
     this.table.setPartial(this.#hasPages);
-    if (pages > MAX_CHEAP_PAGES) {
+    // Calls beyond those that the rows would fill were spent on rows that do not match.
+    if (pages > 2 * (Math.floor(rows.length / MAX_PAGE_SIZE) + 1)) {
       markCostly(signal);
     }
     if (all) {
-      const caution = `Only the first ${number(count)} rows of this list are sorted and filtered.`;
+      const caution = `Only the first ${number(rows.length)} rows of this list are sorted and filtered.`;
       fill(this.pager, next && el("p", { class: "caution" }, caution));
     } else {
       this.#offer(next);

@@ -1,6 +1,8 @@
 // Limits how often an open page rereads what is costly for the node. A chain may have a console open in every store.
 
 export const COSTLY_REST_MS = 60000;
+/** A refresh that fails rests this many times its duration, so that retries do not keep a slow node overloaded. */
+const FAILURE_REST_FACTOR = 5;
 
 let ownChanges = 0;
 /** @type {WeakSet<AbortSignal>} */
@@ -26,14 +28,21 @@ export const wasCostly = (signal) => costlyRefreshes.has(signal);
 export function paced(subject, refresh) {
   let shown = "";
   let restsUntil = 0;
+  let outcome = Promise.resolve();
   return async (signal) => {
     const wanted = JSON.stringify([ownChanges, subject()]);
-    if (wanted !== shown || performance.now() >= restsUntil) {
+    const began = performance.now();
+    if (wanted !== shown || began >= restsUntil) {
       shown = "";
-      const restMs = (await refresh(signal)) ?? COSTLY_REST_MS;
+      const attempt = refresh(signal);
+      const restMs = await attempt.catch(() =>
+        Math.min(FAILURE_REST_FACTOR * (performance.now() - began), COSTLY_REST_MS),
+      );
       signal.throwIfAborted();
       shown = wanted;
-      restsUntil = performance.now() + restMs;
+      restsUntil = performance.now() + (restMs ?? COSTLY_REST_MS);
+      outcome = attempt.then(() => {});
     }
+    return outcome; // a failure is reported for as long as the part rests
   };
 }

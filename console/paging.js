@@ -5,7 +5,7 @@
 import { CallError, read } from "./calls.js";
 import { number } from "./words.js";
 
-const MAX_PAGE_SIZE = 1000;
+export const MAX_PAGE_SIZE = 1000;
 
 /**
  * @typedef {object} Reading

@@ -272,6 +272,7 @@ export function lotsPage(address, again) {
         fill(tools, list.table.saver);
       }
     },
+    warehouse: () => (view()[0] === records ? 0 : chosenWarehouse()),
     heeds: ({ rows, left }) => left > 0 || rows.length > 0,
   };
 }

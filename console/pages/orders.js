@@ -126,6 +126,7 @@ export function ordersPage(address, again) {
       const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };
       await Promise.all([list.show('ListOrders', 'orders', { ...which, ...key }, signal), create && newOrder.refresh(signal)]);
     },
-    heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== ''),
+    warehouse: () => Number(address.query.get('warehouse') ?? 0),
+    heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== '' && [0, row.warehouse].includes(key.warehouse)),
   };
 }

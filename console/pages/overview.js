@@ -22,6 +22,7 @@ import { keyText, unitsOf } from "../tasks/levels.js";
 import { loadSampleData } from "../tasks/sample_data.js";
 import { addSku } from "../tasks/stock.js";
 import { expectDelivery, moveStock } from "../tasks/transfers.js";
+import { warehouses } from "../warehouse_names.js";
 import { change, counted, name, number, span } from "../words.js";
 import { troublesOf } from "./nodes.js";
 import { orderColumns } from "./orders.js";
@@ -41,11 +42,13 @@ const MAX_COUNTED = 1000;
 const MAX_ORDERS = 100;
 /** The node examines 4,000 order lines for each page, whatever their warehouse. */
 const MAX_ORDER_PAGES = 12;
-/** The node announces neither a refreshed summary nor a pending adjustment, so the page polls for them. */
+/** The node announces no refreshed summary, pending adjustment or new delivery, so the page polls for them. */
 const POLL_MS = 3000;
 /** For a summary that the node has not refreshed for this long, although it was polled. */
 const SLOW_POLL_MS = 15000;
-const MAX_CHEAP_APPROVALS = 100;
+const MAX_POLLED_ROWS = 100;
+/** With more, a short list of deliveries may hide many that the node had to skip. */
+const MAX_POLLED_WAREHOUSES = 10;
 
 /** @type {Column<import('../messages.d.ts').ReportRow>[]} */
 const lowColumns = [
@@ -231,7 +234,9 @@ const DELIVERIES = {
     const reading = { keep: goingTo(warehouse), maxPages: MAX_SEARCHED_PAGES };
     const list = await readAll("ListTransfers", "transfers", {}, MAX_COUNTED, signal, reading);
     list.rows.sort((a, b) => due(a) - due(b));
-    return list;
+    const isShort =
+      list.pages === 1 && list.rows.length <= MAX_POLLED_ROWS && warehouses().length <= MAX_POLLED_WAREHOUSES;
+    return { ...list, restMs: isShort ? POLL_MS : COSTLY_REST_MS };
   },
   describe(rows, isPartial) {
     const overdue = rows.filter((row) => due(row) < ledgerNow()).length;
@@ -272,7 +277,7 @@ const APPROVALS = {
   async read(warehouse, signal) {
     const list = await readAll("ListWaitingAdjustments", "adjustments", {}, MAX_COUNTED, signal);
     const rows = list.rows.filter((row) => [0, row.warehouse].includes(warehouse));
-    return { ...list, rows, restMs: list.rows.length > MAX_CHEAP_APPROVALS ? COSTLY_REST_MS : POLL_MS };
+    return { ...list, rows, restMs: list.rows.length > MAX_POLLED_ROWS ? COSTLY_REST_MS : POLL_MS };
   },
   describe: (rows) => ["large adjustments", rows.length > 0 ? "warn" : ""],
   isChangedBy: () => false,
@@ -289,6 +294,7 @@ function workPart(address, work) {
   table.noneYet.append(" ", rest);
   let isCheap = false;
   let changes = 0;
+  let heededChanges = 0;
   let restMs = COSTLY_REST_MS;
 
   /** @param {AbortSignal} signal */
@@ -310,7 +316,10 @@ function workPart(address, work) {
     tile: counter,
     node: section(work.title, [all], table.node),
     refresh: paced(
-      () => [chosenWarehouse(address), changes],
+      () => {
+        heededChanges = isCheap ? changes : heededChanges;
+        return [chosenWarehouse(address), heededChanges];
+      },
       async (signal) => {
         if (!(await ifPermitted(show(signal), table))) {
           counter.show("–");
@@ -321,7 +330,7 @@ function workPart(address, work) {
     /** @param {import('../feed.js').News} news */
     notice({ rows, left, began }) {
       const own = rows.filter(({ warehouse }) => [0, warehouse].includes(chosenWarehouse(address)));
-      if (isCheap && (began || left > 0 || own.some(work.isChangedBy))) {
+      if (began || left > 0 || own.some(work.isChangedBy)) {
         changes++;
       }
     },

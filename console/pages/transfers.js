@@ -163,6 +163,7 @@ export function transfersPage(address, again) {
         await list.show("ListTransfers", "transfers", { closed: address.query.get("state") === "closed" }, signal);
       }
     },
+    warehouse: () => Number(address.query.get("warehouse") ?? 0),
     heeds: () => !sku, // an expected delivery writes no history
   };
 }

@@ -103,6 +103,19 @@ class Chain(ShopCase):
         self.apply("Expect", "mine")
         user.sees("Orders to ship 2", timeout=20)
 
+    def test_a_short_list_is_polled_and_a_long_search_is_not(self):
+        user = self.open_chain(ADMIN)
+        user.visit(OVERVIEW, "No deliveries")
+        self.expect_deliveries("own", 1, STORE)
+        user.sees("Open deliveries 1", timeout=30)
+        user.visit("#/nodes", "leader")
+        self.expect_deliveries("other", 2001, 1)
+        self.calls.clear()
+        user.visit(f"#/transfers?warehouse={STORE}", "own0")
+        for _ in range(2):  # the menu's badge is read after news, as the page would be
+            user.page.tab.wait_for_event("request", lambda sent: sent.url.endswith("/ListWaitingAdjustments"))
+        self.assertEqual(len(self.calls["ListTransfers"]), 3)
+
     def test_a_recalled_lot_without_a_date_is_reported(self):
         user = self.open_chain(KEEPER)
         for first, end in ((0, 1), (1, 22)):
@@ -135,6 +148,8 @@ class Chain(ShopCase):
         other.goto(page.tab.url.replace(f"={STORE}", "=2"))
         watches(2, STORE)
         other.close()
+        watches(STORE)
+        user.visit(f"#/orders?warehouse={STORE}", "No orders")
         watches(STORE)
         user.visit("#/changes", "A00")
         watches(1, 2, STORE)
