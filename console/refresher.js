@@ -26,6 +26,7 @@ export class Refresher {
 
   /** What was being read is not wanted any more. */
   async now() {
+    clearTimeout(this.#timer);
     this.#reading.abort();
     const { signal } = (this.#reading = new AbortController());
     const began = performance.now();

@@ -182,11 +182,10 @@ class Chain(ShopCase):
         self.assertEqual(len(self.calls["ListHistory"]), 1)
 
     def test_the_search_stops_in_the_history_of_other_stores(self):
-        grant = ledger_pb2.Grant(role=ledger_pb2.Grant.READ, sku_prefix="POT")
+        grant = ledger_pb2.Grant(role=ledger_pb2.Grant.READ, sku_prefix="47")
         user = self.open_chain(grant, skus=20)
-        user.visit("#/search?q=POTS", "No match so far")
+        user.visit("#/search?q=4711", "No match so far")
         self.assertEqual(len(self.calls["ListHistory"]), 3)
-        user.page.complaints.clear()  # the other spellings are outside the scope
 
 
 if __name__ == "__main__":
