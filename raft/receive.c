@@ -240,6 +240,9 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
         if (reply->append_entries_result.term == replica->term) {
             replica_freshness_on_result(replica, peer, reply);
         }
+        if (reply->append_entries_result.rejected > 0) {
+            peer->sent.is_closed = true;
+        }
     }
     return replica_feed_message(replica, peer->id, &message, NULL, 0, error);
 }

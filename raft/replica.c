@@ -109,6 +109,7 @@ void replica_peer_connected(struct replica *replica, uint64_t peer_id)
     struct replica_peer *peer = replica_peer_slot(replica, peer_id);
     if (peer != NULL) {
         peer->asked = false;
+        peer->sent = (struct sent_range){0};
         peer->clock_ms = 0; /* the peer may have rebooted, which resets its clock */
     }
 }

@@ -28,11 +28,15 @@
 
 #include "base/limits.h"
 #include "raft/replica.h"
+#include "sent_range.h"
 #include "tail.h"
 
 /* The minimum interval between TIMEOUT events. It prevents a busy loop when libraft's deadline
  * stays in the past (rule 14). */
 #define REPLICA_TIMER_GAP_MS 5
+/* The maximum size of the entries in a frame, unless it has only one. A follower receives nothing
+ * else meanwhile, so a slow link must carry a frame within the election timeout (rule 14). */
+#define REPLICA_FRAME_BYTES (128u << 10)
 
 /* A log write that was queued but has not been reported as synced. */
 struct replica_write {
@@ -67,6 +71,7 @@ struct replica_peer {
     uint64_t clock_ms;
     uint64_t echoed_ms;
     uint64_t echoed_term;
+    struct sent_range sent;
 };
 
 /* The state of read rounds (read_index.c). At most one round is in flight. Reads that arrive

@@ -5,9 +5,12 @@
  * file reads the entries from the in-memory tail or from disk. It splits them into as many frames
  * as the frame limits require, and gives each frame its own previous index and term.
  *
- * Entries beyond LIMIT_APPEND_ITERATION_BYTES are not sent, and a full send queue can drop frames.
- * Both cases are handled like message loss. The recovery depends on libraft's replication state for
- * the follower:
+ * The first frame always has libraft's previous index, even if it is empty, because libraft
+ * recognizes the rejection of a probe by that index.
+ *
+ * Entries that are still in transit (sent_range.h) or beyond LIMIT_APPEND_ITERATION_BYTES are not
+ * sent, and a full send queue can drop frames. To libraft, all of that looks like message loss. The
+ * recovery depends on its replication state for the follower:
  * - In the pipeline state (sending without waiting for replies), libraft has already moved
  *   next_index past the missing entries (replication.c, sendAppendEntries). The follower rejects
  *   the append after the gap, and libraft resumes from the match index (progress.c,
@@ -126,72 +129,128 @@ size_t replica_entries_get(struct replica *replica, uint64_t first, size_t max_c
     return count;
 }
 
+/* An append from libraft while it is being sent. */
+struct outgoing_append {
+    struct replica_peer *peer;
+    struct peer_message message; /* the next frame, without its entries */
+    size_t frames;
+    size_t bytes;
+    size_t max_bytes;
+};
+
+/* Sends one frame with as many of the entries as fit, and releases those. Returns their number. */
+static size_t send_frame(struct replica *replica, struct outgoing_append *out,
+                         struct entry **entries, size_t available)
+{
+    size_t count = 0;
+    size_t bytes = 0;
+    while (count < available &&
+           (count == 0 || bytes + entries[count]->data.len <= REPLICA_FRAME_BYTES)) {
+        bytes += entries[count++]->data.len;
+    }
+    struct peer_message frame = out->message;
+    frame.append_entries.entries = entries;
+    frame.append_entries.entry_count = count;
+    replica_send_message(replica, out->peer->id, &frame);
+    for (size_t i = 0; i < count; i++) {
+        out->message.append_entries.prev_log_index = entries[i]->index;
+        out->message.append_entries.prev_log_term = entries[i]->term;
+        entry_release(entries[i]);
+    }
+    out->frames++;
+    out->bytes += bytes;
+    return count;
+}
+
+/* Sends the entries up to index `end`, or until out->max_bytes is reached. */
+static bool send_entries(struct replica *replica, struct outgoing_append *out, uint64_t end,
+                         struct error *error)
+{
+    const struct replica_limits *limits = &replica->limits;
+    const uint64_t start = out->message.append_entries.prev_log_index;
+    struct entry *entries[LIMIT_APPEND_ENTRIES];
+    size_t read_bytes =
+        limits->append_bytes < out->max_bytes ? limits->append_bytes : out->max_bytes;
+    uint64_t last = start;
+    while (last < end) {
+        if (out->bytes >= out->max_bytes) {
+            replica->cut_count++;
+            break;
+        }
+        size_t wanted = (size_t)(end - last);
+        if (wanted > limits->append_entries) {
+            wanted = limits->append_entries;
+        }
+        /* Read several frames at once, because each read from disk checks a whole batch. */
+        size_t count = replica_entries_get(replica, last + 1, wanted, read_bytes, entries, error);
+        if (count == 0 && error->kind != ERROR_DAMAGED) {
+            return false;
+        }
+        if (count == 0) {
+            /* The entries are damaged on disk. Send only heartbeats until the node has trimmed
+             * them from its log. */
+            break;
+        }
+        for (size_t done = 0; done < count;) {
+            done += send_frame(replica, out, entries + done, count - done);
+        }
+        last += count;
+    }
+    if (last > start) {
+        const struct sent_range sent = {
+            .term = replica->term,
+            .prev_index = start,
+            .last_index = last,
+            .last_term = out->message.append_entries.prev_log_term,
+            .sent_ms = replica->now_ms,
+            .is_closed = last < end,
+        };
+        sent_range_record(&out->peer->sent, sent);
+    }
+    return true;
+}
+
 static bool send_append_entries(struct replica *replica, uint64_t peer_id,
                                 const struct raft_append_entries *append, struct error *error)
 {
-    const struct replica_limits *limits = &replica->limits;
-    struct entry *entries[LIMIT_APPEND_ENTRIES];
-    uint64_t prev_index = append->prev_log_index;
-    uint64_t prev_term = append->prev_log_term;
     uint64_t end = append->prev_log_index + append->n_entries;
-    size_t sent_bytes = 0;
-    size_t frames = 0;
-    const struct peer_clock clock =
-        replica_freshness_for_append(replica, replica_peer_slot(replica, peer_id));
     if (append->term != replica->term || end > replica->last_index) {
         return error_set(error,
                          "libraft tried to send entries up to %" PRIu64
                          " of term %llu, but this node's log ends at %" PRIu64 " in term %" PRIu64,
                          end, append->term, replica->last_index, replica->term);
     }
-    /* Each pass of the loop sends one frame. At least one frame is always sent, because an append
-     * without entries is a heartbeat. */
-    do {
-        size_t count = 0;
-        if (end > prev_index) {
-            size_t wanted = (size_t)(end - prev_index);
-            if (wanted > limits->append_entries) {
-                wanted = limits->append_entries;
-            }
-            count = replica_entries_get(replica, prev_index + 1, wanted, limits->append_bytes,
-                                        entries, error);
-            if (count == 0 && error->kind != ERROR_DAMAGED) {
-                return false;
-            }
-            if (count == 0) {
-                /* The entries are damaged on disk. Send only heartbeats until the node has trimmed
-                 * them from its log. */
-                end = prev_index;
-            }
-        }
-        struct peer_message message = {
-            .type = PEER_APPEND_ENTRIES,
-            .sent_term = replica->term,
-            .append_entries =
-                {
-                    .term = append->term,
-                    .prev_log_index = prev_index,
-                    .prev_log_term = prev_term,
-                    .leader_commit = append->leader_commit,
-                    .clock = clock,
-                    .entries = entries,
-                    .entry_count = count,
-                },
-        };
-        replica_send_message(replica, peer_id, &message);
-        frames++;
-        for (size_t i = 0; i < count; i++) {
-            sent_bytes += entries[i]->data.len;
-            prev_term = entries[i]->term;
-            entry_release(entries[i]);
-        }
-        prev_index += count;
-    } while (prev_index < end && sent_bytes < limits->append_iteration_bytes);
-    if (frames > 1) {
-        replica->split_count++;
+    struct replica_peer *peer = replica_peer_slot(replica, peer_id);
+    struct outgoing_append out = {
+        .peer = peer,
+        .max_bytes = replica->limits.append_iteration_bytes,
+        .message = {.type = PEER_APPEND_ENTRIES,
+                    .sent_term = replica->term,
+                    .append_entries = {.term = append->term,
+                                       .prev_log_index = append->prev_log_index,
+                                       .prev_log_term = append->prev_log_term,
+                                       .leader_commit = append->leader_commit,
+                                       .clock = replica_freshness_for_append(replica, peer)}},
+    };
+    enum sent_range_choice choice =
+        sent_range_choose(&peer->sent, replica->term, append->prev_log_index,
+                          replica_match_index(replica, peer_id), peer->echoed_ms);
+    if (choice == SEND_FEW && out.max_bytes > REPLICA_FRAME_BYTES) {
+        out.max_bytes = REPLICA_FRAME_BYTES;
     }
-    if (prev_index < end) {
-        replica->cut_count++;
+    if (choice == SEND_NEW) {
+        send_frame(replica, &out, NULL, 0);
+        out.message.append_entries.prev_log_index = peer->sent.last_index;
+        out.message.append_entries.prev_log_term = peer->sent.last_term;
+    }
+    if (choice != SEND_NONE && !send_entries(replica, &out, end, error)) {
+        return false;
+    }
+    if (out.frames == 0) {
+        send_frame(replica, &out, NULL, 0); /* a heartbeat */
+    }
+    if (out.frames > 1) {
+        replica->split_count++;
     }
     return true;
 }

@@ -36,6 +36,8 @@
     X(CLONE, "clone")                                                                              \
     X(LIVENESS, "liveness")                                                                        \
     X(QUIET, "quiet")                                                                              \
+    X(BANDWIDTH, "bandwidth")                                                                      \
+    X(CATCH_UP, "catch-up")                                                                        \
     X(FAIL_STOP, "fail-stop")                                                                      \
     X(CODEC, "codec")
 

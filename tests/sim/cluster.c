@@ -440,6 +440,9 @@ static void quiet(struct cluster *cluster)
         clones_check_refused(cluster);
     }
     if (!cluster->world.failed) {
+        drill_narrow_link(cluster);
+    }
+    if (!cluster->world.failed) {
         drill_stalls(cluster);
     }
     membership_call_back(&cluster->membership);

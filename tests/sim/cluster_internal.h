@@ -2,6 +2,7 @@
  * cluster_internal.h - what the files of a simulated run share:
  *
  *   cluster.c  storms, healing, quiet spells
+ *   narrow_links.c  catching up over a link with little bandwidth
  *   spoilt.c   states that went wrong
  *   damages.c  damaged states and log segments
  *   lost_tails.c  logs that lose acknowledged entries
@@ -77,6 +78,10 @@ bool cluster_disks_have_room(struct cluster *cluster);
 
 /* When all that are up run again: who was paused in the storm sleeps on after its end. */
 uint64_t cluster_awake_at_us(const struct cluster *cluster);
+
+/* ---- narrow_links.c ---- */
+
+void drill_narrow_link(struct cluster *cluster);
 
 /* ---- spoilt.c ---- */
 

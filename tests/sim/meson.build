@@ -2,7 +2,7 @@
 # the model (tests/model). main.c says how to run seeds by hand.
 sim_sources = files(
   'checks.c', 'checks_clock.c', 'checks_commit.c', 'checks_history.c', 'checks_log.c', 'checks_members.c', 'checks_model.c', 'checks_said.c',
-  'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c', 'clones.c',
+  'checks_snapshot.c', 'checks_sums.c', 'checks_transfer.c', 'checks_version.c', 'clock_faults.c', 'clones.c', 'narrow_links.c',
   'cluster.c', 'damages.c', 'drills.c', 'faults.c', 'flash_sale.c', 'grocery.c', 'handovers.c', 'low_disks.c', 'membership.c', 'moves.c', 'operation.c', 'plan.c', 'replacements.c', 'request.c', 'shelf.c', 'sim_client.c', 'sim_net.c', 'sim_node.c', 'sim_node_env.c',
   'sim_node_damage.c', 'sim_node_log.c', 'lost_tails.c', 'checks_lost_tail.c', 'sim_node_pool.c', 'sim_node_room.c', 'sim_node_turn.c',
   'space.c', 'spoilt.c', 'stalls.c', 'stats.c', 'trace.c', 'upgrades.c', 'witnesses.c', 'world.c')
@@ -39,6 +39,7 @@ sim_runs = {
   'limits': ['--seed', '710001', '--seeds', sanitized ? '10' : '100', '--climate', 'limits'],
   'disorder': ['--seed', '300001', '--seeds', sanitized ? '10' : '150', '--climate', 'disorder'],
   'one_way': ['--seed', '400001', '--seeds', sanitized ? '10' : '100', '--climate', 'one-way'],
+  'narrow_links': ['--seed', '970001', '--seeds', sanitized ? '10' : '100', '--climate', 'narrow-links'],
   'members': ['--seed', '20397', '--seeds', sanitized ? '10' : '150', '--climate', 'members'],
   'spoilt': ['--seed', '820001', '--seeds', sanitized ? '10' : '100', '--climate', 'spoilt'],
   'copies': ['--seed', '830001', '--seeds', sanitized ? '10' : '100', '--climate', 'copies'] + (sanitized ? [] : ['--complete']),

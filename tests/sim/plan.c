@@ -506,6 +506,19 @@ static void keep_sound_voters(struct plan *plan)
     plan->fault_gap_us *= 4;
 }
 
+/* Frames and appends are scaled down, so that a few hundred commands are a large backlog. The log
+ * stays in memory, and no snapshot replaces it. */
+static void bend_to_narrow_links(struct plan *plan, struct random *random)
+{
+    keep_sound_voters(plan);
+    plan->has_narrow_links = true;
+    plan->replica_limits = (struct replica_limits){
+        .append_bytes = 512, .append_iteration_bytes = between_magnitudes(random, 8192, 32768)};
+    plan->proposer_limits = (struct proposer_limits){.entry_bytes = 256};
+    plan->snapshot_log_entries = 0;
+    plan->snapshot_log_bytes = 0;
+}
+
 void plan_bend(struct plan *plan, struct random *random, enum climate climate)
 {
     if (climate != CLIMATE_SWARM) {
@@ -520,6 +533,9 @@ void plan_bend(struct plan *plan, struct random *random, enum climate climate)
         break;
     case CLIMATE_ONE_WAY:
         bend_to_one_way(plan, random);
+        break;
+    case CLIMATE_NARROW_LINKS:
+        bend_to_narrow_links(plan, random);
         break;
     case CLIMATE_MEMBERS:
         /* All that a swarm has, and members come and go in each seed that has more than one. */

@@ -61,6 +61,7 @@ static inline const char *fault_name(uint64_t fault)
     X(SWARM, "swarm")                                                                              \
     X(DISORDER, "disorder")                                                                        \
     X(ONE_WAY, "one-way")                                                                          \
+    X(NARROW_LINKS, "narrow-links")                                                                \
     X(MEMBERS, "members")                                                                          \
     X(LIMITS, "limits")                                                                            \
     X(SPOILT, "spoilt")                                                                            \
@@ -141,6 +142,7 @@ struct plan {
     unsigned coded_permille;
     unsigned old_permille;
     struct sim_net_weather weather; /* of the first storm */
+    bool has_narrow_links;
 
     /* clients */
     uint64_t think_us; /* between two requests of one client, on average */

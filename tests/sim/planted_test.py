@@ -58,6 +58,7 @@ COPIES = ("--climate", "copies")
 OTHER_MEMBERS = "libraft's committed configuration"
 CONTRADICTION = "the state database is inconsistent"
 SNAPSHOTS = ("--climate", "snapshots")
+NARROW_LINKS = ("--climate", "narrow-links")
 UPGRADES = ("--climate", "upgrades")
 LOW_DISKS = ("--climate", "low-disks")
 REPLACEMENTS = ("--climate", "replacements")
@@ -76,8 +77,8 @@ CAUGHT = {
     "vote-after-messages": Planted(("said-durable",), 10),
     "log-not-synced": Planted(("said-durable", "fail-stop"), 20),
     "segment-name-not-synced": Planted(("said-durable", "fail-stop"), 20),
-    "last-batch-not-rewritten": Planted(("said-durable", "fail-stop"), 60, first=31),
-    "torn-batch-not-zeroed": Planted(("fail-stop",), 120, first=152),
+    "last-batch-not-rewritten": Planted(("said-durable", "fail-stop"), 60, first=64),
+    "torn-batch-not-zeroed": Planted(("fail-stop",), 120, first=166),
     "failed-write-ignored": Planted(("fail-stop", "said-durable"), 20),
     "old-generation-completion": Planted(("said-durable", "applied", ASSERTION), 60, DISORDER),
     "wiped-node-admitted": Planted(("members",), 120),
@@ -86,7 +87,7 @@ CAUGHT = {
     "unregistered-promoted": Planted(("members",), 60, REPLACEMENTS),
     "id-given-again": Planted(("members",), 60, REPLACEMENTS),
     "stale-append-fed": Planted(("said-durable",), 30, DISORDER),
-    "old-echo-counts": Planted(("vote",), 200, DISORDER, first=92),
+    "old-echo-counts": Planted(("vote",), 200, DISORDER, first=164),
     "late-vote-counts": Planted(("vote",), 60, DISORDER),
     "late-rejection-counts": Planted(("progress",), 150, DISORDER, first=36),
     "pre-vote-not-mended": Planted(("said-durable", "vote"), 20, DISORDER),
@@ -105,7 +106,7 @@ CAUGHT = {
     "change-before-barrier": Planted(("members",), 20, MEMBERS),
     # By libraft.
     "change-before-change": Planted(("fail-stop",), 20, MEMBERS, "a configuration change is already in progress"),
-    "start-forgets-applied": Planted(("liveness",), 400, SNAPSHOTS, first=990),
+    "start-forgets-applied": Planted(("liveness",), 400, SNAPSHOTS, first=1179),
     # By the replica: of such a point it can't say what the members were.
     "read-answer-untold": Planted((ASSERTION,), 60, SNAPSHOTS, first=32),
     "snapshot-ahead": Planted(("snapshot",), 10, SNAPSHOTS),
@@ -118,7 +119,7 @@ CAUGHT = {
     # Or by libraft, which takes nothing while it hands over.
     "submit-while-transferring": Planted(("transfer", "fail-stop"), 40, SNAPSHOTS, "after SUBMIT: server is not the leader"),
     # A hand-over to a node that is wiped then: a quiet cluster takes no commands any more (quiet).
-    "transfer-never-ends": Planted(("liveness", "transfer", "quiet"), 150, SNAPSHOTS, first=57),
+    "transfer-never-ends": Planted(("liveness", "transfer", "quiet"), 150, SNAPSHOTS, first=75),
     "low-disk-ignored": Planted(("reserve",), 10, LOW_DISKS),
     "low-disk-leads-on": Planted(("reserve",), 40, LOW_DISKS),
     "low-disk-for-ever": Planted(("reserve",), 10, LOW_DISKS),
@@ -130,6 +131,9 @@ CAUGHT = {
     "transfer-to-laggard": Planted(("transfer",), 80, STALLS),
     "clone-admitted": Planted(("quiet", "clone"), 20, CLONES),
     "restart-refused": Planted(("clone",), 20, CLONES),
+    "repeated-in-transit": Planted(("bandwidth",), 20, NARROW_LINKS),
+    # The storm is short, or its losses would stop the cluster before the drill.
+    "lost-frame-not-repeated": Planted(("catch-up",), 20, (*NARROW_LINKS, "--ticks", "100")),
     "scan-halts": Planted(("repair",), 20, DAMAGE),
     # Or by the ledger, which is asked to apply the failed entry again.
     "halted-applies": Planted(("repair", "fail-stop"), 20, DAMAGE, "the ledger is already at index"),
@@ -153,21 +157,21 @@ CAUGHT = {
     "early-timeout": Planted(("quiet",), 10),
     "heartbeats-not-aligned": Planted(("quiet",), 30),
     "stale-read": Planted(("read",), 60),
-    "read-unconfirmed": Planted(("read",), 120, DISORDER, first=68),
-    "read-before-barrier": Planted(("read",), 120, DISORDER, first=96),
+    "read-unconfirmed": Planted(("read",), 120, DISORDER, first=93),
+    "read-before-barrier": Planted(("read",), 120, DISORDER, first=125),
     "read-joins-sent-round": Planted(("read",), 160, DISORDER, first=216),
     "read-not-applied": Planted(("read",), 60, DISORDER),
     "read-while-applying": Planted(("read",), 200, first=68),
-    "min-index-ignored": Planted(("read",), 80, DISORDER, first=114),
-    "age-of-last-append": Planted(("read",), 120, DISORDER, first=68),
+    "min-index-ignored": Planted(("read",), 80, DISORDER, first=129),
+    "age-of-last-append": Planted(("read",), 120, DISORDER, first=80),
     "age-before-applied": Planted(("read",), 80, DISORDER),
     "age-of-old-echo": Planted(("read",), 100, DISORDER),
     "unknown-as-failed": Planted(("acknowledged",), 30),
     "digest-of-another-index": Planted(("digest", "fail-stop"), 20, (), WRONG),
     "one-vote-stops": Planted(("fail-stop",), 20, SPOILT, WRONG),
     "leader-exempts-itself": Planted(("liveness",), 60, SPOILT),
-    "copies-count": Planted(("fail-stop",), 120, COPIES, WRONG, first=31),
-    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=801),
+    "copies-count": Planted(("fail-stop",), 120, COPIES, WRONG, first=84),
+    "lineage-forgotten": Planted(("fail-stop",), 120, COPIES, WRONG, first=884),
     "no-deduplication": Planted(("model",), 20),
     "resent-forgotten": Planted(("final",), 60, HELD_UP),
     # Fail-stop: the ledger itself, when the order gives back, or takes out, what was never held.
@@ -188,7 +192,7 @@ CAUGHT = {
     "raise-unasked": Planted(("version",), 10, UPGRADES),
     "raise-uninvited": Planted(("version",), 20, UPGRADES),
     "unknown-version-applied": Planted(("version",), 20, UPGRADES),
-    "version-lowered": Planted(("model",), 250, UPGRADES, first=126),
+    "version-lowered": Planted(("model",), 250, UPGRADES, first=130),
     "local-clock-expiry": Planted(("model", "digest"), 5),
     "credit-lost": Planted(("clock",), 5),
     "stamp-by-wall-clock": Planted(("clock",), 20),

@@ -137,18 +137,55 @@ bool sim_net_code(const struct peer_message *message, struct peer_message *decod
     return ok;
 }
 
+static uint64_t wire_bytes(const struct peer_message *message)
+{
+    struct frame *frame = frame_of_message(message);
+    uint64_t bytes = 0;
+    for (size_t i = 0; i < frame_part_count(frame); i++) {
+        bytes += frame_part(frame, i).len;
+    }
+    frame_free(frame);
+    return bytes;
+}
+
+/* Advances *at_us to the time when the message has passed. Returns false if the queue is full. */
+static bool pass_bottleneck(struct sim_net_bottleneck *bottleneck,
+                            const struct peer_message *message, uint64_t *at_us)
+{
+    if (bottleneck->bytes_per_second == 0) {
+        return true;
+    }
+    size_t count = message->type == PEER_APPEND_ENTRIES ? message->append_entries.entry_count : 0;
+    for (size_t i = 0; i < count; i++) {
+        bottleneck->entry_bytes += message->append_entries.entries[i]->data.len;
+    }
+    uint64_t wait_us = bottleneck->empty_at_us > *at_us ? bottleneck->empty_at_us - *at_us : 0;
+    uint64_t bytes = wire_bytes(message);
+    if (wait_us * bottleneck->bytes_per_second / 1000000 + bytes > bottleneck->queue_bytes) {
+        return false;
+    }
+    *at_us += wait_us + 1000000 * bytes / bottleneck->bytes_per_second;
+    bottleneck->empty_at_us = *at_us;
+    return true;
+}
+
 static void fly(struct sim_net *net, size_t from, size_t to, const struct peer_message *message,
                 bool is_bulk)
 {
     struct sim_net_link *link = &net->links[from][to];
     struct random *random = &net->world->random;
     const struct sim_net_weather *weather = &net->weather;
+    uint64_t leaves_us = net->world->now_us;
+    if (!pass_bottleneck(&link->bottleneck, message, &leaves_us)) {
+        world_count(net->world, STAT_LOST);
+        return;
+    }
     uint64_t takes_us = sim_random_between(random, weather->least_us, weather->most_us);
     if (sim_random_chance(random, weather->late_permille)) {
         takes_us += sim_random_below(random, weather->late_us + 1);
         world_count(net->world, STAT_LATE);
     }
-    uint64_t at_us = net->world->now_us + takes_us;
+    uint64_t at_us = leaves_us + takes_us;
     if (weather->in_order && !is_bulk && at_us < link->last_at_us) {
         at_us = link->last_at_us;
     }

@@ -44,7 +44,16 @@ struct sim_net_events {
     enum sim_net_hello (*hello)(void *context, size_t from, size_t to);
 };
 
+/* A link's bandwidth, and the queue in front of it. A message that does not fit is dropped. */
+struct sim_net_bottleneck {
+    uint64_t bytes_per_second; /* 0: there is no bottleneck, and nothing is counted */
+    uint64_t queue_bytes;
+    uint64_t empty_at_us;
+    uint64_t entry_bytes; /* the data of all entries that were sent, even if dropped */
+};
+
 struct sim_net_link {
+    struct sim_net_bottleneck bottleneck;
     bool cut;
     bool connected;
     uint64_t connection; /* number of the present one */

@@ -141,6 +141,27 @@ static void messages_are_lost_doubled_and_overtaken(void **state)
     scene_free(scene);
 }
 
+static void a_bottleneck_delays_messages_and_drops_the_excess(void **state)
+{
+    (void)state;
+    struct scene *scene = scene_new(&calm);
+    struct sim_net_bottleneck *bottleneck = &scene->net.links[0][1].bottleneck;
+    *bottleneck = (struct sim_net_bottleneck){.bytes_per_second = 1000, .queue_bytes = 1000};
+    uint64_t begin_us = scene->world.now_us;
+    send(scene, 0, 1, 1);
+    uint64_t each_us = bottleneck->empty_at_us - begin_us;
+    for (uint64_t i = 2; i <= 100; i++) {
+        send(scene, 0, 1, i);
+    }
+    assert_int_equal(bottleneck->entry_bytes, 100 * BYTES_LITERAL("bytes").len);
+    world_run_until(&scene->world, begin_us + 3 * each_us + calm.most_us);
+    assert_int_equal(scene->arrived, 3);
+    world_run_until(&scene->world, begin_us + 100 * each_us);
+    assert_int_equal(scene->arrived, 1000000 / each_us);
+    assert_int_equal(overtaken(scene), 0);
+    scene_free(scene);
+}
+
 static void a_cut_is_one_way(void **state)
 {
     (void)state;
@@ -312,6 +333,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_calm_network_brings_all_in_order),
         cmocka_unit_test(messages_are_lost_doubled_and_overtaken),
+        cmocka_unit_test(a_bottleneck_delays_messages_and_drops_the_excess),
         cmocka_unit_test(a_cut_is_one_way),
         cmocka_unit_test(a_broken_connection_is_made_anew),
         cmocka_unit_test(some_messages_outlive_their_connection),

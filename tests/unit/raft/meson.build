@@ -1,7 +1,7 @@
 # raft/: one replica at a time, by hand-made messages. Whole clusters are in tests/sim.
 replica_fixture = static_library('replica_fixture', 'replica_fixture.c',
   include_directories: [raft_private, test_support], dependencies: [raft_dep, cmocka])
-foreach name : ['bootstrap', 'tail', 'filter', 'start', 'log', 'peer', 'leader', 'membership', 'read', 'freshness', 'snapshot', 'install', 'transfer', 'stall']
+foreach name : ['bootstrap', 'tail', 'filter', 'start', 'log', 'peer', 'leader', 'send', 'membership', 'read', 'freshness', 'snapshot', 'install', 'transfer', 'stall']
   test('replica_' + name,
     executable('replica_' + name + '_test', 'replica_' + name + '_test.c',
       link_with: replica_fixture, include_directories: [raft_private, test_support], dependencies: [raft_dep, cmocka]),

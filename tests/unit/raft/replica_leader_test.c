@@ -243,7 +243,9 @@ static void what_was_evicted_is_read_back(void **state)
     assert_int_equal(status.evicted_count, index - 12 - 1); /* entry 1 was on disk */
     assert_int_equal(fixture->reads, 0);
     fixture_forget(fixture);
-    assert_true(fixture_receive(fixture, 3, fixture_append_rejection(term, index, matched)));
+    struct peer_message rejection = fixture_append_rejection(term, index, matched);
+    rejection.append_entries_result.clock.echo_ms = ++fixture->now_ms; /* of a later heartbeat */
+    assert_true(fixture_receive(fixture, 3, rejection));
     uint64_t next = matched + 1;
     for (size_t i = 0; i < fixture->sent_count; i++) {
         const struct peer_message *append = &fixture->sent[i].message;

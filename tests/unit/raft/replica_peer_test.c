@@ -122,9 +122,12 @@ static void a_late_rejection_does_not_starve_a_follower(void **state)
     }
     assert_int_equal(fixture->state, REPLICA_LEADER);
     assert_true(fixture_receive(fixture, 3, fixture_append_rejection(2, index, 1)));
+    struct peer_message echo = fixture_append_success(2, index);
     index = fixture_submit(fixture, "y");
     fixture_forget(fixture);
     for (int i = 0; i < 4; i++) {
+        echo.append_entries_result.clock.echo_ms = ++fixture->now_ms;
+        assert_true(fixture_receive(fixture, 3, echo));
         assert_true(fixture_tick(fixture));
         assert_true(fixture_receive(fixture, 2, fixture_append_success(2, index)));
     }

@@ -409,7 +409,7 @@
 /* Size of the log's tail that is kept in memory for followers. Older entries are read from disk. */
 #define LIMIT_LOG_TAIL_BYTES   (64u << 20)
 #define LIMIT_LOG_TAIL_ENTRIES 16384
-/* Maximum size of one AppendEntries message. It always holds at least one entry, however large. */
+/* Maximum size of one read of the log for a follower. It has at least one entry, however large. */
 #define LIMIT_APPEND_BYTES   (1u << 20)
 #define LIMIT_APPEND_ENTRIES 1024
 /* Maximum bytes sent to a follower, in several frames, for one AppendEntries from libraft. The

@@ -112,6 +112,10 @@
     X(EARLY_TIMEOUT, "early-timeout", "rule 14", "libraft's timer fires even if it is not due")    \
     X(HEARTBEATS_NOT_ALIGNED, "heartbeats-not-aligned", "rule 14",                                 \
       "a leader's timer fires separately for each follower")                                       \
+    X(REPEATED_IN_TRANSIT, "repeated-in-transit", "rule 14",                                       \
+      "every probe repeats the entries that are still in transit")                                 \
+    X(LOST_FRAME_NOT_REPEATED, "lost-frame-not-repeated", "rule 14",                               \
+      "entries count as in transit although the follower has echoed a later time")                 \
     /* ---- low disk space ---- */                                                                 \
     X(LOW_DISK_IGNORED, "low-disk-ignored", "disk reserve",                                        \
       "a leader accepts commands regardless of its free disk space")                               \
