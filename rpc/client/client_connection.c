@@ -63,6 +63,7 @@ struct client_connection {
     uint64_t started_ms;
     uint64_t last_input_ms; /* when input last arrived, or the connection stopped being idle */
     uint64_t ping_sent_ms;  /* when the unanswered PING was sent; 0 if there is none */
+    bool awaits_input;      /* nothing has arrived since a request restarted the keepalive period */
 };
 
 static uint64_t now_ms(const struct client_connection *connection)
@@ -322,6 +323,7 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
     }
     connection->last_input_ms = now_ms(connection);
     connection->ping_sent_ms = 0;
+    connection->awaits_input = false;
     struct error error;
     struct bytes input = bytes_of(buffer->base, (size_t)len);
     if (connection->tls != NULL && !read_tls(connection, &input)) {
@@ -492,8 +494,11 @@ bool client_connection_submit(struct client_connection *connection, struct rpc_r
                               uint64_t timeout_ms)
 {
     assert(connection->state == CONNECTION_READY);
-    if (http2_client_session_request_count(connection->session) == 0) {
-        connection->last_input_ms = now_ms(connection); /* start the keepalive period now */
+    /* Idle time is not silence, so the keepalive period starts now. It must not restart after an
+     * unanswered request, or calls with short deadlines would postpone the PING forever. */
+    if (http2_client_session_request_count(connection->session) == 0 && !connection->awaits_input) {
+        connection->last_input_ms = now_ms(connection);
+        connection->awaits_input = true;
     }
     return http2_client_session_submit(connection->session, request, timeout_ms);
 }

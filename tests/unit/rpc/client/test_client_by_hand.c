@@ -445,6 +445,25 @@ static void silent_server_is_given_up(void **state)
     close_hand_server(&server);
 }
 
+static void short_calls_do_not_postpone_the_ping(void **state)
+{
+    (void)state;
+    struct hand_server server;
+    struct result result;
+    open_hand_server(&server, 0, 100);
+    call(server.client, "/test.Test/Echo", BYTES_LITERAL("x"), uv_now(&server.loop) + 30, &result);
+    run_until(&server.loop, flag_is_set, &server.accepted);
+    socket_peer_send(&server.peer, RAW(SETTINGS));
+    run_until(&server.loop, flag_is_set, &result.done);
+    for (int i = 0; i < 10 && server.states.last != RPC_CLIENT_DISCONNECTED; i++) {
+        call(server.client, "/test.Test/Echo", BYTES_LITERAL("x"), uv_now(&server.loop) + 30,
+             &result);
+        run_until(&server.loop, flag_is_set, &result.done);
+    }
+    assert_int_equal(server.states.last, RPC_CLIENT_DISCONNECTED);
+    close_hand_server(&server);
+}
+
 static bool is_held(void *context)
 {
     struct loop_fixture *fixture = context;
@@ -508,6 +527,7 @@ int main(void)
         cmocka_unit_test(early_answer_lets_the_stream_go),
         cmocka_unit_test(server_without_http2_is_never_sent_to),
         cmocka_unit_test(silent_server_is_given_up),
+        cmocka_unit_test(short_calls_do_not_postpone_the_ping),
         cmocka_unit_test(call_without_a_deadline_says_none),
         cmocka_unit_test(slow_server_that_lives_is_waited_for),
     };
