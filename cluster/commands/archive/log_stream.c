@@ -35,6 +35,8 @@
 #define REATTACH_MS   2000
 #define BUSY_ATTEMPTS 20
 #define BUSY_PAUSE_MS 25
+/* The longest timeout of a read. A full reply then needs about 0.3 Mbit/s. */
+#define MAX_READ_TIMEOUT_MS 60000
 
 _Static_assert(FULL_BATCH_BYTES + LIMIT_REPLY_BYTES < ARCHIVE_SEGMENT_BYTES, "a batch must fit");
 
@@ -47,6 +49,9 @@ struct stream {
     char source[LIMIT_ADDRESS_BYTES + 1]; /* the last node that was up to date */
     /* When a node first reported that it had trimmed the next entry, or 0. */
     int64_t trimmed_since_ms;
+    /* Doubles after each timeout, so that a full reply can cross a slow link. A prompt reply
+     * resets it, so that a node that hangs is abandoned quickly. */
+    uint32_t read_timeout_ms;
 
     struct archive_batch batch; /* entries that have been read but not yet stored */
     /* True if the batch must not grow, because a step needs a batch of its own. Either the next
@@ -66,19 +71,34 @@ enum outcome { READ_FAILED, READ_STALE, READ_TRIMMED, READ_OTHER_CLUSTER, READ_O
 
 /* ---- reading from one node ---- */
 
+/* The client reports a timeout like any other failure to reach a node, and may do so slightly
+ * before the deadline. Only the elapsed time tells them apart. */
+static void extend_timeout_if_reached(struct stream *stream, int64_t elapsed_ms)
+{
+    if (elapsed_ms >= stream->read_timeout_ms - stream->read_timeout_ms / 10) {
+        uint32_t doubled_ms = 2 * stream->read_timeout_ms;
+        stream->read_timeout_ms =
+            doubled_ms < MAX_READ_TIMEOUT_MS ? doubled_ms : MAX_READ_TIMEOUT_MS;
+    }
+}
+
 static hf_verdict read_log(struct stream *stream, const char *endpoint, uint64_t from_index,
                            hf_log **log)
 {
     const struct archiver *archiver = stream->archiver;
-    const hf_call_options options = {.timeout_ms = NODE_TIMEOUT_MS};
+    const hf_call_options options = {.timeout_ms = atomic_load(&archiver->is_stopping)
+                                                       ? NODE_TIMEOUT_MS
+                                                       : stream->read_timeout_ms};
     /* Ask the node to retain its log from the last stored entry. If this run has no stored entry
      * yet, use the first index of this read. */
     const hf_log_hold hold = {archiver_reader_id(archiver, &stream->attachment.identity),
                               stream->batch.previous.index != 0 ? stream->batch.previous.index
                                                                 : from_index};
     for (int attempt = 1;; attempt++) {
+        int64_t started_ms = archiver_now_ms();
         hf_verdict verdict =
             hf_read_log(archiver->cli->client, endpoint, from_index, &hold, &options, log);
+        extend_timeout_if_reached(stream, archiver_now_ms() - started_ms);
         if (verdict != HF_OVERLOADED || attempt == BUSY_ATTEMPTS ||
             !archiver_sleep_until(stream->archiver, archiver_now_ms() + BUSY_PAUSE_MS)) {
             return verdict;
@@ -180,6 +200,9 @@ static enum outcome process_reply(struct stream *stream, const char *endpoint, u
     }
     if (log->age_known && log->age_ms <= STALE_MS) {
         snprintf(stream->source, sizeof stream->source, "%s", endpoint);
+        if (archiver_now_ms() - requested_ms < NODE_TIMEOUT_MS / 2) {
+            stream->read_timeout_ms = NODE_TIMEOUT_MS;
+        }
         return READ_OK;
     }
     stream->source[0] = '\0';
@@ -262,6 +285,7 @@ static bool read_from_any(struct stream *stream, struct error *error)
     struct archiver_state state;
     char preferred[sizeof stream->source];
     unsigned seen = 0; /* bit mask of the outcomes seen */
+    uint32_t first_timeout_ms = stream->read_timeout_ms;
     archiver_copy_state(stream->archiver, &state);
     memcpy(preferred, stream->source, sizeof preferred);
     for (size_t i = 0; i <= state.sources.count; i++) {
@@ -298,7 +322,10 @@ static bool read_from_any(struct stream *stream, struct error *error)
      *   Nodes that have responded get a nonzero id and are sorted first. A nonzero id in items[0]
      *   therefore shows that the list is complete. */
     bool have_all_trimmed = seen == bit_of(READ_TRIMMED) && state.sources.items[0].node_id != 0;
-    if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_trimmed)) {
+    /* A node that timed out may have the entry, and deliver it within the longer timeout. */
+    bool may_be_slow = stream->read_timeout_ms > first_timeout_ms;
+    if ((seen & bit_of(READ_TRIMMED)) != 0 && should_accept_gap(stream, have_all_trimmed) &&
+        !may_be_slow) {
         start_new_run(stream);
         stream->is_caught_up = false;
         return true;
@@ -496,7 +523,7 @@ static bool is_fatal(const struct stream *stream, const struct error *error)
 void *log_stream_run(void *argument)
 {
     struct archiver *archiver = argument;
-    struct stream stream = {.archiver = archiver};
+    struct stream stream = {.archiver = archiver, .read_timeout_ms = NODE_TIMEOUT_MS};
     /* After the signal to stop, run one more round to store the latest entries. */
     for (bool is_last = false; !is_last;) {
         struct error error = {0};
