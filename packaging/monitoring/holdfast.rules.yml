@@ -119,7 +119,11 @@ groups:
             host stalls longer than the election timeout.
 
       - alert: HoldfastMemberLags
-        expr: holdfast_member_lag_entries > 100000
+        # A member that lacks more entries than were written in five minutes lacks one that is older than that.
+        expr: >-
+          holdfast_member_lag_entries > 100000
+          or holdfast_member_lag_entries > ignoring (member) group_left ()
+          clamp_min(holdfast_raft_last_index - holdfast_raft_last_index offset 5m, 0)
         for: 5m
         labels: {severity: warning}
         annotations:
