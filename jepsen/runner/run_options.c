@@ -66,6 +66,8 @@ static const struct option {
      "number of concurrent clients (default 20)"},
     {"rate", "R", KIND_COUNT, offsetof(struct chaos_options, rate), 1, 100000,
      "maximum operations per second, summed over all clients (default 800)"},
+    {"narrow", "M", KIND_COUNT, offsetof(struct chaos_options, narrow_mbits), 1, 100000,
+     "limit each link of node 1 to this many Mbit/s for the whole run (default: no limit)"},
     {"soak", "T", KIND_TIME, offsetof(struct chaos_options, soak_ms), 60000, 240 * HOUR_MS,
      "cycle through the workloads with new seeds for this long, or until a run is not "
      "valid"},
@@ -464,6 +466,9 @@ void chaos_options_write(struct buffer *out, const struct chaos_options *options
     buffer_printf(out, " --nodes %u --clients %u --rate %u", options->node_count,
                   options->client_count, options->rate);
     buffer_printf(out, "%s", options->has_tls ? " --tls" : "");
+    if (options->narrow_mbits != 0) {
+        buffer_printf(out, " --narrow %u", options->narrow_mbits);
+    }
     write_option(out, "planted", options->planted);
     write_option(out, "program", options->program);
     write_option(out, "disk-faults", options->disk_faults);

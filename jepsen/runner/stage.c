@@ -96,6 +96,7 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
         !open_nodes(stage, options, error)) {
         return false;
     }
+    network_set_bandwidth(stage->network, 1, UINT64_C(1000000) / 8 * options->chaos->narrow_mbits);
     struct load_options load_options = {
         .workload = options->workload,
         .recorder = options->recorder,

@@ -57,6 +57,7 @@
 
 struct link {
     struct network_fault fault;
+    uint64_t bandwidth;  /* in bytes per second; 0 if unlimited */
     uint64_t free_at_ns; /* a rate-limited link is busy until this time */
     size_t delayed_bytes;
 };
@@ -183,18 +184,23 @@ static bool random_chance(struct network *network, uint32_t permille)
     return permille > 0 && random_next(&network->random) % 1000 < permille;
 }
 
+static uint64_t rate_of(const struct link *link)
+{
+    return link->fault.bytes_per_second != 0 ? link->fault.bytes_per_second : link->bandwidth;
+}
+
 /* Applies the link's rate limit, if any, by advancing *at_ns to the time when the packet's last
  * byte has been sent. Returns false if the link's queue is too long to accept the packet. */
 static bool apply_rate_limit(struct link *link, size_t len, uint64_t *at_ns)
 {
-    if (link->fault.bytes_per_second == 0) {
+    if (rate_of(link) == 0) {
         return true;
     }
     uint64_t begin = link->free_at_ns > *at_ns ? link->free_at_ns : *at_ns;
     if (begin - *at_ns > RATE_QUEUE_NS) {
         return false;
     }
-    link->free_at_ns = begin + len * NS_PER_SECOND / link->fault.bytes_per_second;
+    link->free_at_ns = begin + len * NS_PER_SECOND / rate_of(link);
     *at_ns = link->free_at_ns;
     return true;
 }
@@ -204,7 +210,7 @@ static void send_once(struct network *network, uint32_t from, uint32_t to, const
 {
     struct link *link = &network->links[from][to];
     const struct network_fault *fault = &link->fault;
-    if (fault->delay_ms == 0 && fault->jitter_ms == 0 && fault->bytes_per_second == 0) {
+    if (fault->delay_ms == 0 && fault->jitter_ms == 0 && rate_of(link) == 0) {
         deliver(network, from, to, data, len);
         return;
     }
@@ -480,6 +486,17 @@ struct network_fault network_fault_of(struct network *network, uint32_t from, ui
     struct network_fault fault = link->fault;
     pthread_mutex_unlock(&network->mutex);
     return fault;
+}
+
+void network_set_bandwidth(struct network *network, uint32_t host, uint64_t bytes_per_second)
+{
+    uint32_t index = index_of(network, host);
+    pthread_mutex_lock(&network->mutex);
+    for (uint32_t other = 0; other < network->host_count; other++) {
+        network->links[index][other].bandwidth = bytes_per_second;
+        network->links[other][index].bandwidth = bytes_per_second;
+    }
+    pthread_mutex_unlock(&network->mutex);
 }
 
 void network_block_port(struct network *network, uint32_t host, uint16_t port)

@@ -66,6 +66,8 @@ bool network_enter(struct network *network, uint32_t host, struct error *error);
 void network_set_fault(struct network *network, uint32_t from, uint32_t to,
                        struct network_fault fault);
 struct network_fault network_fault_of(struct network *network, uint32_t from, uint32_t to);
+/* Limits each link from or to the host, whenever no fault sets a rate. 0 removes the limit. */
+void network_set_bandwidth(struct network *network, uint32_t host, uint64_t bytes_per_second);
 /* Drops all packets to this TCP port of the host, as a firewall would. Port 0 ends that. */
 void network_block_port(struct network *network, uint32_t host, uint16_t port);
 /* Clears the faults of all links. Packets that are already delayed arrive at their scheduled

@@ -237,13 +237,11 @@ static void test_loss_and_duplicates(void **state)
 }
 
 /* 100 KB/s: 8 KB take 80 ms, and of 50 such packets most find the queue too long. */
-static void test_rate(void **state)
+static void check_rate(void)
 {
     uint8_t packet[8000] = {0};
     struct sockaddr_in address = address_of(2);
     uint32_t got;
-    (void)state;
-    network_set_fault(network, 1, 2, (struct network_fault){.bytes_per_second = 100000});
     double begin = now_ms();
     for (int i = 0; i < 50; i++) {
         assert_true(sendto(sockets[1], packet, sizeof packet, 0, (struct sockaddr *)&address,
@@ -256,6 +254,18 @@ static void test_rate(void **state)
     double spent = now_ms() - begin - 500;
     assert_in_range(count, 10, 30); /* 14, where the sender is not held up */
     assert_true(spent > count * 80 * 0.9);
+}
+
+static void test_rate(void **state)
+{
+    (void)state;
+    network_set_fault(network, 1, 2, (struct network_fault){.bytes_per_second = 100000});
+    check_rate();
+    /* A host's bandwidth outlasts the faults. */
+    network_set_bandwidth(network, 2, 100000);
+    network_set_fault(network, 1, 2, (struct network_fault){0});
+    check_rate();
+    network_set_bandwidth(network, 2, 0);
 }
 
 static void test_an_address_of_nobody(void **state)
