@@ -3,13 +3,25 @@ import { byId, fill } from './dom.js';
 
 const form = /** @type {HTMLFormElement} */ (byId('login'));
 const outcome = byId('outcome');
+byId('unloaded').remove();
+
+/** Scripts cannot read the token's cookie, so a request has to show that the browser sends it. @returns {Promise<boolean>} */
+async function hasCookies() {
+  return document.cookie.includes('holdfast-user=') && (await fetch('/', { cache: 'no-store' })).status !== 401;
+}
 
 /** @param {string} token @returns {Promise<string>} why not; empty: somebody is logged in */
 async function logIn(token) {
   try {
-    const response = await fetch('/login', { headers: { Authorization: `Bearer ${token}` }, cache: 'no-store' });
+    const headers = new Headers({ Authorization: `Bearer ${token}` });
+    if (location.protocol === 'https:') {
+      headers.set('Holdfast-Https', '1'); // the node cannot see TLS that ends at a proxy
+    }
+    const response = await fetch('/login', { headers, cache: 'no-store' });
     if (response.ok) {
-      return '';
+      return (await hasCookies())
+        ? ''
+        : 'The login cookie was not stored. Allow cookies for this site, and use HTTPS if the node does. Also check that access control is on, and that no proxy removes cookies.';
     }
     return response.status === 401 ? 'This token is invalid, expired or revoked.' : `Login failed with HTTP status ${response.status}. Try again.`;
   } catch {

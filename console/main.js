@@ -246,6 +246,7 @@ function onChanged() {
 
 /* ---- begin ---- */
 
+byId('unloaded').remove();
 history.scrollRestoration = 'manual';
 search.addEventListener('input', () => unlessScanned(onSearch));
 byId('search').addEventListener('submit', onSearched);

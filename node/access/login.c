@@ -1,6 +1,6 @@
 /*
  * login.c - sets and deletes the login cookies. If a token contains characters that a cookie cannot
- * hold, no cookie is set and the browser shows the login page again.
+ * hold, no cookie is set and the login page reports that.
  */
 #include "login.h"
 
@@ -10,6 +10,7 @@
 #include "tls/token.h"
 
 #define LOGOUT      "holdfast-logout"
+#define HTTPS       "holdfast-https"
 #define USER_COOKIE "holdfast-user"
 
 static bool is_one_of(const char *path, const char *const *paths, size_t count)
@@ -70,11 +71,14 @@ static void append_encoded(struct buffer *out, const char *text)
 static void set_cookie(struct rpc_call *call, const char *name, const char *value,
                        const char *attributes)
 {
+    /* The login page reports HTTPS that ends at a proxy. The header needs no trust, because it can
+     * only restrict the sender's own cookie. */
+    bool is_secure = rpc_call_uses_tls(call) || rpc_call_metadata(call, HTTPS) != NULL;
     struct buffer cookie = {0};
     buffer_printf(&cookie, "%s=", name);
     append_encoded(&cookie, value);
-    buffer_printf(&cookie, "; Path=/; SameSite=Strict%s%s",
-                  rpc_call_uses_tls(call) ? "; Secure" : "", attributes);
+    buffer_printf(&cookie, "; Path=/; SameSite=Strict%s%s", is_secure ? "; Secure" : "",
+                  attributes);
     buffer_append(&cookie, "", 1);
     rpc_call_set_metadata(call, "set-cookie", (const char *)cookie.data);
     buffer_free(&cookie);

@@ -191,7 +191,10 @@ static void begin(const struct rpc_call *call, struct answer_fields *head)
     ANSWER_ADD(head, "content-type", bytes_of_string(call->form->type));
     add_cache_control(call, head);
     web_add_standard_headers(head, call->registry);
-    if (!is_stream) {
+    if (is_stream) {
+        /* nginx would otherwise hold back the messages until its buffer is full. */
+        ANSWER_ADD_LITERAL(head, "x-accel-buffering", "no");
+    } else {
         web_add_length(head, call->prefix_bytes + call->reply.len);
     }
 }

@@ -63,6 +63,12 @@ if 'console' not in not_sanitized
     env: integration_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 300)
+  test('console-proxy', python,
+    args: files('test_proxy.py'),
+    suite: ['console', 'integration', 'full'],
+    env: gate_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 300)
   test('console-old-ledger', python,
     args: files('test_old_ledger.py'),
     suite: ['console', 'integration', 'full'],

@@ -243,6 +243,9 @@ class EachMethod(AccessCase):
         self.assertEqual(status, 200)
         cookie, *attributes = headers["set-cookie"].split("; ")
         self.assertLessEqual({"HttpOnly", "SameSite=Strict", "Path=/"}, set(attributes))
+        self.assertNotIn("Secure", attributes)
+        proxied = ask_http(address, "/login", self.tokens["read"], headers={"Holdfast-Https": "1"})[1]
+        self.assertIn("; Secure", proxied["set-cookie"])
         self.assertIn("/console/main.js", ask_http(address, "/", None, headers={"Cookie": cookie})[2])
         self.assertEqual(ask_http(address, "/holdfast.v1.Ledger/GetStock?sku=x", None, headers={"Cookie": cookie})[0], 404)
         forgotten = ask_http(address, "/", None, headers={"Cookie": "holdfast-token=wrong"})

@@ -24,12 +24,16 @@ def request_line(**changes: object) -> bytes:
     return json.dumps({**request, "warehouses": [], "ledgerVersion": 5, **changes}).encode() + b"\n"
 
 
+def body_of(content: bytes) -> bytes:
+    parts = (content[start : start + PART_BYTES] for start in range(0, len(content), PART_BYTES))
+    return b"".join(PREFIX.pack(0, len(part)) + part for part in parts)
+
+
 class Upload:
     """Sends the headers at once, and the content in send()."""
 
     def __init__(self, address: str, content: bytes, headers: dict[str, str] | None = None) -> None:
-        parts = (content[start : start + PART_BYTES] for start in range(0, len(content), PART_BYTES))
-        self.body = b"".join(PREFIX.pack(0, len(part)) + part for part in parts)
+        self.body = body_of(content)
         self.connection = http.client.HTTPConnection(address, timeout=seconds(60))
         self.connection.putrequest("POST", PATH)
         usual = {"Content-Type": "application/connect+proto", "Content-Length": str(len(self.body))}

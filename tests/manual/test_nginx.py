@@ -2,10 +2,7 @@
 """Runs the nginx configuration of docs/guides/storefront.md before a cluster, with a second cache in front of it."""
 
 import json
-import os
 import re
-import shutil
-import socket
 import sys
 import time
 import urllib.error
@@ -16,37 +13,22 @@ import pages
 sys.path.insert(0, str(pages.SOURCES / "tests" / "integration"))
 
 import harness  # noqa: E402 (first: it finds grpcio and the stubs)
+import nginx  # noqa: E402
 
 from cluster import Client, new_address, set_stock  # noqa: E402
 
-NGINX = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
 BROWSER = urllib.request.build_opener(urllib.request.ProxyHandler({}))
 MAX_AGE, ROUNDING = 5, 1  # seconds
 PAUSE = 0.1  # keeps a visitor within the recipe's rate limit
 # The second cache keeps a reply for as long as its headers allow, as a browser or a CDN does.
 CONFIGURATION = """
-daemon off;
-master_process off;
-pid nginx.pid;
-error_log error.log;
-events {{}}
-http {{
-    access_log off;
-    {temporary_paths}
     {recipe}
     proxy_cache_path second keys_zone=second:1m;
     server {{
         listen {second};
         location / {{ proxy_pass http://{first}; proxy_cache second; proxy_buffer_size 16k; proxy_buffers 8 16k; }}
     }}
-}}
 """
-
-
-def is_listening(address):
-    host, _, port = address.rpartition(":")
-    with socket.socket() as probe:
-        return probe.connect_ex((host, int(port))) == 0
 
 
 class Recipe(harness.TestCase):
@@ -59,14 +41,8 @@ class Recipe(harness.TestCase):
         )
         self.cluster.wait_equal_digests()
         self.first, self.second = new_address(), new_address()
-        self.directory = harness.WORK.new("nginx")
+        self.directory = nginx.start(self, self.configuration(), self.first, self.second)
         self.log = self.directory / "error.log"
-        self.log.touch()
-        (self.directory / "nginx.conf").write_text(self.configuration())
-        process = harness.spawn([NGINX, "-p", self.directory, "-c", "nginx.conf", "-e", self.log])
-        self.enterContext(process)
-        self.addCleanup(process.kill)
-        harness.wait_until(lambda: is_listening(self.first) and is_listening(self.second), self.log.read_text)
 
     def configuration(self):
         """The guide's text, with the test's addresses and cache directory."""
@@ -80,9 +56,7 @@ class Recipe(harness.TestCase):
         for printed, local in (("listen 8080", f"listen {self.first}"), ("/var/cache/nginx", "first")):
             self.assertIn(printed, recipe)
             recipe = recipe.replace(printed, local)
-        kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-        paths = " ".join(f"{kind}_temp_path {kind};" for kind in kinds)
-        return CONFIGURATION.format(temporary_paths=paths, recipe=recipe, first=self.first, second=self.second)
+        return CONFIGURATION.format(recipe=recipe, first=self.first, second=self.second)
 
     def get(self, address, *skus):
         time.sleep(PAUSE)
@@ -124,6 +98,5 @@ class Recipe(harness.TestCase):
 
 
 if __name__ == "__main__":
-    if NGINX is None:
-        harness.skip_program("nginx is missing: apt-get install nginx")
+    nginx.require()
     harness.main()

@@ -298,7 +298,8 @@ const struct backup_description *backups_find(const struct backups *backups, str
 static bool refuse_gone(struct error *why)
 {
     return error_set(why, "the backup is no longer available on this node (restart, idle timeout "
-                          "or low disk space): start a new backup");
+                          "or low disk space), or a load balancer sent the request to another "
+                          "node: start a new backup, from an address that leads to one node");
 }
 
 static void read_part(struct pool_work *work)

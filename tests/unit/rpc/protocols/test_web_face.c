@@ -373,6 +373,7 @@ static void plain_stream_ends_with_its_failure(void **state)
     const char *answer = web_ask(fixture, "POST /test.Web/Watch", JSON, "{\"service\":\"x\"}");
     assert_answer(answer, "200 OK", "");
     assert_field(answer, "content-type: application/x-ndjson");
+    assert_field(answer, "x-accel-buffering: no");
     assert_string_equal(fixture->message, "x");
     web_send(fixture, "a");
     rpc_call_fail(fixture->stream, RPC_UNAVAILABLE, "go on elsewhere");
