@@ -27,6 +27,10 @@ class Link:
         self.target = target
         self.address = new_address()
         self.bytes_per_second = None  # of each connection, toward the target
+        self.bytes_per_second_back = None
+        self.delay = 0  # in seconds, toward the target
+        self.sent_bytes = 0  # toward the target, including those that are still buffered
+        self._forgotten = set()
         self._is_rejecting = False
         self._is_open = threading.Event()
         self._is_open.set()
@@ -37,6 +41,10 @@ class Link:
     def drop(self):
         """Nothing passes, and nobody is told."""
         self._is_open.clear()
+
+    def forget_connections(self):
+        """Nothing passes on the open connections, as after the restart of a firewall. New connections work."""
+        self._forgotten |= self._sockets
 
     def reject(self):
         """All connections are closed at once, including new ones."""
@@ -71,25 +79,41 @@ class Link:
                     back.join()
         self._sockets.discard(near)
 
-    def _carry(self, source, sink, is_limited):
+    def _carry(self, source, sink, is_forward):
         chunks = queue.SimpleQueue()
-        reader = _start(self._read, source, chunks)
+        reader = _start(self._read, source, chunks, is_forward)
+        due = 0
         with contextlib.suppress(OSError):
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-            while data := chunks.get():
+            for earliest, data in iter(chunks.get, None):
                 self._is_open.wait()
-                if is_limited and (rate := self.bytes_per_second):
-                    time.sleep(len(data) / rate)
-                sink.sendall(data)
+                rate = self.bytes_per_second if is_forward else self.bytes_per_second_back
+                due = max(due, earliest) + (len(data) / rate if rate else 0)
+                if (pause := due - time.monotonic()) > 0:
+                    time.sleep(pause)
+                if self._forgotten.isdisjoint((source, sink)):
+                    sink.sendall(data)
             sink.shutdown(socket.SHUT_WR)
         reader.join()
 
-    @staticmethod
-    def _read(source, chunks):
+    def _read(self, source, chunks, is_forward):
         with contextlib.suppress(OSError):
             while data := source.recv(CHUNK_BYTES):
-                chunks.put(data)
-        chunks.put(b"")
+                if is_forward:
+                    self.sent_bytes += len(data)
+                chunks.put((time.monotonic() + (self.delay if is_forward else 0), data))
+        chunks.put(None)
+
+
+def link_peer_ports(cluster, nodes):
+    """Call it before the cluster starts. The peers reach each of these nodes through a link. Returns the links."""
+    links = {node: Link(node.peer_address) for node in nodes}
+    members = ",".join(f"{n.id}={links[n].address if n in links else n.peer_address}" for n in cluster.nodes)
+    for node in cluster.nodes:
+        node.told = ["--id", node.id, "--initial-cluster", members]
+    for node, link in links.items():
+        node.told += ["--peer-address", node.peer_address, "--advertise-peer", link.address]
+    return list(links.values())
 
 
 def firewall_client_ports(test, cluster):
