@@ -1,6 +1,7 @@
 """Measures what daily purges cost a large ledger: the writes of compaction, and the tombstones in a list of orders."""
 
 import base64
+import functools
 import random
 import time
 
@@ -31,8 +32,11 @@ def end_day(probed):
     probed.advance(DAY - 6 * HOUR)
     probed.write_entries(200)
     probed.flush()
+    level0 = functools.partial(probed.metric, "holdfast_state_level0_bytes")
+    flushed = level0()
     probed.advance(6 * HOUR)
-    harness.wait_until(lambda: probed.metric("holdfast_state_level0_bytes") == 0, "level 0 is not compacted", 600)
+    # Level 0 need not become empty, because a full memtable may be flushed meanwhile.
+    harness.wait_until(lambda: level0() < max(flushed, 1), "level 0 is not compacted", 600, pause=0.2)
     written = None
     while written != (written := compaction_bytes(probed.node)):
         time.sleep(1)
