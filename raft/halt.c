@@ -31,8 +31,11 @@ void replica_end_halt(struct replica *replica)
 
 bool replica_avoids_leadership(const struct replica *replica)
 {
-    return replica->is_halted || replica->stall.fitness.is_state_stalled ||
-           replica->stall.fitness.has_backlog || replica_resigned_recently(replica);
+    /* It is futile to wait for a candidate whose log is too short to get this replica's vote. */
+    bool yields = replica->stall.fitness.has_backlog &&
+                  replica->stall.shorter_candidate_ms <= replica->leader_contact_ms;
+    return replica->is_halted || replica->stall.fitness.is_state_stalled || yields ||
+           replica_resigned_recently(replica);
 }
 
 bool replica_postpones_campaign(const struct replica *replica)

@@ -50,7 +50,8 @@ struct replica_stall {
     uint64_t written_ms; /* when a write last completed */
     uint64_t write_ms;   /* how long that write took */
     struct replica_fitness fitness;
-    uint64_t no_faster_quorum_ms; /* when no fit quorum was last much faster than this replica */
+    uint64_t shorter_candidate_ms; /* when a candidate with a shorter log last asked for a vote */
+    uint64_t no_faster_quorum_ms;  /* when no fit quorum was last much faster than this replica */
     /* Leader only: a committed entry that must be durable by deadline_ms; 0 if there is none. */
     uint64_t awaited_index;
     uint64_t deadline_ms;

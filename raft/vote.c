@@ -58,6 +58,9 @@ void replica_begin_voter_override(struct replica *replica, const struct raft_eve
     if (!voter_override->is_active) {
         return;
     }
+    if (event->receive.message->request_vote.last_log_index < replica->last_index) {
+        replica->stall.shorter_candidate_ms = replica->now_ms;
+    }
     voter_override->saved_configuration = raft->configuration;
     voter_override->leader_id = raft->follower_state.current_leader.id;
     voter_override->self =

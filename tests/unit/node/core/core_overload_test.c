@@ -227,7 +227,7 @@ static void a_follower_with_a_backlog_wins_if_it_has_the_only_complete_log(void 
     world_write(world, 5);
     world->is_cut[6 - leader - slow] = true;
     world_write(world, 1);
-    assert_int_equal(fail_over(world, leader, REPLICA_HALTED_ELECTION_TIMEOUTS + 1), slow);
+    assert_int_equal(fail_over(world, leader, 2), slow);
     world_free(world);
 }
 
