@@ -11,17 +11,29 @@ import { lotLink, MAX_LOT_ROWS, readLotStock } from "./records.js";
 /** The reason by which the history shows that marks are only a precaution. */
 export const QUARANTINE_REASON = "RECALL_CHECK";
 
-/** The units that were marked with that reason in the newest history, and not yet released. @param {Stock} stock @param {AbortSignal} [signal] */
-export async function quarantinedUnits({ sku, warehouse, inspection }, signal) {
+/**
+ * The units that were marked with that reason, and not yet released. If history that was not read could add to them,
+ * `caveat` is a sentence that says so.
+ * @param {Stock} stock @param {AbortSignal} [signal]
+ * @returns {Promise<{units: number, caveat?: string}>}
+ */
+export async function readQuarantine({ sku, warehouse, inspection }, signal) {
   if (inspection === 0) {
-    return 0;
+    return { units: 0 };
   }
-  /** @type {{rows: import('../messages.d.ts').HistoryRow[]}} */
-  const { rows } = await readAll("ListHistory", "rows", { sku, warehouse, newestFirst: true }, MAX_LOT_ROWS, signal);
-  return rows.reduceRight((units, { reason, inspectionChange, inspectionAfter }) => {
-    const change = reason === QUARANTINE_REASON ? inspectionChange : 0;
-    return Math.max(0, Math.min(units + change, inspectionAfter));
-  }, 0);
+  const request = { sku, warehouse, newestFirst: true };
+  /** @type {{rows: import('../messages.d.ts').HistoryRow[], next: string}} */
+  const { rows, next } = await readAll("ListHistory", "rows", request, MAX_LOT_ROWS, signal);
+  /** @param {number} initial the units in quarantine before these rows */
+  const replay = (initial) =>
+    rows.reduceRight((units, { reason, inspectionChange, inspectionAfter }) => {
+      const change = reason === QUARANTINE_REASON ? inspectionChange : 0;
+      return Math.max(0, Math.min(units + change, inspectionAfter));
+    }, initial);
+  const units = replay(0);
+  const most = next === "" ? units : replay(Infinity);
+  const caveat = `Up to ${counted(most, "unit")} of ${nameText(sku)} may be in quarantine: only the newest ${counted(rows.length, "change")} were checked.`;
+  return most > units ? { units, caveat } : { units };
 }
 
 /** The lot whose page offers to end a quarantine: the one that was recalled last, or else any. @param {string} sku */
@@ -34,12 +46,13 @@ async function lotOfQuarantine(sku) {
 /** @param {Stock} stock */
 async function adviceFor(stock) {
   const { sku, warehouse } = stock;
-  const quarantined = await quarantinedUnits(stock);
+  const { units: quarantined, caveat } = await readQuarantine(stock);
   const inLots = (await readLotStock(stock)).reduce((sum, { marked }) => sum + marked, 0);
   const others = stock.damaged + stock.inspection - inLots - quarantined;
   const lot = quarantined > 0 && (await lotOfQuarantine(sku));
   return [
     ...(lot ? [` To end a quarantine of ${nameText(sku)}, open lot `, lotLink(lot), "."] : []),
+    ...(caveat ? [` ${caveat}`] : []),
     ...(others > 0
       ? [
           ` ${counted(others, "unit is", "units are")} still marked as damaged or in inspection, without a lot. If you found no such units, open `,

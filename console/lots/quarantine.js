@@ -1,4 +1,5 @@
 // The quarantine that keeps the unverified stock levels of a recalled SKU off sale until they are counted by lot.
+import { stockHref } from "../address.js";
 import { el } from "../dom.js";
 import { Slip } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
@@ -8,7 +9,7 @@ import { readSums } from "../stock_sums.js";
 import { levelNow, shift, subject } from "../tasks/levels.js";
 import { warehouseName } from "../warehouse_names.js";
 import { counted, nameText } from "../words.js";
-import { QUARANTINE_REASON, quarantinedUnits } from "./marks.js";
+import { QUARANTINE_REASON, readQuarantine } from "./marks.js";
 import { CANNOT_TELL, countButton, readUnverified, reasonText, unlessFailed } from "./unverified.js";
 
 /** @typedef {{sku: string, warehouse: number}} Key */
@@ -28,9 +29,10 @@ function changeMarks(key, lifts) {
       }
       const stock = await levelNow(key);
       const [unverified] = await readUnverified(key);
-      const quantity = lifts ? stock && (await quarantinedUnits(stock)) : unverified?.sellable;
+      const quarantine = lifts && stock ? await readQuarantine(stock) : undefined;
+      const quantity = lifts ? quarantine?.units : unverified?.sellable;
       if (!quantity) {
-        throw new Slip("No units are left to change.");
+        throw new Slip(quarantine?.caveat ?? "No units are left to change.");
       }
       return {
         // `force` lets the marks take held units, and name no lot.
@@ -39,6 +41,7 @@ function changeMarks(key, lifts) {
         words: `${lifts ? "Release" : "Quarantine"} ${counted(quantity, "unit")}`,
         changes: [shift(subject(key, "In inspection"), stock?.inspection ?? 0, lifts ? -quantity : quantity)],
         cautions: [
+          quarantine?.caveat ?? false,
           !lifts && "Orders cannot ship these units. Count this SKU by lot next.",
           lifts && "Units of blocked lots stay off sale.",
           lifts && Boolean(unverified) && "This stock level is still unverified, so recalled units may go on sale.",
@@ -77,17 +80,21 @@ export async function quarantineNotices({ sku, recalled }, signal) {
       ),
     );
   for (const stock of places.flatMap((place) => place.stock ?? [])) {
-    const units = await quarantinedUnits(stock, signal);
+    const { units, caveat } = await readQuarantine(stock, signal);
     const needsCount = unverified.some(({ warehouse }) => warehouse === stock.warehouse);
     if (units > 0) {
       notices.push(
         notice(
           stock,
-          `${counted(units, "unit is", "units are")} in quarantine${needsCount ? " until you have counted by lot" : ""}.`,
+          `${caveat ? "at least " : ""}${counted(units, "unit is", "units are")} in quarantine${needsCount ? " until you have counted by lot" : ""}.`,
           needsCount && countButton(stock),
           action("End quarantine", "", () => changeMarks(stock, true)),
         ),
       );
+    }
+    if (caveat) {
+      const link = el("a", { href: stockHref(sku, stock.warehouse) }, "Open the stock level to change their condition");
+      notices.push(notice(stock, caveat, link));
     }
   }
   return notices;

@@ -225,7 +225,7 @@ function lineRows({ progress, lines, toWarehouse }, damaged) {
 
 /** The units that were received as damaged. Only the history has them, so each SKU is read again only after a receipt. */
 class DamagedUnits {
-  /** @type {Map<string, {received: number, damaged: number}>} */
+  /** @type {Map<string, {received: number, damaged: number, isPartial: boolean}>} */
   #known = new Map();
 
   /** @param {Transfer} transfer @param {AbortSignal} signal */
@@ -237,12 +237,22 @@ class DamagedUnits {
     for (const [sku, units] of received) {
       if (units > 0 && this.#known.get(sku)?.received !== units && mayRead(sku, toWarehouse)) {
         const request = { sku, warehouse: toWarehouse, since: createdAt, until, newestFirst: true };
-        /** @type {{rows: import('../messages.d.ts').HistoryRow[]}} */
-        const { rows } = await readAll("ListHistory", "rows", request, MAX_HISTORY_ROWS, signal);
+        /** @type {{rows: import('../messages.d.ts').HistoryRow[], next: string}} */
+        const { rows, next } = await readAll("ListHistory", "rows", request, MAX_HISTORY_ROWS, signal);
         const own = rows.filter((row) => row.orderId === transferId && row.op === "TRANSFER_IN");
-        this.#known.set(sku, { received: units, damaged: own.reduce((sum, row) => sum + row.damagedChange, 0) });
+        const damaged = own.reduce((sum, row) => sum + row.damagedChange, 0);
+        const isPartial = next !== "" && own.reduce((sum, row) => sum + row.onHandChange, 0) < units;
+        this.#known.set(sku, { received: units, damaged, isPartial });
       }
     }
+  }
+
+  /** A sentence for each SKU that may have receipts in history that was not read. */
+  get caveats() {
+    const cause = `only its newest ${number(MAX_HISTORY_ROWS)} changes were checked`;
+    return [...this.#known]
+      .filter(([, { isPartial }]) => isPartial)
+      .map(([sku]) => `More units of ${nameText(sku)} may have arrived damaged than are shown: ${cause}.`);
   }
 
   get bySku() {
@@ -295,6 +305,7 @@ export function transferPage(address) {
     return true;
   });
   const damaged = new DamagedUnits();
+  const caveats = el("div", {});
   buttons.forEach((button) => (button.hidden = true));
   return {
     title: `Transfer ${nameText(transferId)}`,
@@ -303,7 +314,7 @@ export function transferPage(address) {
       {},
       heading(["Transfer ", name(transferId)], ...buttons),
       head,
-      section("Lines", [lines.saver], lines.node),
+      section("Lines", [lines.saver], el("div", {}, caveats, lines.node)),
     ),
     async refresh(signal) {
       /** @type {import('../messages.d.ts').GetTransferResponse} */
@@ -325,6 +336,7 @@ export function transferPage(address) {
       if (shown) {
         await damaged.read(shown, signal);
         signal.throwIfAborted();
+        fill(caveats, ...damaged.caveats.map((text) => el("p", { class: "caution" }, text)));
         await lines.show(lineRows(shown, damaged.bySku));
       }
     },

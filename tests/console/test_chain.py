@@ -124,6 +124,38 @@ class Chain(ShopCase):
             self.execute("blockLot", ({"sku": "A00", "lot": lot["lot"], "reason": "T"} for lot in lots))
             user.visit(OVERVIEW, f"{2 * end} units recalled")
 
+    def test_figures_from_a_part_of_the_history_say_so(self):
+        user = self.open_chain(ADMIN)
+        level = {"sku": "A00", "warehouse": STORE}
+        mark = level | {"condition": "INSPECTION", "reason": "RECALL_CHECK", "force": True}
+        self.expect_deliveries("own", 1, STORE)
+        self.command("AdjustStock", **level, change=2, reason="T", lots=[{"lot": "L1"}])
+        self.command("MarkStock", **mark, quantity=3)
+        lines = [{"sku": "A00", "quantity": 1}]
+        self.command(
+            "ShipTransfer",
+            transferId="long",
+            toWarehouse=STORE,
+            fromOutside=True,
+            lines=[{"sku": "A00", "quantity": 2}],
+        )
+        self.command("ReceiveTransfer", transferId="long", lines=lines, condition="DAMAGED")
+        self.execute("adjustStock", [level | {"change": 1, "reason": "T"}] * 10001)
+        user.visit("#/transfer/long", "More units of A00 may have arrived damaged")
+        user.visit("#/lot/A00/L1", "Up to 3 units of A00 may be in quarantine: only the newest 10,000 changes")
+        self.command("MarkStock", **mark, quantity=2)
+        user.visit("#/lot/A00/L1", "at least 2 units are in quarantine")
+        user.sees("Up to 5 units")
+
+        # The older history cannot change the following figures.
+        self.command("MarkStock", **mark | {"fromCondition": "INSPECTION", "condition": "SELLABLE"}, quantity=5)
+        self.command("MarkStock", **mark, quantity=4)
+        user.visit("#/lot/A00/L1", ": 4 units are in quarantine")
+        self.assertNotIn("were checked", user.page.text("main"))
+        self.command("ReceiveTransfer", transferId="own0", condition="DAMAGED")
+        user.visit("#/transfer/own0", "Of which damaged")
+        self.assertNotIn("were checked", user.page.text("main"))
+
     def test_the_feed_has_the_warehouses_of_the_open_tabs(self):
         user = self.open_chain(ADMIN)
         page = user.page
