@@ -12,7 +12,7 @@ import harness  # first: it finds grpcio and the stubs
 from harness import HOLDFASTD_NEXT, seconds, wait_until
 from holdfast.v1 import ledger_pb2 as pb
 
-from cluster import Client, Cluster, Node, adjust_stock, deduct, get_order, get_stock, reserve, set_stock
+from cluster import Client, Cluster, Node, adjust_stock, deduct, execute, get_order, get_stock, reserve, set_stock
 
 HOUR = 3600
 DAY = 24 * HOUR
@@ -122,6 +122,24 @@ class ClockSteps(harness.TestCase):
         self.take_one("after")
         self.client.call("AdjustStock", meanwhile)
         self.assertEqual(self.on_hand(), 98)
+
+    def test_a_purged_time_is_refused_even_if_no_stock_level_matches(self) -> None:
+        cluster = self.start(1, -2 * HOUR)
+
+        def run(command: str) -> tuple[int, str, str]:
+            done = harness.holdfast(*command.split(), "-o", "json", endpoints=cluster.endpoints)
+            return done.returncode, done.stdout, done.stderr
+
+        for batch in range(3):  # history is purged in groups of rows
+            self.client.call("Execute", execute(*(set_stock(f"s{batch}-{i}", 1) for i in range(500))))
+        set_clock(cluster.nodes[0], 0)
+        self.wait_warning("confirm-time")
+        self.confirm()
+        self.assertEqual(run("settings history_retention=1h")[0], 0)
+        wait_until(lambda: "has been purged" in "".join(run("stock list --at 3h")[1:]), "the history is purged")
+        for option in ("--warehouse 7", "--sku-prefix none"):
+            self.assertEqual(run(f"stock list --at 3h {option}"), run("stock list --at 3h"))
+            self.assertEqual(run(f"stock list --at 1m {option}")[:2], (0, ""))
 
     def test_two_nodes_start_after_an_outage_and_one_clock_is_behind(self) -> None:
         cluster = self.start(3, -2 * HOUR)

@@ -96,12 +96,25 @@ static void print_past_of(struct past_listing *listing, const hf_stock_list *pag
     free(keys);
 }
 
+/* Reads and discards one row, so that the node refuses a time whose history has been purged. */
+static void check_time(struct cli *cli, int64_t at_ms)
+{
+    hf_past_stock_list *page;
+    hf_verdict verdict = CLI_CALL(
+        cli, hf_list_past_stock(cli->client, at_ms, NULL, 0, 1, "", &cli->reading.options, &page));
+    if (verdict < 0) {
+        cli_fail_call(cli, verdict, page->message, NULL);
+    }
+    hf_free(page);
+}
+
 /* ListPastStock has no filter, so ListStock finds the keys. Stock levels are never deleted. */
 static void print_filtered(struct past_listing *listing, hf_stock_filter filter)
 {
     struct cli *cli = listing->cli;
     struct pages pages = pages_of(cli, stdout);
     hf_stock_list *page;
+    bool has_match = false;
     filter.retired_too = true;
     listing->omits_missing = true;
     while (pages_next(&pages)) {
@@ -109,9 +122,13 @@ static void print_filtered(struct past_listing *listing, hf_stock_filter filter)
             CLI_CALL(cli, hf_find_stock(cli->client, &filter, LIMIT_PAGE_ROWS, pages.token,
                                         &cli->reading.options, &page));
         if (pages_accept(&pages, verdict, page) && page->count > 0) {
+            has_match = true;
             print_past_of(listing, page);
             pages.more = pages.more && cli->exit_code == EXIT_CODE_DONE;
         }
+    }
+    if (!has_match && cli->exit_code == EXIT_CODE_DONE) {
+        check_time(cli, listing->at_ms);
     }
 }
 
