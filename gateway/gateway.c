@@ -40,6 +40,9 @@
 #include "services.h"
 #include "traces.h"
 
+/* Part of LIMIT_CALLS is kept for health checks, metrics and the gateway's own probes. */
+#define MAX_JOBS (LIMIT_CALLS - 256)
+
 enum cluster_state { CLUSTER_UNKNOWN, CLUSTER_REACHABLE, CLUSTER_UNREACHABLE, CLUSTER_DENIES };
 enum gateway_state { GATEWAY_RUNNING, GATEWAY_DRAINING, GATEWAY_CLOSING, GATEWAY_CLOSED };
 
@@ -89,6 +92,11 @@ static void on_authenticated(void *context, struct rpc_call *call, hf_client *cl
 {
     struct gateway *gateway = context;
     const struct job_method *method = &gateway->methods[rpc_call_method(call)];
+    if (gateway->jobs.count >= MAX_JOBS) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
+                      "too many calls are in flight; nothing was executed, try again later");
+        return;
+    }
     jobs_begin(&gateway->jobs, call, method, client, message);
 }
 

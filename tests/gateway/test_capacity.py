@@ -10,6 +10,7 @@ import gateways  # first: it finds grpcio and the stubs
 # isort: split
 import grpc
 import harness
+import http2
 import product_service_pb2
 import product_service_pb2_grpc
 import test_mode
@@ -44,6 +45,20 @@ class Capacity(harness.TestCase):
     def test_a_low_soft_limit_is_raised(self):
         gateway = self.start(launcher=["prlimit", "--nofile=1024:8192"])
         self.assertEqual(metric(gateway.address, "holdfast_connections_limit"), 4096)
+
+    @test_mode.timing
+    def test_buyers_cannot_use_up_the_calls_that_monitoring_needs(self):
+        gateway = self.start()
+        self.cluster.nodes[0].pause()
+        self.addCleanup(self.cluster.nodes[0].resume)
+        host, port = gateway.address.split(":")
+        body = product_service_pb2.ReserveInventoryRequest(product_id="1", quantity=1, order_id="o").SerializeToString()
+        path = "/InventoryService/ReserveInventory"
+        calls = b"".join(http2.request_bytes(stream, path, body) for stream in range(1, 2000, 2))
+        for _ in range(17):
+            self.enterContext(socket.create_connection((host, port))).sendall(http2.OPENING + calls)
+        harness.wait_until(lambda: metric(gateway.address, "holdfast_calls_overloaded_total"), "no call is refused")
+        self.assertGreater(metric(gateway.address, "holdfast_calls"), 16000)
 
     def test_calls_that_need_no_cluster_do_not_hide_an_outage(self):
         gateway = self.start("--api-defaults", "original")
