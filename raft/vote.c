@@ -47,19 +47,20 @@ void replica_begin_voter_override(struct replica *replica, const struct raft_eve
                                   struct replica_voter_override *voter_override)
 {
     struct raft *raft = &replica->raft;
+    bool is_request =
+        event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE;
+    if (is_request && event->receive.message->request_vote.last_log_index < replica->last_index) {
+        replica->stall.shorter_candidate_ms = replica->now_ms;
+    }
     /* The override applies when a vote request reaches one of two kinds of follower:
      * - a non-voter;
      * - a voter that avoids leadership (halt.c). It delays becoming a candidate, so libraft would
      *   keep believing in a leader that has gone silent, and would deny the vote. */
-    voter_override->is_active =
-        event->type == RAFT_RECEIVE && event->receive.message->type == RAFT_REQUEST_VOTE &&
-        raft_state(raft) == RAFT_FOLLOWER &&
-        (!is_voter(replica) || replica_avoids_leadership(replica)) && !PLANTED(NO_VOTE_LENT);
+    voter_override->is_active = is_request && raft_state(raft) == RAFT_FOLLOWER &&
+                                (!is_voter(replica) || replica_avoids_leadership(replica)) &&
+                                !PLANTED(NO_VOTE_LENT);
     if (!voter_override->is_active) {
         return;
-    }
-    if (event->receive.message->request_vote.last_log_index < replica->last_index) {
-        replica->stall.shorter_candidate_ms = replica->now_ms;
     }
     voter_override->saved_configuration = raft->configuration;
     voter_override->leader_id = raft->follower_state.current_leader.id;
