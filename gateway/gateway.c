@@ -41,7 +41,7 @@
 #include "traces.h"
 
 /* Part of LIMIT_CALLS is kept for health checks, metrics and the gateway's own probes. */
-#define MAX_JOBS (LIMIT_CALLS - 256)
+#define MAX_API_CALLS (LIMIT_CALLS - 256)
 
 enum cluster_state { CLUSTER_UNKNOWN, CLUSTER_REACHABLE, CLUSTER_UNREACHABLE, CLUSTER_DENIES };
 enum gateway_state { GATEWAY_RUNNING, GATEWAY_DRAINING, GATEWAY_CLOSING, GATEWAY_CLOSED };
@@ -92,17 +92,17 @@ static void on_authenticated(void *context, struct rpc_call *call, hf_client *cl
 {
     struct gateway *gateway = context;
     const struct job_method *method = &gateway->methods[rpc_call_method(call)];
-    if (gateway->jobs.count >= MAX_JOBS) {
-        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
-                      "too many calls are in flight; nothing was executed, try again later");
-        return;
-    }
     jobs_begin(&gateway->jobs, call, method, client, message);
 }
 
 static void on_call(void *context, struct rpc_call *call, struct bytes message)
 {
     struct gateway *gateway = context;
+    if (rpc_server_stats(gateway->server).calls > MAX_API_CALLS) {
+        rpc_call_fail(call, RPC_RESOURCE_EXHAUSTED,
+                      "too many calls are in flight; nothing was executed, try again later");
+        return;
+    }
     bool needs_no_quorum =
         gateway->read_probe.has_succeeded &&
         jobs_use_max_age(&gateway->jobs, &gateway->methods[rpc_call_method(call)]);

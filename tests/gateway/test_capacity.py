@@ -15,9 +15,27 @@ import product_service_pb2
 import product_service_pb2_grpc
 import test_mode
 from holdfast.v1 import ledger_pb2, ledger_pb2_grpc
+from test_access import ask_http
 from test_flash_sale_load import metric
+from test_scoped_health import HealthCase
 
 from cluster import new_address
+
+
+def exceed_call_limit(case, gateway, headers=()):
+    """Sends 17,000 Reserves, and returns when the gateway has read them."""
+    host, port = gateway.address.split(":")
+    body = product_service_pb2.ReserveInventoryRequest(product_id="1", quantity=1, order_id="o").SerializeToString()
+    path = "/InventoryService/ReserveInventory"
+    calls = b"".join(http2.request_bytes(stream, path, body, extra=headers) for stream in range(1, 2000, 2))
+    for _ in range(17):
+        connection = case.enterContext(socket.create_connection((host, port), harness.seconds(10)))
+        connection.sendall(http2.OPENING + calls + http2.frame(http2.PING, 0, 0, b"finished"))
+        received = b""
+        while b"finished" not in received:
+            chunk = connection.recv(65536)
+            case.assertTrue(chunk, "the gateway closed the connection")
+            received += chunk
 
 
 class Capacity(harness.TestCase):
@@ -51,12 +69,7 @@ class Capacity(harness.TestCase):
         gateway = self.start()
         self.cluster.nodes[0].pause()
         self.addCleanup(self.cluster.nodes[0].resume)
-        host, port = gateway.address.split(":")
-        body = product_service_pb2.ReserveInventoryRequest(product_id="1", quantity=1, order_id="o").SerializeToString()
-        path = "/InventoryService/ReserveInventory"
-        calls = b"".join(http2.request_bytes(stream, path, body) for stream in range(1, 2000, 2))
-        for _ in range(17):
-            self.enterContext(socket.create_connection((host, port))).sendall(http2.OPENING + calls)
+        exceed_call_limit(self, gateway)
         harness.wait_until(lambda: metric(gateway.address, "holdfast_calls_overloaded_total"), "no call is refused")
         self.assertGreater(metric(gateway.address, "holdfast_calls"), 16000)
 
@@ -70,6 +83,19 @@ class Capacity(harness.TestCase):
             return not gateway.serving()
 
         harness.wait_until(is_unhealthy, "the gateway stays healthy without a cluster", 20)
+
+
+class WithAccessControl(HealthCase):
+    size = 1
+
+    @test_mode.timing
+    def test_calls_that_wait_for_authentication_leave_the_health_check_working(self):
+        gateway = self.open("shop", "--access", "on")
+        self.cluster.nodes[0].pause()
+        self.addCleanup(self.cluster.nodes[0].resume)
+        exceed_call_limit(self, gateway, [("authorization", f"Bearer {self.token}")])
+        status, _, text = ask_http(gateway.address, "/health", None)
+        self.assertIn(status, (200, 503), text)
 
 
 class SoldOutNode(ledger_pb2_grpc.LedgerServicer):
