@@ -90,10 +90,17 @@ class AdviceCase(LogLossCase):
     def prepare(self, at_once=False):
         """Copies all directories, and takes 20 more orders. Every node then knows a later mark of the others."""
         cluster = self.open()
-        cluster.stop()
-        for node in cluster.nodes:
+        # No copy may have an entry that is later overwritten, which would be a branch. So the leader stops last, and
+        # the next election needs its vote.
+        leader, (first, second) = cluster.leader(), cluster.followers()
+        for node in (first, second, leader):
+            node.close_stubs()
+            self.assertEqual(node.terminate(), 0)
             shutil.copytree(node.data, node.data.with_suffix(".copy"))
-        cluster.start()
+        for nodes in ([leader, second], [first]):
+            for node in nodes:
+                node.start()
+            cluster.wait_ready()
         self.take_orders("later", 20, at_once)
         pairs = [(a, b, own_sequence(b.data.with_suffix(".copy"))) for a in cluster.nodes for b in cluster.nodes]
         wait_until(lambda: all(a is b or stored_sequence(a, b) > old for a, b, old in pairs), "no later marks", 60)
