@@ -138,7 +138,9 @@ class ClockSteps(harness.TestCase):
         self.assertEqual(run("settings history_retention=1h")[0], 0)
         wait_until(lambda: "has been purged" in "".join(run("stock list --at 3h")[1:]), "the history is purged")
         for option in ("--warehouse 7", "--sku-prefix none"):
-            self.assertEqual(run(f"stock list --at 3h {option}"), run("stock list --at 3h"))
+            status, output, errors = run(f"stock list --at 3h {option}")
+            self.assertEqual((status, output), (2, ""))
+            self.assertRegex(errors, r"has been purged\. The earliest available time is [-\d]+T[:\d]+Z\n$")
             self.assertEqual(run(f"stock list --at 1m {option}")[:2], (0, ""))
 
     def test_two_nodes_start_after_an_outage_and_one_clock_is_behind(self) -> None:
