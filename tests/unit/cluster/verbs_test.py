@@ -316,7 +316,10 @@ class Reads(unittest.TestCase):
         self.assertEqual([order["order_id"] for order in orders], ["order-1"])
         self.assertEqual(holdfast("order", "list", "--sku", "b", "-o", "json", given=given).stdout, b"")
         self.assertEqual(holdfast("order", "list", "--state", "EXPIRED").stdout, holdfast("order", "list", "--state", "expired").stdout)  # as tables write it
-        for wrong in (["--warehouse", "2"], ["--expires-within", "1h", "--state", "any"], ["--state", "open"]):
+        for warehouse, expected in (("2", ["order-1"]), ("3", [])):
+            result = holdfast("order", "list", "--warehouse", warehouse, "-o", "json", given=given)
+            self.assertEqual((result.returncode, [order["order_id"] for order in lines_of(result)]), (0, expected))
+        for wrong in (["--expires-within", "1h", "--state", "any"], ["--state", "open"]):
             self.assertEqual(holdfast("order", "list", *wrong).returncode, 2, wrong)
 
     def test_lists_page_to_the_end(self):
