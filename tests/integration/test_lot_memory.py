@@ -40,8 +40,8 @@ class LotMemory(harness.TestCase):
     def test_a_refusal_needs_little_memory(self):
         self.receive(name_bytes=4)
         command = self.node.command()
-        # The threads' stacks take about 240 MiB of this limit, although they are hardly used.
-        self.node.command = lambda: ["prlimit", f"--data={310 << 20}", f"--stack={8 << 20}", *command]
+        # The threads' stacks take about 272 MiB of this limit, although they are hardly used.
+        self.node.command = lambda: ["prlimit", f"--data={342 << 20}", f"--stack={8 << 20}", *command]
         self.restart()
         for method in ("Reserve", "DeductNow"):
             self.send(method, api.LIMIT_EXCEEDED, order_id="wide", lines=lines(0, LEVELS, LOTS))
