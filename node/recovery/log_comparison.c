@@ -84,12 +84,14 @@ static void update_members(struct log_comparison *comparison, const struct core 
         struct compared_log *other = &comparison->others[comparison->other_count++];
         bool is_reachable =
             transport_is_connected(transport, id) || transport_has_incoming(transport, id);
+        bool was_reachable = is_reachable || (other->id == id && other->was_reachable);
         if (other->id != id || !is_reachable || has_log_changed ||
             core_now_ms(core) - other->reported_ms >= PEER_SILENCE_MS) {
             *other = (struct compared_log){.id = id};
         }
         other->is_voter = members[i].role == REPLICA_VOTER;
         other->is_reachable = is_reachable;
+        other->was_reachable = was_reachable;
     }
 }
 

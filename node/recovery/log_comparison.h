@@ -20,6 +20,7 @@ struct compared_log {
     uint64_t id;
     bool is_voter;
     bool is_reachable;
+    bool was_reachable;   /* at any time since this node started */
     uint64_t reported_ms; /* 0 if there is no recent report */
     struct log_report report;
     /* The last entry that is known to be in both logs; 0 if none is, as when one log is trimmed

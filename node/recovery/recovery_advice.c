@@ -7,6 +7,7 @@
 struct survey {
     const struct compared_log *best; /* NULL if the logs cannot be ranked */
     uint64_t silent_id;              /* a reachable member that sends no reports, or 0 */
+    uint64_t departed_id;            /* a member that is no longer reachable, or 0 */
     bool is_finished;
     bool is_counted;
     bool has_majority;
@@ -96,6 +97,7 @@ static struct survey survey_of(const struct log_comparison *comparison)
         const struct compared_log *other = &comparison->others[i];
         voters += other->is_voter;
         if (!other->is_reachable) {
+            survey.departed_id = other->was_reachable ? other->id : survey.departed_id;
             continue;
         }
         reachable += other->is_voter;
@@ -199,6 +201,14 @@ void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term
                           ". If it hangs or runs an earlier release, restart it with this release",
                           survey.silent_id);
         }
+    } else if (survey.has_majority && is_accepted && survey.departed_id != 0) {
+        /* The option does not cover that member's entries. It may only be restarting. */
+        describe_members(&text, comparison);
+        buffer_printf(&text,
+                      "--accept-log-loss waits for node %" PRIu64
+                      ". To give up the writes of all unreachable nodes, stop those nodes, keep "
+                      "their directories, and restart this node once more",
+                      survey.departed_id);
     } else if (survey.has_majority && best != NULL && best->is_voter && best->report.is_complete &&
                covers_all(comparison, best)) {
         advice->successor = best;

@@ -2,7 +2,8 @@
  * recovery_advice.h - decides how a cluster without a leader can recover, from the comparison of
  * its logs. Neither the advice nor --accept-log-loss discards an entry of a reachable member
  * without naming it. After a known loss, the advice names a log only if no other reachable log has
- * a client command that it lacks.
+ * a client command that it lacks. The option waits for every member that has been reachable since
+ * this node started.
  */
 #ifndef NODE_RECOVERY_ADVICE_H
 #define NODE_RECOVERY_ADVICE_H

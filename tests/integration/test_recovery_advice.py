@@ -330,6 +330,27 @@ class TwoReverted(AdviceCase):
         wait_until(lambda: not any(status_of(node).damage for node in reverted), self.status, 30)
         self.assertEqual([node.log_events("repaired") for node in reverted], [[], []])
 
+    def stop_the_longest_log_after_the_others_accept(self):
+        self.revert_two("lost tail", reverted_first=False)
+        longest, *reverted = self.cluster.nodes
+        self.accept_the_loss_on(*reverted)
+        wait_until(lambda: self.status().count("votes only for") == 2, self.status, 30, 0.2)
+        self.assertEqual(longest.terminate(), 0)
+        wait_until(lambda: self.status().count("waits for node 1") == 2, self.status, 30, 0.2)
+
+    def test_the_node_with_all_entries_can_be_restarted_last(self):
+        self.stop_the_longest_log_after_the_others_accept()
+        self.cluster.nodes[0].start()
+        self.assertEqual(self.follow_advice(), [])
+        self.assertEqual(len(self.running()), 3)
+
+    def test_another_restart_gives_up_a_node_that_does_not_return(self):
+        self.stop_the_longest_log_after_the_others_accept()
+        for node in self.running():
+            self.restart(node)
+        self.cluster.wait_ready(60)
+        self.assertEqual([self.exists(order) for order in ("early-0", "later-0")], [True, False])
+
     def assert_empty_entries_do_not_outweigh_orders(self, on_the_copies):
         fates = ("killed", "reverted", "reverted")
         self.prepare(at_once=True)

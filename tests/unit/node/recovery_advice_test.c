@@ -148,6 +148,25 @@ static void there_is_no_advice_while_a_member_is_counting(void **state)
     assert_string_equal(advice.text, "");
 }
 
+static void an_accepted_loss_waits_for_a_member_that_was_reachable(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = {
+        .own = voter(1, 10, 2), .others = {voter(2, 10, 2), voter(3, 0, 0)}, .other_count = 2};
+    comparison.own.report.is_complete = true;
+    struct recovery_advice advice;
+    recovery_advise(&comparison, 2, true, &advice);
+    assert_ptr_equal(advice.successor, &comparison.own);
+
+    comparison.others[1].was_reachable = true;
+    recovery_advise(&comparison, 2, true, &advice);
+    assert_null(advice.successor);
+    assert_non_null(strstr(advice.text, "waits for node 3"));
+    assert_non_null(strstr(advice.text, "Node 3 is unreachable and may have later writes"));
+    recovery_advise(&comparison, 2, false, &advice);
+    assert_non_null(strstr(advice.text, "restart this node with --accept-log-loss 2"));
+}
+
 static void the_conclusion_fits_in_the_largest_cluster(void **state)
 {
     (void)state;
@@ -173,6 +192,7 @@ int main(void)
         cmocka_unit_test(a_conclusion_covers_only_the_members_that_its_sender_reaches),
         cmocka_unit_test(a_log_is_elected_only_if_it_was_compared_with_all_longer_ones),
         cmocka_unit_test(there_is_no_advice_while_a_member_is_counting),
+        cmocka_unit_test(an_accepted_loss_waits_for_a_member_that_was_reachable),
         cmocka_unit_test(the_conclusion_fits_in_the_largest_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
