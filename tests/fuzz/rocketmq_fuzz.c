@@ -229,13 +229,18 @@ static void try_use(const struct broker_topology *use, char *user)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
     static const struct broker_binding orders = {NULL, "orders"};
-    static const struct broker_topology position = {
-        .exchange = "e", .queue = "p", .publish_queue = "k"};
     static const struct broker_topology events = {.exchange = "e",
                                                   .queue = "q",
                                                   .publish_queue = "k",
                                                   .bindings = &orders,
-                                                  .binding_count = 1};
+                                                  .binding_count = 1,
+                                                  .events = &events,
+                                                  .position_queue = "p"};
+    static const struct broker_topology position = {.exchange = "e",
+                                                    .queue = "p",
+                                                    .publish_queue = "k",
+                                                    .events = &events,
+                                                    .position_queue = "p"};
     const struct bytes mark = BYTES_LITERAL(PART_MARK);
     struct bytes rest = bytes_of(data, size);
     for (int i = 0; i < PARTS; i++) {
