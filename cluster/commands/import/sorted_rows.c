@@ -65,10 +65,11 @@ static const char *temporary_directory(void)
 
 static bool fail(const char *action, struct error *error)
 {
-    return error_refuse(error, ERROR_BROKEN,
-                        "cannot %s a temporary file in %s: %s; set TMPDIR to a writable directory "
-                        "with free space",
-                        action, temporary_directory(), strerror(errno));
+    error_refuse(error, ERROR_BROKEN,
+                 "cannot %s a temporary file in %s: %s; set TMPDIR to a writable directory "
+                 "with free space",
+                 action, temporary_directory(), strerror(errno));
+    return false; /* the static analyzer cannot see that error_refuse returns false */
 }
 
 static bool create_file(struct temporary_file *file, struct error *error)
