@@ -157,11 +157,16 @@ static void advise_election(struct buffer *text, const struct compared_log *succ
     buffer_printf(text, "Node %" PRIu64 " has all entries of the reachable nodes. ", successor->id);
     if (is_accepted) {
         buffer_printf(text, "This node votes only for a node with that log");
-    } else {
-        buffer_printf(text,
-                      "To continue with them, restart this node with --accept-log-loss %" PRIu64
-                      "; writes that no reachable node has are then lost",
-                      lost_term);
+        return;
+    }
+    buffer_printf(text,
+                  "To continue with them, restart this node with --accept-log-loss %" PRIu64
+                  "; writes that no reachable node has are then lost. Restart one node at a time, "
+                  "and wait until status shows it again",
+                  lost_term);
+    if (successor->report.has_loss) {
+        buffer_printf(text, ". Begin with node %" PRIu64 ", unless it already has the option",
+                      successor->id);
     }
 }
 

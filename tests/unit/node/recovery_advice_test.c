@@ -167,6 +167,25 @@ static void an_accepted_loss_waits_for_a_member_that_was_reachable(void **state)
     assert_non_null(strstr(advice.text, "restart this node with --accept-log-loss 2"));
 }
 
+static void the_advice_to_accept_a_loss_gives_the_order_of_restarts(void **state)
+{
+    (void)state;
+    struct log_comparison comparison = {
+        .own = voter(1, 10, 2), .others = {voter(2, 20, 2), voter(3, 10, 2)}, .other_count = 2};
+    struct log_report *longest = &comparison.others[0].report;
+    longest->is_complete = true;
+    longest->reached_ids[0] = 1;
+    longest->reached_ids[1] = 3;
+    struct recovery_advice advice;
+    recovery_advise(&comparison, 2, false, &advice);
+    assert_non_null(strstr(advice.text, "Restart one node at a time"));
+    assert_null(strstr(advice.text, "Begin with"));
+
+    longest->has_loss = true;
+    recovery_advise(&comparison, 2, false, &advice);
+    assert_non_null(strstr(advice.text, "Begin with node 2"));
+}
+
 static void the_conclusion_fits_in_the_largest_cluster(void **state)
 {
     (void)state;
@@ -193,6 +212,7 @@ int main(void)
         cmocka_unit_test(a_log_is_elected_only_if_it_was_compared_with_all_longer_ones),
         cmocka_unit_test(there_is_no_advice_while_a_member_is_counting),
         cmocka_unit_test(an_accepted_loss_waits_for_a_member_that_was_reachable),
+        cmocka_unit_test(the_advice_to_accept_a_loss_gives_the_order_of_restarts),
         cmocka_unit_test(the_conclusion_fits_in_the_largest_cluster),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
