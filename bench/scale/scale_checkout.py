@@ -74,10 +74,10 @@ def with_crowd(figures: Figures, crowd: Figures) -> Figures:
     return figures | {f"{name} with more callers": crowd[name] for name in names if name in crowd}
 
 
-def sustain(options: argparse.Namespace, run: str, storage: str = "default") -> Figures:
+def sustain(options: argparse.Namespace, run: str) -> Figures:
     """Returns the figures of the last half, on a new cluster."""
     with workplace(options) as place:
-        nodes = Nodes(place, options, 3, storage)
+        nodes = Nodes(place, options, 3, purges=True)
         nodes.stock(options.skus)
         nodes.settle()
         halves = [run_checkouts(nodes, options.seconds // 2, options.clients)]
@@ -124,7 +124,6 @@ def measure(options: argparse.Namespace) -> Figures:
     """Runs one round."""
     others = {"baseline": sustain(baseline_of(options), "baseline")} if options.baseline else {}
     own = sustain(options, "Holdfast")
-    others |= {storage: sustain(options, storage, storage) for storage in options.storage}
     others["PostgreSQL with standbys"] = sustain_postgresql(options, 2)
     others["one PostgreSQL"] = sustain_postgresql(options, 0)
     ratios = {

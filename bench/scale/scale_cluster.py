@@ -47,16 +47,16 @@ def baseline_of(options: argparse.Namespace) -> argparse.Namespace:
 
 
 class Nodes:
-    """A playground. With `storage`, its nodes use that variant, and purge after --retention seconds."""
+    """A playground. With `purges`, its nodes purge orders and history after --retention seconds."""
 
-    def __init__(self, place: Workplace, options: argparse.Namespace, count: int, storage: str = "") -> None:
+    def __init__(self, place: Workplace, options: argparse.Namespace, count: int, *, purges: bool = False) -> None:
         self.place = place
         self.options = options
         self.program = options.build / "cluster/holdfast"
         self.addresses = [f"127.0.0.1:{place.port + i}" for i in range(count)]
         self.endpoints = ["--endpoints", ",".join(self.addresses)]
-        node = options.build / ("bench/scale/holdfastd-scale" if storage else "node/holdfastd")
-        environment = [f"BENCH_STORAGE={storage}", f"BENCH_RETENTION_SECONDS={options.retention}"]
+        node = options.build / ("bench/peers/holdfastd-short-retention" if purges else "node/holdfastd")
+        environment = [f"BENCH_RETENTION_SECONDS={options.retention}"]
         if options.memory:
             environment.append(f"HOLDFAST_MEMORY={options.memory}")
         flags = ["--nodes", count, "--port", place.port, "--dir", "nodes", "--holdfastd", node]

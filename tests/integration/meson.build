@@ -253,7 +253,7 @@ endforeach
 # Real peers, for a second each. Sanitizers would see nothing that other tests do not.
 if not sanitized
   test('peers_checkout', python, args: files('test_peers_checkout.py'), suite: ['integration', 'full'], env: integration_environment,
-    depends: [holdfastd, holdfastd_short_retention, holdfastd_scale, holdfast, integration_stubs], timeout: 400)
+    depends: [holdfastd, holdfastd_short_retention, holdfast, integration_stubs], timeout: 400)
 endif
 
 foreach name, script : faults_tests

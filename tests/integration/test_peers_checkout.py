@@ -60,12 +60,12 @@ class Checkout(harness.TestCase):
 
     def test_the_scale_benchmark_yields_its_ratios(self) -> None:
         command = [SOURCES / "bench/scale/run", "--build", harness.BUILD, "--go-load", build_go_load(), "--short"]
-        command += ["--only", "checkout", "feeds", "reports", "baseline", "releases", "--storage", "universal"]
+        command += ["--only", "checkout", "feeds", "reports", "baseline", "releases"]
         command += ["--baseline", harness.BUILD, "--releases", harness.BUILD]
         run = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stderr)
         ratios = re.findall(r"^ratio: .* ([\d.]+)$", run.stdout, re.MULTILINE)
-        self.assertEqual([float(ratio) > 0 for ratio in ratios], [True] * 25, run.stdout)
+        self.assertEqual([float(ratio) > 0 for ratio in ratios], [True] * 21, run.stdout)
         self.assertIn("warning: not the standard run", run.stdout)
 
     def test_the_page_benchmark_yields_its_ratios(self) -> None:
