@@ -18,6 +18,8 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 
 # These install and start a real broker. They run only in the full suite, one at a time.
 real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq', 'rocketmq_pair']
+# These need the whole machine.
+gateway_alone = real_brokers + ['payment_bursts']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = ['broker_options', 'capacity', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
   'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'rocketmq_start', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
@@ -45,6 +47,7 @@ foreach each : [
     ['older_cluster', 1200],
     ['order_events', 240],
     ['page', 120],
+    ['payment_bursts', 120],
     ['payment_calls', 600],
     ['product_service', 30],
     ['rabbitmq4', 300],
@@ -70,7 +73,7 @@ foreach each : [
     args: files('test_' + each[0] + '.py'),
     suite: ['gateway', 'integration'] + ('gateway_' + each[0] in left_to_sanitizers ? ['left-to-sanitizers'] : [])
       + (each[0] in real_brokers ? ['servers'] : []) + (each[0] in gateway_gate ? [] : ['full']),
-    is_parallel: each[0] not in real_brokers,
+    is_parallel: each[0] not in gateway_alone,
     env: each[0] in gateway_gate ? gate_environment : integration_environment,
     depends: [gateway, list_calls, clock_offset, holdfastd, holdfast, integration_stubs, gateway_stubs],
     timeout: each[1])

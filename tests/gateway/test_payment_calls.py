@@ -44,7 +44,7 @@ class SevenShops(harness.TestCase):
         )
 
 
-class Calls(harness.TestCase):
+class CallCase(harness.TestCase):
     """The holds are too short for the expiry check, so the call is the first to ask."""
 
     def open(self, *options, relay=None):
@@ -89,6 +89,8 @@ class Calls(harness.TestCase):
         calls = [stub.Sell.future(inventory_service_pb2.SellInfo(orderSn=order), timeout=timeout) for order in orders]
         return {call.code() for call in calls}
 
+
+class Calls(CallCase):
     def test_every_kind_of_call_sells_once(self):
         shop = self.open()
         for answer, stock in (("deduct", (986, 0)), ("confirm", (974, 2))):
@@ -153,18 +155,6 @@ class Calls(harness.TestCase):
         self.pay_at_once(self.expired(self.paid_then("release"), 10), 10)
         asked = shop.service.asked()
         self.assertEqual((len(asked), asked[::2], shop.stock(self.product)), (20, asked[1::2], (1000, 0)))
-
-    @test_mode.timing
-    def test_a_burst_that_waits_for_threads_is_sold(self):
-        """The order service needs over two seconds for all questions."""
-
-        def answer(request):
-            self.may_answer.wait(0.04)
-            request.act("deduct")
-
-        shop = self.open()
-        self.assertEqual(self.pay_at_once(self.expired(answer, 500), 10), {grpc.StatusCode.OK})
-        self.assertEqual(shop.stock(self.product), (0, 0))
 
     def check_unasked(self, order):
         self.assertEqual((self.pay(order), self.shop.service.asked()), ("expired", []))
@@ -236,15 +226,6 @@ class Calls(harness.TestCase):
         self.open("--expiry-check-concurrency", "2")
         self.assertEqual(self.pay_at_once(self.expired(answer, 10), 10), {grpc.StatusCode.OK})
         self.assertEqual((len(peaks), max(peaks)), (20, 2))
-
-    @test_mode.timing
-    def test_a_hanging_order_service_makes_no_call_miss_its_deadline(self):
-        shop = self.open()
-        self.product = shop.new_product(10_000)
-        for count, timeout in ((4, 1), (1500, 10)):
-            self.assertEqual(
-                self.pay_at_once(self.expired(self.hang, count), timeout), {grpc.StatusCode.FAILED_PRECONDITION}
-            )
 
     @test_mode.timing
     def test_a_stopping_gateway_finishes_the_check_of_a_call(self):
