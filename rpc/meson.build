@@ -49,6 +49,7 @@ rpc_server_sources = files(
   'server/health.c',
   'server/pool_work.c',
   'server/server.c',
+  'server/read_budget.c',
   'server/server_connection.c',
   'server/server_metrics.c',
   'server/protocol_detection.c',

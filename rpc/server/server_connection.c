@@ -174,18 +174,10 @@ void server_connection_linger(struct server_connection *connection)
 
 /* ---- sending ---- */
 
-/* Returns whether this loop iteration has used up its time for reading. The value of uv_now
- * identifies the iteration, because libuv's cached time does not advance while events are handled.
- * The first read of an iteration is always allowed, so that clients make progress even if other
- * work keeps the loop busy. */
-static bool read_budget_spent(struct server_shared *shared, uv_loop_t *loop)
+/* uv_now identifies the iteration, because it does not advance while events are handled. */
+static bool may_read(struct read_budget *budget, uint64_t *last_round, uv_loop_t *loop)
 {
-    uint64_t iteration_ms = uv_now(loop);
-    if (iteration_ms != shared->iteration_ms) {
-        shared->iteration_ms = iteration_ms;
-        return false;
-    }
-    return uv_hrtime() / 1000000 >= iteration_ms + LOOP_READ_BUDGET_MS;
+    return read_budget_allows(budget, last_round, uv_now(loop), uv_hrtime() / 1000000);
 }
 
 /* Returns whether the connection may keep reading. It may not if the session has buffered too
@@ -247,12 +239,11 @@ static void flush(struct server_connection *connection)
     }
 }
 
-/* Processes input that the session buffered earlier. The time spent counts against the loop
- * iteration's read budget. */
+/* Processes input that the session buffered earlier, if its budget allows that. */
 static void process_buffered_input(struct server_connection *connection)
 {
     struct server_shared *shared = connection->shared;
-    if (read_budget_spent(shared, shared->loop)) {
+    if (!may_read(&shared->buffer_budget, &connection->buffer_round, shared->loop)) {
         deferred_queue_add(&shared->deferred_work, &connection->item);
         return;
     }
@@ -318,7 +309,7 @@ static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *out)
     (void)suggested;
     struct server_connection *connection = handle->data;
     struct server_shared *shared = connection->shared;
-    if (read_budget_spent(shared, handle->loop)) {
+    if (!may_read(&shared->socket_budget, &connection->socket_round, handle->loop)) {
         *out = uv_buf_init(NULL, 0); /* leave the input in the socket until the next iteration */
         return;
     }
@@ -444,6 +435,8 @@ void server_connection_accept(struct server_shared *shared, uv_stream_t *listene
     connection->opened_ms = uv_now(shared->loop);
     connection->progress_ms = connection->opened_ms;
     connection->last_input_ms = connection->opened_ms;
+    connection->socket_round = shared->socket_budget.round;
+    connection->buffer_round = shared->buffer_budget.round;
     connection->item.run = on_deferred;
     int result = uv_tcp_init(shared->loop, &connection->tcp);
     assert(result == 0); /* cannot fail, because no socket is created yet */

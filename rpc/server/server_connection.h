@@ -7,6 +7,7 @@
 
 #include "call.h"
 #include "deferred_queue.h"
+#include "read_budget.h"
 
 struct server_connection;
 
@@ -28,7 +29,10 @@ struct server_shared {
     struct deferred_queue deferred_work;
     char *read_buffer; /* shared, because libuv reads one connection at a time */
     size_t read_buffer_bytes;
-    uint64_t iteration_ms;   /* uv_now of the last loop iteration that read input */
+    /* Sockets and buffered input are read in different phases of the loop, so they cannot share
+     * their rounds. */
+    struct read_budget socket_budget;
+    struct read_budget buffer_budget;
     struct tls_context *tls; /* NULL if TLS is disabled */
     bool tls_only;
     struct tls_shared tls_shared;

@@ -31,6 +31,8 @@ struct server_connection {
     enum connection_state state;
     struct buffer initial_input; /* in NEW, the plaintext received so far */
     struct server_tls *tls;      /* NULL without TLS */
+    uint64_t socket_round;       /* of the last read from the socket (read_budget.h) */
+    uint64_t buffer_round;       /* likewise for buffered input */
     bool reading;
     bool is_half_closed; /* the client has half-closed, and waits for responses */
     bool is_shutting_down;

@@ -35,18 +35,20 @@ class BeyondCapacity(harness.TestCase):
         for node in cluster.nodes:
             node.environment["SLOW_LEADER_LINE_US"] = str(1_000_000 // CAPACITY)
         cluster.start()
-        ledger = cluster.followers()[0].stubs.ledger
+        leader, ledger = cluster.leader(), cluster.followers()[0].stubs.ledger
         ledger.SetStock(set_stock("sale", 1_000_000))
         ledger.SetStock(set_stock("paid", 1_000_000))
         count, orders_per_payment = 3 * CAPACITY * SECONDS, 60
         for i in range(0, count, orders_per_payment):
             ledger.Reserve(reserve(f"paid-{i}", ("paid", 1)))
-        orders, payments, start = [], [], time.monotonic()
+        orders, payments, reads, start = [], [], [], time.monotonic()
         for i in range(count):
             time.sleep(max(0, start + SECONDS * i / count - time.monotonic()))
             orders.append(ledger.Reserve.future(reserve(f"sale-{i}", ("sale", 1)), timeout=1))
             if i % orders_per_payment == 0:
                 payments.append(ledger.Deduct.future(deduct(f"paid-{i}"), timeout=1))
+                reads.append(leader.stubs.ledger.GetStock.future(get_stock("paid"), timeout=1))
+        self.assertEqual(successes(reads), len(reads), "the follower's connection crowds out another one")
         self.assertGreater(successes(orders[count // 2 :]), 0.7 * CAPACITY * SECONDS / 2)
         self.assertGreaterEqual(successes(payments[-20:]), 19)
         cluster.check_sound()
