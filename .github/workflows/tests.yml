@@ -53,6 +53,7 @@ jobs:
           - simulation
           - chaos
           - clients
+          - console
           - gateway
           - conformance
           - releases

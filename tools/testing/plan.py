@@ -54,6 +54,7 @@ class Part:
     suites: tuple[str, ...] = ()
     targets: tuple[str, ...] = ()  # built besides those of its tests
     steps: Mapping[str, Sequence[str]] = field(default_factory=dict)  # commands that run before its tests
+    process_tests_per_core: int = 4  # most tests of real processes wait for elections, timers and disks
 
 
 def releases(build: Build, *options: str) -> dict[str, list[str]]:
@@ -67,7 +68,9 @@ PARTS = {
     "lint": Part(PLAIN, targets=("all",), steps={"lint": ["./dev", "lint"]}),
     "simulation": Part(PLAIN, ("sim", "model"), steps={"gcc and clang": ["./dev", "compare-compilers"]}),
     "chaos": Part(PLAIN, ("chaos",)),
-    "clients": Part(PLAIN, ("clients", "console"), steps=releases(PLAIN)),
+    "clients": Part(PLAIN, ("clients",), steps=releases(PLAIN)),
+    # A browser keeps a core busy, and a console page that loads slowly also refreshes less often.
+    "console": Part(PLAIN, ("console",), steps=releases(PLAIN), process_tests_per_core=1),
     "gateway": Part(PLAIN, ("gateway",), steps=releases(PLAIN)),
     "conformance": Part(PLAIN, ("interop",)),
     "releases": Part(PLAIN, ("releases", "packages"), steps=releases(PLAIN)),

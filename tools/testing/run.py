@@ -23,7 +23,6 @@ PYTHON = ("/usr/bin/python3", "-B")
 CORES = len(os.sched_getaffinity(0))
 # Tests of real processes mostly wait for elections, timers and disks, so a core can carry more than one.
 GATE_PROCESS_TESTS_PER_CORE = 2
-FULL_PROCESS_TESTS_PER_CORE = 4
 SEED_LIMIT = 2**31
 
 
@@ -83,7 +82,7 @@ def run_part(steps: Steps, name: str) -> None:
         return
     for title, command in part.steps.items():
         steps.run({title: command})
-    run_tests(steps, name, part.build, tests, FULL_PROCESS_TESTS_PER_CORE)
+    run_tests(steps, name, part.build, tests, part.process_tests_per_core)
 
 
 def run_full(steps: Steps, parts: Sequence[str]) -> None:
