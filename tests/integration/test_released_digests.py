@@ -99,6 +99,10 @@ class Release76e6148(ReleaseF2849fa):
     commit = released.SIXTH
 
 
+class Release2f2278c(ReleaseF2849fa):
+    commit = released.SEVENTH
+
+
 class PreviousRelease(ReleaseF2849fa):
     """The gate runs only this class, so it has every kind of shop."""
 

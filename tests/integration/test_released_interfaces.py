@@ -270,5 +270,10 @@ class LibraryOfSeventh(Library):
     may_grow = MAY_GROW_SINCE_THIRD
 
 
+class LibraryOfEighth(Library):
+    commit = released.EIGHTH
+    may_grow = MAY_GROW_SINCE_THIRD
+
+
 if __name__ == "__main__":
     harness.main()

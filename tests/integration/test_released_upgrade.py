@@ -338,6 +338,10 @@ class FromSixthRelease(FromFifthRelease):
     commit = released.SIXTH
 
 
+class FromSeventhRelease(FromFifthRelease):
+    commit = released.SEVENTH
+
+
 class FromPreviousRelease(FromFifthRelease):
     commit = released.PREVIOUS
 

@@ -28,7 +28,7 @@ CORRECTED = {
 }
 # From ledger version 5 on, an outage of over a minute postpones the expiry of a pending adjustment.
 POSTPONED = re.compile("^ends_at$")
-POSTPONING = ("4cd54ad", "f2849fa", "76e6148", "2f2278c")
+POSTPONING = ("4cd54ad", "f2849fa", "76e6148", "2f2278c", "8560340")
 
 
 class StoredData(harness.TestCase):
@@ -134,6 +134,10 @@ class StoredData(harness.TestCase):
         fixture = FIXTURES / "2f2278c"
         self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
 
+    def test_backup_of_8560340(self):
+        fixture = FIXTURES / "8560340"
+        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
+
     def continue_archive(self, archive, endpoints):
         """Returns the timelines. The archive's last point must be a new command's."""
         archiver = Archiver(endpoints, archive, "--interval", "20ms", "--keep", "30d")
@@ -191,6 +195,12 @@ class StoredData(harness.TestCase):
 
     def test_playground_of_2f2278c_continues_its_archive(self):
         self.check_continued_timeline("2f2278c")
+
+    def test_archive_of_8560340_is_restored_and_gets_a_second_timeline(self):
+        self.check_second_timeline("8560340")
+
+    def test_playground_of_8560340_continues_its_archive(self):
+        self.check_continued_timeline("8560340")
 
 
 if __name__ == "__main__":

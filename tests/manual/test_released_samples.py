@@ -44,6 +44,9 @@ class ReleasedGuides(harness.TestCase):
     def test_release_0_5_0(self):
         self.check(released.SEVENTH)
 
+    def test_release_0_6_0(self):
+        self.check(released.EIGHTH)
+
 
 if __name__ == "__main__":
     if subprocess.run([*ISOLATED, "true"], capture_output=True, check=False).returncode != 0:
