@@ -184,10 +184,14 @@ class Broker:
     def _write(self, name, settings):
         (self.directory / name).write_text("".join(f"{key}={value}\n" for key, value in settings.items()))
 
+    def java(self):
+        """Returns the command that runs one of RocketMQ's classes."""
+        at = self.directory
+        return [*JAVA, f"-Drocketmq.home.dir={at}", f"-Duser.home={at}", f"-Drmq.logback.configurationFile={at}/logging.xml", "-cp", f"{JARS}/*"]
+
     def start(self):
         """The name server first: a broker that finds none tries again after half a minute."""
-        at = self.directory
-        java = [*JAVA, f"-Drocketmq.home.dir={at}", f"-Duser.home={at}", f"-Drmq.logback.configurationFile={at}/logging.xml", "-cp", f"{JARS}/*"]
+        at, java = self.directory, self.java()
         if self.client is None:
             self.client = Client(java, self.names, at / "names", self._log)
         command = [*java, "-Xms400m", "-Xmx400m", "-XX:MaxDirectMemorySize=300m", *(f"--add-opens={module}=ALL-UNNAMED" for module in OPENED)]
@@ -229,6 +233,13 @@ class Broker:
 
     def count_deleted(self, topic):
         return int(self.client.ask("deleted", topic)[1])
+
+    def remove_expired_queues(self, topic):
+        """Makes the retention delete every message, and then removes the empty queues, such as those of the topic."""
+        self.expire_messages()
+        wait_until(lambda: self.count_deleted(topic) > 0, f"the messages of {topic} are not deleted", 120, pause=1)
+        self.admin("cleanExpiredCQ", "-b", self.address)
+        wait_until(lambda: not list(self.directory.glob(f"store/consumequeue/{topic}/*/*")), f"the queues of {topic} are not removed", 30, pause=0.2)
 
     def kill(self):
         self.process.kill()

@@ -7,6 +7,7 @@ import json
 import socket
 import struct
 import threading
+import time
 import zlib
 
 import gateways  # noqa: F401 - first: it finds the integration tests' modules
@@ -17,7 +18,7 @@ GET_ROUTE, GET_CLUSTER, SEND_BATCH = 105, 106, 320
 NO_PERMISSION, NO_TOPIC, OFFSET_MOVED, NO_OFFSET = 16, 17, 21, 22
 AT_ONCE = 32  # messages in the answer to a pull
 
-Message = collections.namedtuple("Message", "body properties flags", defaults=(b"", 0))
+Message = collections.namedtuple("Message", "body properties flags age_s", defaults=(b"", 0, 0))
 
 
 def answer(connection, request, code=0, body=b"", **fields):
@@ -88,10 +89,18 @@ class Broker(Server):
     def make(self, topic, queues=1, **told):
         self.topics[topic] = {"brokerName": self.name, "perm": 6, "readQueueNums": queues, "writeQueueNums": queues, **told}
 
-    def put(self, topic, event, queue=0, packed=False):
+    def put(self, topic, event, queue=0, packed=False, tag=None):
         body = json.dumps(event).encode()
+        properties = f"TAGS\x01{tag}\x02".encode() if tag else b""
         with self.lock:
-            self.queues[topic, queue].append(Message(zlib.compress(body), flags=1) if packed else Message(body))
+            self.queues[topic, queue].append(Message(zlib.compress(body), properties, 1) if packed else Message(body, properties))
+            self._answer_pulls()
+
+    def remove_expired_queues(self, *topics):
+        """Like the retention followed by `mqadmin cleanExpiredCQ`: the queues begin at 0 again, and the offsets stay."""
+        with self.lock:
+            for queue in [queue for queue in self.queues if queue[0] in topics]:
+                del self.queues[queue], self.begins[queue]
             self._answer_pulls()
 
     def bodies(self, topic):
@@ -105,13 +114,16 @@ class Broker(Server):
             if first < self.begins[queue]:
                 answer(connection, request, OFFSET_MOVED, nextBeginOffset=self.begins[queue])
                 continue
+            if first > len(self.queues[queue]):
+                answer(connection, request, OFFSET_MOVED, nextBeginOffset=len(self.queues[queue]))
+                continue
             messages = self.queues[queue][first : min(first + AT_ONCE, len(self.queues[queue]) - self.withheld[queue])]
             if not messages:
                 self.pulls.append((connection, request, queue, first))
                 continue
             stored = b""
             for offset, each in enumerate(messages, first):
-                rest = struct.pack(">16xq8xI44xI", offset, each.flags, len(each.body)) + each.body
+                rest = struct.pack(">16xq8xI16xq20xI", offset, each.flags, int((time.time() - each.age_s) * 1000), len(each.body)) + each.body
                 rest += struct.pack(">BH", 0, len(each.properties)) + each.properties
                 stored += struct.pack(">I", 4 + len(rest)) + rest
             answer(connection, request, body=stored, nextBeginOffset=first + len(messages), maxOffset=len(self.queues[queue]))

@@ -58,6 +58,27 @@ class Overtaking(overtaking_cases.Overtaking):
             gateway.stop()
 
 
+class Housekeeping(queue_cases.QueueCase):
+    def test_clean_expired_queues(self):
+        product = self.new_stock(10)
+        gateway = self.start_gateway()
+        shop = self.open_shop()
+
+        def send(order):
+            shop.send("OrderCreated", {"order_id": f"{self.order}-{order}", "sku": product, "quantity": 1})
+
+        send("before")
+        self.wait_for_metrics(gateway, events_total=1)
+        gateway.stop()
+        self.broker.remove_expired_queues(f"{self.place.own}-events")
+        for left in (8, 7):
+            send(left)  # to a queue that now ends before the group's offset
+            gateway = self.start_gateway()
+            self.wait_for_stock(product, left, 0)
+            self.assertEqual(gateway.log_events("waiting for the broker"), [])
+            gateway.stop()
+
+
 class Changes(queue_cases.Changes):
     """As they are."""
 

@@ -13,6 +13,7 @@ from harness import wait_until
 from shops import new_order
 
 ORDERS, GROUP, CHANGES, POSITION = "orders", "holdfast-events", "holdfast-changes", "holdfast-position"
+MARKER = "holdfast-begun"
 OFFSET = (GROUP, (ORDERS, 0))
 
 
@@ -143,6 +144,124 @@ class Start(queue_cases.QueueCase):
         self.wait_for_advice(gateway, self.a.name, self.a.address, self.b.name, self.b.address, "-r 0 -w 0")
         self.b.make(POSITION, 0)
         self.wait_for_metrics(gateway, publishing=1)
+
+    def wait_until_marker_is_committed(self):
+        wait_until(lambda: self.b.offsets.get((GROUP, (GROUP, 0))) == 1, "the marker's offset is not committed", 60)
+
+    def test_the_marker_has_expired(self):
+        """The shop's offset is above 0 from the first start on, although no event was consumed."""
+        self.a.leave()
+        self.send(5)
+        gateway = self.start_gateway()
+        self.wait_until_marker_is_committed()
+        self.b.remove_expired_queues(GROUP)
+        for sold in (3, 6):
+            gateway.kill()
+            self.send(3)
+            gateway.start()
+            self.wait_for_stock(self.product, 100 - sold, 0)
+        self.assertEqual(gateway.log_events("waiting for the broker"), [])
+
+    def test_a_marker_does_not_commit_an_unprocessed_event(self):
+        self.a.leave()
+        gateway = self.start_gateway()
+        self.wait_until_marker_is_committed()
+        gateway.kill()
+        order = new_order()
+        self.b.put(GROUP, {"event": "inventory_release", "order_id": order, "sku": self.product, "quantity": 1})
+        self.b.put(GROUP, {}, tag=MARKER)
+        gateway.start()
+        wait_until(lambda: any(pull[2:] == ((GROUP, 0), 3) for pull in self.b.pulls), "the marker is not read", 60)
+        self.assertEqual(self.b.offsets[GROUP, (GROUP, 0)], 1)  # the release waits for its order
+        self.b.put(ORDERS, {"event": "inventory_lock", "order_id": order, "sku": self.product, "quantity": 3})
+        self.wait_for_stock(self.product, 100, 2)
+        wait_until(lambda: self.b.offsets[GROUP, (GROUP, 0)] == 3, "the marker's offset is not committed", 60)
+
+    def test_a_queue_of_the_shop_has_expired(self):
+        self.a.leave()
+        self.send(5)
+        gateway = self.start_gateway()
+        self.wait_until_marker_is_committed()
+        self.b.remove_expired_queues(GROUP, ORDERS)
+        wait_until(lambda: self.b.offsets[OFFSET] == 0, "the offset stays beyond the queue's end", 60)
+        gateway.kill()
+        self.send(3)
+        gateway.start()
+        self.wait_for_stock(self.product, 97, 0)
+
+    def test_a_queue_of_the_shop_expires_while_no_gateway_runs(self):
+        self.a.leave()
+        self.send(5)
+        gateway = self.start_gateway()
+        self.wait_until_marker_is_committed()
+        gateway.kill()
+        self.b.remove_expired_queues(GROUP, ORDERS)
+        self.send(3)
+        gateway.start()
+        self.wait_for_stock(self.product, 97, 0)
+        wait_until(lambda: self.b.offsets[OFFSET] == 3, "the offset stays beyond the queue's end", 60)
+
+    def test_a_queue_that_lost_its_tail_books_nothing_twice(self):
+        """The ledger does not know the two old orders, as if it had purged them."""
+        self.a.leave()
+        self.send(2)
+        gateway = self.start_gateway()
+        self.send(4)
+        wait_until(lambda: self.b.offsets[OFFSET] == 6, "the events are not consumed", 60)
+        gateway.kill()
+        with self.b.lock:
+            messages = self.b.queues[ORDERS, 0]
+            messages[:] = [message._replace(age_s=3700) for message in messages[:2]] + messages[2:3]
+        self.send(1)
+        gateway.start()
+        wait_until(lambda: self.b.offsets[OFFSET] == 4, "the new event is not consumed", 60)
+        self.assertEqual(self.stock_of(self.product), (95, 0))
+
+    def test_the_position_has_expired(self):
+        self.a.leave()
+        gateway = self.start_gateway()
+        gateway.kill()
+        wait_until(lambda: not self.b.connections, "the gateway's connections stay open")
+        self.b.offsets[POSITION, (POSITION, 0)] = 1000
+        self.b.remove_expired_queues(POSITION)
+        gateway.start()
+        self.wait_for_metrics(gateway, consuming=1, publishing=1)
+        wait_until(lambda: gateway.log_events("changes are missing"), "the gap is not reported", 60)
+
+    def test_a_broker_that_was_recreated_empty(self):
+        self.a.leave()
+        self.send(5)
+        gateway = self.start_gateway()
+        self.wait_until_marker_is_committed()
+        self.b.leave()
+        self.wait_for_metrics(gateway, consuming=0, publishing=0)
+        with self.b.lock:
+            for stored in (self.b.topics, self.b.queues, self.b.offsets, self.b.pulls):
+                stored.clear()
+            self.b.make(ORDERS)
+            self.b.runs = True
+        self.wait_for_metrics(gateway, consuming=1, publishing=1)
+        self.send(2)
+        self.wait_for_stock(self.product, 98, 0)
+
+    def test_an_added_broker_with_a_marker_and_none_of_the_shops_topics(self):
+        """The guide's recipe. Without the marker, the absence of a looks like a first start."""
+        del self.b.topics[ORDERS]
+        self.a.make(ORDERS)
+        self.b.leave()
+        gateway = self.start_gateway()
+        self.b.make(GROUP)
+        self.b.put(GROUP, {}, tag=MARKER)
+        self.b.runs = True
+        self.a.leave()
+        self.wait_for_advice(gateway, f"no running broker has topic {POSITION}")
+        self.a.put(ORDERS, {"event": "OrderCreated", "order_id": new_order(), "sku": self.product, "quantity": 1})
+        self.a.runs = True
+        self.wait_for_stock(self.product, 99, 0)
+        gateway.kill()
+        gateway.start()
+        self.wait_for_metrics(gateway, consuming=1, publishing=1)
+        self.assertEqual(self.b.topics.keys() & {CHANGES, POSITION}, set())
 
 
 if __name__ == "__main__":

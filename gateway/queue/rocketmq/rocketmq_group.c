@@ -21,6 +21,9 @@
  * the dead member then stays in the group for those 120 seconds. */
 #define HEARTBEAT_S   40
 #define LOST_POSITION "lost" /* a deliberately invalid feed position; see begin_position_queue */
+/* Maximum age of a message that is read again. The ledger recognizes a duplicate for at least twice
+ * as long, which is the minimum of request_retention. */
+#define REREAD_S 3600
 
 static const struct bytes empty_body;
 
@@ -48,24 +51,35 @@ static char *copy_text(struct bytes text)
     return copy;
 }
 
-/* Queues a pulled message for rocketmq_receive, and takes ownership of its body. An initialization
- * marker is not delivered. The marker gets the same sequence number as the previous message, so
- * acknowledging that message commits the marker's offset too. */
-static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_stored *stored)
+/* Commits the offset after an initialization marker, which is not delivered. If the queue has
+ * unacknowledged messages, acknowledging them commits it instead. */
+static bool skip_marker(struct rocketmq *mq, size_t source, int64_t next, struct error *error)
+{
+    const struct pending_offset *pending =
+        (const struct pending_offset *)(const void *)mq->pending_offsets.data;
+    for (size_t i = 0; i < mq->pending_offsets.len / sizeof *pending; i++) {
+        if (pending[i].source == source) {
+            const struct pending_offset after_marker = {mq->pulled_count, source, next};
+            buffer_append(&mq->pending_offsets, &after_marker, sizeof after_marker);
+            return true;
+        }
+    }
+    return rocketmq_set_offset(mq, &mq->sources[source], next, error);
+}
+
+/* Queues a pulled message for rocketmq_receive, and takes ownership of its body. */
+static bool enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_stored *stored,
+                            struct error *error)
 {
     const struct source *from = &mq->sources[source];
     struct bytes tag = rocketmq_property(stored->properties, "TAGS");
     struct bytes id = rocketmq_property(stored->properties, "id");
-    bool is_marker = bytes_equal(tag, BYTES_LITERAL(ROCKETMQ_INIT_MARKER));
-    if (!is_marker) {
-        mq->pulled_count++;
-    }
-    struct pending_offset pending_offset = {mq->pulled_count, source, stored->offset + 1};
-    buffer_append(&mq->pending_offsets, &pending_offset, sizeof pending_offset);
-    if (is_marker) {
+    if (bytes_equal(tag, BYTES_LITERAL(ROCKETMQ_INIT_MARKER))) {
         buffer_free(&stored->body);
-        return;
+        return skip_marker(mq, source, stored->offset + 1, error);
     }
+    struct pending_offset pending_offset = {++mq->pulled_count, source, stored->offset + 1};
+    buffer_append(&mq->pending_offsets, &pending_offset, sizeof pending_offset);
     struct rocketmq_message *rocketmq_message = memory_zalloc(sizeof *rocketmq_message);
     struct broker_message *message = &rocketmq_message->message;
     message->free = rocketmq_free_message;
@@ -83,6 +97,7 @@ static void enqueue_message(struct rocketmq *mq, size_t source, struct rocketmq_
         mq->last->next = message;
     }
     mq->last = message;
+    return true;
 }
 
 /* Reports that the messages from `expected` up to source->next were deleted unread. Commits the new
@@ -101,6 +116,31 @@ static bool report_deleted(struct rocketmq *mq, const struct source *source, int
                                            source->next};
     buffer_append(&mq->pending_offsets, &skipped, sizeof skipped);
     return rocketmq_set_offset(mq, source, source->next, error);
+}
+
+/* Handles a queue that ends before the group's offset. Either `cleanExpiredCQ` has reset it, and
+ * all its messages are new, or the broker has lost its tail in a crash. A queue that begins at 0
+ * can be either, so its recent messages are read again. */
+static bool rewind_source(struct rocketmq *mq, struct source *source, struct error *error)
+{
+    int64_t begin;
+    if (!rocketmq_fetch_offset(mq, ROCKETMQ_GET_BEGIN, source->server, source->topic, source->queue,
+                               &begin, error)) {
+        return false;
+    }
+    if (begin != 0 || source->next == 0) {
+        return rocketmq_set_offset(mq, source, source->next, error);
+    }
+    /* Committing 0 would make the next consumer execute the old messages too. */
+    source->reread_until = source->next;
+    source->next = 0;
+    return true;
+}
+
+static bool is_too_old_to_reread(const struct source *source, const struct rocketmq_stored *stored)
+{
+    return stored->offset < source->reread_until &&
+           stored->stored_at_ms / 1000 + REREAD_S < (uint64_t)time(NULL);
 }
 
 bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
@@ -125,7 +165,11 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
         if (bytes >= PULL_BYTES && rest.len > 0) {
             next = stored.offset + 1;
         }
-        enqueue_message(mq, source, &stored);
+        if (is_too_old_to_reread(from, &stored)) {
+            buffer_free(&stored.body);
+        } else if (!enqueue_message(mq, source, &stored, error)) {
+            return false;
+        }
     }
     const int64_t expected = from->next;
     if (next >= 0) {
@@ -133,7 +177,13 @@ bool rocketmq_handle_pull_response(struct rocketmq *mq, size_t source,
     }
     from->has_backlog =
         frame->code == ROCKETMQ_DONE && from->next < rocketmq_frame_int_field(frame, "maxOffset");
-    return frame->code != ROCKETMQ_OFFSET_MOVED || report_deleted(mq, from, expected, error);
+    if (frame->code != ROCKETMQ_OFFSET_MOVED) {
+        return true;
+    }
+    if (from->next < expected && from->topic != mq->group_topic) {
+        return rewind_source(mq, from, error);
+    }
+    return report_deleted(mq, from, expected, error);
 }
 
 /* ---- the consumer group ---- */
@@ -236,6 +286,9 @@ static bool begin_position_queue(struct rocketmq *mq, struct error *error)
     if (!init_source_offset(mq, source, error) ||
         !rocketmq_count_messages(mq, source->topic, &end, error)) {
         return false;
+    }
+    if (source->next > end) {
+        source->next = end; /* the broker has removed the expired queue, and began it again */
     }
     if (end == 0 || source->next < end) {
         return true; /* the queue was never written, or it still holds a position */

@@ -74,9 +74,9 @@ bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
     int64_t offset = (int64_t)take_number(&reader, 8);
     take(&reader, 8); /* physical offset */
     uint32_t flags = (uint32_t)take_number(&reader, 4);
-    /* Skip the creation time and producer address, then the storage time and broker address. */
-    take(&reader, 8 + ((flags & BORN_HOST_IPV6) != 0 ? 20 : 8));
-    take(&reader, 8 + ((flags & STORE_HOST_IPV6) != 0 ? 20 : 8));
+    take(&reader, 8 + ((flags & BORN_HOST_IPV6) != 0 ? 20 : 8)); /* creation time, producer */
+    uint64_t stored_at_ms = take_number(&reader, 8);
+    take(&reader, (flags & STORE_HOST_IPV6) != 0 ? 20 : 8); /* broker address */
     take(&reader, 4 + 8); /* redelivery count, transaction offset */
     struct bytes body = take(&reader, take_number(&reader, 4));
     struct bytes topic = take(&reader, take_number(&reader, 1));
@@ -85,7 +85,8 @@ bool rocketmq_message_decode(struct bytes *rest, struct rocketmq_stored *stored,
     if (outer.is_truncated || reader.is_truncated || offset < 0 || offset == INT64_MAX) {
         return error_set(error, "received a malformed message from RocketMQ");
     }
-    *stored = (struct rocketmq_stored){.offset = offset, .topic = topic, .properties = properties};
+    *stored = (struct rocketmq_stored){
+        .offset = offset, .stored_at_ms = stored_at_ms, .topic = topic, .properties = properties};
     decompress_body(body, flags, &stored->body);
     *rest = outer.rest;
     return true;

@@ -9,6 +9,7 @@
 
 struct rocketmq_stored {
     int64_t offset;
+    uint64_t stored_at_ms; /* Unix time, by the broker's clock */
     struct bytes topic;
     struct buffer body;      /* the caller frees it */
     struct bytes properties; /* name \1 value \2 name \1 value ... */

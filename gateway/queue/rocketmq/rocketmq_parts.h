@@ -29,9 +29,10 @@ struct source {
     size_t server;
     size_t topic;
     int queue;
-    int64_t next;     /* next offset to pull; -1 until it has been fetched */
-    int32_t pull;     /* request number of the outstanding pull, or 0 */
-    bool has_backlog; /* the broker had more messages than the last pull returned */
+    int64_t next;         /* next offset to pull; -1 until it has been fetched */
+    int64_t reread_until; /* messages below this offset may have been processed already */
+    int32_t pull;         /* request number of the outstanding pull, or 0 */
+    bool has_backlog;     /* the broker had more messages than the last pull returned */
 };
 
 /* A RocketMQ queue that is published to. */

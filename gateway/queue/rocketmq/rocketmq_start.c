@@ -4,7 +4,8 @@
  * A name server omits the topics of a broker that is down, so a missing broker looks like a first
  * start. Mistaking it for one would skip the waiting events, and hide the feed's position behind a
  * second topic. The consumer group of the shop's events tells them apart:
- * - With a marker on a running broker, a gateway has run before.
+ * - With a marker on a running broker, a gateway has run before. The group's offset on the marker's
+ *   topic counts as a marker too, because it outlives the queue that `cleanExpiredCQ` removes.
  * - With no marker and no offset above 0, this is the first start. An offset of 0 proves nothing,
  *   because brokers also return it for a queue without a committed offset.
  * - Otherwise a broker is missing, or a first start was interrupted before its marker.
@@ -23,24 +24,36 @@ static _Atomic bool is_position_due;
 
 /* ---- the consumer group ---- */
 
-/* Fails if the group has offsets but no marker. The marker is read last, because another gateway's
- * first start writes it last. */
-static bool check_group(struct rocketmq *mq, bool *is_new, struct error *error)
+/* Looks for an offset above 0, either on the group's own topic or on the shop's topics. */
+static bool find_offset(struct rocketmq *mq, bool on_group_topic, bool *found, struct error *error)
 {
     int64_t offset = 0;
-    int64_t markers = 0;
     for (size_t i = 0; i < mq->source_count && offset <= 0; i++) {
         const struct source *source = &mq->sources[i];
-        if (!rocketmq_fetch_offset(mq, ROCKETMQ_GET_OFFSET, source->server, source->topic,
+        if ((source->topic == mq->group_topic) == on_group_topic &&
+            !rocketmq_fetch_offset(mq, ROCKETMQ_GET_OFFSET, source->server, source->topic,
                                    source->queue, &offset, error)) {
             return false;
         }
     }
-    if (!rocketmq_count_messages(mq, mq->group_topic, &markers, error)) {
+    *found = offset > 0;
+    return true;
+}
+
+/* Fails if the group has offsets but no marker. The marker is read last, because another gateway's
+ * first start writes it last. */
+static bool check_group(struct rocketmq *mq, bool *is_new, struct error *error)
+{
+    bool has_offset = false;
+    bool has_read_marker = false;
+    int64_t markers = 0;
+    if (!find_offset(mq, false, &has_offset, error) ||
+        !find_offset(mq, true, &has_read_marker, error) ||
+        !rocketmq_count_messages(mq, mq->group_topic, &markers, error)) {
         return false;
     }
-    *is_new = markers == 0;
-    return markers > 0 || offset <= 0 || is_marker_due ||
+    *is_new = markers == 0 && !has_read_marker;
+    return !*is_new || !has_offset || is_marker_due ||
            error_refuse(error, ERROR_PRECONDITION,
                         "group %s has offsets, but no running broker has its marker. Start the "
                         "missing broker. If it is permanently lost, create a topic with the "
