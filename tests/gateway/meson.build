@@ -17,7 +17,7 @@ endif
 list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep, rpc_json_dep], build_by_default: true)
 
 # These install and start a real broker. They run only in the full suite, one at a time.
-real_brokers = ['kafka', 'queues', 'rabbitmq4', 'rocketmq', 'rocketmq_pair']
+real_brokers = ['broker_samples', 'kafka', 'queues', 'rabbitmq4', 'rocketmq', 'rocketmq_pair']
 # These need the whole machine.
 gateway_alone = real_brokers + ['payment_bursts']
 # The gate runs these. All others are in the suite 'full'.
@@ -27,6 +27,7 @@ gateway_gate = ['broker_options', 'capacity', 'expiry_check', 'goods_service', '
 # name, seconds
 foreach each : [
     ['broker_options', 10],
+    ['broker_samples', 300],
     ['capacity', 300],
     ['door', 120],
     ['expiry_check', 180],

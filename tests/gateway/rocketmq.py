@@ -212,6 +212,10 @@ class Broker:
         """Runs a command of mqadmin."""
         self.client.ask("admin", command, "-n", self.names, *map(str, arguments))
 
+    def mqadmin(self):
+        """Returns the command that runs mqadmin as a process. Through `admin`, sendMessage works only once."""
+        return [*self.java(), "org.apache.rocketmq.tools.command.MQAdminStartup"]
+
     def has_topic(self, topic):
         """Returns whether the name server lists a writable queue of the topic on this broker."""
         return self.name in self.client.ask("brokers", topic)[1].split(",")

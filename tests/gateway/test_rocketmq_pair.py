@@ -5,6 +5,9 @@ A broker is slow to start, so one story serves several shops, each with its own 
 """
 
 import json
+import re
+import shlex
+import subprocess
 
 import gateways  # noqa: F401 - first: it finds grpcio and the stubs
 
@@ -16,6 +19,7 @@ from harness import wait_until
 from shops import new_order
 
 OWN_TOPICS = ("events", "answers", "changes", "unreadable", "position")
+GUIDE = (harness.SOURCES / "docs/guides/brokers.md").read_text()
 ADVICE = ("Start the missing broker", "holdfast-begun", "delete the group", 'Missing RocketMQ brokers")')
 
 
@@ -72,6 +76,16 @@ class Pair(queue_cases.QueueCase):
             self.wait_for_metrics(shop.gateway, events_total=1)
         return b
 
+    def write_the_marker(self, shop, b):
+        """Runs the guide's commands for an added broker."""
+        names = {"names-1:9876": b.names, "broker-b:10911": b.address, "broker-b": b.name}
+        names["holdfast-events"] = shop.group
+        create, send = re.findall(r"^mqadmin (.* names-1:9876 .*)", GUIDE, re.MULTILINE)
+        for command, success in ((create, "success"), (send, "SEND_OK")):
+            words = [names.get(word, word) for word in shlex.split(command)]
+            output = subprocess.check_output([*b.mqadmin(), *words], stderr=subprocess.STDOUT, text=True)
+            self.assertIn(success, output)
+
     def continue_after_a_loss(self, shop, b):
         make_topic(b, shop.position)
         make_topic(b, shop.group)
@@ -97,7 +111,9 @@ class Pair(queue_cases.QueueCase):
 
     def test_the_first_broker_goes_away(self):
         running, starting, lost, interrupted = shops = [Shop(self) for _ in range(4)]
+        marked = Shop(self)  # none of this shop's event topics is on b
         a, b = self.broker, self.add_broker(shops)
+        self.write_the_marker(marked, b)
         for shop in (starting, lost, interrupted):
             shop.gateway.kill()
         a.process.terminate()
@@ -109,6 +125,7 @@ class Pair(queue_cases.QueueCase):
             shop.gateway.start()
         for shop in shops:
             self.wait_for_advice(shop.gateway, *ADVICE)
+        self.wait_for_advice(marked.gateway, f"no running broker has topic {marked.position}")
         self.continue_after_a_loss(lost, b)
         self.repeat_the_first_start(interrupted, b)
 
@@ -119,6 +136,12 @@ class Pair(queue_cases.QueueCase):
             shop.restart()
             self.wait_for_metrics(shop.gateway, consuming=1, publishing=1)
             self.assertEqual([name for name in OWN_TOPICS if b.has_topic(f"{shop.place.own}-{name}")], [])
+        marked.gateway.kill()
+        marked.send(a, 3)
+        marked.gateway.start()
+        marked.wait_until_sold()
+        self.wait_for_metrics(marked.gateway, consuming=1, publishing=1)
+        self.assertFalse(b.has_topic(marked.position))
         self.remove_the_second_position(lost, a, b)  # its topics are now on both brokers
 
 
