@@ -10,7 +10,7 @@ import sys
 
 import descriptors
 from google.protobuf.descriptor_pb2 import MethodDescriptorProto
-from schemas import INTEGERS, OTHERS, WELL_KNOWN, Field, Schema
+from schemas import INTEGERS, OTHERS, SECURITY, SECURITY_SCHEMES, WELL_KNOWN, Field, Schema
 
 ABOUT = "Every gRPC method accepts JSON at `POST /SERVICE/METHOD`. Some also have a REST path."
 FIRST_STEPS = [f"inventory.InventoryService.{name}" for name in ("SetInv", "Lock", "Sell", "InvDetail")]
@@ -18,6 +18,14 @@ ROUTE = re.compile(r'\{"([A-Z]+)",\s*"(/[^"]*)",\s*"(/[^"]*)"\}')
 ERROR: Schema = {
     "description": "An error has a `code` and a `message`. If the response has a `success` field, a refusal may instead be that response with status 409.",
     "content": {"application/json": {"schema": {"type": "object", "properties": {"message": {"type": "string"}}}}},
+}
+# The methods whose handlers set status 201.
+CREATING = {"shelf.Inventory.Create"}
+IDEMPOTENCY_KEY: Schema = {
+    "name": "idempotency-key",
+    "in": "header",
+    "description": "Makes a change safe to retry: a duplicate with the same key is ignored for 24 hours. Reads ignore it.",
+    "schema": {"type": "string"},
 }
 
 
@@ -60,6 +68,7 @@ def operation(
         {"name": key, "in": "path", "required": True, "schema": fields.pop(key)}
         for key in re.findall(r"\{(\w+)\}", rest_path)
     ]
+    status, outcome = ("201", "Created.") if f"{service}.{method.name}" in CREATING else ("200", "Success.")
     result: Schema = {
         "tags": [service.lstrip(".")],
         "operationId": verb + rest_path if rest_path else f"{service}.{method.name}".lstrip("."),
@@ -67,14 +76,17 @@ def operation(
         "description": about,
         "parameters": parameters,
         "responses": {
-            "200": {"description": "Success.", "content": reply},
+            status: {"description": outcome, "content": reply},
             "default": {"$ref": "#/components/responses/Error"},
         },
     }
     if verb == "GET":
         parameters += [{"name": key, "in": "query", "schema": schema} for key, schema in fields.items()]
     else:
-        result["requestBody"] = {"content": {"application/json": {"schema": request, "example": example(request)}}}
+        parameters.append(IDEMPOTENCY_KEY)
+        # Generators put an optional body after the header, which would shift the arguments of existing callers.
+        content = {"application/json": {"schema": request, "example": example(request)}}
+        result["requestBody"] = {"required": True, "content": content}
     return result
 
 
@@ -95,7 +107,8 @@ def main() -> None:
         "info": {"title": "Holdfast gateway", "version": version, "description": ABOUT, "x-first-steps": FIRST_STEPS},
         "tags": [{"name": name.lstrip("."), "description": api.words[name]} for name in api.services],
         "paths": paths,
-        "components": {"responses": {"Error": ERROR}},
+        "security": SECURITY,
+        "components": {"responses": {"Error": ERROR}, "securitySchemes": SECURITY_SCHEMES},
     }
     pathlib.Path(out).write_text(json.dumps(document, separators=(",", ":")) + "\n", encoding="utf-8")
 

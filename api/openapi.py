@@ -19,7 +19,7 @@ import descriptors
 import facts
 import methods
 from google.protobuf.descriptor_pb2 import MethodDescriptorProto, MethodOptions
-from schemas import Schema, Schemas, Side, short
+from schemas import SECURITY, SECURITY_SCHEMES, Schema, Schemas, Side, short
 
 ABOUT = """\
 Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads also accept `GET` with query parameters.
@@ -28,7 +28,7 @@ Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads 
 - **Lists** that mean "everything" when omitted, such as the lines of a Release, must not be empty: `[]` is refused.
 - **Numbers** above 2^53-1 are returned as strings; requests may use either form. Times are RFC 3339. Durations are in seconds: `"1800s"`.
 - **Replies** include every key, even if its value is 0, `""`, `false` or `[]`. Only unset objects and oneof fields are omitted.
-- **Verdicts** map to HTTP statuses: 200 for OK, others for refusals, all with the same body schema. Other failures return an `Error`.
+- **Verdicts** map to HTTP statuses: 200 for OK, others for refusals, all with the same body schema. A batch has status 200 even if it is refused, so check each verdict. Other failures return an `Error`.
 - **Deadlines** are set with a header: `Connect-Timeout-Ms: 5000`. Without it, a call never times out.
 - **Connect**: `Connect-Protocol-Version: 1` selects the Connect protocol, which returns every verdict with status 200.
 """
@@ -78,7 +78,12 @@ class Document:
             "servers": [{"url": "/", "description": "The node that serves this document"}],
             "tags": [{"name": short(service), "description": self.api.words[service]} for service in methods.SERVICES.values()],
             "paths": paths,
-            "components": {"schemas": dict(sorted(self.schemas.components.items())) | {"Error": self._error()}, "responses": {"Error": self._failure()}},
+            "security": SECURITY,
+            "components": {
+                "schemas": dict(sorted(self.schemas.components.items())) | {"Error": self._error()},
+                "responses": {"Error": self._failure()},
+                "securitySchemes": SECURITY_SCHEMES,
+            },
         }
 
     # ---- methods ----
@@ -135,10 +140,18 @@ class Document:
             for http, verdicts in itertools.groupby(sorted(self._verdicts(method), key=lambda verdict: verdict.http), lambda verdict: verdict.http)
         }
         if not by_http:
-            by_http["200"] = {"description": "Success.", "content": json_body(reply)}
+            by_http["200"] = {"description": self._success(method), "content": json_body(reply)}
         if method.output_type == ".grpc.health.v1.HealthCheckResponse":
             by_http["503"] = {"description": "The node is not serving.", "content": json_body(reply)}
         return by_http | failure
+
+    def _success(self, method: MethodDescriptorProto) -> str:
+        """Describes status 200 of a reply without a verdict of its own. Its items may have one each."""
+        fields = self.api.messages[method.output_type.removeprefix(".")].field
+        items = [self.api.messages.get(field.type_name.removeprefix(".")) for field in fields if field.label == field.LABEL_REPEATED]
+        if any(field.name == "verdict" for item in items if item for field in item.field):
+            return "The request was processed. Check each verdict: the status is 200 even if all of them are refusals."
+        return "Success."
 
     def _verdicts(self, method: MethodDescriptorProto) -> list[facts.Answer]:
         """Those that an answer to this method may have: a command's as ledger/verdict_cases.md has them, a read's as its reply's comment names them."""

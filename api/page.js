@@ -83,6 +83,8 @@ const posts = Object.entries(api.paths)
   .filter(([, { post }]) => post)
   .map(([path, { get, post }]) => ({ path, post, get: get?.summary === post.summary }));
 
+const successOf = (responses) => responses[200] ?? responses[201];
+
 const methods = new Map(
   posts.map(({ path, get, post }) => [
     post.operationId,
@@ -91,7 +93,7 @@ const methods = new Map(
       path,
       name: post.operationId,
       isRead: Boolean(get),
-      kind: post.responses[200].content['application/x-ndjson'] ? 'stream' : get ? 'read' : '',
+      kind: successOf(post.responses).content['application/x-ndjson'] ? 'stream' : get ? 'read' : '',
     },
   ]),
 );
@@ -239,7 +241,7 @@ function answersOf({ responses: { default: failure, ...responses } }) {
   ]);
   return [
     make('dl', { className: 'statuses' }, ...rows),
-    folded('Its fields', fieldsOf(schemaOf(responses[200]))),
+    folded('Its fields', fieldsOf(schemaOf(successOf(responses)))),
     folded('Other errors', prose(component(failure.$ref).description)),
   ];
 }

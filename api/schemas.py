@@ -23,12 +23,13 @@ WELL_KNOWN: Mapping[str, Schema] = {
     "google.protobuf.Duration": {"type": "string", "pattern": r"^-?[0-9]+(\.[0-9]{1,9})?s$", "examples": ["1800s"]},
 }
 
+# OpenAPI defines no unsigned formats, and generators read an unknown format as int32.
 INTEGERS: Mapping[int, tuple[str, int]] = {
     Field.TYPE_INT32: ("int32", 2**31 - 1),
-    Field.TYPE_UINT32: ("uint32", 2**32 - 1),
+    Field.TYPE_UINT32: ("int64", 2**32 - 1),
     Field.TYPE_INT64: ("int64", MOST_IN_DOUBLE),
     Field.TYPE_SINT64: ("int64", MOST_IN_DOUBLE),
-    Field.TYPE_UINT64: ("uint64", MOST_IN_DOUBLE),
+    Field.TYPE_UINT64: ("int64", MOST_IN_DOUBLE),
 }
 
 OTHERS: Mapping[int, Schema] = {
@@ -43,6 +44,12 @@ SIGNED = "change"
 
 # Quantities are 2^53-1 at most. Sums of them may be more.
 SUMS = {"StockSum", "StockPlace", "KindSum"}
+# Generators cannot read a type that is an integer or a string, so only the description mentions strings.
+LARGE_SUMS = "A sum above 2^53-1 is returned as a decimal string, which a generated client may be unable to read."
+
+# The empty requirement makes the token optional, because access control may be off.
+SECURITY: list[Schema] = [{"bearer": []}, {}]
+SECURITY_SCHEMES: Schema = {"bearer": {"type": "http", "scheme": "bearer", "description": "A user's token or a JWT, if access control is on."}}
 
 # Fields that mean the same in every message: those without a comment have that of the message which speaks for all.
 SAID_ONCE: Mapping[Side, Mapping[str, Iterable[str]]] = {
@@ -103,8 +110,9 @@ class Schemas:
     def _message(self, name: str, side: Side) -> Schema:
         message = self.api.messages[name]
         schema: Schema = {"type": "object", "properties": {field.json_name: self._field(name, field, side) for field in message.field}}
-        if name in self.api.words:
-            schema = {"description": self.api.words[name], **schema}
+        about = [self.api.words.get(name), LARGE_SUMS if short(name) in SUMS else None]
+        if any(about):
+            schema = {"description": " ".join(filter(None, about)), **schema}
         required = self._required(name) if side is Side.REQUEST else [field.json_name for field in message.field if not may_be_absent(field)]
         if required:
             schema["required"] = required
@@ -141,7 +149,7 @@ class Schemas:
         form, most = INTEGERS[field.type]
         if side is Side.REQUEST:
             return {"type": "integer", "format": form, "minimum": -most if field.name == SIGNED else 0, "maximum": most}
-        return {"type": ["integer", "string"] if short(message) in SUMS and "64" in form else "integer", "format": form}
+        return {"type": "integer", "format": form}
 
 
 def may_be_absent(field: Field) -> bool:

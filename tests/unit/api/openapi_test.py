@@ -1,6 +1,6 @@
 """The OpenAPI document that the build makes: whole, valid, and true of the .proto files.
 
-usage: openapi_test.py openapi.json descriptors.binpb
+usage: openapi_test.py openapi.json descriptors.binpb GATEWAY_OPENAPI_JSON
 """
 
 import json
@@ -21,7 +21,7 @@ try:
 except ImportError:
     skips.skip_program("python3-jsonschema is not installed")
 
-DOCUMENT = POOL = SERVICES = None
+DOCUMENT = GATEWAY = POOL = SERVICES = None
 
 
 def objects(value):
@@ -148,11 +148,49 @@ class OpenApi(unittest.TestCase):
     def test_document_is_openapi(self):
         python = tools.python_with(tools.OPENAPI_VALIDATOR)
         program = "import json, sys, openapi_spec_validator as v; v.validate(json.load(sys.stdin))"
-        done = subprocess.run([python, "-c", program], input=json.dumps(DOCUMENT), capture_output=True, text=True, check=False)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        for document in (DOCUMENT, GATEWAY):
+            done = subprocess.run([python, "-c", program], input=json.dumps(document), capture_output=True, text=True, check=False)
+            self.assertEqual(done.returncode, 0, done.stderr)
+
+
+class ForGenerators(unittest.TestCase):
+    def test_a_bearer_token_is_optional(self):
+        for document in (DOCUMENT, GATEWAY):
+            self.assertCountEqual(document["security"], [{"bearer": []}, {}])
+            scheme = document["components"]["securitySchemes"]["bearer"]
+            self.assertEqual((scheme["type"], scheme["scheme"]), ("http", "bearer"))
+
+    def test_each_value_has_one_type_and_integers_have_a_standard_format(self):
+        for each in objects([DOCUMENT, GATEWAY]):
+            self.assertNotIsInstance(each.get("type"), list, each)
+            if each.get("type") == "integer":
+                self.assertIn(each["format"], ("int32", "int64"), each)
+
+    def test_unsigned_numbers_and_sums_have_64_bits(self):
+        schemas = DOCUMENT["components"]["schemas"]
+        for name, key in (("CommandResult", "logIndex"), ("Stock", "warehouse"), ("StockSum", "onHand")):
+            self.assertEqual(schemas[name]["properties"][key]["format"], "int64", key)
+        for name in ("StockSum", "StockPlace", "KindSum"):
+            self.assertIn("above 2^53-1 is returned as a decimal string", schemas[name]["description"])
+
+    def test_status_200_of_a_batch_is_not_called_a_success(self):
+        for name in ("Execute", "BatchGetStock", "SumStock"):
+            self.assertIn("Check each verdict", DOCUMENT["paths"][f"/holdfast.v1.Ledger/{name}"]["post"]["responses"]["200"]["description"])
+
+    def test_the_gateway_declares_status_201(self):
+        created = {path for path, item in GATEWAY["paths"].items() if "201" in item.get("post", {}).get("responses", ())}
+        self.assertEqual(created, {"/inventory", "/shelf.Inventory/Create"})
+
+    def test_only_the_gateway_declares_the_idempotency_key(self):
+        for path, item in GATEWAY["paths"].items():
+            for verb, operation in item.items():
+                headers = [each["name"] for each in operation["parameters"] if each["in"] == "header"]
+                self.assertEqual(headers, [] if verb == "get" else ["idempotency-key"], path)
+        self.assertNotIn("header", [each.get("in") for each in objects(DOCUMENT)])
 
 
 if __name__ == "__main__":
+    GATEWAY = json.loads(pathlib.Path(sys.argv.pop(3)).read_text(encoding="utf-8"))
     described = descriptor_pb2.FileDescriptorSet.FromString(pathlib.Path(sys.argv.pop(2)).read_bytes())
     DOCUMENT = json.loads(pathlib.Path(sys.argv.pop(1)).read_text(encoding="utf-8"))
     POOL = descriptor_pool.DescriptorPool()
