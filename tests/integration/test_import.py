@@ -241,6 +241,19 @@ class Platforms(ImportCase):
         self.assert_stops(self.SHOPIFY + "North Shop\npan,Pan,,,PAN,,,12\n", "South (2)")
         self.assert_imports("source_code,sku,status,quantity\ndefault,JUG,1,2\n", {"JUG": 2})
 
+    def test_warehouse_0_beside_others_gets_a_note(self) -> None:
+        note = (
+            "warehouse 00 is read as warehouse 1; if it is a separate warehouse, give it a number with --location 00="
+        )
+        content = "sku,warehouse,on_hand\nF,00,5\nF,01,7\n"
+        self.assertIn(note, self.assert_stops(content, "is a duplicate"))
+        self.assertIn(note, self.load(content, "--sum-duplicates", "--dry-run"))
+        self.assertNotIn("is read as warehouse", self.assert_imports(content, {"F@3": 5, "F": 7}, "--location", "00=3"))
+        self.assertIn(note, self.assert_imports("sku,warehouse,on_hand\nG,2,1\nG,00,4\n", {"G@2": 1, "G": 4}))
+        self.assertIn(note, self.load("source_code,sku,status,quantity\n00,H,1,2\n2,H,1,3\n"))
+        self.assertIn(note, self.load("order,sku,warehouse,quantity\no,G,00,1\no,G,2,1\n"))
+        self.assertNotIn("is read as warehouse", self.load("sku,warehouse,on_hand\nI,00,5\nJ,00,7\n"))
+
     def test_names_that_differ_only_in_case(self) -> None:
         header = "sku,warehouse,on_hand\n"
         given = ("--location", "Bonn=7,bonn=8")

@@ -167,13 +167,31 @@ static uint32_t add_unknown(struct locations *locations, const struct table_file
     return UINT32_MAX - id_table_add(&locations->unknown, bytes_of_string(name));
 }
 
+static void remember_zero(struct locations *locations, struct bytes spelling)
+{
+    if (locations->zero.len == 0) {
+        buffer_append_bytes(&locations->zero, spelling);
+    }
+}
+
+/* Call this for each row with a location, after remember_zero if that applies. */
+static void count_named_row(struct locations *locations, struct bytes name)
+{
+    locations->has_named_row = true;
+    locations->has_nonzero |= !bytes_equal(name, buffer_bytes(&locations->zero));
+}
+
 /* Parses a location name as a warehouse number. 0 means the default warehouse, 1. A name can be
  * numeric because locations_read treats every location in a shop platform's export as a name. */
-static bool parse_warehouse_number(const char *name, uint32_t *warehouse)
+static bool parse_warehouse_number(struct locations *locations, const char *name,
+                                   uint32_t *warehouse)
 {
     struct error ignored;
     int64_t number = 0;
     bool parsed = cell_number(bytes_of_string(name), 0, UINT32_MAX, &number, &ignored);
+    if (parsed && number == 0) {
+        remember_zero(locations, bytes_of_string(name));
+    }
     *warehouse = number == 0 ? 1 : (uint32_t)number;
     return parsed;
 }
@@ -211,7 +229,7 @@ static bool resolve(struct locations *locations, const struct table_file *file, 
                error_set(why, "names that differ only in case refer to different warehouses");
     }
     *warehouse = registered;
-    if (is_registered || parse_warehouse_number(name, warehouse)) {
+    if (is_registered || parse_warehouse_number(locations, name, warehouse)) {
         return true;
     }
     if (locations->created.is_allowed && !warehouse_name_matches_other(name, 0)) {
@@ -236,8 +254,8 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
     struct error why;
     uint32_t previous_count = locations->seen.count;
     uint32_t number = id_table_add(&locations->seen, name);
-    locations->has_named_row = true;
     if (number < previous_count) {
+        count_named_row(locations, name);
         memcpy(warehouse, locations->warehouses.data + number * sizeof *warehouse,
                sizeof *warehouse);
         return check_only(locations, file, *warehouse, error);
@@ -254,6 +272,7 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
         *warehouse = add_unknown(locations, file, text, why.text);
     }
     buffer_append(&locations->warehouses, warehouse, sizeof *warehouse);
+    count_named_row(locations, name);
     if (locations->cli->exit_code != EXIT_CODE_DONE) {
         error_refuse(error, ERROR_BROKEN, "cannot read the names of the warehouses");
         return table_file_add_location(file, error);
@@ -293,7 +312,10 @@ bool locations_read(struct locations *locations, const struct table_file *file, 
                                  "is a number, but --create-warehouses needs a name in every row");
     }
     *warehouse = (uint32_t)number;
-    locations->has_named_row = true;
+    if (number == 0) {
+        remember_zero(locations, cell);
+    }
+    count_named_row(locations, cell);
     return table_file_number(file, column, 0, UINT32_MAX, &number, error) &&
            check_only(locations, file, number == 0 ? 1 : *warehouse, error);
 }
@@ -375,6 +397,20 @@ static void report_empty(const struct locations *locations, struct remedies *rem
                   offers_above ? ", or --empty-warehouse above if the cells were merged" : "");
 }
 
+/* A system that numbers its warehouses from 0 would have its first two merged. */
+static void report_zero(const struct locations *locations, const char *name)
+{
+    struct bytes zero = buffer_bytes(&locations->zero);
+    if (zero.len > 0 && locations->has_nonzero) {
+        int len = bytes_shown_len(zero, SHOWN_NAME_BYTES);
+        cli_note(
+            locations->cli,
+            "%s: warehouse %.*s is read as warehouse 1; if it is a separate warehouse, give it "
+            "a number with --location %.*s=NUMBER",
+            name, len, (const char *)zero.data, len, (const char *)zero.data);
+    }
+}
+
 void locations_end_file(struct locations *locations, const struct table_file *file,
                         const char *name, struct line_errors *line_errors)
 {
@@ -399,8 +435,13 @@ void locations_end_file(struct locations *locations, const struct table_file *fi
         line_errors_add_major(line_errors, locations->empty_line, (const char *)text.data,
                               remedies);
     }
+    if (table_file_layout(file)->kind != FILE_COUNT) { /* there, 0 is the count's warehouse */
+        report_zero(locations, name);
+    }
     buffer_free(&text);
     buffer_free(&locations->above);
+    buffer_free(&locations->zero);
+    locations->has_nonzero = false;
     locations->empty_line = 0;
     locations->has_other_warehouse = false;
 }
@@ -515,4 +556,5 @@ void locations_free(struct locations *locations)
     id_table_free(&locations->unknown);
     id_table_free(&locations->created.names);
     buffer_free(&locations->above);
+    buffer_free(&locations->zero);
 }

@@ -35,6 +35,9 @@ struct locations {
     uint64_t empty_line;      /* the first line with an empty warehouse cell, or 0 */
     bool has_warehouse;       /* true if some row has a warehouse */
     bool has_other_warehouse; /* true if some row is for a warehouse other than 1 */
+    struct buffer
+        zero;         /* the first spelling of warehouse 0, such as "00"; empty if there is none */
+    bool has_nonzero; /* true if some row has a location other than that */
 };
 
 /* Returns true if the file, or an option, has given some row a warehouse. */
@@ -73,7 +76,8 @@ bool locations_read_level(struct locations *locations, const struct table_file *
 /* Remembers the row's warehouse cell for `--empty-warehouse above`. Call this for every row, even a
  * skipped one, because the rows below may take their warehouse from it. */
 void locations_enter_row(struct locations *locations, const struct table_file *file, size_t column);
-/* Adds the errors about unknown names and empty cells. `name` is the name of the file. */
+/* Adds the errors about unknown names and empty cells, and prints a note if the file has both
+ * warehouse 0 and others. `name` is the name of the file. */
 void locations_end_file(struct locations *locations, const struct table_file *file,
                         const char *name, struct line_errors *line_errors);
 
