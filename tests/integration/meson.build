@@ -51,7 +51,7 @@ gate_programs = [
   'max_age', 'credentials',
   'cli_conditions', 'cli_confirm', 'cli_history', 'cli_items', 'cli_lots', 'cli_observations', 'cli_orders', 'cli_reports', 'cli_stocks',
   'cli_tables', 'cli_users', 'cli_warehouses', 'feeds', 'history', 'import', 'openapi', 'order_edits', 'stored_data',
-  'cli_mistakes', 'negative_rows',
+  'cli_mistakes', 'negative_rows', 'paid_orders',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation', 'lots', 'storefront', 'stores', 'unverified',
 ]
@@ -128,6 +128,7 @@ foreach each : [
     ['stores', 300, 1],
     ['feed_rules', 120, 1],
     ['negative_rows', 120, 1],
+    ['paid_orders', 120, 1],
     ['released_imports', 600, 1],
     ['lot_files', 120, 1],
     ['released_feeds', 600, 1],

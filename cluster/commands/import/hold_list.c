@@ -283,11 +283,14 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 {
     struct reader *reader = user;
     struct order_fields order_fields = {.line = table_file_line(file)};
-    bool is_open = false;
-    if (!hold_table_is_open(file, &is_open, error)) {
+    enum row_state state;
+    if (!hold_table_row_state(file, &state, error)) {
         return false;
     }
-    if (!is_open) {
+    if (state == ROW_PAID) {
+        noted_rows_add(&reader->list->paid, file);
+    }
+    if (state != ROW_OPEN) {
         reader->list->left_out++;
         return true;
     }

@@ -51,7 +51,8 @@ struct hold_list {
     struct exported_line *exported; /* one for each line; NULL unless the file is an export */
     size_t line_count;
     size_t row_count;
-    uint64_t left_out; /* the number of skipped rows, which hold no units */
+    uint64_t left_out;      /* the number of skipped rows, which hold no units */
+    struct noted_rows paid; /* the skipped rows that may be paid but not shipped */
 };
 
 /* Returns the order's expiry time if it is imported at `now_ms`. */

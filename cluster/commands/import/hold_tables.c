@@ -130,17 +130,20 @@ bool hold_table_has_lists(const struct table_file *file)
  * 3 is released. */
 static const struct status {
     const char *word;
-    bool is_open;
+    enum row_state state;
 } statuses[] = {
-    {"1", true},         {"2", false},         {"3", false},         {"active", true},
-    {"locked", true},    {"reserved", true},   {"pending", true},    {"held", true},
-    {"open", true},      {"confirmed", false}, {"deducted", false},  {"sold", false},
-    {"paid", false},     {"completed", false}, {"cancelled", false}, {"canceled", false},
-    {"released", false}, {"returned", false},  {"unlocked", false},  {"expired", false},
-    {"shipped", false},  {"fulfilled", false}, {"delivered", false}, {"refunded", false},
-    {"closed", false},   {"待付款", true},     {"待支付", true},     {"已锁定", true},
-    {"已取消", false},   {"已付款", false},    {"已支付", false},    {"已发货", false},
-    {"已完成", false},   {"已关闭", false},    {"已退款", false},
+    {"1", ROW_OPEN},           {"active", ROW_OPEN},      {"locked", ROW_OPEN},
+    {"reserved", ROW_OPEN},    {"pending", ROW_OPEN},     {"held", ROW_OPEN},
+    {"open", ROW_OPEN},        {"待付款", ROW_OPEN},      {"待支付", ROW_OPEN},
+    {"已锁定", ROW_OPEN},      {"2", ROW_PAID},           {"confirmed", ROW_PAID},
+    {"sold", ROW_PAID},        {"paid", ROW_PAID},        {"已付款", ROW_PAID},
+    {"已支付", ROW_PAID},      {"3", ROW_CLOSED},         {"deducted", ROW_CLOSED},
+    {"completed", ROW_CLOSED}, {"cancelled", ROW_CLOSED}, {"canceled", ROW_CLOSED},
+    {"released", ROW_CLOSED},  {"returned", ROW_CLOSED},  {"unlocked", ROW_CLOSED},
+    {"expired", ROW_CLOSED},   {"shipped", ROW_CLOSED},   {"fulfilled", ROW_CLOSED},
+    {"delivered", ROW_CLOSED}, {"refunded", ROW_CLOSED},  {"closed", ROW_CLOSED},
+    {"已取消", ROW_CLOSED},    {"已发货", ROW_CLOSED},    {"已完成", ROW_CLOSED},
+    {"已关闭", ROW_CLOSED},    {"已退款", ROW_CLOSED},
 };
 
 static const struct status *find_status(struct bytes word)
@@ -153,12 +156,15 @@ static const struct status *find_status(struct bytes word)
     return NULL;
 }
 
-bool hold_table_is_open(const struct table_file *file, bool *is_open, struct error *error)
+bool hold_table_row_state(const struct table_file *file, enum row_state *state, struct error *error)
 {
     struct bytes word = table_file_text(file, HOLD_STATUS);
     const struct status *status = find_status(word);
     bool is_deleted = cell_is_set(table_file_text(file, HOLD_DELETED));
-    *is_open = !is_deleted && (status == NULL || status->is_open);
+    *state = status != NULL ? status->state : ROW_OPEN;
+    if (is_deleted) {
+        *state = ROW_CLOSED;
+    }
     if (table_file_text(file, HOLD_CHANGE).len > 0) {
         return table_file_refuse(file, HOLD_CHANGE, error,
                                  "indicates a change log, which does not show current holds; "

@@ -40,8 +40,12 @@ extern const struct table_column hold_line_columns[];
 /* Returns true if each row is a whole order with an array of lines. */
 bool hold_table_has_lists(const struct table_file *file);
 
-/* Sets *is_open to whether the current row is an open hold. Returns false and sets `error` if the
- * row has an unknown status or belongs to a change log. */
-bool hold_table_is_open(const struct table_file *file, bool *is_open, struct error *error);
+/* Only an open row is imported. The units of a paid one may still be on the shelf. */
+enum row_state { ROW_OPEN, ROW_PAID, ROW_CLOSED };
+
+/* Reads the state of the current row. Returns false and sets `error` if the row has an unknown
+ * status or belongs to a change log. */
+bool hold_table_row_state(const struct table_file *file, enum row_state *state,
+                          struct error *error);
 
 #endif

@@ -16,6 +16,9 @@
 /* The reason that the history records for every change made by an import. */
 #define IMPORT_REASON "IMPORT"
 
+/* Where messages and the help send a shop that has paid, unshipped orders. */
+#define PAID_ORDERS_GUIDE "docs/guides/migrating.md, \"Paid orders\""
+
 /* How far a time may be ahead of this machine's clock. The ledger applies its own limit too. */
 #define IMPORT_AHEAD_MS 300000
 

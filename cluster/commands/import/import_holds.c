@@ -63,6 +63,67 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
     buffer_free(&name);
 }
 
+void count_hold(struct holds_import *run, size_t item, int64_t expires_at_ms)
+{
+    const struct held_order *order = live_order(run, item);
+    run->held++;
+    if (order->is_confirmed || expires_at_ms == HF_NEVER_EXPIRES_MS) {
+        return;
+    }
+    if (expires_at_ms == 0) {
+        expires_at_ms = held_order_end_ms(order, run->import->now_ms);
+    }
+    if (run->expiring.count == 0 || expires_at_ms < run->expiring.first_ms) {
+        run->expiring.first_ms = expires_at_ms;
+    }
+    if (expires_at_ms > run->expiring.last_ms) {
+        run->expiring.last_ms = expires_at_ms;
+    }
+    run->expiring.count++;
+}
+
+static void report_expiry(const struct holds_import *run)
+{
+    char count[READABLE_BYTES];
+    char first[READABLE_BYTES];
+    char last[READABLE_BYTES];
+    if (run->expiring.count == 0) {
+        return;
+    }
+    readable_time(run->expiring.first_ms, first);
+    bool is_range = strcmp(first, readable_time(run->expiring.last_ms, last)) != 0;
+    cli_note(
+        run->import->cli,
+        "%s %s %s expire %s %s%s%s, which puts the units back on sale; confirm the orders that "
+        "are paid (see " PAID_ORDERS_GUIDE ")",
+        readable_number((int64_t)run->expiring.count, count),
+        readable_plural(run->expiring.count, "hold", "holds"),
+        run->import->dry_run ? "would" : "will", is_range ? "between" : "at", first,
+        is_range ? " and " : "", is_range ? last : "");
+}
+
+#define UNSHIPPED_ADVICE                                                                           \
+    "the units of a paid order that is not shipped stay on sale unless you import and confirm it " \
+    "(see " PAID_ORDERS_GUIDE ")"
+
+/* Warns about skipped rows that may be paid but not shipped. */
+static void warn_about_skipped(const struct holds_import *run)
+{
+    const struct noted_rows *paid = &run->list.paid;
+    char count[READABLE_BYTES];
+    struct error text;
+    error_set(
+        &text, "warning: skipped %s %s with a status such as paid or confirmed; " UNSHIPPED_ADVICE,
+        readable_number((int64_t)paid->count, count), readable_plural(paid->count, "row", "rows"));
+    noted_rows_report(paid, run->import, text.text);
+    /* In an export, a paid order is confirmed and never skipped. */
+    if (run->expired_orders > 0 && run->list.exported == NULL) {
+        cli_note(run->import->cli, "%s: warning: skipped %s expired %s; " UNSHIPPED_ADVICE,
+                 run->import->name, readable_number((int64_t)run->expired_orders, count),
+                 readable_plural(run->expired_orders, "order", "orders"));
+    }
+}
+
 /* ---- sending ---- */
 
 /* Returns the hash for the order's request id. It covers the order as the file describes it, but
@@ -171,7 +232,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         /* The first attempt was already a replay, so an earlier run created the order. */
         run->unchanged++;
     } else {
-        run->held++;
+        count_hold(run, attempt.item, result->expires_at_ms);
     }
     return true;
 }
@@ -321,11 +382,13 @@ void import_holds(const struct import *import, struct table_file *file)
     uint64_t start_ns = clock_now_ns();
     uint64_t log_index;
     skip_expired(&run);
+    warn_about_skipped(&run);
     if (cli_connect(import->cli) && check_expiry_times(&run, &log_index) &&
         handle_existing_holds(&run, log_index) &&
         (import->dry_run ? predict_holds(&run) : send_orders(&run))) {
         print_summary(&run, (double)(clock_now_ns() - start_ns) / 1e9);
     }
+    report_expiry(&run);
     import_report_refused(import, &run.refused);
     line_errors_free(&run.refused);
     free(run.live);

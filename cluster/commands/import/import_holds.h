@@ -26,6 +26,12 @@ struct holds_import {
     uint64_t held;
     uint64_t unchanged;
     struct line_errors refused;
+    /* The orders in `held` that are not confirmed, and the range of their expiry times. */
+    struct {
+        uint64_t count;
+        int64_t first_ms;
+        int64_t last_ms;
+    } expiring;
 };
 
 static inline const struct held_order *live_order(const struct holds_import *run, size_t item)
@@ -36,6 +42,10 @@ static inline const char *live_order_id(const struct holds_import *run, size_t i
 {
     return id_table_text(&run->list.ids, run->live[item]);
 }
+
+/* Records that an order was reserved or extended, or would be in a dry run. `expires_at_ms` is the
+ * ledger's expiry time, or 0 to use that of the file. */
+void count_hold(struct holds_import *run, size_t item, int64_t expires_at_ms);
 
 /* Records that an order was refused. The message gets the prefix "FILE: line 5: order X: ". */
 void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)

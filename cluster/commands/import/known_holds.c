@@ -155,7 +155,7 @@ static bool triage_order(struct holds_import *run, size_t item, const struct exi
         return false;
     case EXISTING_NEEDS_EXTENSION:
         if (run->import->dry_run) {
-            run->held++; /* extending a hold needs no stock */
+            count_hold(run, item, 0); /* extending a hold needs no stock */
         }
         return !run->import->dry_run;
     case EXISTING_OTHER_LINES:

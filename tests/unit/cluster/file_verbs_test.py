@@ -311,7 +311,9 @@ class Import(unittest.TestCase):
     def test_lines_of_an_order_stand_apart(self):
         text = "order,sku,quantity\n" + "".join(f"{number % 700},sku-{3000 + number:06d},1\n" for number in range(2100)) + "0,sku-003000,1\n"
         result, state = self.run_import(text, STAND_IN_STOCKS="6000")
-        self.assertEqual((result.returncode, result.stderr.splitlines()[1:]), (0, [b"holdfast import: columns read: order, sku, quantity"]))
+        _, columns, expiry = result.stderr.splitlines()
+        self.assertEqual((result.returncode, columns), (0, b"holdfast import: columns read: order, sku, quantity"))
+        self.assertRegex(expiry, rb"^holdfast import: 700 holds will expire ")
         told = lines_of(result)[0]
         self.assertEqual((told["lines"], told["orders"], told["held"]), (2101, 700, 700))
         held = {line.split()[0]: int(line.split()[2]) for line in state.splitlines() if not line.endswith(" 0")}

@@ -101,7 +101,7 @@ static void predict_order(struct holds_import *run, size_t item, struct stocks *
             stocks->backorderable[stock] += available;
         }
     }
-    run->held++;
+    count_hold(run, item, 0);
 }
 
 /* Returns the units that remain to be reserved for line `at` of an export. May be negative. */
@@ -136,7 +136,7 @@ static void predict_exported_order(struct holds_import *run, size_t item, struct
             stocks->unheld[stock] -= to_hold;
         }
     }
-    run->held++;
+    count_hold(run, item, 0);
 }
 
 static void collect_stock_keys(const struct holds_import *run, size_t item, struct stocks *stocks)

@@ -192,7 +192,7 @@ bool restore_holds(struct holds_import *run)
     for (size_t item = 0; item < run->live_count; item++) {
         /* send_steps has cleared this flag for each refused order. */
         if (live_order(run, item)->needs_restoring) {
-            run->held++;
+            count_hold(run, item, 0);
         }
     }
     free(steps);
