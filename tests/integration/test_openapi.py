@@ -2,6 +2,7 @@
 """The OpenAPI document against the node that serves it: each example is a request that the node takes, each answer is as the document says, and
 what it calls needed is needed. And the page to try the API."""
 
+import contextlib
 import copy
 import http.client
 import json
@@ -155,6 +156,39 @@ class Document(Served):
             if "get" not in item:
                 with self.subTest(path):
                     self.assertEqual(self.ask("GET", path)[0], 405)
+
+
+class Guide(Served):
+    """The limits that docs/guides/grpc-and-http.md describes."""
+
+    def post(self, method, body, **headers):
+        headers = {"Content-Type": "application/json"} | {name.replace("_", "-"): value for name, value in headers.items()}
+        with contextlib.closing(http.client.HTTPConnection(self.node.client_address, timeout=seconds(20))) as connection:
+            connection.request("POST", f"/holdfast.v1.Ledger/{method}", json.dumps(body), headers)
+            response = connection.getresponse()
+            return response.status, json.load(response)
+
+    def on_hand(self, sku):
+        return self.post("GetStock", {"sku": sku})[1]["stock"]["onHand"]
+
+    def test_only_plain_json_has_the_guards(self):
+        self.post("SetStock", {"sku": "MUG", "onHand": 5, "requestId": "set"})
+        self.post("DeductNow", {"orderId": "mugs", "lines": [{"sku": "MUG", "quantity": 2}]})
+        for method, body, before, after in (
+            ("ReturnOrder", {"orderId": "mugs", "lines": [], "requestId": "return"}, 3, 5),
+            ("SetStock", {"sku": "MUG", "requestId": "empty"}, 5, 0),
+        ):
+            self.assertEqual((self.post(method, body)[0], self.on_hand("MUG")), (400, before))
+            self.assertEqual((self.post(method, body, Connect_Protocol_Version="1")[0], self.on_hand("MUG")), (200, after))
+
+    def test_a_node_ignores_the_idempotency_key_header(self):
+        for on_hand in (1, 2):
+            self.post("SetStock", {"sku": "JUG", "onHand": on_hand, "requestId": f"jug-{on_hand}"}, Idempotency_Key="same")
+            self.assertEqual(self.on_hand("JUG"), on_hand)
+
+    def test_a_refused_atomic_batch_has_status_200(self):
+        status, reply = self.post("Execute", {"atomic": True, "requestId": "batch", "commands": [{"deduct": {"orderId": "unknown"}}]})
+        self.assertEqual((status, reply["results"][0]["verdict"]), (200, "ORDER_NOT_FOUND"))
 
 
 class Page(Served):
