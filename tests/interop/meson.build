@@ -9,3 +9,9 @@ foreach name : ['h2spec', 'reflection_tools']
   test(name, python, args: files('test_' + name + '.py'),
     suite: ['interop', 'integration', 'full'], env: integration_environment, depends: [holdfastd, holdfast, integration_stubs], timeout: 100)
 endforeach
+# Tools that read the OpenAPI documents of a node and a gateway.
+foreach name : sanitized ? ['schemathesis'] : ['schemathesis', 'generated_clients']
+  test(name, python, args: files('test_' + name + '.py'),
+    suite: ['interop', 'integration', 'full'] + (name == 'generated_clients' ? ['releases'] : []),
+    env: gate_environment, depends: [holdfastd, holdfast, gateway, integration_stubs], timeout: 1800)
+endforeach

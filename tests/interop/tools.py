@@ -27,6 +27,8 @@ INSTALL_SECONDS = 900  # a Go program is compiled with all of its dependencies
 PREPARED = os.environ.get("HOLDFAST_PREPARED") == "1"
 
 OPENAPI_VALIDATOR = "openapi-spec-validator==0.7.2"
+OPENAPI_GENERATOR = "org.openapitools:openapi-generator-cli:7.27.0"
+SCHEMATHESIS = "schemathesis==4.32.5"
 CONFORMANCE = "connectrpc.com/conformance@v1.0.7"
 # Name: package, and the oldest Go that builds it. Debian 12 has Go 1.19.
 GO_PROGRAMS = {
@@ -46,6 +48,7 @@ DEBIAN_PACKAGES = {
     "mvn": "maven",
     "node": "nodejs",
     "npm": "npm",
+    "php": "php-cli",
     "protoc": "protobuf-compiler",
 }
 
@@ -182,6 +185,33 @@ def npm_with(*packages):
         _run("npm", "install", *options, *packages, directory=place)
 
     return cached(f"npm-{_digest(' '.join(packages))}", install) / "node_modules"
+
+
+def _maven_dependency(goal, *options, directory):
+    require("mvn")
+    with locked(MAVEN_REPOSITORY):
+        plugin = f"org.apache.maven.plugins:maven-dependency-plugin:3.8.1:{goal}"
+        _run("mvn", "--batch-mode", "--quiet", f"-Dmaven.repo.local={MAVEN_REPOSITORY}", plugin, *options, directory=directory)
+
+
+def maven_jar(artifact):
+    """Returns the path of one jar, given as GROUP:ARTIFACT:VERSION."""
+
+    def install(place):
+        _maven_dependency("copy", f"-Dartifact={artifact}", f"-DoutputDirectory={place}", directory=place)
+
+    return next(cached(artifact.replace(":", "-"), install).glob("*.jar"))
+
+
+def maven_libraries(pom):
+    """Returns a directory with the jars that the project of this pom.xml needs to compile."""
+
+    def install(place):
+        shutil.copy(pom, place)
+        _maven_dependency("copy-dependencies", "-DincludeScope=compile", f"-DoutputDirectory={place}", directory=place)
+
+    dependencies = re.findall(r"<(?:dependency|properties)>.*?</(?:dependency|properties)>", pom.read_text(), re.DOTALL)
+    return cached(f"maven-{_digest(''.join(dependencies))}", install)
 
 
 def conda_program(name, package=None):
