@@ -58,6 +58,16 @@ class NegativeRows(FeedCase):
         messages = self.assert_imports(content, {"BOLT": 10, "NUT": 4}, *CLAMP, "--by-lot")
         self.assertIn("adds 9 units to the file's total", messages)
 
+    def test_the_changelogs_correction_changes_only_the_affected_level(self):
+        self.stock("set", "PIN", 0)
+        # Release 0.5.0 read BOLT's rows, 10 and -8, as 10.
+        self.load("sku,on_hand,safety_stock\nBOLT,10,1\nPIN,9,1\n", status=REFUSED)
+        imported_at = self.moment()
+        self.holdfast("order", "sell", "order", "BOLT=1")
+        self.stock("policy", "BOLT", "--safety-stock", 0)
+        self.load("sku,on_hand\nBOLT,10\nBOLT,-8\n", *CLAMP, "--as-of", imported_at, "--request-id", "negative-rows")
+        self.assertEqual(self.levels("available"), {"BOLT": 1, "PIN": 0})
+
     def test_each_row_is_rounded(self):
         self.assert_imports("sku,on_hand\nA,0.5\nA,0.5\n", {"A": 0}, "--sum-duplicates", "--round-down")
 

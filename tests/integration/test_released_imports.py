@@ -58,7 +58,8 @@ class ImportsOfRelease050(FeedCase):
 
     def check_correction(self, as_of):
         """Follows the changelog's advice, which must keep the sales."""
-        self.load(BOLTS, *CLAMP, "--as-of", as_of, "--request-id", "negative-rows")
+        affected = "".join(BOLTS.splitlines(keepends=True)[:3])
+        self.load(affected, *CLAMP, "--as-of", as_of, "--request-id", "negative-rows")
         self.assertEqual(self.levels(), {"BOLT": 1, "NUT": 0, "PIN": 3, "RIVET": 600})
 
     def test_correcting_a_stock_list(self):
