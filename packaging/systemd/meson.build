@@ -5,4 +5,5 @@ foreach name : ['holdfastd', 'holdfast-gateway', 'holdfast-archive', 'holdfast-c
     install_dir: get_option('prefix') / 'lib/systemd/system')
 endforeach
 install_data('holdfast-counts.timer', install_dir: get_option('prefix') / 'lib/systemd/system')
+install_data('archive.env', 'counts.env', install_dir: get_option('datadir') / 'doc/holdfastd/examples')
 install_data('holdfastd.conf', 'holdfast-gateway.conf', install_dir: get_option('prefix') / 'lib/sysusers.d')

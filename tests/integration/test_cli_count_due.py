@@ -131,7 +131,7 @@ class Timer(Shop):
     def run_unit(self, **settings):
         """Runs the service's commands with the sample configuration. Returns their messages."""
         packaging = harness.SOURCES / "packaging"
-        sample = dict(re.findall(r"(?m)^([A-Z_]+)=(.*)", (packaging / "debian/counts.env").read_text()))
+        sample = dict(re.findall(r"(?m)^([A-Z_]+)=(.*)", (packaging / "systemd/counts.env").read_text()))
         environment = {name: value for name, value in sample.items() if not name.startswith("HOLDFAST_")}
         environment |= {"HOLDFAST_ENDPOINTS": self.cluster.endpoints, **settings}
         unit = (packaging / "systemd/holdfast-counts.service.in").read_text()

@@ -116,6 +116,11 @@ class Release(harness.TestCase):
         self.assertIn("/usr/share/common-licenses/Apache-2.0", titles)
         self.assertIn("GNU LESSER GENERAL PUBLIC LICENSE", text)
 
+    def test_the_tarball_has_a_sample_for_each_environment_file(self):
+        units = "".join(unit.read_text() for unit in self.unpacked.glob("lib/systemd/system/*.service"))
+        samples = [path.name for path in (self.unpacked / "share/doc/holdfastd/examples").iterdir()]
+        self.assertCountEqual(samples, re.findall(r"(?m)^EnvironmentFile=/etc/holdfast/(.+)", units))
+
     def test_the_changelog_describes_this_release(self):
         self.assertIn(f"\n## {self.version}\n", (self.unpacked / "share/doc/holdfast/CHANGELOG.md").read_text())
 
