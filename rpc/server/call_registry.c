@@ -10,6 +10,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/hash.h"
 #include "base/limits.h"
@@ -99,6 +100,23 @@ const struct call_target *call_registry_find(const struct call_registry *registr
 {
     const struct call_target *slot = slot_of(registry, path);
     return slot->path != NULL ? slot : NULL;
+}
+
+bool call_registry_has_service(const struct call_registry *registry, struct bytes path)
+{
+    const uint8_t *slash = path.len > 1 ? memchr(path.data + 1, '/', path.len - 1) : NULL;
+    if (slash == NULL) {
+        return false;
+    }
+    size_t prefix_len = (size_t)(slash - path.data) + 1;
+    for (size_t i = 0; i < registry->target_slots; i++) {
+        const struct call_target *target = &registry->targets[i];
+        if (target->path != NULL && target->page == NULL &&
+            strncmp(target->path, (const char *)path.data, prefix_len) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 struct call_registry *call_registry_new(const struct rpc_server_config *config,

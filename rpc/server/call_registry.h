@@ -92,6 +92,8 @@ void call_registry_add_method(struct call_registry *registry, const struct rpc_m
 /* Returns the target of a path, or NULL if the path is unknown. */
 const struct call_target *call_registry_find(const struct call_registry *registry,
                                              struct bytes path);
+/* Returns true if a path has the form /SERVICE/NAME, and a method of that service is registered. */
+bool call_registry_has_service(const struct call_registry *registry, struct bytes path);
 /* Drops a reference. The registry is freed once the owner and all calls have dropped theirs. */
 void call_registry_unref(struct call_registry *registry);
 /* Implements rpc_server_write_metrics (server_metrics.c). */

@@ -16,6 +16,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "call_intake.h"
 #include "protocols/grpc_protocol.h"
@@ -143,6 +144,19 @@ void call_take_header(struct rpc_call *call, struct bytes name, struct bytes val
 
 #define MAX_SHOWN_PATH_BYTES 200
 
+/* Returns the likely reason why `path` is unknown, or NULL. */
+static const char *unknown_path_hint(const struct call_registry *registry, struct bytes path)
+{
+    if (memmem(path.data, path.len, "//", 2) != NULL) {
+        return "the path has two slashes in a row. Check whether the base URL ends with a slash";
+    }
+    if (call_registry_has_service(registry, path)) {
+        return "the service has no such method. Check its spelling, and that the server's "
+               "release has it";
+    }
+    return registry->unknown_method_hint;
+}
+
 bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
 {
     /* The path is untrusted, so it is truncated and unprintable bytes are replaced. */
@@ -152,7 +166,7 @@ bool call_refuse_unknown(const struct rpc_call *call, struct call_refusal *why)
     }
     size_t len = strcspn(path, "?");
     int shown_len = len < MAX_SHOWN_PATH_BYTES ? (int)len : MAX_SHOWN_PATH_BYTES;
-    const char *hint = call->registry->unknown_method_hint;
+    const char *hint = unknown_path_hint(call->registry, bytes_of(path, len));
     call_refuse(why, RPC_UNIMPLEMENTED, "unknown method %.*s%s%s", shown_len, path,
                 hint != NULL ? ": " : "", hint != NULL ? hint : "");
     for (char *at = why->text; *at != '\0'; at++) {

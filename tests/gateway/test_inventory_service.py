@@ -41,6 +41,14 @@ class WrongPort(InventoryCase):
         node = inventory_service_pb2_grpc.InventoryServiceStub(self.cluster.leader().stubs.channel)
         self.assertRefused("UNIMPLEMENTED", node.Lock, sell_info(self.order), "InventoryService/Lock: this is a Holdfast node", "holdfast-gateway")
 
+    def test_a_wrong_path_at_a_node_is_not_sent_to_the_gateway(self):
+        for path, cause in (
+            ("/holdfast.v1.Ledger/GetStok", "GetStok: the service has no such method"),
+            ("//holdfast.v1.Ledger/GetStock", "GetStock: the path has two slashes in a row"),
+        ):
+            call = self.cluster.leader().stubs.channel.unary_unary(path)
+            self.assertRefused("UNIMPLEMENTED", call, b"", cause)
+
     def test_a_nodes_call_at_a_gateway(self):
         ledger = ledger_pb2_grpc.LedgerStub(self.gateway.channel)
         self.assertRefused("UNIMPLEMENTED", ledger.GetStock, ledger_pb2.GetStockRequest(), "Ledger/GetStock: this is holdfast-gateway")

@@ -175,8 +175,9 @@ struct rpc_server_config {
      * names the option that sets the list, for use in error messages. */
     const char *host_names;
     const char *host_names_option;
-    /* Text appended to the "unknown method" error, to identify this server and suggest where else
-     * the method may be. It must outlive the server. May be NULL. */
+    /* Text appended to the "unknown method" error for a service that this server lacks, to identify
+     * this server and suggest where else the method may be. It must outlive the server. May be
+     * NULL. */
     const char *unknown_method_hint;
     /* The value of the RPC_SERVER_MARK header in every error response, which lets clients
      * distinguish this server's errors from a proxy's. It must be printable ASCII, and is copied.

@@ -81,7 +81,8 @@ static void failures_have_the_status_of_shops(void **state)
         {"GET /thing", "", "", "404 Not Found",
          "{\"code\":\"unimplemented\",\"message\":\"unknown method /thing\"}\n"},
         {"GET /things//parts", "", "", "404 Not Found",
-         "{\"code\":\"unimplemented\",\"message\":\"unknown method /things//parts\"}\n"},
+         "{\"code\":\"unimplemented\",\"message\":\"unknown method /things//parts: the path has "
+         "two slashes in a row. Check whether the base URL ends with a slash\"}\n"},
     };
     for (size_t i = 0; i < sizeof talks / sizeof talks[0]; i++) {
         assert_talk(&talks[i]);
