@@ -216,6 +216,8 @@ void tabulate_stock(struct table *table, const hf_v1_stock *stock)
 
 const char *const failed_line_headings[] = {"SKU",        ">WAREHOUSE", ">REQUESTED",
                                             ">AVAILABLE", "REASON",     NULL};
+const char *const conflicting_line_headings[] = {"SKU",       ">WAREHOUSE", ">REQUESTED",
+                                                 ">IN ORDER", "REASON",     NULL};
 
 void tabulate_failed_line(struct table *table, const hf_v1_failed_line *line)
 {

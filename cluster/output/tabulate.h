@@ -18,6 +18,8 @@ extern const char *const placed_line_headings[];
 extern const char *const backordered_line_headings[];
 void tabulate_line(struct table *table, const hf_v1_line *line);
 extern const char *const failed_line_headings[];
+/* For ORDER_CONFLICT, a failed line's `available` is the quantity that the order has. */
+extern const char *const conflicting_line_headings[];
 void tabulate_failed_line(struct table *table, const hf_v1_failed_line *line);
 extern const char *const order_line_headings[];
 void tabulate_order_line(struct table *table, const hf_v1_order_line *line);

@@ -71,6 +71,14 @@ class Orders(ClusterCase):
         self.assertEqual((order["state"], order["lines"][0]["open"]), ("ACTIVE", 3))
         self.assertEqual([row["op"] for row in self.json_lines("stock", "history", "cli-back")], ["SET", "RESERVE", "DEDUCT", "RETURN", "RETURN", "RESERVE"])
 
+    def test_a_conflict_shows_what_the_order_has(self):
+        self.holdfast("stock", "set", "cli-conflict", "10")
+        self.holdfast("order", "reserve", "cli-conflict-1", "cli-conflict=2")
+        conflict = self.holdfast("order", "reserve", "cli-conflict-1", "cli-conflict=3", status=REFUSED)
+        self.assertRegex(conflict.stdout, r"REQUESTED +IN ORDER +REASON\ncli-conflict +1 +3 +2 +ORDER_CONFLICT")
+        short = self.holdfast("order", "reserve", "cli-conflict-2", "cli-conflict=9", status=REFUSED)
+        self.assertRegex(short.stdout, r"REQUESTED +AVAILABLE +REASON\ncli-conflict +1 +9 +8 +INSUFFICIENT_STOCK")
+
     def test_an_order_of_which_a_part_was_sold(self):
         """Its state is what became of it, in JSON and in tables; a verdict may be about what was done last."""
         self.holdfast("stock", "set", "cli-part", "10")

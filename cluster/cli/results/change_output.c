@@ -66,7 +66,8 @@ static void print_failed_lines(const hf_v1_command_result *result)
     if (result->failed_lines_count == 0) {
         return;
     }
-    table_begin(&table, stdout, failed_line_headings);
+    bool is_conflict = result->verdict == HF_ORDER_CONFLICT;
+    table_begin(&table, stdout, is_conflict ? conflicting_line_headings : failed_line_headings);
     for (size_t i = 0; i < result->failed_lines_count; i++) {
         const hf_v1_failed_line *line = result->failed_lines[i];
         tabulate_failed_line(&table, line);
