@@ -352,7 +352,6 @@ static void run_processes(struct playground *playground, const struct programs *
         run_until_stopped(playground);
     }
     playground_stop_all(&playground->processes);
-    playground_detach_free(&playground->detach);
     for (int i = 0; i < playground->processes.count; i++) {
         playground_process_free(playground->processes.all[i]);
     }
@@ -408,6 +407,8 @@ static void run(struct playground *playground, const char *given_directory,
         cli_fail(playground->cli, EXIT_CODE_USAGE, "%s", error.text);
     }
     playground_directory_close(&playground->directory);
+    /* A script may start the next playground as soon as the pid file is gone. */
+    playground_detach_free(&playground->detach);
 }
 
 static struct playground playground;

@@ -9,12 +9,15 @@
 #include "playground_directory.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #define LAYOUT_FORMAT "nodes %d port %d\n"
 
@@ -69,18 +72,31 @@ static bool read_layout(const struct playground_directory *directory, const char
     return true;
 }
 
+/* The lock only identifies a running playground; each node locks its own data. A file system that
+ * cannot lock a directory is therefore accepted. */
+static bool lock(struct playground_directory *directory, struct error *error)
+{
+    directory->lock = open(directory->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return flock(directory->lock, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK ||
+           error_set(error,
+                     "a playground is already running in %s. Use it, or stop it first: press "
+                     "Ctrl-C in its terminal, or if it is detached, kill the process in "
+                     "playground.pid",
+                     directory->path);
+}
+
 bool playground_directory_open(struct playground_directory *directory, const char *given,
                                struct playground_layout *layout, struct error *error)
 {
     char path[PATH_MAX];
-    *directory = (struct playground_directory){0};
+    *directory = (struct playground_directory){.lock = -1};
     if (given == NULL) {
         return make_temporary(directory, error);
     }
     if ((mkdir(given, 0700) != 0 && errno != EEXIST) || realpath(given, directory->path) == NULL) {
         return error_set(error, "--dir: cannot create %s: %s", given, strerror(errno));
     }
-    if (!layout_path(directory, path, sizeof path, error)) {
+    if (!lock(directory, error) || !layout_path(directory, path, sizeof path, error)) {
         return false;
     }
     FILE *file = fopen(path, "re");
@@ -125,6 +141,9 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
  * does not follow symbolic links. 16 is the number of directories that nftw may keep open. */
 void playground_directory_close(const struct playground_directory *directory)
 {
+    if (directory->lock >= 0) {
+        close(directory->lock);
+    }
     if (directory->is_temporary &&
         nftw(directory->path, remove_entry, 16, FTW_DEPTH | FTW_PHYS) != 0) {
         fprintf(stderr, "holdfast playground: cannot remove %s: %s\n", directory->path,

@@ -28,11 +28,13 @@ struct playground_directory {
     char path[PATH_MAX]; /* "" if no directory is open */
     bool is_new;         /* true if the directory had no recorded layout */
     bool is_temporary;   /* true if there was no --dir; the directory is removed on exit */
+    int lock;            /* the descriptor that holds the lock on --dir, or -1 */
 };
 
 /* Creates or reuses the directory `given`, or creates a temporary directory if `given` is NULL. On
  * entry, `layout` holds the values from the command line. If the directory has a recorded layout,
- * those values must agree with it. The recorded layout is then copied into `layout`. */
+ * those values must agree with it. The recorded layout is then copied into `layout`. Fails if
+ * another playground is running in the directory. */
 bool playground_directory_open(struct playground_directory *directory, const char *given,
                                struct playground_layout *layout, struct error *error);
 
@@ -41,7 +43,7 @@ bool playground_directory_open(struct playground_directory *directory, const cha
 bool playground_directory_save_layout(const struct playground_directory *directory,
                                       const struct playground_layout *layout, struct error *error);
 
-/* Removes the directory if it is temporary. Reports a failure on stderr. */
+/* Unlocks the directory, and removes it if it is temporary. Reports a failure on stderr. */
 void playground_directory_close(const struct playground_directory *directory);
 
 #endif

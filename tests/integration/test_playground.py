@@ -202,7 +202,9 @@ class Playground(CommandCase):
 
             # A second one fails with the usual status, and leaves the pid file of the first.
             second = self.run_holdfast("playground", "--dir", directory, "--detach", status=USAGE)
-            self.assertIn(f"cannot use port {base}", second.stderr)
+            self.assertIn(f"a playground is already running in {directory}", second.stderr)
+            elsewhere = self.run_holdfast("playground", "--dir", WORK.new("playground-data"), "--port", base, status=USAGE)
+            self.assertIn(f"cannot use port {base}", elsewhere.stderr)
             os.kill(int((directory / "node-2.pid").read_text()), signal.SIGKILL)
             wait_until(lambda: "node 2 was killed" in (directory / "playground.log").read_text(), "the log lacks the node's death")
             stop()
