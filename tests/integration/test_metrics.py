@@ -149,9 +149,9 @@ class Shipped(harness.TestCase):
         self.assertEqual(status, 0, output)
 
     def test_the_manual_has_advice_for_every_alert(self):
-        alerts = re.findall(r"- alert: (\w+)", (MONITORING / "holdfast.rules.yml").read_text())
-        advised = re.findall(r"(?m)^\| (Holdfast\w+) \|", manual_section("operating/monitoring.md", "Alerts"))
-        self.assertEqual(advised, alerts)
+        alerts = re.findall(r"(?s)- alert: (\w+).*?severity: (\w+)", (MONITORING / "holdfast.rules.yml").read_text())
+        rows = re.findall(r"(?m)^\| (\*\*)?(Holdfast\w+)\** \|", (SOURCES / "docs/operating/monitoring.md").read_text())
+        self.assertCountEqual([(name, "critical" if bold else "warning") for bold, name in rows], alerts)
 
 
 class Alerts(harness.TestCase):
