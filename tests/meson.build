@@ -11,7 +11,8 @@ asan_options = 'halt_on_error=1:malloc_context_size=8:quarantine_size_mb=64'
 sanitized = get_option('b_sanitize') != 'none' or get_option('b_coverage')
 add_test_setup('patient', is_default: true, timeout_multiplier: sanitized ? 25 : 10,
   # The invalid endpoint keeps every test away from Amazon S3; see integration/harness.py.
-  env: {'AWS_ENDPOINT_URL': 'none-in-tests', 'AWS_ENDPOINT_URL_S3': '', 'ASAN_OPTIONS': asan_options, 'TSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'threads/suppressions.txt'})
+  env: {'AWS_ENDPOINT_URL': 'none-in-tests', 'AWS_ENDPOINT_URL_S3': '', 'ASAN_OPTIONS': asan_options,
+        'UBSAN_OPTIONS': 'halt_on_error=1:print_stacktrace=1', 'TSAN_OPTIONS': 'suppressions=' + meson.current_source_dir() / 'threads/suppressions.txt'})
 
 # Sanitizers look at what our own code does with its memory. These are not run again with them: their time goes elsewhere, and others run the same
 # code. docs/internals/testing.md, Sanitizers, says which.
@@ -38,6 +39,11 @@ foreach name : sanitizers_suffice
   assert(name not in not_sanitized, name + ' would not run at all')
 endforeach
 left_to_sanitizers = sanitized ? [] : sanitizers_suffice
+
+# UBSan only prints what it finds, unless UBSAN_OPTIONS makes it stop the program.
+if get_option('b_sanitize').contains('undefined')
+  test('ubsan-halts', executable('signed_overflow', 'signed_overflow.c'), should_fail: true, suite: ['base', 'asan'])
+endif
 
 subdir('lib')
 # Tests mirror sources: tests/unit/<folder>. sim: whole clusters in one process. integration: real processes. link: the directions of dependencies.
