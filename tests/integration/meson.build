@@ -57,17 +57,20 @@ gate_programs = [
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
-  'access': ['EachMethod', 'Changes'],
+  'access': ['EachMethod', 'Changes', 'ByCertificate.test_only_a_node_may_vouch'],
   'archive': ['Survival.test_a_base_backup_and_the_log_after_it_restore'],
   'archive_safety': ['Copies.test_damage_that_an_earlier_release_has_archived', 'Histories.test_an_ordinary_recovery_stays_the_default'],
-  'backup': ['WhileOrdersGoOn.test_digest_index_and_requests', 'Formats'],
+  'backup': ['WhileOrdersGoOn.test_digest_index_and_requests', 'Formats', 'Refusals.test_a_damaged_or_cut_backup'],
   'buckets': ['Services', 'Retries.test_a_check_outlasts_throttling', 'Rotation'],
+  'disk_faults': ['Fails.test_a_write_of_a_followers_log'],
   'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
   'last_unit': ['LastUnit.test_orders_of_two_skus'],
   'log_loss': ['LogLoss.test_zeros_from_a_batch_boundary'],
+  'node_identity': ['Members.test_a_client_with_both_usages_is_refused_on_the_peer_port'],
   'playground': ['Playground.test_listen'],
   'possible_loss': ['VotedOnACopy.test_a_crashed_node_logs_the_orders_that_it_discards'],
   'power_cut': ['PowerCut.test_once_at_all_nodes'],
+  'reads': ['LostMajority'],
   'recovery_advice': ['TwoReverted.test_the_intact_node_was_killed'],
   'released_data': ['ReleasedDataOfPrevious'],
   'released_upgrade': ['FromPreviousRelease.test_there_and_back_under_load'],
@@ -250,6 +253,9 @@ foreach each : [
       priority: each[2] > 0 ? 0 : -1)
   endforeach
 endforeach
+
+test('syncs', python, args: files('test_syncs.py'), suite: 'integration', env: gate_environment,
+  depends: [holdfastd, holdfast, disk_faults, integration_stubs], timeout: 120)
 
 # Real peers, for a second each. Sanitizers would see nothing that other tests do not.
 if not sanitized

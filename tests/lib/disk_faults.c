@@ -5,14 +5,16 @@
  * DISK_FAULTS names the control file, which is read anew when it has been replaced; without the
  * file, or with an empty one, nothing fails. A line is
  *
- *   CALL TEXT FAULT
+ *   CALL TEXT FAULT [NTH]
  *
  *   CALL   write (write, pwrite), sync (fsync, fdatasync, sync_file_range), allocate (fallocate),
  *          read (read, pread), name (rename, link, unlink), or free or used (statvfs)
- *   TEXT   stands in the file's path
+ *   TEXT   stands in the file's path; with a final $, at its end
  *   FAULT  EIO, ENOSPC or EROFS: the call fails without doing anything; or a number: it is made
  *          after so many milliseconds; of free or used: so many bytes are free or used; or LIE:
  *          a sync that says yes and does nothing
+ *   NTH    only the NTH matching call (from 1) gets the fault. Its path is then written to the
+ *          file whose name is that of the control file plus ".hit"
  *
  * and the first line that fits counts. A sync that fails has not synced; what was written to the
  * page cache is there still, as on Linux, where a second sync would say that all is well.
@@ -62,6 +64,9 @@ struct rule {
     int code;    /* 0: none */
     long number; /* 0: none */
     bool lies;
+    bool is_suffix; /* `text` must end the path */
+    long nth;       /* 0: every call */
+    long matches;
 };
 
 static struct {
@@ -85,7 +90,7 @@ static bool parse_rule(char *line, struct rule *rule)
     char *rest = line;
     const char *call = strsep(&rest, " ");
     const char *text = strsep(&rest, " ");
-    const char *fault = rest;
+    const char *fault = strsep(&rest, " ");
     if (fault == NULL || strlen(text) >= sizeof rule->text) {
         return false;
     }
@@ -96,7 +101,18 @@ static bool parse_rule(char *line, struct rule *rule)
         }
     }
     strcpy(rule->text, text);
+    size_t text_len = strlen(text);
+    if (text_len > 0 && text[text_len - 1] == '$') {
+        rule->text[text_len - 1] = '\0';
+        rule->is_suffix = true;
+    }
     char *end;
+    if (rest != NULL) {
+        rule->nth = strtol(rest, &end, 10);
+        if (rule->nth <= 0 || *end != '\0') {
+            return false;
+        }
+    }
     rule->number = strtol(fault, &end, 10);
     rule->lies = rule->call == CALL_SYNC && strcmp(fault, "LIE") == 0;
     if (end == fault) {
@@ -154,6 +170,34 @@ static void look_for_rules(void)
     }
 }
 
+static void record_hit(const char *path)
+{
+    char name[PATH_MAX];
+    snprintf(name, sizeof name, "%s.hit", getenv("DISK_FAULTS"));
+    int fd =
+        (int)syscall(SYS_openat, AT_FDCWD, name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    if (fd < 0 || syscall(SYS_write, fd, path, strlen(path)) < 0) {
+        give_up("cannot write the .hit file");
+    }
+    (void)syscall(SYS_close, fd);
+}
+
+/* Counts the call, so it must be evaluated only once for each. */
+static bool applies(struct rule *rule, const char *path)
+{
+    size_t path_len = strlen(path);
+    size_t text_len = strlen(rule->text);
+    size_t from = rule->is_suffix && path_len > text_len ? path_len - text_len : 0;
+    if (strstr(path + from, rule->text) == NULL) {
+        return false;
+    }
+    if (rule->nth != 0 && ++rule->matches == rule->nth) {
+        record_hit(path);
+        return true;
+    }
+    return rule->nth == 0;
+}
+
 /* The path is asked for only where a rule for the call exists. */
 static bool find_rule(enum call call, int fd, const char *path, struct rule *found)
 {
@@ -167,7 +211,7 @@ static bool find_rule(enum call call, int fd, const char *path, struct rule *fou
     pthread_mutex_lock(&faults.mutex);
     look_for_rules();
     for (size_t i = 0; i < faults.count && !is_found; i++) {
-        const struct rule *rule = &faults.rules[i];
+        struct rule *rule = &faults.rules[i];
         if (rule->call != call) {
             continue;
         }
@@ -178,7 +222,7 @@ static bool find_rule(enum call call, int fd, const char *path, struct rule *fou
             target[len > 0 ? len : 0] = '\0';
             path = target;
         }
-        is_found = strstr(path, rule->text) != NULL;
+        is_found = applies(rule, path);
         *found = *rule;
     }
     pthread_mutex_unlock(&faults.mutex);
@@ -187,32 +231,37 @@ static bool find_rule(enum call call, int fd, const char *path, struct rule *fou
     return is_found;
 }
 
-/* Must this call fail, on the path, or on the descriptor where that is NULL? Sets errno. A delay is
- * spent here. */
+/* Spends the rule's delay. Returns true, and sets errno, if the call must fail. */
+static bool inject(const struct rule *rule)
+{
+    if (rule->number > 0) {
+        struct timespec delay = {rule->number / 1000, rule->number % 1000 * 1000000};
+        nanosleep(&delay, NULL);
+    }
+    if (rule->code != 0) {
+        errno = rule->code;
+    }
+    return rule->code != 0;
+}
+
+/* Must this call fail, on the path, or on the descriptor where that is NULL? */
 static bool fails(enum call call, int fd, const char *path)
 {
     struct rule rule;
-    if (!find_rule(call, fd, path, &rule)) {
-        return false;
-    }
-    if (rule.number > 0) {
-        struct timespec delay = {rule.number / 1000, rule.number % 1000 * 1000000};
-        nanosleep(&delay, NULL);
-    }
-    if (rule.code != 0) {
-        errno = rule.code;
-    }
-    return rule.code != 0;
+    return find_rule(call, fd, path, &rule) && inject(&rule);
 }
 
 /* What a sync gives without being made: -1, or 0 of a lie; 1: it must be made. */
 static int sync_fate(int fd)
 {
     struct rule rule;
-    if (find_rule(CALL_SYNC, fd, NULL, &rule) && rule.lies) {
+    if (!find_rule(CALL_SYNC, fd, NULL, &rule)) {
+        return 1;
+    }
+    if (rule.lies) {
         return 0;
     }
-    return fails(CALL_SYNC, fd, NULL) ? -1 : 1;
+    return inject(&rule) ? -1 : 1;
 }
 
 /* ---- the calls ---- */

@@ -89,6 +89,12 @@ foreach name, arguments : sanitized ? {} : sim_runs
     suite: ['sim', 'seeds'], protocol: 'exitcode', timeout: 600, env: ['MALLOC_PERTURB_=0'])
 endforeach
 
+# A node whose state is damaged must keep voting.
+if not sanitized
+  test('sim_damaged_voter', sim, args: ['--seed', '880027', '--seeds', '1', '--climate', 'damage'], suite: ['sim', 'seeds'],
+    protocol: 'exitcode', timeout: 600, env: ['MALLOC_PERTURB_=0'])
+endif
+
 # The same with bugs that can be chosen at run time.
 sim_planted = executable('sim-planted', sim_main, c_args: '-DHOLDFAST_PLANT_BUGS', link_whole: planted_lib, dependencies: sim_dep)
 

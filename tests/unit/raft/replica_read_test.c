@@ -96,6 +96,20 @@ static void a_majority_confirms(void **state)
     fixture_free(fixture);
 }
 
+static void half_of_the_voters_do_not_confirm(void **state)
+{
+    (void)state;
+    struct fixture *fixture = fixture_new();
+    fixture_start_leader(fixture, 4, 1);
+    uint64_t round = join(fixture);
+    turn(fixture);
+    agree(fixture, 2, asked(fixture, 2));
+    assert_int_equal(fixture->reads_ended_count, 0);
+    agree(fixture, 3, asked(fixture, 3));
+    assert_ended(fixture, 1, round, commit_index(fixture));
+    fixture_free(fixture);
+}
+
 static void a_lone_voter_confirms_at_once(void **state)
 {
     (void)state;
@@ -646,6 +660,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_majority_confirms),
+        cmocka_unit_test(half_of_the_voters_do_not_confirm),
         cmocka_unit_test(a_lone_voter_confirms_at_once),
         cmocka_unit_test(a_read_joins_only_a_round_that_has_not_been_sent),
         cmocka_unit_test(only_our_own_term_is_a_yes),

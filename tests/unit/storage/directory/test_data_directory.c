@@ -307,6 +307,23 @@ static void test_kill_at_every_step_then_power_cut(void **state)
     }
 }
 
+/* A directory with a log but no manifest is refused. A file system may store new names in any
+ * order, so the manifest's must be durable before the log's directory is created. */
+static void test_the_manifest_is_durable_before_the_log_exists(void **state)
+{
+    (void)state;
+    struct sim_disk *disk = sim_disk_new(1);
+    struct file_system files = sim_disk_files(disk);
+    struct data_directory_options options = directory_options(&files);
+    struct error error = {0};
+    sim_disk_fail(disk, SIM_MAKE_DIRECTORY, 2, EIO);
+    assert_null(data_directory_open(&options, &error));
+    assert_non_null(strstr(error.text, "/data/log"));
+    sim_disk_crash(disk, SIM_LOSE_ALL);
+    assert_true(sim_disk_exists(disk, MANIFEST));
+    sim_disk_free(disk);
+}
+
 /* ---- on real files ---- */
 
 static char *temporary_directory(char *template)
@@ -412,6 +429,7 @@ int main(void)
         cmocka_unit_test(test_failures_are_final),
         cmocka_unit_test(test_power_cut_at_every_step),
         cmocka_unit_test(test_kill_at_every_step_then_power_cut),
+        cmocka_unit_test(test_the_manifest_is_durable_before_the_log_exists),
         cmocka_unit_test(test_another_process_holds_it),
         cmocka_unit_test(test_read_only_directory),
         cmocka_unit_test(test_not_a_directory),
