@@ -11,11 +11,15 @@ import tempfile
 import unittest
 
 SOURCES = pathlib.Path(__file__).resolve().parents[2]
-PROJECT = """project('small')
+PROJECT = """project('small', 'c')
+executable('small', 'small.c')
 test('quick', find_program('true'), suite: 'ledger')
+test('other', find_program('true'), suite: 'ledger')
 test('slow', find_program('true'), suite: ['chaos', 'full'])
 """
 OPTIONS = "option('raft_prefix', type: 'string')\noption('tests', type: 'boolean')\n"
+SETPRIV = (shutil.which("setpriv"), "--bounding-set=-dac_override", "--inh-caps=-dac_override")
+OBEY_FILE_MODES = SETPRIV if os.geteuid() == 0 else ()
 # A system on which nothing is installed. Its sources have every package except those in $UNAVAILABLE.
 FAKES = {
     "dpkg-query": "exit 1",
@@ -26,6 +30,10 @@ FAKES = {
         case " $UNAVAILABLE " in *" $name "*) ;; *) echo " $name | 0.22.1-1 | mirror Packages" ;; esac
     done""",
 }
+# One package that each level adds.
+QUICK = {"libcmocka-dev"}
+GATE = QUICK | {"chromium"}
+FULL = GATE | {"postgresql"}
 
 
 class DevCase(unittest.TestCase):
@@ -34,36 +42,62 @@ class DevCase(unittest.TestCase):
         shutil.copy(SOURCES / "dev", self.directory)
         (self.directory / "meson.build").write_text(PROJECT)
         (self.directory / "meson_options.txt").write_text(OPTIONS)
+        (self.directory / "small.c").write_text("int main(void) { return 0; }\n")
         (self.directory / ".git").mkdir()
+        self.write_script("tests/quick.txt", "quick")
+        self.write_script("tools/testing/run.py", "import sys; print('runner', sys.argv[1:])")
         self.write_script("packaging/libraft", '[ -z "$NO_DEBIAN_ARCHIVE" ]')
         for name, text in FAKES.items():
             self.write_script(f"bin/{name}", text)
 
     def write_script(self, name, text):
         path = self.directory / name
-        path.parent.mkdir(exist_ok=True)
+        path.parent.mkdir(parents=True, exist_ok=True)
         path.write_text(f"#!/bin/sh\n{text}\n")
         path.chmod(0o755)
+
+    def install_all_except(self, *packages):
+        cases = "".join(f"{name}) ;; " for name in packages)
+        script = f'shift 3; for name; do case $name in {cases}*) echo "<$name installed>" ;; esac; done'
+        self.write_script("bin/dpkg-query", script)
 
     def dev(self, arguments, status=0, **variables):
         """Returns the output, and the packages that were installed."""
         installed = self.directory / "installed"
         installed.write_text("")
         environment = {"PATH": f"{self.directory / 'bin'}:{os.environ['PATH']}"} | variables
-        command = [self.directory / "dev", *arguments.split()]
+        command = [*OBEY_FILE_MODES, self.directory / "dev", *arguments.split()]
         done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, status, done)
         return done.stdout + done.stderr, set(installed.read_text().split())
 
 
+class Levels(DevCase):
+    def test_each_installs_only_its_packages(self):
+        for option, packages in ((), QUICK), (("--gate",), GATE), (("--full",), FULL):
+            with self.subTest(option):
+                output, installed = self.dev(" ".join(("test", *option)))
+                self.assertIn(f"runner {list(option)}", output)
+                self.assertEqual(installed & FULL, packages)
+
+    def test_the_quick_suite_installs_what_meson_probes_for_the_gate(self):
+        probed = {"g++", "libcmocka-dev", "libmicrohttpd-dev", "protobuf-compiler-grpc"}
+        self.assertLessEqual(probed, self.dev("test")[1])
+        self.assertNotIn("configuring", self.dev("test --gate")[0])
+
+    def test_the_tests_are_linked_with_mold(self):
+        self.dev("test")
+        self.assertIn("-fuse-ld=mold", (self.directory / "build/build.ninja").read_text())
+
+
 class NamedTests(DevCase):
-    def test_only_a_test_of_the_full_suite_installs_its_packages(self):
-        for arguments, is_full in (("quick", False), ("slow", True), ("quick slow", True), ("--suite chaos", True)):
+    def test_a_test_installs_the_packages_of_its_level(self):
+        levels = {"quick": QUICK, "quick other": GATE, "slow": FULL, "quick slow": FULL, "--suite chaos": FULL}
+        for arguments, packages in levels.items():
             with self.subTest(arguments):
                 output, installed = self.dev(f"test {arguments}")
                 self.assertRegex(output, r"Ok: +[12]")
-                self.assertIn("libcmocka-dev", installed)
-                self.assertEqual("postgresql" in installed, is_full)
+                self.assertEqual(installed & FULL, packages)
 
     def test_a_listing_or_a_wrong_name_does_not(self):
         for arguments, status, expected in (("--list", 0, "slow"), ("quik", 1, "no test named quik")):
@@ -104,17 +138,78 @@ class Systems(DevCase):
         self.assertEqual(self.dev("deps", UNAVAILABLE="libllhttp-dev libraft-dev")[1] & alternatives, {"node-llhttp"})
 
     def test_a_complete_system_needs_no_root(self):
-        self.write_script("bin/dpkg-query", "echo installed")
+        self.install_all_except()
         self.write_script("bin/apt-get", "exit 100")
         self.dev("deps", UNAVAILABLE="libraft-dev")
 
     def test_no_clone(self):
         (self.directory / ".git").rmdir()
-        for command in ("test", "test --full", "test quick", "check", "lint", "release"):
+        for command in ("test --gate", "test --full", "check", "lint", "release"):
             output, installed = self.dev(command, 1)
             self.assertIn("requires a Git clone", output)
             self.assertEqual(installed, set())
+        self.assertIn("requires a Git clone", self.dev("test other", 1)[0])
         self.assertIn("gcc", self.dev("deps")[1])
+        self.assertIn("runner []", self.dev("test")[0])
+        self.assertRegex(self.dev("test quick")[0], r"Ok: +1")
+
+    def test_a_user_installs_through_sudo(self):
+        self.write_script("bin/id", "echo 1000")
+        self.write_script("bin/sudo", 'echo sudo >>installed; exec "$@"')
+        self.assertLessEqual({"sudo", "gcc"}, self.dev("deps")[1])
+
+    def test_without_sudo_it_names_the_missing_packages(self):
+        self.write_script("bin/id", "echo 1000")
+        self.write_script("bin/sudo", "exit 127")
+        self.install_all_except("meson", "libllhttp-dev", "node-llhttp", "libraft-dev", "postgresql")
+        # If apt has no lists, it cannot know which packages provide llhttp and libraft.
+        for unavailable, expected in (("", "meson libllhttp-dev libraft-dev"), ("gcc", "meson")):
+            output, installed = self.dev("demo", 1, UNAVAILABLE=unavailable)
+            self.assertTrue(output.endswith(f"apt-get install --no-install-recommends {expected}\n"), output)
+            self.assertEqual(installed, set())
+
+    def test_a_build_directory_of_another_user(self):
+        build = self.directory / "build"
+        build.mkdir()
+        (build / "build.ninja").touch()
+        for path in (build / "build.ninja", build):
+            path.chmod(0o555)
+            for command in ("build", "demo", "test", "clean"):
+                output, installed = self.dev(command, 1)
+                self.assertRegex(output, rf"\A\./dev: \S*{path.name} is not writable.* chown -R .*\n\Z")
+                self.assertEqual(installed, set())
+        self.dev("help")
+
+    def test_a_path_with_a_space(self):
+        for command in ("test", "test --gate", "check", "chaos"):
+            output, installed = self.dev(command, 1, HOLDFAST_BUILD="my build")
+            self.assertIn("my build', because LD_PRELOAD splits", output)
+            self.assertEqual(installed, set())
+
+
+class Ci(DevCase):
+    def run_ci(self, quick, gate):
+        """Returns the exit status and the last line, given what ./dev does in each step."""
+        (self.directory / ".ci").mkdir(exist_ok=True)
+        shutil.copy(SOURCES / ".ci/run", self.directory / ".ci")
+        steps = f'case "$CI $*" in "true test") {quick} ;; "true test --gate") {gate} ;; *) exit 9 ;; esac'
+        self.write_script("dev", steps)
+        done = subprocess.run([self.directory / ".ci/run"], capture_output=True, text=True, check=False)
+        return done.returncode, done.stdout.splitlines()[-1]
+
+    def test_the_last_line_counts_both_steps(self):
+        passes, fails = "echo '1 passed, 5 failed'; echo '20 passed, 0 failed'", "echo '300 passed, 2 failed'; exit 1"
+        self.assertEqual(self.run_ci(passes, passes), (0, "40 passed, 0 failed"))
+        self.assertEqual(self.run_ci(fails, passes), (1, "320 passed, 2 failed"))
+        self.assertEqual(self.run_ci(passes, fails), (1, "320 passed, 2 failed"))
+        skips = "echo '3 passed, 0 failed, 4 skipped'"
+        self.assertEqual(self.run_ci(skips, skips), (0, "6 passed, 0 failed, 8 skipped"))
+
+    def test_a_step_that_ends_early_counts_as_a_failure(self):
+        passes = "echo '20 passed, 0 failed'"
+        self.assertEqual(self.run_ci("exit 1", passes), (1, "20 passed, 1 failed"))
+        self.assertEqual(self.run_ci(passes, "true"), (1, "20 passed, 1 failed"))
+        self.assertEqual(self.run_ci(passes, f"{passes}; exit 1"), (1, "40 passed, 1 failed"))
 
 
 if __name__ == "__main__":

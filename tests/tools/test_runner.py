@@ -44,6 +44,15 @@ class Plan(unittest.TestCase):
         with self.assertRaisesRegex(plan.PlanError, "storage_id_filter"):
             plan.part("tsan", [])
 
+    def test_the_quick_suite_is_a_listed_part_of_the_gate(self):
+        lines = (SOURCES / plan.QUICK_TESTS).read_text().splitlines()
+        listed = [sample(line) for line in lines if not line.startswith("#")]
+        self.assertEqual(plan.quick([*listed, sample("not listed")]), listed)
+        with self.assertRaisesRegex(plan.PlanError, f"do not exist: {listed[0].name}$"):
+            plan.quick(listed[1:])
+        with self.assertRaisesRegex(plan.PlanError, f"not in the gate: {listed[0].name}$"):
+            plan.quick([sample(listed[0].name, "full"), *listed[1:]])
+
     def test_the_nightly_workflow_and_the_manual_list_every_part(self):
         workflow = (SOURCES / ".github/workflows/tests.yml").read_text()
         self.assertCountEqual(re.findall(r"^ +- ([a-z-]+)$", workflow, re.MULTILINE), plan.PARTS)

@@ -1,4 +1,4 @@
-"""Selects the tests of the gate and of each part of the full suite, by their Meson suites."""
+"""Selects the tests of the quick suite, of the gate and of each part of the full suite."""
 
 import json
 import os
@@ -6,7 +6,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-THREAD_TESTS = Path(__file__).resolve().parents[2] / "tests/threads/tests.txt"
+SOURCES = Path(__file__).resolve().parents[2]
+QUICK_TESTS = "tests/quick.txt"
+THREAD_TESTS = "tests/threads/tests.txt"
 
 
 class PlanError(Exception):
@@ -90,18 +92,26 @@ def gate(plain: Sequence[Test], sanitized: Sequence[Test]) -> tuple[list[Test], 
     return [test for test in plain if "full" not in test.suites and test.name not in names], under_asan
 
 
-def thread_tests(tests: Sequence[Test]) -> list[Test]:
-    names = {line for line in THREAD_TESTS.read_text().splitlines() if line and not line.startswith("#")}
+def listed_in(file: str, tests: Sequence[Test]) -> list[Test]:
+    names = {line for line in (SOURCES / file).read_text().splitlines() if line and not line.startswith("#")}
     if unknown := names - {test.name for test in tests}:
-        raise PlanError(f"tests/threads/tests.txt lists tests that do not exist: {', '.join(sorted(unknown))}")
+        raise PlanError(f"{file} lists tests that do not exist: {', '.join(sorted(unknown))}")
     return [test for test in tests if test.name in names]
+
+
+def quick(plain: Sequence[Test]) -> list[Test]:
+    """Returns the tests of the quick suite, which must all be in the gate."""
+    tests = listed_in(QUICK_TESTS, plain)
+    if outside := [test.name for test in tests if "full" in test.suites]:
+        raise PlanError(f"{QUICK_TESTS} lists tests that are not in the gate: {', '.join(outside)}")
+    return tests
 
 
 def part(name: str, tests: Sequence[Test]) -> list[Test]:
     """Returns the tests of one part, given all tests of its build."""
     build = PARTS[name].build
     if build == TSAN:
-        return thread_tests(tests)
+        return listed_in(THREAD_TESTS, tests)
 
     def part_of(test: Test) -> str:
         suites = test.suites | {"*"}

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Runs the gate, or the full suite. Run it as ./dev test; docs/internals/testing.md describes both.
+"""Runs the quick suite, the gate or the full suite. Run it as ./dev test; docs/internals/testing.md describes them.
 
 Everything is installed and compiled before the first test starts. A test that fails does not stop the others. The
 summary names every failure and every skipped case, and ends with "N passed, N failed[, N skipped]". Each test program,
@@ -53,9 +53,23 @@ def run_tests(steps: Steps, name: str, build: Build, tests: Sequence[Test], proc
             steps.run_meson_tests(title, build.directory, ["--num-processes", str(per_core * CORES), *names], launcher)
 
 
-def run_gate(steps: Steps) -> None:
+def use_fixed_cases() -> None:
     for variable in ("HOLDFAST_TEST_SEED", "HOLDFAST_TEST_FULL"):
         os.environ.pop(variable, None)
+
+
+def run_quick(steps: Steps) -> None:
+    use_fixed_cases()
+    if not configure(steps, plan.PLAIN):
+        return
+    tests = plan.quick(plan.PLAIN.tests())
+    if steps.run(build_step(plan.PLAIN, tests)):
+        os.environ["HOLDFAST_PREPARED"] = "1"
+        run_tests(steps, "quick", plan.PLAIN, tests, GATE_PROCESS_TESTS_PER_CORE)
+
+
+def run_gate(steps: Steps) -> None:
+    use_fixed_cases()
     if not (configure(steps, plan.PLAIN) and configure(steps, plan.ASAN)):
         return
     plain, sanitized = plan.gate(plan.PLAIN.tests(), plan.ASAN.tests())
@@ -96,17 +110,21 @@ def run_full(steps: Steps, parts: Sequence[str]) -> None:
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev test", description=__doc__)
-    parser.add_argument("--full", nargs="*", choices=plan.PARTS, metavar="PART", help=", ".join(plan.PARTS))
+    level = parser.add_mutually_exclusive_group()
+    level.add_argument("--gate", action="store_true", help="run the gate instead of the quick suite")
+    level.add_argument("--full", nargs="*", choices=plan.PARTS, metavar="PART", help=", ".join(plan.PARTS))
     arguments = parser.parse_args()
     os.chdir(Path(__file__).resolve().parents[2])
     signal.signal(signal.SIGTERM, lambda number, _: sys.exit(128 + number))
     signal.signal(signal.SIGINT, lambda number, _: sys.exit(128 + number))
     steps = Steps(limit_seconds=float(os.environ.get("HOLDFAST_TEST_SECONDS", "4800")))
     try:
-        if arguments.full is None:
+        if arguments.full is not None:
+            run_full(steps, arguments.full)
+        elif arguments.gate:
             run_gate(steps)
         else:
-            run_full(steps, arguments.full)
+            run_quick(steps)
     except plan.PlanError as error:
         steps.fail(str(error))
     return steps.summarize()
