@@ -1,4 +1,5 @@
-# The gate runs on each push and pull request. The full suite runs nightly, with one job for each part.
+# The quick suite and the gate run on each push and pull request. The full suite runs nightly, with one job for each
+# part, and so do the README's Docker commands.
 name: tests
 
 on:
@@ -39,7 +40,7 @@ jobs:
       - uses: ./.github/actions/caches
         with:
           scope: gate-debian-${{ matrix.debian }}
-      - run: ./dev test
+      - run: .ci/run
 
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -86,3 +87,12 @@ jobs:
         with:
           scope: ${{ matrix.part }}-debian-12
       - run: ./dev test --full ${{ matrix.part }}
+
+  # This job has not run yet.
+  docker:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - run: tests/packages/readme-docker
