@@ -125,6 +125,9 @@ class Restores(WithCluster):
         steps = ("marker", *OPENING, "state", "removal of the marker")
         self.assertEqual(len(self.synced("/data$", self.restore)), len(steps), steps)
 
+    def test_both_slots_of_the_manifest(self):
+        self.assertEqual(self.synced("/manifest.new$", self.restore), ["data/manifest.new"] * 2)
+
     def test_the_state(self):
         """RocksDB also syncs this directory, and ignores some failures. The first and the last sync are the node's."""
         errors = []

@@ -324,6 +324,44 @@ static void test_the_manifest_is_durable_before_the_log_exists(void **state)
     sim_disk_free(disk);
 }
 
+static void test_a_note_survives_a_power_cut(void **state)
+{
+    (void)state;
+    struct sim_disk *disk = sim_disk_new(1);
+    struct file_system files = sim_disk_files(disk);
+    struct data_directory_options options = directory_options(&files);
+    struct data_directory *directory = directory_must_open(&options);
+    struct error error = {0};
+    assert_true(data_directory_store_note(directory, "damage", BYTES_LITERAL("text"), &error));
+    data_directory_close(directory);
+    sim_disk_crash(disk, SIM_LOSE_ALL);
+
+    struct buffer content = {0};
+    bool found = false;
+    directory = directory_must_open(&options);
+    assert_true(data_directory_load_note(directory, "damage", &content, &found, &error));
+    assert_true(found && bytes_equal(buffer_bytes(&content), BYTES_LITERAL("text")));
+    buffer_free(&content);
+    data_directory_close(directory);
+    sim_disk_free(disk);
+}
+
+static void test_a_repair_of_the_manifest_syncs_each_slot(void **state)
+{
+    (void)state;
+    for (uint64_t nth = 1; nth <= 3; nth++) {
+        struct sim_disk *disk = sim_disk_new(1);
+        struct file_system files = sim_disk_files(disk);
+        struct data_directory_options options = directory_options(&files);
+        struct data_directory *directory = directory_must_open(&options);
+        struct error error = {0};
+        sim_disk_fail(disk, SIM_SYNC, nth, EIO);
+        assert_int_equal(data_directory_repair_manifest(directory, 1, &error), nth > 2);
+        data_directory_close(directory);
+        sim_disk_free(disk);
+    }
+}
+
 /* ---- on real files ---- */
 
 static char *temporary_directory(char *template)
@@ -430,6 +468,8 @@ int main(void)
         cmocka_unit_test(test_power_cut_at_every_step),
         cmocka_unit_test(test_kill_at_every_step_then_power_cut),
         cmocka_unit_test(test_the_manifest_is_durable_before_the_log_exists),
+        cmocka_unit_test(test_a_note_survives_a_power_cut),
+        cmocka_unit_test(test_a_repair_of_the_manifest_syncs_each_slot),
         cmocka_unit_test(test_another_process_holds_it),
         cmocka_unit_test(test_read_only_directory),
         cmocka_unit_test(test_not_a_directory),

@@ -178,6 +178,7 @@ static void test_install(void **state)
     data_directory_close(directory);
 
     sim_disk_crash(disk, SIM_LOSE_ALL);
+    assert_false(sim_disk_exists(disk, "/data/state.1"));
     directory = directory_must_open(&options);
     expect_snapshot(directory, 700);
     assert_string_equal(data_directory_state_path(directory), "/data/state.2");

@@ -139,6 +139,20 @@ static void test_a_trim_frees_gently_what_is_gone_for_good(void **state)
     sim_disk_free(disk);
 }
 
+/* A killed process may have removed the segment without syncing the directory. */
+static void test_the_removal_of_a_missing_segment_is_durable(void **state)
+{
+    (void)state;
+    struct file_system files;
+    struct sim_disk *disk = disk_with_segments(1, 3, &files);
+    struct error error;
+    assert_true(files.remove(disk, "/log/0000000000000003.log", &error));
+    assert_true(log_segments_remove(&files, "/log", 3, 3, &error));
+    sim_disk_crash(disk, SIM_LOSE_ALL);
+    expect_segments(&files, 1, 2);
+    sim_disk_free(disk);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -146,6 +160,7 @@ int main(void)
         cmocka_unit_test(test_a_trim_frees_gently_what_is_gone_for_good),
         cmocka_unit_test(test_power_cut_while_removing),
         cmocka_unit_test(test_failures),
+        cmocka_unit_test(test_the_removal_of_a_missing_segment_is_durable),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

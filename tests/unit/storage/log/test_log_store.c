@@ -33,9 +33,11 @@ static void test_cost_of_an_append(void **state)
     (void)state;
     struct fixture *f = fixture_new(1, 1u << 20);
     fixture_open(f, NULL);
+    uint64_t syncs_of_opening = sim_disk_count(f->disk, SIM_SYNC);
     fixture_must_append(f, 1, 1, 1, 100);
     uint64_t writes = sim_disk_count(f->disk, SIM_WRITE);
     uint64_t syncs = sim_disk_count(f->disk, SIM_SYNC);
+    assert_int_equal(syncs, syncs_of_opening + 2);
     for (uint64_t i = 0; i < 50; i++) {
         fixture_must_append(f, 2 + i * 3, 1, 3, 100);
     }
