@@ -123,6 +123,7 @@ ledger_sources = files(
   'queries/change_batch.c',
   'queries/change_search.c',
   'queries/changes.c',
+  'queries/closed_orders.c',
   'queries/count_list.c',
   'queries/history.c',
   'queries/history_sums.c',

@@ -1,19 +1,23 @@
 /*
  * order_list.c - implements ListOrders. Open orders are listed by expiry time, earliest first.
- * Other listings are sorted by order id. Both can be filtered by SKU and warehouse.
+ * Recently closed orders are listed latest first, and other listings are sorted by order id. All
+ * can be filtered by SKU and warehouse.
  *
  * There is no dedicated index, so that Reserve does not pay for faster listings. Open orders are
- * found through their expiry rows, and other listings scan all orders. A listing may thus examine
- * many orders that do not match. To bound the work, one call stops after examining
- * LIMIT_LISTED_LINES order lines, and returns a cursor to continue from.
+ * found through their expiry rows, recently closed ones through their purge rows, and other
+ * listings scan all orders. A listing may thus examine many orders that do not match. To bound the
+ * work, one call stops after examining LIMIT_LISTED_LINES order lines or LIMIT_PAGE_RECORDS purge
+ * rows, and returns a cursor to continue from.
  */
 #include "base/codec.h"
 #include "commands/orders/order.h"
 #include "ledger/lot_queries.h"
+#include "queries/closed_orders.h"
 #include "records/store_access.h"
 
-/* A cursor consists of one of these bytes, followed by the last key that was examined. */
-enum { ORDER_CURSOR = 'o', EXPIRY_CURSOR = 'e' };
+/* A cursor consists of one of these bytes, followed by the last key that was examined, or by a
+ * position of closed_orders.h. */
+enum { ORDER_CURSOR = 'o', EXPIRY_CURSOR = 'e', CLOSED_CURSOR = 'c' };
 
 struct order_list {
     struct ledger *ledger;
@@ -23,6 +27,7 @@ struct order_list {
     struct buffer *next_cursor; /* the cursor to resume from, or empty at the end */
     uint32_t lines;             /* orders and order lines examined */
     bool ended;                 /* the visitor stopped the listing */
+    bool is_out_of_rows;        /* the limit on purge rows stopped it */
     bool failed;
     struct error *error;
 };
@@ -76,6 +81,26 @@ static bool examine_order(struct order_list *list, uint8_t list_type, struct byt
     return list->lines < LIMIT_LISTED_LINES;
 }
 
+/* Like examine_order, for the order that an expiry or purge row names. */
+static bool examine_order_of_row(struct order_list *list, uint8_t list_type, struct bytes row,
+                                 struct bytes order_id)
+{
+    struct ledger_key key;
+    struct bytes value;
+    bool found = false;
+    if (!ledger_load(list->ledger, ledger_key_order(&key, order_id), &value, &found, list->error)) {
+        list->failed = true;
+        return false;
+    }
+    if (!found) {
+        list->failed = true;
+        return ledger_contradiction(list->error, list_type == EXPIRY_CURSOR
+                                                     ? "an expiry row refers to a missing order"
+                                                     : "a purge row refers to a missing order");
+    }
+    return examine_order(list, list_type, row, order_id, value);
+}
+
 /* ---- all orders, by id ---- */
 
 static bool visit_order(void *context, struct bytes key, struct bytes value)
@@ -121,24 +146,12 @@ static bool examine_expiry_rows(struct order_list *list, struct bytes rows)
     while (reader_left(&keys) > 0) {
         struct bytes row = read_bytes16(&keys);
         struct bytes order_id;
-        struct bytes value;
         int64_t expires_hold_ms;
-        bool found = false;
         if (!ledger_key_read_expiry(row, &expires_hold_ms, &order_id)) {
             list->failed = true;
             return ledger_contradiction(list->error, "invalid expiry key");
         }
-        struct ledger_key key;
-        ledger_key_order(&key, order_id);
-        if (!ledger_load(list->ledger, &key, &value, &found, list->error)) {
-            list->failed = true;
-            return false;
-        }
-        if (!found) {
-            list->failed = true;
-            return ledger_contradiction(list->error, "an expiry row refers to a missing order");
-        }
-        if (!examine_order(list, EXPIRY_CURSOR, row, order_id, value)) {
+        if (!examine_order_of_row(list, EXPIRY_CURSOR, row, order_id)) {
             return false;
         }
     }
@@ -186,7 +199,42 @@ static bool list_open(struct order_list *list, struct bytes from)
     return !list->failed;
 }
 
+/* ---- closed orders, latest first ---- */
+
+static bool list_closed(struct order_list *list, struct closed_walk *walk)
+{
+    struct buffer *orders = &list->ledger->due;
+    while (!walk->is_done && walk->records < LIMIT_PAGE_RECORDS) {
+        buffer_clear(orders);
+        if (!closed_walk_advance(walk, list->ledger, orders, list->error)) {
+            return false;
+        }
+        struct reader in = reader_of(buffer_bytes(orders));
+        while (reader_left(&in) > 0) {
+            struct bytes order_id = read_bytes16(&in);
+            if (!examine_order_of_row(list, CLOSED_CURSOR, read_bytes16(&in), order_id)) {
+                return !list->failed;
+            }
+        }
+    }
+    list->is_out_of_rows = !walk->is_done;
+    set_cursor(list->next_cursor, CLOSED_CURSOR, bytes_of(NULL, 0));
+    closed_walk_position(walk, list->next_cursor);
+    return true;
+}
+
 /* ---- entry point ---- */
+
+/* Returns false if the cursor is invalid. */
+static bool read_closed_cursor(const struct ledger *ledger, struct bytes cursor,
+                               struct closed_walk *walk)
+{
+    if (cursor.len == 0) {
+        return closed_walk_start(walk, ledger, cursor);
+    }
+    return cursor.data[0] == CLOSED_CURSOR && cursor.len > 1 &&
+           closed_walk_start(walk, ledger, bytes_of(cursor.data + 1, cursor.len - 1));
+}
 
 /* Stores the smallest key after the cursor's key in `from`. Returns false if the cursor is
  * invalid. */
@@ -221,17 +269,21 @@ bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter 
     bool lists_open_orders = filter->state == ORDER_ACTIVE || filter->confirmed_only;
     buffer_clear(next_cursor);
     uint8_t list_type = lists_open_orders ? EXPIRY_CURSOR : ORDER_CURSOR;
+    struct closed_walk walk = {0};
     bool ok;
-    if (!read_cursor(list_type, cursor, &from)) {
+    if (filter->recently_closed ? !read_closed_cursor(ledger, cursor, &walk)
+                                : !read_cursor(list_type, cursor, &from)) {
         ok = error_refuse(error, ERROR_ARGUMENT,
                           "invalid page token for this list; omit it to start from the first page");
+    } else if (filter->recently_closed) {
+        ok = list_closed(&list, &walk);
     } else if (lists_open_orders) {
         ok = list_open(&list, buffer_bytes(&from));
     } else {
         ok = list_all(&list, buffer_bytes(&from));
     }
     buffer_free(&from);
-    if (list.ended || list.lines < LIMIT_LISTED_LINES) {
+    if (list.ended || (list.lines < LIMIT_LISTED_LINES && !list.is_out_of_rows)) {
         buffer_clear(next_cursor); /* the visitor stopped the listing, or no orders remain */
     }
     return ok;

@@ -254,6 +254,11 @@ bool query_check_batch_get_items(const void *decoded, struct error *error)
 bool query_check_list_orders(const void *decoded, struct error *error)
 {
     const Holdfast__V1__ListOrdersRequest *request = decoded;
+    if (request->recently_closed &&
+        (request->confirmed_only || request->state == HOLDFAST__V1__ORDER__STATE__ACTIVE)) {
+        return error_set(error, "recently_closed lists only closed orders; omit confirmed_only, "
+                                "and use a state other than ACTIVE");
+    }
     /* With confirmed_only, `state` must be ACTIVE or unset (0). All other states have higher
      * values. */
     if (request->confirmed_only &&

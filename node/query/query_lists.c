@@ -170,6 +170,7 @@ bool query_run_list_orders(struct query_run *run, const void *decoded)
         .sku = bytes_of_string(request->sku),
         .warehouse = request->warehouse,
         .confirmed_only = request->confirmed_only,
+        .recently_closed = request->recently_closed,
         .expires_before_ms = query_time_ms(request->expires_before),
     };
     struct page page = page_of(run, request->page_size);

@@ -60,6 +60,7 @@ def requests_of(shop):
         "ListOrders active": {"state": "ACTIVE"},
         "ListOrders expiring": {"state": "ACTIVE", "expires_before": {"seconds": now + HOUR}},
         "ListOrders confirmed": {"confirmed_only": True},
+        "ListOrders closed": {"recently_closed": True},
         "GetSettings": {},
         "Identify": {},
         "ListUsers": {},

@@ -93,7 +93,9 @@ class CloudShop:
         orders = (
             command("reserve", order_id=order, lines=lines_of(self.some_skus(3)), confirm=True) for order in self.orders
         )
-        send(ledger, orders, BATCH_ORDERS)
+        sold = (self.new_id("order", f"sold-{number}") for number in range(1000))
+        sales = (command("deduct_now", order_id=order, lines=lines_of(self.some_skus(1))) for order in sold)
+        send(ledger, itertools.chain(sales, orders), BATCH_ORDERS)
         self.until = {"seconds": int(time.time()) + 1}
 
     def hold(self, ledger, ttl_s):
@@ -111,6 +113,7 @@ class CloudShop:
             "changes of an actor": read("ListHistory", actor="nobody", **history),
             "history since a time": read("ListHistory", all_skus=True, since=self.since, page_size=1000),
             "open orders of a SKU": read("ListOrders", state="ACTIVE", sku=self.skus[0]),
+            "recently closed orders": read("ListOrders", recently_closed=True, page_size=1000),
             "check of 500 lines": read("CheckStock", lines=lines_of(self.some_skus(500))),
             "sum of 450 SKUs": read("SumStock", skus=self.some_skus(450)),
             "400 lines of a count": read("ListCountLines", count_id="old", page_size=1000),

@@ -64,6 +64,26 @@ class SlowStore(harness.TestCase):
             disk.blocks_at_sample = point
             self.assertEqual(outcome(ledger, method, fields), expected, f"given up at sample {point}")
 
+    def check_closed_orders(self, disk, ledger):
+        """With every page given up, the list still equals the sorted full list."""
+
+        def orders(**fields):
+            found, token = [], ""
+            while True:
+                disk.samples = 0
+                page = read("ListOrders", page_token=token, **fields)(ledger)
+                found += page.orders
+                if not (token := page.next_page_token):
+                    return found
+
+        disk.blocks_at_sample = 3
+        closed = orders(recently_closed=True)
+        expected = [order for order in orders() if order.state != api.Order.ACTIVE]
+        self.assertGreater(len(expected), 100)
+        self.assertEqual(sorted(closed, key=lambda order: order.order_id), expected)
+        times = [order.closed_at.ToMilliseconds() for order in closed if order.lines]
+        self.assertEqual(times, sorted(times, reverse=True))
+
     def test_every_read_gives_the_same_reply(self):
         with aged.new_node(days_ago=2) as probed:
             shop = Shop(probed, daily_orders=400)
@@ -96,6 +116,8 @@ class SlowStore(harness.TestCase):
                     if slow_work(probed.node, "read") > before:
                         moved.add(method)
             self.assertLessEqual(aged_reads.all_reads() - moved, STAY)
+            for ledger in (probed.node.stubs.ledger, scoped.ledger):
+                self.check_closed_orders(disk, ledger)
             add_user(probed.cluster, "later", "read")  # the ledger still applies entries
             probed.cluster.check_sound()
 

@@ -54,6 +54,7 @@ gate_programs = [
   'cli_mistakes', 'negative_rows', 'paid_orders',
   'cli_count_due', 'cli_hints', 'cli_recording', 'feed_rules', 'file_cases', 'lot_files', 'misplaced_secrets', 'revocation', 'scopes', 'upload',
   'allocation', 'cli_allocation', 'lots', 'storefront', 'stores', 'unverified',
+  'closed_orders',
 ]
 # Of these it runs some cases, as the test NAME_short.
 gate_cases = {
@@ -129,6 +130,7 @@ foreach each : [
     ['feeds', 120, 1],
     ['large_feed', 300, 1],
     ['stores', 300, 1],
+    ['closed_orders', 300, 1],
     ['feed_rules', 120, 1],
     ['negative_rows', 120, 1],
     ['paid_orders', 120, 1],
@@ -247,7 +249,7 @@ foreach each : [
       args: [files('test_' + each[0] + '.py'), parts > 1 ? ['--part', '@0@/@1@'.format(part, parts)] : []],
       suite: suites,
       env: in_gate ? gate_environment : integration_environment,
-      depends: integration_programs + (in_gate ? [] : [run_workload, recheck, order_example, order_example_static, spoil_state, watchers, crowd, holdfastd_slow_leader]),
+      depends: integration_programs + (in_gate ? [holdfast_shared] : [run_workload, recheck, order_example, order_example_static, spoil_state, watchers, crowd, holdfastd_slow_leader]),
       timeout: each[1],
       is_parallel: each[2] > 0,
       priority: each[2] > 0 ? 0 : -1)

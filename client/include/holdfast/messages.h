@@ -1422,13 +1422,21 @@ typedef struct hf_v1_list_orders_request {
     size_t size;
     uint32_t page_size; /* default 100, maximum 1,000 */
     const char *page_token;
-    hf_order_state state; /* ACTIVE orders are sorted by expiry; other lists by id */
+    /* ACTIVE orders are sorted by expiry; other lists by id, unless recently_closed is set */
+    hf_order_state state;
     const char *sku; /* only orders with this SKU */
     /* only orders with a line in this warehouse, which must have `sku` if that is set */
     uint32_t warehouse;
     int64_t expires_before_ms; /* only with ACTIVE */
     /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
     bool confirmed_only;
+    uint64_t unused; /* keeps the next members out of an earlier version's padding */
+    /* Only closed orders, the most recently closed first. Not with ACTIVE or confirmed_only. A
+     * return does not move an order up, and a blocked id can have any position. After a change
+     * of the order retention or a correction of the clock, the order of the list is approximate.
+     * An order that closes during pagination is listed last or not at all, even if it was listed
+     * before. Nodes before release 0.7.0 refuse this field, in JSON even if it is false. */
+    bool recently_closed;
 } hf_v1_list_orders_request;
 
 /* Lists orders by state and SKU. */

@@ -385,10 +385,12 @@ struct ledger_order_filter {
     uint32_t warehouse;        /* the warehouse of that line; 0 for any */
     int64_t expires_before_ms; /* for ACTIVE orders only; 0 for no limit */
     bool confirmed_only;       /* open confirmed orders, oldest first */
+    bool recently_closed;      /* closed orders, latest first; not with ACTIVE or confirmed_only */
 };
-/* Orders are listed by expiry if the filter's state is ACTIVE, and otherwise by id. One call
- * examines a bounded number of orders, including those that do not match. If the call reaches that
- * bound, `next_cursor` receives the cursor to continue from. Otherwise `next_cursor` is empty. */
+/* Unless a flag of the filter says otherwise, orders are listed by expiry if its state is ACTIVE,
+ * and by id if not. One call examines a bounded number of orders, including those that do not
+ * match. If the call reaches that bound, `next_cursor` receives the cursor to continue from.
+ * Otherwise `next_cursor` is empty. */
 typedef bool (*ledger_order_visit)(void *context, struct bytes order_id,
                                    const struct order_record *order, struct bytes cursor);
 bool ledger_list_orders(struct ledger *ledger, const struct ledger_order_filter *filter,

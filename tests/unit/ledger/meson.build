@@ -41,7 +41,7 @@ foreach path : [
     'commands/transfers/shipment', 'commands/transfers/transfer',
     'ageing', 'foresight', 'machine', 'records/scans',
     'queries/availability_read', 'queries/changes', 'queries/history', 'queries/history_sum_work', 'queries/query',
-    'queries/level_walk', 'queries/stock_sums', 'queries/unverified',
+    'queries/level_walk', 'queries/stock_sums', 'queries/unverified', 'queries/closed_orders',
   ]
   name = fs.name(path)
   test('ledger-' + name,

@@ -266,6 +266,17 @@ static void open_orders_are_listed_without_the_finished_ones(void **state)
     expect_cheap_list(soon, 5);
 }
 
+static void closed_orders_are_listed_without_the_purged_ones(void **state)
+{
+    (void)state;
+    fixture_run(&fixture, "set A 9999 => OK...\nsettings order_retention=1d => OK\n");
+    repeat(ROWS, "sell o$ A=1 => OK...\nwait 1s\n");
+    sweep_after("wait 2d\n");
+    expect_cheap_list((struct ledger_order_filter){.recently_closed = true}, 0);
+    repeat(5, "sell new$ A=1 => OK...\n");
+    expect_cheap_list((struct ledger_order_filter){.recently_closed = true}, 5);
+}
+
 static bool count_row(void *count, const struct history_record *row, struct bytes cursor)
 {
     (void)row, (void)cursor;
@@ -404,6 +415,7 @@ int main(void)
         TRACED(interrupted_sweeps_store_the_same),
         TRACED(a_feed_that_awaits_approval_ignores_decided_adjustments),
         TRACED(open_orders_are_listed_without_the_finished_ones),
+        TRACED(closed_orders_are_listed_without_the_purged_ones),
         TRACED(history_is_read_from_the_last_purged_row),
         TRACED(a_lot_is_traced_without_the_purged_rows),
         TRACED(quotas_are_listed_without_a_scan_for_each),
