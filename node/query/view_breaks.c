@@ -2,6 +2,9 @@
  * view_breaks.c - pauses a slow read after each slice of work, in proportion to the CPU time that
  * the rest of the node uses. On an idle node, the read runs at full speed. On a busy node, it
  * sleeps three times as long as the slice took, and so uses at most a quarter of one CPU.
+ *
+ * Such reads count as load for each other only while the node has other work. Two of them then
+ * leave that work a processor, but do not pause on an idle node.
  */
 #include "view_breaks.h"
 
@@ -15,6 +18,9 @@ enum {
      * pause and slice. A full pause and its slice span 4 slice lengths. Pauses therefore stay at
      * their maximum if the other threads use 3/8 of one CPU: 2 * 3/8 * 4 = 3 slice lengths. */
     PAUSE_FACTOR = 2,
+    /* The node is idle if its other work took less than a fiftieth of the last window. */
+    WINDOW_NS = 100000000,
+    IDLE_DIVISOR = 50,
 };
 
 static int64_t read_clock_ns(clockid_t clock)
@@ -24,10 +30,34 @@ static int64_t read_clock_ns(clockid_t clock)
     return (int64_t)now.tv_sec * 1000000000 + now.tv_nsec;
 }
 
-static int64_t other_threads_cpu_ns(void)
+/* The CPU time of all throttled reads in this process, up to their last pauses. */
+static _Atomic int64_t throttled_ns;
+
+static struct load_sample take_sample(const struct load_sample *last)
 {
-    int64_t own_ns = read_clock_ns(CLOCK_THREAD_CPUTIME_ID);
-    return read_clock_ns(CLOCK_PROCESS_CPUTIME_ID) - own_ns;
+    struct load_sample now = {.own_ns = read_clock_ns(CLOCK_THREAD_CPUTIME_ID),
+                              .wall_ns = read_clock_ns(CLOCK_MONOTONIC)};
+    atomic_fetch_add(&throttled_ns, now.own_ns - last->own_ns);
+    int64_t process_ns = read_clock_ns(CLOCK_PROCESS_CPUTIME_ID);
+    int64_t work_ns = process_ns - atomic_load(&throttled_ns);
+    now.others_ns = process_ns - now.own_ns;
+    /* Another read's unfinished slice is included until that read pauses. If work_ns could then
+     * fall, each of its slices would count as new work. */
+    now.work_ns = work_ns > last->work_ns ? work_ns : last->work_ns;
+    return now;
+}
+
+int64_t view_breaks_load_ns(struct view_breaks *throttle, struct load_sample now)
+{
+    int64_t window_ns = now.wall_ns - throttle->window.wall_ns;
+    if (window_ns >= WINDOW_NS) {
+        throttle->is_idle = now.work_ns - throttle->window.work_ns < window_ns / IDLE_DIVISOR;
+        throttle->window = now;
+    }
+    int64_t load_ns = throttle->is_idle ? now.work_ns - throttle->last.work_ns
+                                        : now.others_ns - throttle->last.others_ns;
+    throttle->last = now;
+    return load_ns;
 }
 
 int64_t view_breaks_pause_ns(int64_t worked_ns, int64_t others_ns)
@@ -45,21 +75,23 @@ static bool pause_read(void *context)
     if (atomic_load(&throttle->read->stop)) {
         return false;
     }
-    int64_t others_ns = other_threads_cpu_ns();
-    int64_t pause_ns = view_breaks_pause_ns(read_clock_ns(CLOCK_MONOTONIC) - throttle->since_ns,
-                                            others_ns - throttle->others_ns);
+    struct load_sample now = take_sample(&throttle->last);
+    int64_t pause_ns =
+        view_breaks_pause_ns(now.wall_ns - throttle->since_ns, view_breaks_load_ns(throttle, now));
     if (pause_ns > 0) {
         nanosleep(&(struct timespec){.tv_nsec = (long)pause_ns}, NULL);
     }
-    throttle->others_ns = others_ns;
     throttle->since_ns = read_clock_ns(CLOCK_MONOTONIC);
     return true;
 }
 
 void view_breaks_begin(struct view_breaks *throttle, struct view_read *read)
 {
+    const struct load_sample now =
+        take_sample(&(struct load_sample){.own_ns = read_clock_ns(CLOCK_THREAD_CPUTIME_ID)});
     *throttle = (struct view_breaks){.breaks = {pause_read, throttle},
                                      .read = read,
-                                     .others_ns = other_threads_cpu_ns(),
-                                     .since_ns = read_clock_ns(CLOCK_MONOTONIC)};
+                                     .last = now,
+                                     .window = now,
+                                     .since_ns = now.wall_ns};
 }
