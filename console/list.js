@@ -6,9 +6,17 @@ import { el, fill } from "./dom.js";
 import { warn } from "./notices.js";
 import { markCostly } from "./pacing.js";
 import { MAX_PAGE_SIZE, readAll } from "./paging.js";
-import { counted, number } from "./words.js";
+import { EXPORT_ADVICE } from "./table.js";
+import { counted, number, updatedAgo } from "./words.js";
 
 /** @typedef {import('./address.js').Address} Address */
+
+/**
+ * Reads the rows for the screen, if they are not simply the first of the list. `which` describes them, as in the
+ * table's warning. `hasGap` means that rows are missing to which `next` does not lead.
+ * @typedef {(count: number, signal: AbortSignal, reading: import('./paging.js').Reading) =>
+ *   Promise<{rows: any[], next: string, pages: number, which?: string, hasGap?: boolean}>} Reader
+ */
 
 const PAGE_ROWS = 100;
 export const MAX_ARRANGED_ROWS = 10000;
@@ -21,9 +29,18 @@ const PAGER = { class: "pager", "aria-label": "Pagination" };
 export class List {
   /** The table has the rows for sorting and filtering, and not one page. */
   #hasAll = false;
-  #hasPages = false;
+  /** An export cannot take the table's rows. */
+  #exportReads = false;
   /** A filter that the request lacks. @type {((row: any) => boolean) | undefined} */
   keep;
+  /** Exports do not use it. @type {Reader | undefined} */
+  reader;
+  /** If not, the rows for sorting and filtering are always read. */
+  isPaged = true;
+  /** Where the whole answer is, if the table has only a part of it. */
+  advice = EXPORT_ADVICE;
+  /** The rows for sorting and filtering are not the whole list. */
+  isCapped = false;
 
   /**
    * @param {Address} address has the position in the list
@@ -33,10 +50,15 @@ export class List {
   constructor(address, table, again) {
     this.address = address;
     this.table = table;
-    table.everything = () => this.#everything();
-    table.onArranged = () => (table.isArranged && this.#hasAll ? void table.show(table.rows) : again());
+    table.everything = () => this.everything();
+    table.onArranged = () => (this.#needsAll && this.#hasAll ? void table.show(table.rows) : again());
     this.pager = el("nav", PAGER);
-    this.node = el("div", {}, table.node, this.pager);
+    this.age = el("p", { class: "note" });
+    this.node = el("div", {}, this.age, table.node, this.pager);
+  }
+
+  get #needsAll() {
+    return this.table.isArranged || !this.isPaged;
   }
 
   get #token() {
@@ -50,28 +72,29 @@ export class List {
   /** Reads the rows to show. @param {string} method @param {string} part @param {object} request @param {AbortSignal} signal */
   async read(method, part, request, signal) {
     this.asked = { method, part, request };
-    const all = this.table.isArranged;
-    const count = all ? MAX_ARRANGED_ROWS : PAGE_ROWS;
-    const reading = readAll(method, part, request, count, signal, {
-      from: all ? "" : this.#token,
-      keep: this.keep,
-      maxPages: MAX_PAGES,
-    });
-    const { rows, next, pages } = await reading.catch((error) => {
+    const all = this.#needsAll;
+    const reader = this.reader ?? ((...rest) => readAll(method, part, request, ...rest));
+    const reading = { from: all ? "" : this.#token, keep: this.keep, maxPages: MAX_PAGES };
+    /** @type {Awaited<ReturnType<Reader>>} */
+    const list = await reader(all ? MAX_ARRANGED_ROWS : PAGE_ROWS, signal, reading).catch((error) => {
       this.node.hidden ||= error instanceof CallError && !error.isPassing; // its rows belong to other filters
       throw error;
     });
+    const { rows, next, pages, which, hasGap = false } = list;
+    const isPartial = next !== "" || reading.from !== "" || hasGap;
     this.node.hidden = false;
     this.#hasAll = all;
-    this.#hasPages = next !== "" || !(all || this.isAtBeginning);
-    this.table.setPartial(this.#hasPages);
+    this.#exportReads = isPartial || this.reader !== undefined;
+    this.isCapped = all && isPartial;
+    this.table.setPartial(isPartial && { which, advice: this.advice, isEvident: !all && !hasGap });
     // Calls beyond those that the rows would fill were spent on rows that do not match.
-    if (pages > 2 * (Math.floor(rows.length / MAX_PAGE_SIZE) + 1)) {
+    const isCostly = pages > 2 * (Math.floor(rows.length / MAX_PAGE_SIZE) + 1);
+    if (isCostly) {
       markCostly(signal);
     }
+    fill(this.age, isCostly && updatedAgo());
     if (all) {
-      const caution = `Only the first ${number(rows.length)} rows of this list are sorted and filtered.`;
-      fill(this.pager, next && el("p", { class: "caution" }, caution));
+      fill(this.pager);
     } else {
       this.#offer(next);
     }
@@ -84,8 +107,8 @@ export class List {
   }
 
   /** Reads all pages for an export. Its button shows the progress. */
-  async #everything() {
-    if (this.asked === undefined || !this.#hasPages) {
+  async everything() {
+    if (this.asked === undefined || !this.#exportReads) {
       return this.table.rows;
     }
     const { method, part, request } = this.asked;

@@ -2,6 +2,7 @@
 //
 // Pages read when they are opened, when something that they show has changed, and when changes may have been missed. While the node does not
 // answer they keep what they have, and go on by themselves.
+import './browser_check.js';
 import { href, parse } from './address.js';
 import { CallError } from './calls.js';
 import { byId, el, fill } from './dom.js';

@@ -32,7 +32,7 @@ async function wholeSums(skus, signal) {
 }
 
 /** @param {{sku: string, warehouse: number}[]} keys @param {AbortSignal} [signal] */
-async function stockLevels(keys, signal) {
+export async function stockLevels(keys, signal) {
   /** @type {Stock[]} */
   const found = [];
   for (const some of chunks(keys)) {

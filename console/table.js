@@ -6,7 +6,7 @@ import { dropdown } from "./dropdown.js";
 import { sheetAsShown, sheetForPrograms } from "./exports.js";
 import { loadItems } from "./items.js";
 import { warn } from "./notices.js";
-import { number, time } from "./words.js";
+import { counted, number, time } from "./words.js";
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {import('./csv.js').Value} Value */
@@ -31,6 +31,15 @@ import { number, time } from "./words.js";
  * @property {(row: Row) => boolean} [still] the cell is dimmed
  */
 
+/**
+ * What a table says above its rows if they are only a part of their list.
+ * @typedef {object} Part
+ * @property {Child | Child[]} advice where the whole answer is
+ * @property {string} [which] the rows that the table has; default: "the first 1,000 rows"
+ * @property {boolean} [isEvident] a pager or a link shows that there are more, so only sorting and filtering need the warning
+ */
+
+export const EXPORT_ADVICE = "Export CSV sorts and filters up to 100,000 rows.";
 /** Rows that are rendered at first, and added by "Show more". */
 const ROWS_AT_ONCE = 200;
 const NO_MATCH = "No rows match the filter.";
@@ -73,7 +82,8 @@ export class Table {
   /** @type {Column<Row> | null} */
   #sortedBy = null;
   #direction = 1;
-  #isPartial = false;
+  /** @type {Part | false} */
+  #part = false;
   #limit = ROWS_AT_ONCE;
 
   /**
@@ -99,6 +109,7 @@ export class Table {
       el("thead", { role: "rowgroup" }, el("tr", { role: "row" }, this.heads)),
       this.body,
     );
+    this.caution = el("p", { class: "caution" });
     this.node = el("div", { class: "table" }, this.table, this.empty, this.noMatch, this.noneYet, this.more);
     this.finder = el("input", {
       type: "search",
@@ -122,13 +133,17 @@ export class Table {
     this.saveButton = exports.button;
   }
 
-  /** Takes effect with the next show(). @param {boolean} isPartial only a part of the table's list was read */
-  setPartial(isPartial) {
-    this.#isPartial = isPartial;
+  /** Takes effect with the next show(). @param {Part | false} part false: the table has its whole list */
+  setPartial(part) {
+    this.#part = part;
+  }
+
+  get isSorted() {
+    return this.#sortedBy !== null;
   }
 
   get isArranged() {
-    return this.#sortedBy !== null || this.isFiltered;
+    return this.isSorted || this.isFiltered;
   }
 
   get isFiltered() {
@@ -295,7 +310,21 @@ export class Table {
     return line;
   }
 
+  #renderCaution() {
+    const part = this.#part;
+    if (!part || (part.isEvident && !this.isArranged)) {
+      this.caution.remove();
+      return;
+    }
+    const { length } = this.rows;
+    const which = part.which ?? (length > 0 ? `the first ${counted(length, "row")}` : "a part of the list");
+    const subject = this.isArranged ? "Sorting and filtering cover" : "This table has";
+    fill(this.caution, `${subject} only ${which}. `, part.advice);
+    this.node.prepend(this.caution);
+  }
+
   #render() {
+    this.#renderCaution();
     const arranged = this.#arrange(this.rows);
     const rows = arranged.slice(0, this.#limit);
     const lines = rows.map((row) => this.#line(row));
@@ -318,9 +347,10 @@ export class Table {
       lines.forEach((line) => (line.cells[i].hidden = hidden));
     });
     this.table.hidden = rows.length === 0;
-    this.noneYet.hidden = !this.#isPartial || rows.length > 0;
-    this.empty.hidden = this.#isPartial || this.rows.length > 0;
-    this.noMatch.hidden = this.#isPartial || rows.length > 0 || this.rows.length === 0;
+    const isPartial = this.#part !== false;
+    this.noneYet.hidden = !isPartial || rows.length > 0;
+    this.empty.hidden = isPartial || this.rows.length > 0;
+    this.noMatch.hidden = isPartial || rows.length > 0 || this.rows.length === 0;
     this.more.hidden = rows.length === arranged.length;
     fill(this.more, `Show more (${number(arranged.length - rows.length)} left)`);
     this.saveButton.disabled = this.rows.length === 0;

@@ -139,8 +139,21 @@ export function left(when) {
   return element;
 }
 
+/** The time since this call, counted up by `countDown`. A screen reader must not announce each second. */
+export function elapsed() {
+  return el('span', { class: 'elapsed', 'data-since': performance.now(), 'aria-live': 'off' }, span(0));
+}
+
+/** The age of rows that were just read, and are refreshed only once a minute. */
+export function updatedAgo() {
+  return ['Updated ', elapsed(), ' ago'];
+}
+
 /** @param {number} now the ledger's time */
 export function countDown(now) {
+  for (const element of document.querySelectorAll('span.elapsed')) {
+    element.textContent = span(performance.now() - Number(element.getAttribute('data-since')));
+  }
   for (const element of document.querySelectorAll('time.left')) {
     const text = restText(Date.parse(/** @type {HTMLTimeElement} */ (element).dateTime) - now);
     if (element.textContent !== text) {

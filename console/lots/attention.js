@@ -7,7 +7,7 @@ import { paced } from "../pacing.js";
 import { readAll } from "../paging.js";
 import { mayRead } from "../scope.js";
 import { unitsOf } from "../tasks/levels.js";
-import { counted } from "../words.js";
+import { counted, updatedAgo } from "../words.js";
 import { DAY_MS, isBlocked, MAX_LOT_ROWS, supportsLots } from "./records.js";
 import { unlessFailed } from "./unverified.js";
 
@@ -84,7 +84,7 @@ function noticeOf({ rows, isPartial }, warehouse, dateCheck) {
     );
   }
   parts.push(...dateCheck);
-  return parts.length > 0 && el("p", { class: "caution" }, "Lots:", ...parts);
+  return parts.length > 0 && el("p", { class: "caution" }, "Lots:", ...parts, " ", el("small", {}, updatedAgo()));
 }
 
 /** @param {() => number} chosenWarehouse 0: all */

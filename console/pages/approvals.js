@@ -64,7 +64,7 @@ export function approvalsPage() {
     node: el('div', {}, heading('Approvals', table.saver, approve), panel([table.finder], selection.allBox, table.node)),
     async refresh(signal) {
       const { rows, next } = await readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal);
-      table.setPartial(next !== '');
+      table.setPartial(next !== '' && { advice: ['For all of them, run ', el('code', {}, 'holdfast stock waiting'), '.'] });
       await table.show(rows);
     },
     heeds: () => true, // what begins to wait is no change yet

@@ -6,6 +6,7 @@ import { List, MAX_ARRANGED_ROWS } from '../list.js';
 import { heading, panel } from '../page.js';
 import { dayRange } from '../reports/period.js';
 import { ownWarehouses } from '../scope.js';
+import { EXPORT_ADVICE } from '../table.js';
 import { name, nameText, number } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').HistoryRow} HistoryRow */
@@ -28,6 +29,7 @@ export function changesPage(address, again) {
   const warehouse = Number(address.query.get('warehouse') ?? 0);
   const table = historyTable('Changes', sku ? ['SKU', 'Warehouse'] : []);
   const list = new List(address, table, again);
+  list.advice = `Choose dates to see older changes. ${EXPORT_ADVICE}`;
   let isHeld = false;
   /** What has come since. @type {HistoryRow[]} */
   let waiting = [];

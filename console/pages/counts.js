@@ -12,6 +12,7 @@ import { listLikelyLots } from "../lots/likely_lots.js";
 import { lotsColumn } from "../lots/records.js";
 import { LOT_CHECK } from "../lots/unverified.js";
 import { action, facts, heading, mark, panel, primaryAction, resumable, section } from "../page.js";
+import { readAll } from "../paging.js";
 import { Draft } from "../scanning/draft.js";
 import { Table } from "../table.js";
 import { cancelCount, openCount, submitAndPost, submitCount } from "../tasks/counts.js";
@@ -47,10 +48,19 @@ const columns = [
   actorColumn,
 ];
 
+/** The ledger lists counts by id. @type {import('../list.js').Reader} */
+async function openCountsFirst(count, signal, reading) {
+  const list = await readAll("ListCounts", "counts", {}, count, signal, reading);
+  list.rows.sort((a, b) => Number(b.state === "OPEN") - Number(a.state === "OPEN"));
+  return { ...list, which: `the first ${counted(list.rows.length, "count")} by id, so open counts may be missing` };
+}
+
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function countsPage(address, again) {
   const table = new Table("Counts", columns, (count) => count.countId, "No counts in the last 90 days.");
   const list = new List(address, table, again);
+  list.reader = openCountsFirst;
+  list.isPaged = false;
   return {
     title: "Counts",
     node: el(

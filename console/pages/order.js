@@ -91,7 +91,9 @@ export function orderPage(address) {
     offer();
     if (order) {
       fill(head, factsOf(order));
-      const { rows } = await readAll('ListHistory', 'rows', { orderId, newestFirst: true }, HISTORY_ROWS, signal);
+      const { rows, next } = await readAll('ListHistory', 'rows', { orderId, newestFirst: true }, HISTORY_ROWS, signal);
+      const advice = ['For all of them, run ', el('code', {}, 'holdfast order history'), '.'];
+      history.setPartial(next !== '' && { which: `the latest ${number(rows.length)} changes`, advice });
       await history.show(rows);
     }
   }

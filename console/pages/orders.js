@@ -1,13 +1,15 @@
-// Orders by state, newest first. Confirmed ones are a queue of work, so the oldest comes first.
+// Orders by state, the latest first. Confirmed ones are a queue of work, so the oldest comes first.
 import { href } from '../address.js';
+import { CallError } from '../calls.js';
 import { actorColumn } from '../columns.js';
 import { el } from '../dom.js';
-import { choice, filterForm, warehouseChoice } from '../filter.js';
+import { ask, choice, filterForm, warehouseChoice } from '../filter.js';
 import { itemLabel, itemName } from '../items.js';
 import { List } from '../list.js';
 import { heading, panel, primaryAction, resumable } from '../page.js';
+import { latestFirst, recentOrders } from '../recent_orders.js';
 import { maySell } from '../scope.js';
-import { Table } from '../table.js';
+import { EXPORT_ADVICE, Table } from '../table.js';
 import { newOrderTask } from '../tasks/new_order.js';
 import { orderStatus } from '../terms.js';
 import { left, name, nameText, number, word } from '../words.js';
@@ -16,6 +18,11 @@ import { left, name, nameText, number, word } from '../words.js';
 /** @typedef {import('../messages.d.ts').OrderLine} OrderLine */
 
 const LINES_SHOWN = 3;
+/** These are read by their closing time. Returned orders are rare, and a scan by id finds them at a third of the cost. */
+const RECENT_STATES = ['DEDUCTED', 'RELEASED', 'EXPIRED', 'any'];
+
+/** Exports keep their released columns. @type {import('../table.js').Column<Order>} */
+const closedColumn = { head: 'Closed', csv: null, asShown: [], kind: 'time', quiet: true, value: (order) => order.closedAt };
 
 /** @param {Order} order */
 const stateText = ({ state, confirmedAt }) => (state === 'ACTIVE' && confirmedAt ? 'confirmed' : word(state));
@@ -90,14 +97,22 @@ export function ordersPage(address, again) {
   const [id, ...others] = orderColumns(sku ? key : undefined);
   const table = new Table(
     'Orders',
-    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: orderStatus, show: stateMark }, itemsColumn, ...others],
+    [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: orderStatus, show: stateMark }, itemsColumn, ...others.slice(0, -1), closedColumn, actorColumn],
     (order) => order.orderId,
     'No orders found.',
   );
   const list = new List(address, table, again);
+  list.advice = `${EXPORT_ADVICE} Search finds any order by its whole id.`;
+  table.everything = async () => {
+    const orders = await list.everything();
+    return list.reader && !table.isSorted ? latestFirst(orders, (order) => order.createdAt) : orders;
+  };
+  // Reading 10,000 orders takes seconds, and a recent one is among those that are already here.
+  table.finder.addEventListener('input', () => list.reader && !list.isCapped && void table.show(table.rows));
   table.finder.value = address.query.get('find') ?? '';
   /** @type {string | undefined} */
-  let sortedFor;
+  let shownState;
+  let isRecent = false;
   const filter = filterForm(address, again, [
     choice(address, 'state', 'Filter orders', [
       ['', 'Open'],
@@ -113,18 +128,35 @@ export function ordersPage(address, again) {
   const newOrder = newOrderTask();
   const create = maySell() && resumable('order', primaryAction('New order', 'n', newOrder.open));
 
+  /** @param {string} state @param {AbortSignal} signal */
+  async function show(state, signal) {
+    if (state !== shownState) {
+      shownState = state;
+      isRecent = RECENT_STATES.includes(state);
+      table.sortBy(isRecent || state === 'confirmed' ? '' : 'Created', -1);
+    }
+    const byState = { state: state === 'any' ? 'STATE_UNSPECIFIED' : state, ...key };
+    list.reader = isRecent ? recentOrders(byState) : undefined;
+    try {
+      await list.show('ListOrders', 'orders', state === 'confirmed' ? { confirmedOnly: true, ...key } : byState, signal);
+    } catch (error) {
+      if (!isRecent || !(error instanceof CallError && error.code === 'invalid_argument')) {
+        throw error;
+      }
+      // During an upgrade, a load balancer can lead to a node that does not know recently_closed.
+      isRecent = false;
+      ask(address, 'from', '');
+      table.sortBy('Created', -1);
+      await show(state, signal);
+    }
+  }
+
   return {
     title: sku ? `Orders with ${nameText(sku)}` : 'Orders',
     node: el('div', {}, heading(sku ? ['Orders with ', name(sku)] : 'Orders', table.saver, create), panel([filter, table.finder], list.node)),
     async refresh(signal) {
       key.warehouse = Number(address.query.get('warehouse') ?? 0);
-      const state = address.query.get('state') ?? 'ACTIVE';
-      if (state !== sortedFor) {
-        sortedFor = state;
-        table.sortBy(state === 'confirmed' ? '' : 'Created', -1);
-      }
-      const which = state === 'confirmed' ? { confirmedOnly: true } : { state: state === 'any' ? 'STATE_UNSPECIFIED' : state };
-      await Promise.all([list.show('ListOrders', 'orders', { ...which, ...key }, signal), create && newOrder.refresh(signal)]);
+      await Promise.all([show(address.query.get('state') ?? 'ACTIVE', signal), create && newOrder.refresh(signal)]);
     },
     warehouse: () => Number(address.query.get('warehouse') ?? 0),
     heeds: ({ rows, left: others }) => others > 0 || rows.some((row) => row.orderId !== '' && [0, row.warehouse].includes(key.warehouse)),

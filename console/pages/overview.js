@@ -14,7 +14,7 @@ import { readAll } from "../paging.js";
 import { DayChart, salesSeries, tile } from "../reports/charts.js";
 import { topBars } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
-import { readSummary } from "../reports/reader.js";
+import { readSummary, ReportTimeout } from "../reports/reader.js";
 import { mayStock, ownWarehouses } from "../scope.js";
 import { Table } from "../table.js";
 import { heldLines } from "../tasks/orders.js";
@@ -23,7 +23,7 @@ import { loadSampleData } from "../tasks/sample_data.js";
 import { addSku } from "../tasks/stock.js";
 import { expectDelivery, moveStock } from "../tasks/transfers.js";
 import { warehouses } from "../warehouse_names.js";
-import { change, counted, name, number, span } from "../words.js";
+import { change, counted, elapsed, name, number, span, updatedAgo } from "../words.js";
 import { troublesOf } from "./nodes.js";
 import { orderColumns } from "./orders.js";
 import { goingTo, MAX_SEARCHED_PAGES, transferColumns } from "./transfers.js";
@@ -49,6 +49,8 @@ const SLOW_POLL_MS = 15000;
 const MAX_POLLED_ROWS = 100;
 /** With more, a short list of deliveries may hide many that the node had to skip. */
 const MAX_POLLED_WAREHOUSES = 10;
+/** @type {import('../table.js').Part} */
+const FIRST_ROWS = { advice: "View all has the others.", isEvident: true };
 
 /** @type {Column<import('../messages.d.ts').ReportRow>[]} */
 const lowColumns = [
@@ -126,6 +128,8 @@ function salesPart(address) {
   const age = el("span", { class: "note" });
   /** Identifies the result on display. @type {string | undefined} */
   let shown;
+  /** The filters of that result. */
+  let shownQuery = "";
   let pollMs = POLL_MS;
 
   /** @param {AbortSignal} signal */
@@ -140,6 +144,9 @@ function salesPart(address) {
     const period = { ...periodOf(address, DAYS), byOccurred: true };
     const request = { kind: "REPORT_KIND_OVERVIEW", maxRows: ROWS, warehouse, ...period };
     const previous = shown;
+    if (shown === undefined || shownQuery !== String(address.query)) {
+      fill(age, "Calculating… ", elapsed());
+    }
     if (shown === undefined) {
       // A summary with this tab's latest change may need a new scan, so show any summary first.
       await draw(await readSummary({ ...request, minLogIndex: 0 }, signal), warehouse, signal);
@@ -154,6 +161,7 @@ function salesPart(address) {
     const { totals } = report;
     const result = [warehouse, report.since, report.days.length, report.logIndex].join();
     if (result !== shown && totals) {
+      low.setPartial(Number(totals.lowLevels) + Number(totals.soldOutLevels) > ROWS && FIRST_ROWS);
       await Promise.all([low.show(report.lowStock.slice(0, ROWS)), loadItems(report.rows.map(({ sku }) => sku))]);
       signal.throwIfAborted(); // a newer refresh may have finished meanwhile
       shown = result;
@@ -179,7 +187,18 @@ function salesPart(address) {
       fill(notice, incompleteNotice(report));
       chart.show(report.days);
     }
+    shownQuery = String(address.query);
     fill(age, `Figures from ${span(ageMs(report))} ago`);
+  }
+
+  /** @param {string} reason */
+  function clear(reason) {
+    fill(best, el("p", { class: "empty" }, reason));
+    tiles.forEach((each) => each.show("–"));
+    fill(notice);
+    fill(age);
+    chart.show([]);
+    shown = best.dataset.shown = undefined;
   }
 
   return {
@@ -191,15 +210,22 @@ function salesPart(address) {
     refresh: paced(
       () => String(address.query),
       async (signal) => {
-        if (!(await ifPermitted(show(signal), low))) {
-          fill(best, el("p", { class: "empty" }, "Not available. Choose a warehouse that your role covers."));
-          tiles.forEach((each) => each.show("–"));
-          fill(notice);
-          fill(age);
-          chart.show([]);
-          shown = best.dataset.shown = undefined;
+        try {
+          if (!(await ifPermitted(show(signal), low))) {
+            clear("Not available. Choose a warehouse that your role covers.");
+          }
+          return pollMs;
+        } catch (error) {
+          if (!(error instanceof ReportTimeout)) {
+            throw error;
+          }
+          clear("Not available.");
+          fill(notice, el("p", { class: "trouble bad" }, `The sales figures cannot be shown: ${error.message}.`));
+          low.setPartial(false);
+          fill(low.empty, "Not available.");
+          await low.show([]);
+          return Infinity;
         }
-        return pollMs;
       },
     ),
   };
@@ -217,6 +243,7 @@ function salesPart(address) {
  * @property {(warehouse: number, signal: AbortSignal) => Promise<{rows: Row[], next: string, pages: number, restMs?: number}>} read
  * @property {(rows: Row[], isPartial: boolean) => [note: string, look?: '' | 'warn']} describe
  * @property {(change: import('../messages.d.ts').HistoryRow) => boolean} isChangedBy
+ * @property {boolean} [isAnnounced] the feed has every change of the list
  */
 
 /** @param {Transfer} transfer */
@@ -264,6 +291,7 @@ const ORDERS = {
       : { rows: [], next: "", pages: 0 },
   describe: ([oldest]) => [oldest && waitingMs(oldest) > 0 ? `oldest: ${span(waitingMs(oldest))}` : "confirmed"],
   isChangedBy: (row) => row.confirmedAfter !== row.confirmedBefore,
+  isAnnounced: true,
 };
 
 /** @type {WorkList<WaitingAdjustment>} */
@@ -284,7 +312,8 @@ const APPROVALS = {
 };
 
 /**
- * A tile and a card for one list. If the whole list took one call, a change to it is shown at once.
+ * A tile and a card for one list. If the list took one call, a change to it is shown at once. If a change can take a
+ * minute to appear, the card shows its age.
  * @template Row @param {Address} address @param {WorkList<Row>} work
  */
 function workPart(address, work) {
@@ -292,6 +321,7 @@ function workPart(address, work) {
   const table = new Table(work.title, work.columns, work.key, work.whenEmpty);
   const [all, rest] = [viewAll(work.target(0)), el("a", {}, "Search the whole list")];
   table.noneYet.append(" ", rest);
+  const age = el("span", { class: "note" });
   let isCheap = false;
   let changes = 0;
   let heededChanges = 0;
@@ -304,17 +334,18 @@ function workPart(address, work) {
     const { rows, next, pages, ...list } = await work.read(warehouse, signal);
     signal.throwIfAborted();
     const isPartial = next !== "";
-    isCheap = pages === 1 && !isPartial;
+    isCheap = pages <= 1;
     restMs = list.restMs ?? COSTLY_REST_MS;
     const count = `${number(rows.length)}${isPartial ? "+" : ""}`;
     counter.show(isPartial && rows.length === 0 ? "?" : count, ...work.describe(rows, isPartial));
-    table.setPartial(isPartial);
+    fill(age, restMs === COSTLY_REST_MS && !(isCheap && work.isAnnounced) && updatedAgo());
+    table.setPartial((isPartial || rows.length > ROWS) && FIRST_ROWS);
     await table.show(rows.slice(0, ROWS));
   }
 
   return {
     tile: counter,
-    node: section(work.title, [all], table.node),
+    node: section(work.title, [age, all], table.node),
     refresh: paced(
       () => {
         heededChanges = isCheap ? changes : heededChanges;

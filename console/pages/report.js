@@ -4,15 +4,15 @@ import { CallError } from "../calls.js";
 import { el, fill } from "../dom.js";
 import { filterForm, warehouseChoice } from "../filter.js";
 import { warn } from "../notices.js";
-import { heading, primaryAction, section } from "../page.js";
+import { action, heading, primaryAction, section } from "../page.js";
 import { applySuggestions, countClass } from "../reports/actions.js";
 import { DayChart, tile } from "../reports/charts.js";
 import { kinds, timeBasisChoice } from "../reports/kinds.js";
 import { incompleteNotice, periodChoice, periodOf } from "../reports/period.js";
-import { readReport, readReportRows } from "../reports/reader.js";
+import { readReport, readReportRows, ReportTimeout } from "../reports/reader.js";
 import { Selection } from "../selection.js";
-import { Table } from "../table.js";
-import { number } from "../words.js";
+import { EXPORT_ADVICE, Table } from "../table.js";
+import { elapsed, number } from "../words.js";
 
 /** @typedef {import('../address.js').Address} Address */
 /** @typedef {import('../messages.d.ts').GetReportResponse} Report */
@@ -99,26 +99,31 @@ export function reportPage(address, again) {
   const menu = tabs(address, name);
   const daily = kind.daily && new DayChart(kind.daily.series);
   const dailyCard = daily && section(kind.daily?.title, [], daily.node);
-  const [status, tiles, charts, rest] = [
+  const [status, tiles, charts] = [
     el("div", { role: "status" }),
     el("div", { class: "tiles" }),
     el("div", { class: "columns" }),
-    el("p", { class: "note" }),
   ];
   const content = el(
     "div",
     { hidden: true },
     tiles,
     charts,
-    section("All rows", [table.finder], name === "reorder" && selection.allBox, table.node, rest),
+    section("All rows", [table.finder], name === "reorder" && selection.allBox, table.node),
   );
   /** @type {Report | undefined} */
   let shown;
   let shownRequest = "";
+  let timedOutRequest = "";
+  const retry = action("Try again", "", () => {
+    timedOutRequest = "";
+    again();
+  });
 
   /** @param {Report} report @param {AbortSignal} signal */
   async function show(report, signal) {
-    table.setPartial(Boolean(report.nextPageToken));
+    const which = `the first ${number(report.rows.length)} of ${number(report.rowCount)} rows`;
+    table.setPartial(report.nextPageToken !== "" && { which, advice: EXPORT_ADVICE });
     await table.show(report.rows);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     shown = report;
@@ -132,11 +137,6 @@ export function reportPage(address, again) {
       charts,
       dailyCard,
       kind.charts(report, query).map(([title, chart]) => section(title, [], chart)),
-    );
-    fill(
-      rest,
-      report.nextPageToken &&
-        `These are the first ${number(ROWS)} of ${number(report.rowCount)} rows. The export has the others too.`,
     );
     content.hidden = false;
     daily?.show(report.days);
@@ -157,8 +157,13 @@ export function reportPage(address, again) {
     async refresh(signal) {
       const asked = { ...request(), maxRows: ROWS };
       menu.update();
+      if (JSON.stringify(asked) === timedOutRequest) {
+        return;
+      }
+      timedOutRequest = "";
       if (JSON.stringify(asked) !== shownRequest) {
-        fill(status, el("p", { class: "note busy" }, "Calculating…"));
+        fill(status, el("p", { class: "note busy" }, "Calculating… ", elapsed()));
+        shownRequest = "";
         shown = undefined;
       }
       try {
@@ -168,12 +173,17 @@ export function reportPage(address, again) {
           await show(report, signal);
         }
       } catch (error) {
-        if (!(error instanceof CallError) || error.isPassing) {
+        const isTimeout = error instanceof ReportTimeout;
+        if (!isTimeout && (!(error instanceof CallError) || error.isPassing)) {
           throw error;
         }
+        timedOutRequest = isTimeout ? JSON.stringify(asked) : "";
         content.hidden = true;
         shownRequest = "";
-        fill(status, el("p", { class: "trouble bad" }, `This report cannot be shown: ${error.message}.`));
+        fill(
+          status,
+          el("p", { class: "trouble bad" }, `This report cannot be shown: ${error.message}.`, isTimeout && retry),
+        );
       }
     },
   };

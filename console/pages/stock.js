@@ -157,7 +157,7 @@ export function stockPage(address, again) {
   const holders = section('Open orders', [allOrders, orders.saver], orders.node);
   const activity = activityChoice('');
   activity.addEventListener('input', again);
-  fill(history.noMatch, `None among the last ${number(SEARCHED_ROWS)} changes.`);
+  fill(history.noneYet, `None among the last ${number(SEARCHED_ROWS)} changes.`);
   const quotas = quotasSection(key);
   const lots = lotsSection(sku);
   const addQuota = action('Add quota', 'q', () => editQuota(key));
@@ -182,7 +182,7 @@ export function stockPage(address, again) {
     allOrders.href = href(['orders'], key);
     allChanges.href = href(['changes'], activity.value ? { ...key, activity: activity.value } : key);
     const latest = readAll('ListHistory', 'rows', { ...key, newestFirst: true }, activity.value ? SEARCHED_ROWS : ROWS, signal);
-    const [{ rows }, items, waiting] = await Promise.all([latest, readItems([sku]), readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)]);
+    const [{ rows, next }, items, waiting] = await Promise.all([latest, readItems([sku]), readAll('ListWaitingAdjustments', 'adjustments', {}, MAX_PENDING, signal)]);
     signal.throwIfAborted(); // a newer refresh may have finished meanwhile
     await Promise.all([places.show(placesOf(total)), pending.show(waiting.rows.filter((row) => row.sku === sku))]);
     awaiting.hidden = pending.rows.length === 0;
@@ -200,10 +200,12 @@ export function stockPage(address, again) {
     await Promise.all([lots.refresh(stock, signal), quotas.refresh(stock !== undefined, signal)]);
     if (stock) {
       history.only = activityFilter(activity.value);
+      history.setPartial(next !== '' && { which: `the latest ${number(rows.length)} changes`, advice: 'View all has the others.', isEvident: true });
       await history.show(rows);
       signal.throwIfAborted();
       const [held] = await Promise.all([unlessDenied(holdersOf(stock, signal)), drawPast(graph, stock, Number(days.value), signal)]);
       fill(orders.empty, held ? 'No open orders.' : 'Not available with your role.');
+      orders.setPartial(held?.length === ROWS && { advice: 'View all has any others.', isEvident: true });
       await orders.show(held ?? []);
     }
   }

@@ -6,10 +6,12 @@ import { choice, filterForm, warehouseChoice } from '../filter.js';
 import { Slip } from '../forms/fields.js';
 import { itemName } from '../items.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
+import { readNamedStock } from '../named_stock.js';
+import { warn } from '../notices.js';
 import { action, heading, panel, primaryAction } from '../page.js';
 import { readAll } from '../paging.js';
 import { Selection } from '../selection.js';
-import { Table } from '../table.js';
+import { EXPORT_ADVICE, Table } from '../table.js';
 import { keyText } from '../tasks/levels.js';
 import { editPolicies } from '../tasks/policies.js';
 import { addSku } from '../tasks/stock.js';
@@ -119,12 +121,52 @@ function editPoliciesOf(address, table, selected) {
   });
 }
 
+/**
+ * Returns the function that reads and shows the list. If it is capped, the filter also gets later rows that match by name.
+ * @param {Address} address @param {List} list
+ */
+function withNamedStock(address, list) {
+  const { table } = list;
+  /** @type {Stock[]} */
+  let listed = [];
+  let search = new AbortController();
+
+  async function show() {
+    search.abort();
+    const { signal } = (search = new AbortController());
+    const text = list.isCapped ? table.finder.value.trim() : '';
+    const named = await readNamedStock(text, requestOf(address), listed, signal).catch((error) => {
+      if (!signal.aborted) {
+        warn(`The names of further SKUs could not be searched: ${error.message}.`);
+      }
+      return [];
+    });
+    if (!signal.aborted) {
+      if (list.isCapped) {
+        const further = named.length > 0 ? ` and ${counted(named.length, 'later row')} found by name` : '';
+        table.setPartial({ which: `the first ${counted(listed.length, 'row')}${further}`, advice: list.advice });
+      }
+      await table.show([...listed, ...named]);
+    }
+  }
+
+  const { onArranged } = table;
+  table.onArranged = () => (list.isCapped && table.isArranged ? void show() : onArranged());
+  /** @param {AbortSignal} signal */
+  return async (signal) => {
+    listed = await list.read('ListStock', 'stocks', requestOf(address), signal);
+    await show();
+  };
+}
+
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function stocksPage(address, again) {
   /** @type {Selection<Stock>} */
   const selection = new Selection((stock) => keyText(stock), (count) => fill(policies, count > 0 ? `Edit ${counted(count, 'policy', 'policies')}` : 'Edit policies'));
   const table = new Table('Inventory', [selection.column, ...columns], keyText, 'No matching SKUs.');
   const list = new List(address, table, again);
+  list.advice = `${EXPORT_ADVICE} Low stock lists the SKUs that are running out.`;
+  const showList = withNamedStock(address, list);
   selection.follow(table);
   table.finder.placeholder = 'Filter by name';
   const prefix = { name: 'sku', type: 'search', class: 'finder', value: address.query.get('sku'), maxlength: 255, autocapitalize: 'off' };
@@ -145,7 +187,7 @@ export function stocksPage(address, again) {
     node: el('div', {}, heading('Inventory', ...tools), panel([filter, table.finder], selection.allBox, list.node)),
     async refresh(signal) {
       const asked = requestOf(address);
-      await list.show('ListStock', 'stocks', asked, signal);
+      await showList(signal);
       const other = table.rows.length === 0 && asked.skuPrefix !== '' && (await inOtherCase(asked.skuPrefix, signal));
       const isAsked = Object.values(asked).some(Boolean);
       fill(table.empty, isAsked ? 'No matching SKUs.' : 'No inventory yet. Add a SKU, or import a sheet.', other && [' Did you mean ', el('a', { href: href(['stocks'], { sku: other }) }, name(other)), '?']);

@@ -127,7 +127,6 @@ export function transfersPage(address, again) {
     ["", "In transit"],
     ["closed", "Closed"],
   ]);
-  const partial = el("p", { class: "caution", hidden: true }, "Only the first transfers were searched.");
   const tools = [
     table.saver,
     resumable(
@@ -145,18 +144,14 @@ export function transfersPage(address, again) {
       "div",
       {},
       heading(sku ? ["Transfers of ", name(sku)] : "Transfers", ...tools),
-      panel(
-        [!sku && filterForm(address, again, [states, destinationChoice(address)]), table.finder],
-        list.node,
-        partial,
-      ),
+      panel([!sku && filterForm(address, again, [states, destinationChoice(address)]), table.finder], list.node),
     ),
     async refresh(signal) {
       const warehouse = Number(address.query.get("warehouse") ?? 0);
       if (sku) {
         const { found, isPartial } = await transfersOf(sku, warehouse, signal);
-        partial.hidden = !isPartial;
-        table.setPartial(isPartial);
+        const advice = ["For all of them, run ", el("code", {}, "holdfast export transfers"), "."];
+        table.setPartial(isPartial && { which: "the matches among the first transfers", advice });
         await table.show(found);
       } else {
         list.keep = goingTo(warehouse);

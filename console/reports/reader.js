@@ -1,12 +1,17 @@
 // Reads reports. A node computes few of them at once and may take seconds for each, so this tab asks for one at a time
 // and reuses a reply for a time that grows with its cost.
-import { read } from "../calls.js";
+import { CallError, read } from "../calls.js";
 import { withinScope } from "../scope.js";
+import { span } from "../words.js";
 
 /** @typedef {import('../messages.d.ts').GetReportResponse} Report */
 /** @typedef {import('../messages.d.ts').ReportRow} Row */
 
-const TIMEOUT_MS = 120000;
+const TIMEOUT_MS = 15 * 60000;
+/** A proxy or the browser may give up earlier, and does not always say why. A failure after this long counts as a timeout. */
+const LONG_SCAN_MS = 10000;
+/** The node needs seconds to notice a closed connection, so cancelling at each key would occupy all of its scans. */
+const CANCEL_AFTER_MS = 3000;
 const MIN_REUSE_MS = 5000;
 const MAX_REUSE_MS = 30000;
 /** Of the time that the report took. */
@@ -24,15 +29,36 @@ export function expireReports() {
   generation++;
 }
 
+/** Asking again would only repeat the long scan, so a page must leave that to the user. */
+export class ReportTimeout extends Error {}
+
+/** If the signal aborts, a long scan is cancelled. @param {object} request @param {AbortSignal} [signal] @returns {Promise<Report>} */
+async function scan(request, signal) {
+  const started = performance.now();
+  const call = new AbortController();
+  const cancel = () => setTimeout(() => call.abort(), started + CANCEL_AFTER_MS - performance.now());
+  signal?.addEventListener("abort", cancel);
+  try {
+    return await read("GetReport", request, call.signal, TIMEOUT_MS);
+  } catch (error) {
+    signal?.throwIfAborted();
+    const tookMs = performance.now() - started;
+    if (error instanceof CallError && !error.changedNothing && tookMs >= LONG_SCAN_MS) {
+      throw new ReportTimeout(`it stopped after ${span(tookMs)} (${error.message}). Choose a shorter period`);
+    }
+    throw error;
+  } finally {
+    signal?.removeEventListener("abort", cancel);
+  }
+}
+
 /** @param {object} request @param {AbortSignal} [signal] @returns {Promise<Report>} */
 async function readNext(request, signal) {
   signal?.throwIfAborted();
   const key = `${generation} ${JSON.stringify(request)}`;
   if (last?.key !== key || performance.now() > last.until) {
     const started = performance.now();
-    // Not aborted with the signal: the node would go on computing while the next request arrives.
-    /** @type {Report} */
-    const report = await read("GetReport", request, undefined, TIMEOUT_MS);
+    const report = await scan(request, signal);
     const now = performance.now();
     last = { key, report, until: now + Math.min(Math.max(MIN_REUSE_MS, REUSE_FACTOR * (now - started)), MAX_REUSE_MS) };
   }
@@ -59,7 +85,7 @@ export function readReport(request, signal) {
 export async function readSummary(request, signal) {
   const report = await enqueue(() => {
     signal.throwIfAborted();
-    return read("GetReport", { ...withinScope(request), maxAge: MAX_SUMMARY_AGE }, undefined, TIMEOUT_MS);
+    return scan({ ...withinScope(request), maxAge: MAX_SUMMARY_AGE }, signal);
   });
   signal.throwIfAborted();
   return report;

@@ -43,6 +43,12 @@ if 'console' not in not_sanitized
       depends: [holdfastd, holdfast, integration_stubs],
       timeout: 900)
   endforeach
+  test('console-long-lists', python,
+    args: files('test_long_lists.py'),
+    suite: ['console', 'integration', 'full'],
+    env: integration_environment,
+    depends: [holdfastd, holdfast, integration_stubs],
+    timeout: 1800)
   test('smoke_console_files', python,
     args: [files('test_files.py'), 'Files.test_three_locations', 'Scoped.test_the_keeper_of_one_warehouse_imports_into_it'],
     suite: ['console', 'integration'],

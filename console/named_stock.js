@@ -1,0 +1,55 @@
+// Finds stock levels by the names of their items, for a list of stock that is too long to be filtered in the browser.
+import { hasItems } from "./items.js";
+import { readAll } from "./paging.js";
+import { mayRead } from "./scope.js";
+import { readSums, stockLevels } from "./stock_sums.js";
+
+/** @typedef {import('./messages.d.ts').Stock} Stock */
+/** @typedef {{skuPrefix: string, warehouse: number, lowStockOnly: boolean, overcommittedOnly: boolean, retiredToo: boolean}} StockFilter */
+
+const MAX_SKUS = 100;
+const MAX_LEVELS = 2000;
+const MAX_SEARCH_PAGES = 5;
+const MAX_QUERY_BYTES = 255;
+/** SumStock returns up to 10,000 stock levels, so this suffices for 2,000 warehouses. */
+const SKUS_PER_SUM = 5;
+
+/** As ListStock applies them. @param {Stock} stock @param {StockFilter} filter */
+function matches(stock, { lowStockOnly, overcommittedOnly, retiredToo }) {
+  const isListed = overcommittedOnly ? stock.overcommitted > 0 : retiredToo || !stock.retired;
+  return isListed && (!lowStockOnly || stock.availableIfEnabled <= stock.lowStockThreshold);
+}
+
+/** @param {string[]} skus @param {AbortSignal} signal */
+async function inAllWarehouses(skus, signal) {
+  /** @type {Stock[]} */
+  const levels = [];
+  for (let first = 0; first < skus.length && levels.length < MAX_LEVELS; first += SKUS_PER_SUM) {
+    const sums = await readSums(skus.slice(first, first + SKUS_PER_SUM), signal);
+    levels.push(...sums.flatMap(({ places }) => places.flatMap(({ stock }) => stock ?? [])));
+  }
+  return levels;
+}
+
+/**
+ * Reads a bounded number of stock levels that follow `listed`, and whose names have words that begin with those of `text`.
+ * @param {string} text @param {StockFilter} filter @param {Stock[]} listed the first rows of the list @param {AbortSignal} signal
+ */
+export async function readNamedStock(text, filter, listed, signal) {
+  if (!hasItems() || !/[\p{L}\p{N}]/u.test(text) || new TextEncoder().encode(text).length > MAX_QUERY_BYTES) {
+    return [];
+  }
+  const { skuPrefix, warehouse } = filter;
+  const last = listed.at(-1);
+  const known = new Set(listed.map(({ sku }) => sku).filter((sku) => sku !== last?.sku));
+  const { rows } = await readAll("SearchItems", "items", { query: text, skuPrefix }, MAX_SKUS, signal, {
+    keep: ({ sku }) => !known.has(sku) && (warehouse === 0 || mayRead(sku, warehouse)),
+    maxPages: MAX_SEARCH_PAGES,
+  });
+  const skus = rows.slice(0, MAX_SKUS).map(({ sku }) => sku);
+  const keys = skus.map((sku) => ({ sku, warehouse }));
+  const levels = await (warehouse === 0 ? inAllWarehouses(skus, signal) : stockLevels(keys, signal));
+  return levels.filter(
+    (stock) => matches(stock, filter) && !(stock.sku === last?.sku && stock.warehouse <= last.warehouse),
+  );
+}
