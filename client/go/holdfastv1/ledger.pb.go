@@ -15872,10 +15872,11 @@ type ListOrdersRequest struct {
 	ExpiresBefore *timestamppb.Timestamp `protobuf:"bytes,7,opt,name=expires_before,json=expiresBefore,proto3" json:"expires_before,omitempty"` // only with ACTIVE
 	// Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4.
 	ConfirmedOnly bool `protobuf:"varint,8,opt,name=confirmed_only,json=confirmedOnly,proto3" json:"confirmed_only,omitempty"`
-	// Only closed orders, the most recently closed first. Not with ACTIVE or confirmed_only. A return does not move an
-	// order up, and a blocked id can have any position. After a change of the order retention or a correction of the
-	// clock, the order of the list is approximate. An order that closes during pagination is listed last or not at all,
-	// even if it was listed before. Nodes before release 0.7.0 refuse this field, in JSON even if it is false.
+	// Lists only closed orders, the most recently closed first. Cannot be combined with ACTIVE or confirmed_only. A
+	// return does not change an order's position. An id that was cancelled before its order arrived can appear anywhere.
+	// After a change of the order retention or a correction of the clock, the sequence is approximate. An order that
+	// closes during pagination is listed last or not at all, even if it was listed before. Nodes before release 0.7.0
+	// refuse this field, in JSON even if it is false.
 	RecentlyClosed bool                 `protobuf:"varint,9,opt,name=recently_closed,json=recentlyClosed,proto3" json:"recently_closed,omitempty"`
 	MinLogIndex    uint64               `protobuf:"varint,10,opt,name=min_log_index,json=minLogIndex,proto3" json:"min_log_index,omitempty"`
 	MaxAge         *durationpb.Duration `protobuf:"bytes,30,opt,name=max_age,json=maxAge,proto3" json:"max_age,omitempty"`

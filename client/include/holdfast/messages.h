@@ -1431,11 +1431,12 @@ typedef struct hf_v1_list_orders_request {
     /* Only ACTIVE confirmed orders, sorted by confirmed_at. Requires ledger version 4. */
     bool confirmed_only;
     uint64_t unused; /* keeps the next members out of an earlier version's padding */
-    /* Only closed orders, the most recently closed first. Not with ACTIVE or confirmed_only. A
-     * return does not move an order up, and a blocked id can have any position. After a change
-     * of the order retention or a correction of the clock, the order of the list is approximate.
-     * An order that closes during pagination is listed last or not at all, even if it was listed
-     * before. Nodes before release 0.7.0 refuse this field, in JSON even if it is false. */
+    /* Lists only closed orders, the most recently closed first. Cannot be combined with ACTIVE
+     * or confirmed_only. A return does not change an order's position. An id that was cancelled
+     * before its order arrived can appear anywhere. After a change of the order retention or a
+     * correction of the clock, the sequence is approximate. An order that closes during
+     * pagination is listed last or not at all, even if it was listed before. Nodes before
+     * release 0.7.0 refuse this field, in JSON even if it is false. */
     bool recently_closed;
 } hf_v1_list_orders_request;
 
