@@ -103,7 +103,7 @@ static void report_expiry(const struct holds_import *run)
 }
 
 #define UNSHIPPED_ADVICE                                                                           \
-    "the units of a paid order that is not shipped stay on sale unless you import and confirm it " \
+    "if on_hand includes the units of paid, unshipped orders, import and confirm those orders "    \
     "(see " PAID_ORDERS_GUIDE ")"
 
 /* Warns about skipped rows that may be paid but not shipped. */
