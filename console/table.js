@@ -39,7 +39,7 @@ import { counted, number, time } from "./words.js";
  * @property {boolean} [isEvident] a pager or a link shows that there are more, so only sorting and filtering need the warning
  */
 
-export const EXPORT_ADVICE = "Export CSV sorts and filters up to 100,000 rows.";
+export const EXPORT_ADVICE = "To sort and filter up to 100,000 rows, use “Export CSV”.";
 /** Rows that are rendered at first, and added by "Show more". */
 const ROWS_AT_ONCE = 200;
 const NO_MATCH = "No rows match the filter.";

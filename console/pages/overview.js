@@ -50,7 +50,7 @@ const MAX_POLLED_ROWS = 100;
 /** With more, a short list of deliveries may hide many that the node had to skip. */
 const MAX_POLLED_WAREHOUSES = 10;
 /** @type {import('../table.js').Part} */
-const FIRST_ROWS = { advice: "View all has the others.", isEvident: true };
+const FIRST_ROWS = { advice: "For the whole list, choose “View all”.", isEvident: true };
 
 /** @type {Column<import('../messages.d.ts').ReportRow>[]} */
 const lowColumns = [

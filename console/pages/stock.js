@@ -200,12 +200,12 @@ export function stockPage(address, again) {
     await Promise.all([lots.refresh(stock, signal), quotas.refresh(stock !== undefined, signal)]);
     if (stock) {
       history.only = activityFilter(activity.value);
-      history.setPartial(next !== '' && { which: `the latest ${number(rows.length)} changes`, advice: 'View all has the others.', isEvident: true });
+      history.setPartial(next !== '' && { which: `the latest ${number(rows.length)} changes`, advice: 'For the whole list, choose “View all”.', isEvident: true });
       await history.show(rows);
       signal.throwIfAborted();
       const [held] = await Promise.all([unlessDenied(holdersOf(stock, signal)), drawPast(graph, stock, Number(days.value), signal)]);
       fill(orders.empty, held ? 'No open orders.' : 'Not available with your role.');
-      orders.setPartial(held?.length === ROWS && { advice: 'View all has any others.', isEvident: true });
+      orders.setPartial(held?.length === ROWS && { advice: 'For the whole list, choose “View all”.', isEvident: true });
       await orders.show(held ?? []);
     }
   }

@@ -165,7 +165,7 @@ export function stocksPage(address, again) {
   const selection = new Selection((stock) => keyText(stock), (count) => fill(policies, count > 0 ? `Edit ${counted(count, 'policy', 'policies')}` : 'Edit policies'));
   const table = new Table('Inventory', [selection.column, ...columns], keyText, 'No matching SKUs.');
   const list = new List(address, table, again);
-  list.advice = `${EXPORT_ADVICE} Low stock lists the SKUs that are running out.`;
+  list.advice = `${EXPORT_ADVICE} To see what is running out, choose “Low stock”.`;
   const showList = withNamedStock(address, list);
   selection.follow(table);
   table.finder.placeholder = 'Filter by name';

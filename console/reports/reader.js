@@ -44,7 +44,7 @@ async function scan(request, signal) {
     signal?.throwIfAborted();
     const tookMs = performance.now() - started;
     if (error instanceof CallError && !error.changedNothing && tookMs >= LONG_SCAN_MS) {
-      throw new ReportTimeout(`it stopped after ${span(tookMs)} (${error.message}). Choose a shorter period`);
+      throw new ReportTimeout(`it stopped after ${span(tookMs)} (${error.message}). Choose a shorter period, or try again later`);
     }
     throw error;
   } finally {
