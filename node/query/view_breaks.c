@@ -3,8 +3,8 @@
  * the rest of the node uses. On an idle node, the read runs at full speed. On a busy node, it
  * sleeps three times as long as the slice took, and so uses at most a quarter of one CPU.
  *
- * Such reads count as load for each other only while the node has other work. Two of them then
- * leave that work a processor, but do not pause on an idle node.
+ * Such reads count as load for each other only while the node has other work. Two reads
+ * therefore leave CPU time for that work, but do not pause on an idle node.
  */
 #include "view_breaks.h"
 
