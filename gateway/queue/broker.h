@@ -75,6 +75,8 @@ struct broker_topology {
     void (*on_denied)(void *context, const char *topic);
     /* Optional. Called if the broker has deleted messages of a topic before they were consumed. */
     void (*on_deleted)(void *context, const char *topic, uint64_t count);
+    /* Optional. Called if a queue ends before the committed offset, so messages may be skipped. */
+    void (*on_shortened)(void *context, const char *topic);
     void *context;
     /* The topology that consumes the shop's events, and the queue with the feed's position. On
      * RocketMQ, every connection needs them to tell a first start from a missing broker. */

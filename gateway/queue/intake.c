@@ -66,6 +66,15 @@ static void on_deleted(void *context, const char *topic, uint64_t count)
                                   "them. Send them again, and raise the topic's retention"));
 }
 
+static void on_shortened(void *context, const char *topic)
+{
+    (void)context;
+    log_error("queue was shortened", LOG_TEXT("topic", topic),
+              LOG_TEXT("message", "a queue ends before the committed offset, because the broker "
+                                  "has reset it or lost messages. If an event has no result, send "
+                                  "it again"));
+}
+
 static bool open_source(struct intake *intake, struct error *error)
 {
     const struct queue_options *options = intake->worker->options;
@@ -73,6 +82,7 @@ static bool open_source(struct intake *intake, struct error *error)
     topology.prefetch = 2 * EVENT_BATCH + WAITING_MAX_EVENTS;
     topology.on_denied = on_denied;
     topology.on_deleted = on_deleted;
+    topology.on_shortened = on_shortened;
     topology.context = intake->worker;
     intake->source = broker_open(options->broker, &topology, error);
     return intake->source != NULL;

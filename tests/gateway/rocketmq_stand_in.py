@@ -83,6 +83,7 @@ class Broker(Server):
         self.strangers = []  # are told as members of every group
         self.deaf = set()  # connections on which nothing is answered
         self.allows = lambda _topic: True  # the ACL
+        self.is_before_4_9_4 = False
         self.pulls = []  # that wait for a message
         super().__init__(lock)
 
@@ -115,7 +116,7 @@ class Broker(Server):
                 answer(connection, request, OFFSET_MOVED, nextBeginOffset=self.begins[queue])
                 continue
             if first > len(self.queues[queue]):
-                answer(connection, request, OFFSET_MOVED, nextBeginOffset=len(self.queues[queue]))
+                answer(connection, request, OFFSET_MOVED, nextBeginOffset=0 if self.is_before_4_9_4 else len(self.queues[queue]))
                 continue
             messages = self.queues[queue][first : min(first + AT_ONCE, len(self.queues[queue]) - self.withheld[queue])]
             if not messages:

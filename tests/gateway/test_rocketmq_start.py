@@ -216,6 +216,11 @@ class Start(queue_cases.QueueCase):
         gateway.start()
         wait_until(lambda: self.b.offsets[OFFSET] == 4, "the new event is not consumed", 60)
         self.assertEqual(self.stock_of(self.product), (95, 0))
+        self.assertEqual([line["topic"] for line in gateway.log_events("queue was shortened")], [ORDERS])
+
+    def test_an_old_broker_that_lost_its_tail_books_nothing_twice(self):
+        self.b.is_before_4_9_4 = True
+        self.test_a_queue_that_lost_its_tail_books_nothing_twice()
 
     def test_the_position_has_expired(self):
         self.a.leave()

@@ -208,6 +208,7 @@ static struct broker *open_rocketmq(const struct broker_address *address,
     mq->position_queue = topology->position_queue;
     mq->on_denied = topology->on_denied;
     mq->on_deleted = topology->on_deleted;
+    mq->on_shortened = topology->on_shortened;
     mq->context = topology->context;
     if (connect_name_server(mq, error) && open_producer(mq, topology, error) &&
         (topology->queue == NULL || open_consumer(mq, topology, error))) {

@@ -124,15 +124,21 @@ static bool report_deleted(struct rocketmq *mq, const struct source *source, int
 static bool rewind_source(struct rocketmq *mq, struct source *source, struct error *error)
 {
     int64_t begin;
+    int64_t end; /* brokers before 4.9.4 suggest 0 instead of the end */
     if (!rocketmq_fetch_offset(mq, ROCKETMQ_GET_BEGIN, source->server, source->topic, source->queue,
-                               &begin, error)) {
+                               &begin, error) ||
+        !rocketmq_fetch_offset(mq, ROCKETMQ_GET_END, source->server, source->topic, source->queue,
+                               &end, error)) {
         return false;
     }
-    if (begin != 0 || source->next == 0) {
+    if (end > 0 && mq->on_shortened != NULL) {
+        mq->on_shortened(mq->context, mq->topics[source->topic].name);
+    }
+    if (begin != 0 || end <= 0) {
         return rocketmq_set_offset(mq, source, source->next, error);
     }
     /* Committing 0 would make the next consumer execute the old messages too. */
-    source->reread_until = source->next;
+    source->reread_until = end;
     source->next = 0;
     return true;
 }

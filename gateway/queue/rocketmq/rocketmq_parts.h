@@ -89,6 +89,7 @@ struct rocketmq {
     /* Called with `context` for a topic that the user may not read. May be NULL. */
     void (*on_denied)(void *context, const char *topic);
     void (*on_deleted)(void *context, const char *topic, uint64_t count); /* may be NULL */
+    void (*on_shortened)(void *context, const char *topic);               /* may be NULL */
     void *context;
     char client[40];   /* client id in the consumer group */
     bool is_exclusive; /* the group reads a single topic with a single queue */
