@@ -77,7 +77,8 @@ static bool visit_row(void *context, struct bytes key, struct bytes value)
     struct bytes last_head = bytes_of(ledger_key_bytes(&walk->below).data, KEY_HEAD_BYTES);
     scan->alike_rows = bytes_equal(head, last_head) ? scan->alike_rows + 1 : 1;
     bool seeks = kind != LEDGER_KIND_ORDER && scan->alike_rows == ROWS_BEFORE_SEEK;
-    ledger_key_of(&walk->below, LEDGER_KIND_PURGE, seeks ? head : key);
+    /* The position becomes a page token, which must not reveal the ids of other records. */
+    ledger_key_of(&walk->below, LEDGER_KIND_PURGE, kind == LEDGER_KIND_ORDER ? key : head);
     if (kind == LEDGER_KIND_ORDER) {
         write_bytes16(scan->orders, id);
         write_u16(scan->orders, (uint16_t)(sizeof(uint64_t) + key.len));

@@ -113,6 +113,16 @@ static void a_call_examines_a_bounded_number_of_rows(void **state)
     }
     fixture_run(&fixture, "sell new A=1 => OK...\n");
     assert_int_equal(expect_pages(100, "", "new old "), 2);
+
+    /* The first page ends at a request id. Its cursor has that row's time and kind, but no id. */
+    struct listing listing = {.room = 100};
+    struct buffer next = {0};
+    assert_true(ledger_list_orders(fixture.ledger, &CLOSED, bytes_of(NULL, 0), take_order, &listing,
+                                   &next, &error));
+    assert_int_equal(next.len, 1 + sizeof(uint64_t) + sizeof(uint64_t) + 1);
+    buffer_free(&listing.ids);
+    buffer_free(&listing.cursor);
+    buffer_free(&next);
 }
 
 static void invalid_cursors_are_refused(void **state)
