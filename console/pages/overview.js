@@ -46,6 +46,8 @@ const MAX_ORDER_PAGES = 12;
 const POLL_MS = 3000;
 /** For a summary that the node has not refreshed for this long, although it was polled. */
 const SLOW_POLL_MS = 15000;
+/** For the other parts, while the sales figures wait for a scan. */
+const SCAN_POLL_MS = 10000;
 const MAX_POLLED_ROWS = 100;
 /** With more, a short list of deliveries may hide many that the node had to skip. */
 const MAX_POLLED_WAREHOUSES = 10;
@@ -218,6 +220,9 @@ function salesPart(address) {
         } catch (error) {
           if (!(error instanceof ReportTimeout)) {
             throw error;
+          }
+          if (shown !== undefined && shownQuery === String(address.query)) {
+            throw error.cause; // this period was scanned before, so the failure is probably the network's
           }
           clear("Not available.");
           fill(notice, el("p", { class: "trouble bad" }, `The sales figures cannot be shown: ${error.message}.`));
@@ -425,6 +430,27 @@ function firstSteps() {
   return section("There is no stock yet", [], el("ul", { class: "steps plain" }, steps));
 }
 
+/** @typedef {{refresh: (signal: AbortSignal) => Promise<void>}} Refreshable */
+
+/**
+ * Refreshes all parts, and keeps the others current while `slow` waits for a long scan.
+ * @param {Refreshable} slow @param {Refreshable[]} others @param {AbortSignal} signal
+ */
+async function refreshParts(slow, others, signal) {
+  const scan = slow.refresh(signal);
+  const scanEnded = Promise.allSettled([scan]);
+  let parts;
+  do {
+    parts = others.map((part) => part.refresh(signal));
+    // The retry after one part's failure would otherwise abort the others, and start them again.
+    await Promise.allSettled(parts);
+  } while (
+    !(await Promise.race([scanEnded, new Promise((done) => setTimeout(done, SCAN_POLL_MS))])) &&
+    !signal.aborted
+  );
+  await Promise.all([scan, ...parts]);
+}
+
 /** @param {Address} address @param {() => void} again @returns {import('../page.js').Page} */
 export function overviewPage(address, again) {
   const [sales, cluster] = [salesPart(address), clusterPart()];
@@ -463,10 +489,7 @@ export function overviewPage(address, again) {
       start.hidden = hasStock;
       [figures, ...tools].forEach((each) => (each.hidden = !hasStock));
       if (hasStock) {
-        const parts = [sales, ...work, lots, cluster].map((part) => part.refresh(signal));
-        // The retry after one part's failure would otherwise abort the others, and start them again.
-        await Promise.allSettled(parts);
-        await Promise.all(parts);
+        await refreshParts(sales, [...work, lots, cluster], signal);
       }
     },
     warehouse: () => chosenWarehouse(address),

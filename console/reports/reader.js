@@ -44,7 +44,10 @@ async function scan(request, signal) {
     signal?.throwIfAborted();
     const tookMs = performance.now() - started;
     if (error instanceof CallError && !error.changedNothing && tookMs >= LONG_SCAN_MS) {
-      throw new ReportTimeout(`it stopped after ${span(tookMs)} (${error.message}). Choose a shorter period, or try again later`);
+      throw new ReportTimeout(
+        `it stopped after ${span(tookMs)} (${error.message}). Choose a shorter period, or try again later`,
+        { cause: error },
+      );
     }
     throw error;
   } finally {

@@ -352,6 +352,33 @@ class LongReports(LongCase):
         user.sees("All rows")
         user.page.complaints[:] = [each for each in user.page.complaints if "status of 504" not in each]
 
+    def test_the_overview_stays_current_during_a_long_scan(self):
+        user = self.open_console()
+        user.visit("#/nodes", "leader")
+        held = self.hold_reports()
+        user.visit("#/overview?days=365", "Calculating…")
+        self.await_call(held, 1)
+        for _ in range(2):  # the first one may belong to the first refresh
+            user.page.tab.wait_for_event("request", lambda sent: sent.url.endswith("/ListTransfers"))
+        self.assertEqual(len(held), 1)
+        held[0].continue_()
+        user.page.tab.unroute_all(behavior="ignoreErrors")
+        user.sees("Figures from")
+
+    def test_a_slow_failure_of_a_poll_keeps_the_sales_figures(self):
+        user = self.open_console()
+        user.visit("#/overview", "Figures from")
+        held = self.hold_reports()
+        self.await_call(held, 1)
+        user.page.run(SKIP_A_MINUTE)
+        held[0].fulfill(status=504, body="Gateway Time-out")
+        user.sees("HTTP status 504")
+        user.sees("Figures from")
+        user.page.run(SKIP_A_MINUTE)
+        self.await_call(held, 2)
+        user.page.tab.unroute_all(behavior="ignoreErrors")
+        user.page.complaints[:] = [each for each in user.page.complaints if "status of 504" not in each]
+
 
 class Start(harness.TestCase):
     def setUp(self):
