@@ -20,6 +20,7 @@ PAID, RECIPE = (block.text for block in pages.blocks(SECTION))
 SHOPIFY = (
     "Handle,SKU,Incoming,Committed,Unavailable,On hand (current)\nt,TEAPOT,0,3,0,5\nm,MUG,0,1,0,4\nj,JUG,0,2,0,2\n"
 )
+XARGS_FAILED = 123
 AVAILABLE = {"TEAPOT": 2, "MUG": 3, "JUG": 0}
 
 
@@ -89,6 +90,19 @@ class Recipe(RecipeCase):
         self.holdfast("order", "reserve", "#1001", "MUG=1")
         self.follow(status=REFUSED)
         self.assertEqual(self.orders("--confirmed"), [])
+
+    def test_a_file_with_quoted_cells(self):
+        self.follow(re.sub(r"[^,\n]+", r'"\g<0>"', PAID))
+        self.assertEqual(self.orders("--confirmed"), ["#1001", "#1002"])
+
+    def test_an_order_of_an_earlier_import_has_expired(self):
+        self.load(PAID, "--ttl", "3s")
+        harness.wait_until(lambda: self.orders() == [], "the holds expire")
+        self.follow(status=XARGS_FAILED)
+        self.assertIn("`holdfast order confirm ORDER --reacquire`", SECTION)
+        for order in ("#1001", "#1002"):
+            self.holdfast("order", "confirm", order, "--reacquire")
+        self.assertEqual(self.levels("available"), AVAILABLE)
 
     def test_an_oversold_order(self):
         paid = PAID.replace("\n", "\r\n")
