@@ -241,7 +241,9 @@ static bool receive_reply(struct replica *replica, struct replica_peer *peer,
             replica_freshness_on_result(replica, peer, reply);
         }
         if (reply->append_entries_result.rejected > 0) {
-            peer->sent.is_closed = true;
+            peer->sent.is_rejected = true;
+        } else if (reply->append_entries_result.last_log_index > context.match_index) {
+            peer->sent.is_rejected = false;
         }
     }
     return replica_feed_message(replica, peer->id, &message, NULL, 0, error);

@@ -203,7 +203,7 @@ static bool send_entries(struct replica *replica, struct outgoing_append *out, u
             .last_index = last,
             .last_term = out->message.append_entries.prev_log_term,
             .sent_ms = replica->now_ms,
-            .is_closed = last < end,
+            .is_cut_short = last < end,
         };
         sent_range_record(&out->peer->sent, sent);
     }

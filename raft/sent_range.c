@@ -24,7 +24,7 @@ enum sent_range_choice sent_range_choose(const struct sent_range *range, uint64_
     if (!is_in_transit || PLANTED(REPEATED_IN_TRANSIT)) {
         return SEND_ALL;
     }
-    return range->is_closed ? SEND_NONE : SEND_NEW;
+    return range->is_cut_short || range->is_rejected ? SEND_NONE : SEND_NEW;
 }
 
 void sent_range_record(struct sent_range *range, struct sent_range sent)

@@ -23,10 +23,13 @@ struct sent_range {
     uint64_t last_index;
     uint64_t last_term;
     uint64_t sent_ms; /* when the last one was sent */
-    /* True if a repeated append must not extend the range. That is so if the last append was cut
-     * short, because each probe would add as much again to the queue. It is also so after a
-     * rejection, because steady traffic would keep sent_ms ahead of the echo. */
-    bool is_closed;
+    /* A repeated append must not extend a range that was cut short, because each probe would add as
+     * much again to the queue. */
+    bool is_cut_short;
+    /* Nor must it after a rejection, because steady traffic would keep sent_ms ahead of the echo.
+     * This is cleared when the match index advances, because the rejection may have been for an
+     * append that preceded the range. If entries were lost, another rejection follows. */
+    bool is_rejected;
 };
 
 /* The entries of an append that are worth sending. */

@@ -193,6 +193,103 @@ static void new_entries_do_not_postpone_the_repeat_of_a_lost_one(void **state)
     fixture_free(fixture);
 }
 
+/* ---- a distant follower, under steady traffic ---- */
+
+#define STEP_MS  5
+#define DELAY_MS 150 /* toward the follower */
+#define IN_LINK  4096
+
+struct sent_append {
+    uint64_t sent_ms;
+    uint64_t prev_index;
+    size_t count;
+};
+
+struct distant {
+    struct fixture *fixture;
+    struct sent_append link[IN_LINK];
+    size_t sent;
+    size_t received;
+    uint64_t last_index;
+    bool is_down;
+};
+
+static void carry_appends(struct distant *follower)
+{
+    struct fixture *fixture = follower->fixture;
+    for (size_t i = 0; i < fixture->sent_count && !follower->is_down; i++) {
+        const struct peer_message *message = &fixture->sent[i].message;
+        if (fixture->sent[i].peer_id == SLOW && message->type == PEER_APPEND_ENTRIES) {
+            assert_true(follower->sent - follower->received < IN_LINK);
+            follower->link[follower->sent++ % IN_LINK] =
+                (struct sent_append){fixture->now_ms, message->append_entries.prev_log_index,
+                                     message->append_entries.entry_count};
+        }
+    }
+    fixture_forget(fixture);
+}
+
+static void receive_appends(struct distant *follower)
+{
+    for (; follower->received < follower->sent; follower->received++) {
+        struct sent_append append = follower->link[follower->received % IN_LINK];
+        if (append.sent_ms + DELAY_MS > follower->fixture->now_ms) {
+            return;
+        }
+        struct peer_message result =
+            fixture_append_rejection(TERM, append.prev_index, follower->last_index);
+        if (append.prev_index <= follower->last_index) {
+            uint64_t end = append.prev_index + append.count;
+            follower->last_index = end > follower->last_index ? end : follower->last_index;
+            result = fixture_append_success(TERM, end);
+        }
+        reply(follower->fixture, result, append.sent_ms);
+    }
+}
+
+/* Submits an entry in each step. Returns the follower's mean lag, in entries. */
+static uint64_t run_traffic(struct distant *follower, uint64_t ms)
+{
+    struct fixture *fixture = follower->fixture;
+    static char text[8000]; /* 1.6 MB a second, so that a backlog needs several frames */
+    memset(text, 'x', sizeof text - 1);
+    uint64_t lag = 0;
+    for (uint64_t step = 0; step < ms / STEP_MS; step++) {
+        fixture->now_ms += STEP_MS;
+        fixture_submit(fixture, text);
+        assert_true(fixture_sync_all(fixture));
+        assert_true(
+            fixture_receive(fixture, PROMPT, fixture_append_success(TERM, fixture->log_last)));
+        if (replica_next_ms(fixture->replica) <= fixture->now_ms) {
+            assert_true(fixture_tick(fixture));
+        }
+        receive_appends(follower);
+        carry_appends(follower);
+        lag += fixture->log_last - follower->last_index;
+    }
+    return lag / (ms / STEP_MS);
+}
+
+static void a_distant_follower_regains_its_lag_after_a_restart(void **state)
+{
+    (void)state;
+    static struct distant follower;
+    for (uint64_t down_ms = 100; down_ms <= 1600; down_ms *= 2) {
+        follower = (struct distant){.fixture = fixture_new()};
+        fixture_start_leader(follower.fixture, 3, 1);
+        follower.last_index = follower.fixture->log_last;
+        assert_in_range(run_traffic(&follower, 2000), 1, DELAY_MS / STEP_MS + 2);
+        follower.is_down = true;
+        follower.received = follower.sent;
+        run_traffic(&follower, down_ms);
+        follower.is_down = false;
+        replica_peer_connected(follower.fixture->replica, SLOW);
+        run_traffic(&follower, 3000);
+        assert_in_range(run_traffic(&follower, 2000), 1, DELAY_MS / STEP_MS + 2);
+        fixture_free(follower.fixture);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -204,6 +301,7 @@ int main(void)
         cmocka_unit_test(a_new_term_has_nothing_in_transit),
         cmocka_unit_test(a_new_entry_does_not_wait_for_those_in_transit),
         cmocka_unit_test(new_entries_do_not_postpone_the_repeat_of_a_lost_one),
+        cmocka_unit_test(a_distant_follower_regains_its_lag_after_a_restart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
