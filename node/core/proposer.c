@@ -122,6 +122,14 @@ bool proposer_add(struct proposer *proposer, struct proposal *proposal)
 
 /* ---- submitting ---- */
 
+/* Returns true if the entry, which has `lines` lines, can take that many more lines and bytes. */
+static bool entry_has_space(const struct proposer *proposer, size_t lines, size_t more_lines,
+                            size_t more_bytes)
+{
+    return lines + more_lines <= proposer->limits.entry_lines &&
+           proposer->entry.len + more_bytes <= proposer->limits.entry_bytes;
+}
+
 /* Moves as many waiting proposals as fit in one entry into the flight, and returns the number of
  * commands. Cancelled proposals fail with PROPOSAL_CANCELLED. */
 static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
@@ -130,12 +138,12 @@ static uint32_t fill_entry(struct proposer *proposer, struct flight *flight)
     uint32_t lines = 0;
     uint64_t now_ms = proposer->env.now_ms(proposer->env.context);
     flight->submitted_ms = now_ms;
+    bool may_skip = !entry_has_space(proposer, 0, proposer->waiting.lines, proposer->waiting.bytes);
     for (struct proposal *proposal;
-         (proposal = waiting_next(&proposer->waiting, now_ms)) != NULL;) {
+         (proposal = waiting_next(&proposer->waiting, now_ms, may_skip)) != NULL;) {
         /* The first proposal is always taken, even if it alone exceeds the limits of an entry. */
         bool fits = commands == 0 ||
-                    (lines + proposal->line_count <= proposer->limits.entry_lines &&
-                     proposer->entry.len + proposal->data.len <= proposer->limits.entry_bytes);
+                    entry_has_space(proposer, lines, proposal->line_count, proposal->data.len);
         if (!proposal->cancelled && !fits) {
             break;
         }

@@ -85,6 +85,7 @@ static void add_to_totals(struct waiting *waiting, struct waiting_lane *lane,
     lane->bytes += proposal->data.len;
     lane->work += cost_of(proposal);
     waiting->commands += proposal->command_count;
+    waiting->lines += proposal->line_count;
     waiting->bytes += proposal->data.len;
 }
 
@@ -132,13 +133,13 @@ static bool is_late(const struct waiting *waiting, const struct proposal *propos
            proposal->deadline_ms <= now_ms + (LATE_FLIGHTS * waiting->flight_ms);
 }
 
-struct proposal *waiting_next(struct waiting *waiting, uint64_t now_ms)
+struct proposal *waiting_next(struct waiting *waiting, uint64_t now_ms, bool may_skip)
 {
     struct waiting_lane *lane = TAILQ_FIRST(&waiting->busy);
     if (lane == NULL) {
         return NULL;
     }
-    if (now_ms >= lane->skips_until_ms) {
+    if (!may_skip || now_ms >= lane->skips_until_ms) {
         return TAILQ_FIRST(&lane->proposals);
     }
     while (lane->first_unskipped != NULL && is_late(waiting, lane->first_unskipped, now_ms)) {
@@ -181,6 +182,7 @@ static void remove_proposal(struct waiting *waiting, struct proposal *proposal)
     lane->bytes -= proposal->data.len;
     lane->work -= cost_of(proposal);
     waiting->commands -= proposal->command_count;
+    waiting->lines -= proposal->line_count;
     waiting->bytes -= proposal->data.len;
     if (TAILQ_EMPTY(&lane->proposals)) {
         assert(lane->commands == 0 && lane->first_unskipped == NULL);

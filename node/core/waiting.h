@@ -19,6 +19,9 @@
  * the newest goes first. The timeout of a skipped proposal counts only while the lane is still too
  * long to be served in order.
  *
+ * Skipping changes the order of a caller's commands, so the owner turns it off for a log entry
+ * that can take everything that waits.
+ *
  * All functions run on the event loop, and none can fail.
  */
 #ifndef NODE_CORE_WAITING_H
@@ -53,6 +56,7 @@ struct waiting {
     uint64_t service;
     uint64_t last_sequence;
     size_t commands;
+    size_t lines;
     size_t bytes;
     /* How long the last log entry took from its submission to its results. Set by the owner. */
     uint64_t flight_ms;
@@ -68,7 +72,7 @@ bool waiting_is_full(const struct waiting *waiting, uint32_t caller, size_t max_
 /* Appends a proposal to its caller's lane. */
 void waiting_add(struct waiting *waiting, struct proposal *proposal);
 /* Returns the next proposal to submit, or NULL if the queue is empty. */
-struct proposal *waiting_next(struct waiting *waiting, uint64_t now_ms);
+struct proposal *waiting_next(struct waiting *waiting, uint64_t now_ms, bool may_skip);
 /* Dequeues the proposal that waiting_next has just returned. */
 void waiting_take(struct waiting *waiting, struct proposal *proposal, uint64_t now_ms);
 /* Counts the proposal's timeout, if it has had one. The queue does that for the cancelled proposals

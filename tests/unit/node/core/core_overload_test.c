@@ -1,6 +1,8 @@
 /* Three overloaded cores: skipped reservations, and elections among followers with a backlog. */
 #include "core_world.h"
 
+#include "ledger/versions.h"
+
 static struct core *core_of(struct world *world, uint64_t id)
 {
     return &world->nodes[id].core;
@@ -50,23 +52,30 @@ static void on_failed(struct proposal *proposal, enum proposal_failure failure)
     ((struct call *)proposal)->failure = failure;
 }
 
+static void propose_command(struct world *world, struct call *call,
+                            const struct ledger_command *command, uint32_t lines,
+                            uint64_t timeout_ms)
+{
+    static const struct proposal_ops ops = {on_result, on_applied, on_failed, NULL};
+    *call = (struct call){.proposal = {.ops = &ops,
+                                       .command_count = 1,
+                                       .line_count = lines,
+                                       .has_reservation = proposal_is_reservation(command),
+                                       .deadline_ms = world->now_ms + timeout_ms}};
+    ledger_command_encode(&call->proposal.data, command);
+    assert_true(core_propose(core_of(world, world_leader(world)), &call->proposal));
+}
+
 /* Each call claims to fill a log entry, so that few calls make a queue. */
 static void propose(struct world *world, struct call *call, enum ledger_command_kind kind,
                     const char *order_id, uint64_t timeout_ms)
 {
-    static const struct proposal_ops ops = {on_result, on_applied, on_failed, NULL};
     const struct ledger_line line = {.sku = BYTES_LITERAL("sku-2"), .warehouse = 1, .quantity = 1};
     const struct ledger_command command = {.kind = kind,
                                            .order_id = bytes_of_string(order_id),
                                            .lines = &line,
                                            .line_count = kind == LEDGER_RESERVE};
-    *call = (struct call){.proposal = {.ops = &ops,
-                                       .command_count = 1,
-                                       .line_count = TARGET_ENTRY_LINES,
-                                       .has_reservation = proposal_is_reservation(&command),
-                                       .deadline_ms = world->now_ms + timeout_ms}};
-    ledger_command_encode(&call->proposal.data, &command);
-    assert_true(core_propose(core_of(world, world_leader(world)), &call->proposal));
+    propose_command(world, call, &command, TARGET_ENTRY_LINES, timeout_ms);
 }
 
 /* Leaves `reserve` in the queue, skipped, while the leader works through calls without an effect.
@@ -146,6 +155,70 @@ static void a_skipped_call_is_retried_after_a_leadership_transfer(void **state)
     WORLD_UNTIL(world, 500, reserve.is_applied);
     assert_int_equal(reserved_units(world), 1);
     world_free(world);
+}
+
+/* Sets a cart to that many units, or deducts it. The call counts with its true size. */
+static void propose_cart(struct world *world, struct call *call, enum ledger_command_kind kind,
+                         const char *request_id, int64_t units)
+{
+    const struct ledger_line line = {
+        .sku = BYTES_LITERAL("sku-2"), .warehouse = 1, .quantity = units};
+    const bool is_reserve = kind == LEDGER_RESERVE;
+    const struct ledger_command command = {.kind = kind,
+                                           .request_id = bytes_of_string(request_id),
+                                           .order_id = BYTES_LITERAL("cart"),
+                                           .mode = is_reserve ? LEDGER_RESERVE_SET_LINES : 0,
+                                           .lines = &line,
+                                           .line_count = is_reserve};
+    propose_command(world, call, &command, 1, 2000);
+}
+
+/* The leader pauses for 1.6 s, and a reservation times out. A cart is set to one unit early in the
+ * pause, and `second` follows at its end. Returns the units that are then reserved. */
+static int64_t reserved_after_a_pause(enum ledger_command_kind second)
+{
+    struct world *world = start_cluster();
+    uint64_t leader = world_leader(world);
+    struct call submitted[TARGET_INFLIGHT_ENTRIES];
+    struct call calls[2];
+    const struct ledger_line line = {.sku = BYTES_LITERAL("sku-2"), .warehouse = 1, .quantity = 99};
+    const struct ledger_command sold_out = {.kind = LEDGER_RESERVE,
+                                            .order_id = BYTES_LITERAL("other"),
+                                            .lines = &line,
+                                            .line_count = 1};
+    const struct ledger_command raise = {.kind = LEDGER_RAISE_VERSION, .version = LEDGER_VERSION};
+    size_t open = 0;
+    world_propose(world, leader, &raise, LEDGER_OK, &open);
+    WORLD_UNTIL(world, 1000, open == 0);
+    stop_applying(world, leader);
+    for (size_t i = 0; i < TARGET_INFLIGHT_ENTRIES; i++) {
+        propose_command(world, &submitted[i], &sold_out, 1, 1000);
+        world_go(world, 10);
+    }
+    propose_cart(world, &calls[0], LEDGER_RESERVE, "first", 1);
+    world_go(world, 1600);
+    submitted[0].proposal.cancelled = true;
+    propose_cart(world, &calls[1], second, "second", 2);
+    world->nodes[leader].pool_is_shut = false;
+    WORLD_UNTIL(world, 300, calls[0].is_applied && calls[1].is_applied);
+    assert_int_equal(proposer_timeouts(core_of(world, leader)->proposer), 1);
+    assert_int_equal(calls[0].verdict, LEDGER_OK);
+    assert_int_equal(calls[1].verdict, LEDGER_OK);
+    int64_t units = reserved_units(world);
+    world_free(world);
+    return units;
+}
+
+static void a_short_queue_keeps_the_order_of_two_edits(void **state)
+{
+    (void)state;
+    assert_int_equal(reserved_after_a_pause(LEDGER_RESERVE), 2);
+}
+
+static void a_short_queue_keeps_a_deduct_behind_its_reserve(void **state)
+{
+    (void)state;
+    assert_int_equal(reserved_after_a_pause(LEDGER_DEDUCT), 0);
 }
 
 /* ---- elections ---- */
@@ -237,6 +310,8 @@ int main(void)
         cmocka_unit_test(a_release_that_overtakes_its_reserve_leaves_no_hold),
         cmocka_unit_test(a_cancelled_call_leaves_the_queue_while_it_is_skipped),
         cmocka_unit_test(a_skipped_call_is_retried_after_a_leadership_transfer),
+        cmocka_unit_test(a_short_queue_keeps_the_order_of_two_edits),
+        cmocka_unit_test(a_short_queue_keeps_a_deduct_behind_its_reserve),
         cmocka_unit_test(a_follower_with_a_backlog_votes_for_the_current_one),
         cmocka_unit_test(the_shorter_of_two_backlogs_wins),
         cmocka_unit_test(an_import_that_delays_all_followers_does_not_delay_the_election),

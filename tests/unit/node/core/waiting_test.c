@@ -36,7 +36,7 @@ static struct proposal *reserve(uint64_t timeout_ms)
 
 static struct proposal *take(void)
 {
-    struct proposal *proposal = waiting_next(&queue, now_ms);
+    struct proposal *proposal = waiting_next(&queue, now_ms, true);
     assert_non_null(proposal);
     waiting_take(&queue, proposal, now_ms);
     return proposal;
@@ -100,7 +100,7 @@ static void calls_that_are_not_late_go_first_and_then_the_newest(void **state)
     assert_ptr_equal(take(), in_time);
     assert_ptr_equal(take(), newest);
     assert_ptr_equal(take(), oldest);
-    assert_null(waiting_next(&queue, now_ms));
+    assert_null(waiting_next(&queue, now_ms, true));
 }
 
 static void a_skipped_call_goes_first_again_after_a_second(void **state)
@@ -110,7 +110,7 @@ static void a_skipped_call_goes_first_again_after_a_second(void **state)
     const struct proposal *skipped = reserve(1500);
     const struct proposal *other = reserve(5000);
     now_ms += 999;
-    assert_ptr_equal(waiting_next(&queue, now_ms), other);
+    assert_ptr_equal(waiting_next(&queue, now_ms, true), other);
     now_ms++;
     assert_ptr_equal(take(), skipped);
     assert_ptr_equal(take(), other);
@@ -124,7 +124,7 @@ static void the_timeout_of_a_skipped_call_frees_its_space_and_extends_skipping(v
     const struct proposal *alive = reserve(1200);
     struct proposal *expired = reserve(900);
     now_ms += 900;
-    assert_ptr_equal(waiting_next(&queue, now_ms), expired);
+    assert_ptr_equal(waiting_next(&queue, now_ms, true), expired);
     expired->cancelled = true;
     waiting_sweep(&queue, now_ms, &swept);
     assert_ptr_equal(TAILQ_FIRST(&swept), expired);
@@ -149,7 +149,7 @@ static void unexecuted_calls_return_to_their_positions(void **state)
         TAILQ_INSERT_TAIL(&returned, taken, next);
     }
     waiting_return(&queue, &returned);
-    assert_ptr_equal(waiting_next(&queue, now_ms), payment);
+    assert_ptr_equal(waiting_next(&queue, now_ms, true), payment);
     now_ms += 100;
     for (int i = 0; i < 4; i++) {
         assert_ptr_equal(take(), first + i);
