@@ -14,6 +14,7 @@ rpc_sources = files(
   'wire.c',
   'client/client.c',
   'client/client_connection.c',
+  'client/connection_pool.c',
   'client/request_outcome.c',
   'client/request_stream.c',
   'http/header_list.c',

@@ -1,15 +1,17 @@
 /*
- * client.c - the RPC client: its queued requests, its current connection, deadlines and limits.
+ * client.c - the RPC client: its queued requests, its connections, deadlines and limits.
  *
- * rpc_client_call queues a request until the connection is ready, and then submits it with
+ * rpc_client_call queues a request until a connection has a free stream, and then submits it with
  * client_connection_submit. Every request finishes in request_end, whether it gets a response,
  * loses its connection, passes its deadline or exceeds a limit.
  *
+ * nghttp2 could queue the requests too. But it searches its queue for each cancelled request, and
+ * would send a grpc-timeout that ignores the time spent there.
+ *
  * Invariants:
- * - `current` is the connection that new requests use or wait for. It is NULL when disconnected.
  * - Until it ends, a request is in exactly one list: the list of its HTTP/2 session, `waiting`,
  *   `refused` or `answered`.
- * - Requests are in `waiting` only while `current` is connecting.
+ * - Requests are submitted in the order of their calls.
  * - The client's held_bytes is the sum of the held_bytes of all requests.
  */
 #include "rpc/client.h"
@@ -20,7 +22,7 @@
 
 #include "base/address.h"
 #include "base/limits.h"
-#include "client_connection.h"
+#include "connection_pool.h"
 #include "request_stream.h"
 #include "tls/session.h"
 
@@ -38,10 +40,10 @@
 struct rpc_client {
     struct client_connection_host host; /* state and callbacks that the connections share */
     struct rpc_client_config config;
-    struct client_connection *current;
-    bool current_ready;
+    struct connection_pool pool;
     enum rpc_client_state state;
-    struct request_list waiting;
+    struct request_list waiting; /* for a connection or a free stream */
+    struct deferred_item submit_item;
     /* Requests over a limit. They fail at the end of the loop iteration, so that their callbacks
      * never run from within rpc_client_call. */
     struct request_list refused;
@@ -74,6 +76,14 @@ static void set_state(struct rpc_client *client, enum rpc_client_state state, co
         if (client->config.on_state != NULL && !client->closing) {
             client->config.on_state(client->config.context, state, reason);
         }
+    }
+}
+
+/* Submits the waiting requests that have a free stream at the end of the loop iteration. */
+static void schedule_submit(struct rpc_client *client)
+{
+    if (client->waiting.first != NULL && !client->closing) {
+        deferred_queue_add(&client->host.deferred_work, &client->submit_item);
     }
 }
 
@@ -111,6 +121,7 @@ void request_list_remove(struct rpc_request *request)
     request->list = NULL;
     request->next = NULL;
     request->previous = NULL;
+    schedule_submit(request->client); /* a request that leaves its session frees a stream */
 }
 
 /* Removes and returns the first request, or returns NULL if the list is empty. */
@@ -275,7 +286,9 @@ static struct rpc_request *request_of_deadline(struct deadline_entry *entry)
 static const char *deadline_message(const struct rpc_request *request)
 {
     if (request->state == REQUEST_WAITING) {
-        return "the deadline passed before a connection was established";
+        return request->client->pool.ready_count == 0
+                   ? "the deadline passed before a connection was established"
+                   : "the deadline passed while the call was queued behind other calls";
     }
     if (request->stream != NULL) {
         return "the deadline passed before the last message was received";
@@ -330,26 +343,38 @@ static void arm_timer(struct rpc_client *client)
     uv_timer_start(&client->timer, on_timer, due > now ? due - now : 0, 0);
 }
 
-/* ---- the connection ---- */
+/* ---- connections ---- */
 
-/* Opens a connection, unless one is already open or being opened. */
-static void ensure_connection(struct rpc_client *client)
+static void open_connection(struct rpc_client *client)
 {
-    if (client->current != NULL || client->closing) {
-        return;
-    }
     if (client->config.tls != NULL) {
         /* Reload the certificate files if they have changed. If that fails, the old certificates
          * stay in use. Once they stop working, the connection reports the error. */
         struct error ignored;
         (void)tls_context_poll(client->config.tls, uv_now(client->host.loop), &ignored);
     }
-    client->current = client_connection_open(&client->host);
-    set_state(client, RPC_CLIENT_CONNECTING, NULL);
-    arm_timer(client);
+    client->pool.connecting = client_connection_open(&client->host);
+    if (client->pool.ready_count == 0) {
+        set_state(client, RPC_CLIENT_CONNECTING, NULL);
+    }
 }
 
-static void submit(struct rpc_client *client, struct rpc_request *request)
+/* Removes a connection from the pool. Returns true if that leaves the pool empty. */
+static bool remove_connection(struct rpc_client *client, struct client_connection *connection)
+{
+    struct connection_pool *pool = &client->pool;
+    if (!connection_pool_remove(pool, connection, uv_now(client->host.loop))) {
+        return false;
+    }
+    schedule_submit(client);
+    if (pool->ready_count == 0 && pool->connecting != NULL) {
+        set_state(client, RPC_CLIENT_CONNECTING, NULL);
+    }
+    return pool->ready_count == 0 && pool->connecting == NULL;
+}
+
+static void submit(struct rpc_client *client, struct client_connection *connection,
+                   struct rpc_request *request)
 {
     uint64_t now = uv_now(client->host.loop);
     uint64_t due = request->deadline_ms;
@@ -357,50 +382,51 @@ static void submit(struct rpc_client *client, struct rpc_request *request)
     if (due != UINT64_MAX) {
         timeout = due > now ? due - now : 1; /* a timeout must be positive */
     }
-    if (!client_connection_submit(client->current, request, timeout)) {
+    if (!client_connection_submit(connection, request, timeout)) {
         /* After about 2^30 calls, the connection has run out of stream ids. */
-        client_connection_retire(client->current);
-        client->current = NULL;
-        client->current_ready = false;
-        request_list_add(&client->waiting, request);
-        ensure_connection(client);
+        client_connection_retire(connection);
+        if (remove_connection(client, connection)) {
+            open_connection(client);
+        }
     }
+}
+
+/* Submits waiting requests while streams are free, and opens a connection if the rest need one. */
+static void submit_waiting(struct rpc_client *client)
+{
+    while (client->waiting.first != NULL && !client->closing) {
+        struct client_connection *connection = connection_pool_choose(&client->pool, &client->host);
+        if (connection == NULL) {
+            if (connection_pool_should_grow(&client->pool, &client->host)) {
+                open_connection(client);
+            }
+            break;
+        }
+        submit(client, connection, request_list_pop(&client->waiting));
+    }
+    arm_timer(client);
+}
+
+static void on_submit_item(struct deferred_item *item)
+{
+    submit_waiting(
+        (struct rpc_client *)(void *)((char *)item - offsetof(struct rpc_client, submit_item)));
 }
 
 static void on_ready(struct client_connection_host *host, struct client_connection *connection)
 {
     struct rpc_client *client = client_of_host(host);
-    assert(connection == client->current);
-    client->current_ready = true;
-    set_state(client, RPC_CLIENT_CONNECTED, NULL);
-    while (client->waiting.first != NULL && client->current_ready) {
-        submit(client, request_list_pop(&client->waiting));
+    if (connection == client->pool.connecting) {
+        connection_pool_mark_ready(&client->pool);
+        set_state(client, RPC_CLIENT_CONNECTED, NULL);
     }
-    arm_timer(client);
+    submit_waiting(client);
 }
 
-static void on_goaway(struct client_connection_host *host, struct client_connection *connection)
+/* Fails only the requests that are waiting now. Callbacks may start new ones, which wait for the
+ * next connection. */
+static void disconnect(struct rpc_client *client, const char *reason, const char *message)
 {
-    struct rpc_client *client = client_of_host(host);
-    client_connection_retire(connection);
-    if (connection == client->current) {
-        client->current = NULL;
-        client->current_ready = false;
-        set_state(client, RPC_CLIENT_DISCONNECTED, "the server is going away");
-    }
-}
-
-static void on_lost(struct client_connection_host *host, struct client_connection *connection,
-                    const char *reason)
-{
-    struct rpc_client *client = client_of_host(host);
-    if (connection != client->current) {
-        return;
-    }
-    client->current = NULL;
-    client->current_ready = false;
-    /* Fail only the requests that are waiting now. Callbacks may start new ones, which wait for the
-     * next connection. */
     struct request_list failing = {0};
     struct rpc_request *request;
     while ((request = request_list_pop(&client->waiting)) != NULL) {
@@ -408,7 +434,25 @@ static void on_lost(struct client_connection_host *host, struct client_connectio
     }
     set_state(client, RPC_CLIENT_DISCONNECTED, reason);
     while ((request = request_list_pop(&failing)) != NULL) {
-        request_end(request, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, reason);
+        request_end(request, RPC_UNAVAILABLE, REQUEST_NEVER_SENT, message);
+    }
+}
+
+static void on_goaway(struct client_connection_host *host, struct client_connection *connection)
+{
+    struct rpc_client *client = client_of_host(host);
+    client_connection_retire(connection);
+    if (remove_connection(client, connection)) {
+        disconnect(client, "the server is going away", "the server is no longer accepting calls");
+    }
+}
+
+static void on_lost(struct client_connection_host *host, struct client_connection *connection,
+                    const char *reason)
+{
+    struct rpc_client *client = client_of_host(host);
+    if (remove_connection(client, connection)) {
+        disconnect(client, reason, reason);
     }
 }
 
@@ -470,13 +514,8 @@ static struct rpc_request *start_call(struct rpc_client *client, const char *pat
     if (request->deadline_ms != UINT64_MAX) {
         deadline_queue_add(&client->deadlines, &request->deadline, request->deadline_ms);
     }
-    if (client->current_ready) {
-        submit(client, request);
-    } else {
-        request_list_add(&client->waiting, request);
-        ensure_connection(client);
-    }
-    arm_timer(client);
+    request_list_add(&client->waiting, request);
+    submit_waiting(client);
     return request;
 }
 
@@ -509,6 +548,12 @@ void rpc_client_cancel(struct rpc_request *request)
 size_t rpc_client_call_count(const struct rpc_client *client)
 {
     return client->call_count;
+}
+
+void rpc_client_set_max_streams(struct rpc_client *client, size_t max_streams)
+{
+    client->pool.max_streams = max_streams;
+    schedule_submit(client);
 }
 
 /* ---- opening and closing ---- */
@@ -582,6 +627,7 @@ struct rpc_client *rpc_client_open(uv_loop_t *loop, const struct rpc_client_conf
     client->host.on_lost = on_lost;
     client->host.on_closed = on_connection_closed;
     client->refuse_item.run = end_refused;
+    client->submit_item.run = on_submit_item;
     client->timer_armed_ms = UINT64_MAX;
     uv_timer_init(loop, &client->timer);
     client->timer.data = client;
@@ -605,8 +651,7 @@ void rpc_client_close(struct rpc_client *client, void (*closed)(void *context), 
     client->closing = true;
     client->closed = closed;
     client->closed_context = context;
-    client->current = NULL;
-    client->current_ready = false;
+    client->pool = (struct connection_pool){0};
     cancel_all(&client->waiting);
     cancel_all(&client->refused);
     cancel_all(&client->answered);

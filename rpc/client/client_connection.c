@@ -342,12 +342,13 @@ static void on_read(uv_stream_t *stream, ssize_t len, const uv_buf_t *buffer)
     wake(connection);
 }
 
-static void on_ready(void *owner)
+static void on_settings(void *owner)
 {
     struct client_connection *connection = owner;
-    assert(connection->state == CONNECTION_HANDSHAKING);
-    connection->state = CONNECTION_READY;
-    connection->host->on_ready(connection->host, connection);
+    if (connection->state == CONNECTION_HANDSHAKING || connection->state == CONNECTION_READY) {
+        connection->state = CONNECTION_READY;
+        connection->host->on_ready(connection->host, connection);
+    }
 }
 
 static void on_goaway(void *owner)
@@ -482,13 +483,23 @@ struct client_connection *client_connection_open(struct client_connection_host *
     }
     host->connections = connection;
     const struct http2_client_session_events events = {
-        .owner = connection, .wake = wake, .ready = on_ready, .goaway = on_goaway};
+        .owner = connection, .wake = wake, .settings = on_settings, .goaway = on_goaway};
     connection->session = http2_client_session_new(host->authority, &events);
     resolve_address(connection);
     return connection;
 }
 
 /* ---- for client.c ---- */
+
+bool client_connection_has_free_stream(const struct client_connection *connection)
+{
+    return http2_client_session_has_free_stream(connection->session);
+}
+
+size_t client_connection_request_count(const struct client_connection *connection)
+{
+    return http2_client_session_request_count(connection->session);
+}
 
 bool client_connection_submit(struct client_connection *connection, struct rpc_request *request,
                               uint64_t timeout_ms)

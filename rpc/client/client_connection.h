@@ -29,7 +29,8 @@ struct client_connection_host {
     struct buffer plain_in;                /* decrypted input; used by one connection at a time */
     struct buffer plain_out;               /* output before encryption; likewise shared */
     struct client_connection *connections; /* head of the list of all connections */
-    /* Called when the HTTP/2 handshake is complete and requests may be submitted. */
+    /* Called when the HTTP/2 handshake is complete and requests may be submitted. Called again if
+     * the server changes its settings, which may allow more streams. */
     void (*on_ready)(struct client_connection_host *host, struct client_connection *connection);
     /* Called on GOAWAY. The connection accepts no new requests, but submitted ones may still
      * succeed. */
@@ -46,8 +47,11 @@ struct client_connection *client_connection_open(struct client_connection_host *
 /* Closes the connection without calling on_lost. Its requests end with UNAVAILABLE and `reason`, or
  * with CANCELLED if `reason` is NULL. */
 void client_connection_close(struct client_connection *connection, const char *reason);
-/* Submits a request; allowed only after on_ready. Returns false if the connection has run out of
- * stream ids. */
+/* Returns true if the server allows another concurrent request on the connection. */
+bool client_connection_has_free_stream(const struct client_connection *connection);
+size_t client_connection_request_count(const struct client_connection *connection);
+/* Submits a request; allowed only after on_ready. Returns false if the request has taken the last
+ * stream id, so that the connection must be retired. */
 bool client_connection_submit(struct client_connection *connection, struct rpc_request *request,
                               uint64_t timeout_ms);
 /* Stops accepting requests, and closes the connection when the last one has ended. */

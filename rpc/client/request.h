@@ -1,7 +1,7 @@
 /*
  * request.h - the client-side state of a call.
  *
- *      WAITING ---- connection ready ----> SUBMITTED ---- outcome ----> ENDED
+ *      WAITING ---- a stream is free ----> SUBMITTED ---- outcome ----> ENDED
  *         +---- deadline, cancellation, connection failure ---------------^
  *
  * No server executes a unary call before it has the whole message. A request therefore counts as

@@ -31,7 +31,6 @@ struct http2_client_session {
     struct http2_client_session_events events;
     const char *authority;
     struct request_list requests;
-    bool ready;
     bool received_goaway;  /* the server sent GOAWAY */
     char goaway_text[256]; /* the GOAWAY's debug text, prefixed with ": "; or "" */
     bool disconnected;
@@ -109,6 +108,12 @@ static ssize_t read_message(nghttp2_session *h2, int32_t stream_id, uint8_t *out
     return (ssize_t)part;
 }
 
+bool http2_client_session_has_free_stream(const struct http2_client_session *session)
+{
+    return session->requests.count < nghttp2_session_get_remote_settings(
+                                         session->h2, NGHTTP2_SETTINGS_MAX_CONCURRENT_STREAMS);
+}
+
 bool http2_client_session_submit(struct http2_client_session *session, struct rpc_request *request,
                                  uint64_t timeout_ms)
 {
@@ -145,16 +150,13 @@ bool http2_client_session_submit(struct http2_client_session *session, struct rp
     nghttp2_data_provider provider = {.read_callback = read_message};
     int32_t stream_id =
         nghttp2_submit_request(session->h2, NULL, fields, count, &provider, request);
-    if (stream_id == NGHTTP2_ERR_STREAM_ID_NOT_AVAILABLE) {
-        return false;
-    }
     assert(stream_id > 0);
     request->stream_id = stream_id;
     request->state = REQUEST_SUBMITTED;
     request->session = session;
     request_list_add(&session->requests, request);
     session->events.wake(session->events.owner);
-    return true;
+    return stream_id < INT32_MAX;
 }
 
 void http2_client_session_ping(struct http2_client_session *session)
@@ -351,9 +353,8 @@ static int on_frame_recv(nghttp2_session *h2, const nghttp2_frame *frame, void *
     }
     switch (frame->hd.type) {
     case NGHTTP2_SETTINGS:
-        if ((frame->hd.flags & NGHTTP2_FLAG_ACK) == 0 && !session->ready) {
-            session->ready = true;
-            session->events.ready(session->events.owner);
+        if ((frame->hd.flags & NGHTTP2_FLAG_ACK) == 0) {
+            session->events.settings(session->events.owner);
         }
         break;
     case NGHTTP2_GOAWAY:
@@ -405,9 +406,9 @@ static int on_frame_not_send(nghttp2_session *h2, const nghttp2_frame *frame, in
                              void *user_data)
 {
     (void)h2;
-    (void)code;
     struct http2_client_session *session = user_data;
-    if (frame->hd.type != NGHTTP2_HEADERS) {
+    /* A cancelled request has already ended. */
+    if (frame->hd.type != NGHTTP2_HEADERS || code == NGHTTP2_ERR_CANCEL) {
         return 0;
     }
     /* The request was still queued in nghttp2 when GOAWAY arrived. The request has no stream to

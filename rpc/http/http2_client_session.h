@@ -16,9 +16,9 @@ struct http2_client_session;
 
 struct http2_client_session_events {
     void *owner;
-    void (*wake)(void *owner);   /* the session may have output, or may have finished */
-    void (*ready)(void *owner);  /* the server's SETTINGS frame has arrived */
-    void (*goaway)(void *owner); /* the server sent GOAWAY and accepts no new calls */
+    void (*wake)(void *owner);     /* the session may have output, or may have finished */
+    void (*settings)(void *owner); /* a SETTINGS frame of the server has arrived */
+    void (*goaway)(void *owner);   /* the server sent GOAWAY and accepts no new calls */
 };
 
 /* `authority` must outlive the session. */
@@ -30,7 +30,9 @@ void http2_client_session_disconnect(struct http2_client_session *session, const
 /* Frees a session, which must be disconnected. */
 void http2_client_session_free(struct http2_client_session *session);
 
-/* Queues the request for sending. Returns false if the connection has run out of stream ids. */
+/* Returns true if the server's limit on concurrent streams allows another request. */
+bool http2_client_session_has_free_stream(const struct http2_client_session *session);
+/* Queues the request for sending. Returns false if it has taken the last stream id. */
 bool http2_client_session_submit(struct http2_client_session *session, struct rpc_request *request,
                                  uint64_t timeout_ms);
 /* Removes a request from its session, and cancels its stream with RST_STREAM. */

@@ -111,7 +111,7 @@ static void end_calls(struct caller *caller)
 static struct caller *listen_to(struct bytes said, size_t piece)
 {
     static const struct http2_client_session_events events = {
-        .wake = ignore, .ready = ignore, .goaway = ignore};
+        .wake = ignore, .settings = ignore, .goaway = ignore};
     struct http2_client_session *session = http2_client_session_new("localhost", &events);
     struct caller *caller = memory_zalloc(sizeof *caller);
     struct buffer out = {0};

@@ -1,6 +1,7 @@
 /*
  * client.h - a gRPC client on a libuv loop. It multiplexes unary and server-streaming calls to one
- * address over one HTTP/2 connection.
+ * address over one HTTP/2 connection, or several with rpc_client_set_max_streams. Calls beyond the
+ * server's limit on concurrent streams wait in the client, in order.
  *
  * The client connects lazily: a call that finds no connection opens one and waits for it. There is
  * no retry and no backoff, so the caller must pace its attempts. If connecting fails, every waiting
@@ -135,6 +136,14 @@ void rpc_client_want(struct rpc_request *request, size_t messages);
 /* Ends a call with CANCELLED, and runs its callback before returning. It may be called from
  * on_message, but not from the call's own final callback. */
 void rpc_client_cancel(struct rpc_request *request);
+
+/* Lets the client have up to max_streams calls open on the server. It opens a further connection,
+ * up to LIMIT_CLIENT_CONNECTIONS, only when its others are full. Calls on different connections can
+ * overtake each other. Waiting calls fail only when the last connection does.
+ *
+ * With the default of 0, the client has one connection, and as many streams as the server allows.
+ */
+void rpc_client_set_max_streams(struct rpc_client *client, size_t max_streams);
 
 /* Returns the number of calls in flight. */
 size_t rpc_client_call_count(const struct rpc_client *client);

@@ -8,9 +8,9 @@ rpc_parsers = [
   'grpc_framing', 'http1_random', 'http1_server_session', 'http2_server_bounds', 'http2_server_session', 'parts', 'routes',
   'web_face', 'web_guard', 'web_http2',
 ]
-rpc_with_sockets = ['client', 'client_by_hand', 'health_watch', 'http1_server', 'server', 'streams']
+rpc_with_sockets = ['client', 'client_by_hand', 'client_queue', 'health_watch', 'http1_server', 'server', 'streams']
 foreach path : [
-    'client/client', 'client/client_by_hand',
+    'client/client', 'client/client_by_hand', 'client/client_queue',
     'http/http1_random', 'http/http1_server', 'http/http1_server_session', 'http/http2_server_bounds',
     'http/http2_server_session',
     'parts',
@@ -24,7 +24,7 @@ foreach path : [
     executable('test_rpc_' + name, fs.parent(path) / 'test_@0@.c'.format(name),
       link_with: rpc_fixture, include_directories: [rpc_private, test_support],
       dependencies: rpc_test_dep + [name in rpc_with_sockets ? loop_clock_dep : uv],
-      link_args: name == 'client' ? ['-Wl,--wrap=uv_getaddrinfo'] : []),
+      link_args: {'client': '-Wl,--wrap=uv_getaddrinfo', 'client_queue': '-Wl,--wrap=nghttp2_submit_request'}.get(name, [])),
     suite: name in rpc_parsers ? ['rpc', 'asan'] : 'rpc', protocol: 'tap', env: rpc_test_env, timeout: 120)
 endforeach
 

@@ -311,6 +311,11 @@
 /* Maximum number and total size of a client's queued and in-flight calls. */
 #define LIMIT_CLIENT_CALLS      16384
 #define LIMIT_CLIENT_CALL_BYTES (64u << 20)
+/* Maximum calls that all followers together have open on the leader, which keeps the other half of
+ * LIMIT_CALLS for its own clients. Further calls wait in the followers. */
+#define LIMIT_FORWARDED_CALLS 8192
+/* Maximum connections on which a follower sends those calls. Other clients use one. */
+#define LIMIT_CLIENT_CONNECTIONS 8
 
 /* Maximum length of a host name (RFC 1035: 255 on the wire, 253 as text), and of host:port. An IPv6
  * address is shorter, even with its brackets. */
@@ -729,6 +734,7 @@ _Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_WAITING_BYTES, "a command must fit th
 _Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_WAITING_READ_BYTES, "a read must fit the queue");
 _Static_assert(LIMIT_REPLY_BYTES < LIMIT_CALL_BYTES, "a reply must fit what is held");
 _Static_assert(LIMIT_MESSAGE_BYTES < LIMIT_CLIENT_CALL_BYTES, "a request must fit what is held");
+_Static_assert(LIMIT_FORWARDED_CALLS <= LIMIT_CALLS / 2, "followers must not fill the leader");
 _Static_assert(LIMIT_CALLS <= LIMIT_STREAM_RESETS_BURST, "all calls may expire at once");
 _Static_assert(TARGET_INFLIGHT_ENTRIES < LIMIT_INFLIGHT_ENTRIES, "room for the barrier");
 _Static_assert(LIMIT_INFLIGHT_ENTRIES < LIMIT_RAFT_INFLIGHT_ENTRIES, "we stop before libraft does");
