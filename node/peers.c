@@ -457,6 +457,7 @@ void peers_sync_members(struct peers *peers)
     log_removal(peers);
     size_t member_count = replica_members(replica, members, LIMIT_NODES);
     check_reachability(peers, members, member_count);
+    forwarder_set_member_count(peers->forwarder, member_count);
     /* The rest is needed only on the first call, or if the membership has changed or committed. */
     if (peers->has_synced && now.version == peers->synced_membership.version &&
         now.committed_index == peers->synced_membership.committed_index &&

@@ -1,8 +1,12 @@
 /*
  * forwarder.c - forwards clients' calls to the leader, and relays the replies.
  *
- * The forwarder keeps one HTTP/2 connection to the current leader. When the leader changes, the old
- * connection stays open until each of its calls has been answered or has failed.
+ * The forwarder keeps one RPC client for the current leader. When the leader changes, the old
+ * client stays open until each of its calls has been answered or has failed.
+ *
+ * The leader can skip late reservations only if they are in its own queue (core/waiting.h). The
+ * client therefore uses several connections if one is full, up to this node's equal share of
+ * LIMIT_FORWARDED_CALLS.
  */
 #include "forwarder.h"
 
@@ -11,11 +15,12 @@
 #include <stdlib.h>
 
 #include "access/access.h"
+#include "base/limits.h"
 #include "cluster_guard.h"
 #include "rpc/client.h"
 #include "telemetry/call_trace.h"
 
-/* A connection to the current leader or to a former one. */
+/* The client for the current leader or to a former one. */
 struct target {
     struct forwarder *forwarder;
     struct target *next; /* link in the list of former leaders */
@@ -31,6 +36,7 @@ struct forwarder {
     struct target *leader; /* NULL if no leader is known */
     struct target *former;
     size_t open_targets;
+    size_t max_streams; /* this node's share of LIMIT_FORWARDED_CALLS */
     uint64_t connect_failures;
     bool closing;
     void (*closed)(void *context);
@@ -50,7 +56,18 @@ struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls)
     struct forwarder *forwarder = memory_zalloc(sizeof *forwarder);
     forwarder->loop = loop;
     forwarder->tls = tls;
+    forwarder_set_member_count(forwarder, 0);
     return forwarder;
+}
+
+void forwarder_set_member_count(struct forwarder *forwarder, size_t member_count)
+{
+    /* A node that does not know the members yet assumes the largest cluster. */
+    size_t followers = (member_count > 1 ? member_count : LIMIT_NODES) - 1;
+    forwarder->max_streams = LIMIT_FORWARDED_CALLS / followers;
+    if (forwarder->leader != NULL) {
+        rpc_client_set_max_streams(forwarder->leader->client, forwarder->max_streams);
+    }
 }
 
 const char *forwarder_leader(const struct forwarder *forwarder)
@@ -137,6 +154,7 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
         free(target); /* the advertised address is invalid, so treat the leader as unknown */
         return;
     }
+    rpc_client_set_max_streams(target->client, forwarder->max_streams);
     target->forwarder = forwarder;
     target->address = memory_strdup(client_address);
     snprintf(target->identity, sizeof target->identity, "%s", identity);

@@ -12,7 +12,7 @@
  *
  * Ownership: the forwarder answers every call that is passed to forwarder_forward.
  * Threads: event loop only.
- * Limits: see rpc/client.h.
+ * Limits: LIMIT_FORWARDED_CALLS, and those in rpc/client.h.
  */
 #ifndef NODE_FORWARDER_H
 #define NODE_FORWARDER_H
@@ -30,6 +30,8 @@ struct tls_context;
 /* Creates a forwarder. `tls` must outlive it. If `tls` is NULL, calls are forwarded in
  * plaintext. */
 struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls);
+/* Sets the size of the cluster, which determines this node's share of the leader's calls. */
+void forwarder_set_member_count(struct forwarder *forwarder, size_t member_count);
 /* Sets the leader's address and identity (cluster_guard.h). The address is NULL if no leader is
  * known. Connections to former leaders are closed once their calls have ended. */
 void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,

@@ -38,7 +38,7 @@ spoil_state = executable('spoil_state', 'spoil_state.c', dependencies: [base_dep
 # A release that does not exist yet, whose clock can be set.
 holdfastd_next = executable('holdfastd-next', node_main, 'next_build.c', dependencies: node_dep)
 holdfastd_slow_leader = executable('holdfastd-slow-leader', node_main, 'slow_leader.c', dependencies: node_dep,
-  link_args: '-Wl,--wrap=proposer_new,--wrap=proposer_add,--wrap=proposer_applied,--wrap=proposer_abandon')
+  link_args: '-Wl,--wrap=proposer_new,--wrap=proposer_add,--wrap=proposer_applied,--wrap=proposer_abandon,--wrap=proposer_flush')
 
 # Consumers of the ledger's events, to be killed.
 watchers = executable('watchers', 'watchers.c', dependencies: [client_dep, threads])
@@ -65,6 +65,7 @@ gate_cases = {
   'buckets': ['Services', 'Retries.test_a_check_outlasts_throttling', 'Rotation'],
   'disk_faults': ['Fails.test_a_write_of_a_followers_log'],
   'failover': ['Failover.test_no_order_is_lost_when_the_leader_is_killed'],
+  'forwarding': ['Queue', 'Failures.test_the_leader_is_killed'],
   'last_unit': ['LastUnit.test_orders_of_two_skus'],
   'log_loss': ['LogLoss.test_zeros_from_a_batch_boundary'],
   'node_identity': ['Members.test_a_client_with_both_usages_is_refused_on_the_peer_port'],
@@ -83,8 +84,10 @@ gate_cases = {
 }
 integration_programs = [holdfast_faults, holdfastd, holdfastd_next, holdfast, gateway, disk_faults, clock_offset, integration_stubs]
 foreach name, cases : sanitized ? {} : gate_cases
-  test(name + '_short', python, args: [files('test_' + name + '.py'), cases], env: gate_environment, depends: integration_programs,
-    suite: ['integration'] + (name.startswith('released_') ? ['releases'] : []), timeout: 120, priority: 1)
+  test(name + '_short', python, args: [files('test_' + name + '.py'), cases], env: gate_environment,
+    depends: integration_programs + (name == 'forwarding' ? [holdfastd_slow_leader] : []),
+    suite: ['integration'] + (name.startswith('released_') ? ['releases'] : []),
+    timeout: name == 'forwarding' ? 400 : 120, priority: 1)
 endforeach
 
 # name, seconds, in how many parts that run side by side; 0: alone, after all others, for nothing runs beside it. The long ones come first, so that
@@ -233,6 +236,7 @@ foreach each : [
     ['rolling_restart', 180, 0],
     ['overload', 90, 0],
     ['flash_sale_load', 600, 0],
+    ['forwarding', 900, 1],
   ]
   if each[0] in not_sanitized
     continue

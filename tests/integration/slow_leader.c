@@ -1,13 +1,15 @@
 /*
  * slow_leader.c - linked into holdfastd-slow-leader, a node that a small load can overload.
  *
- * SLOW_LEADER_LINE_US  The leader sleeps this long for each line that it applies.
- * SLOW_LEADER_FIFO     If 1, the leader never skips a reservation. This is the benchmark's control.
+ * SLOW_LEADER_HOLD_FILE  While this file exists, the leader leaves all commands in its queue.
+ * SLOW_LEADER_LINE_US    The leader sleeps this long for each line that it applies.
+ * SLOW_LEADER_FIFO       If 1, the leader never skips a reservation: the benchmark's control.
  *
  * A node that stops leading logs the event `queue`, so that a test can see that it was skipping.
  */
 #include <stdlib.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "core/core.h"
 #include "daemon/log.h"
@@ -17,6 +19,7 @@
 
 __typeof__(proposer_new) __real_proposer_new, __wrap_proposer_new;
 __typeof__(proposer_add) __real_proposer_add, __wrap_proposer_add;
+__typeof__(proposer_flush) __real_proposer_flush, __wrap_proposer_flush;
 __typeof__(proposer_applied) __real_proposer_applied, __wrap_proposer_applied;
 __typeof__(proposer_abandon) __real_proposer_abandon, __wrap_proposer_abandon;
 
@@ -47,6 +50,13 @@ bool __wrap_proposer_add(struct proposer *proposer, struct proposal *proposal)
 {
     proposal->has_reservation &= !is_fifo;
     return __real_proposer_add(proposer, proposal);
+}
+
+bool __wrap_proposer_flush(struct proposer *proposer, struct error *error)
+{
+    const char *hold_file = getenv("SLOW_LEADER_HOLD_FILE");
+    return (hold_file != NULL && access(hold_file, F_OK) == 0) ||
+           __real_proposer_flush(proposer, error);
 }
 
 static long count_lines(const struct entry *entry)

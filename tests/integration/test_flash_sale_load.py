@@ -83,5 +83,13 @@ class WithinCapacity(harness.TestCase):
         self.assertEqual(ledger.GetStock(get_stock("tea")).stock.reserved, 30_000)
 
 
+class WithinCapacityThroughFollower(WithinCapacity):
+    def run_holdfast(self, *arguments):
+        follower = self.cluster.followers()[0].client_address
+        done = harness.holdfast(*arguments, "--leader-hints=off", endpoints=follower)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        return done.stdout
+
+
 if __name__ == "__main__":
     harness.main()
