@@ -66,11 +66,11 @@ client_lib = static_library('client', client_codecs,
   'src/watch.c',
   'src/watch_stream.c',
   include_directories: ['include', 'src'],
-  dependencies: [base_dep, proto_dep, rpc_dep, uv, protobuf_c, threads])
+  dependencies: [base_dep, proto_dep, rpc_dep, tls_token_dep, uv, protobuf_c, threads])
 client_dep = declare_dependency(link_with: client_lib, include_directories: 'include',
-  dependencies: [base_dep, proto_dep, rpc_dep, uv, protobuf_c, threads])
+  dependencies: [base_dep, proto_dep, rpc_dep, tls_token_dep, uv, protobuf_c, threads])
 
-holdfast_parts = [client_lib, rpc_lib, tls_lib, proto_lib, base_lib]
+holdfast_parts = [client_lib, rpc_lib, tls_lib, tls_token_lib, proto_lib, base_lib]
 holdfast_needs = [uv, nghttp2, protobuf_c, openssl, isal, threads]
 
 holdfast_map = meson.current_source_dir() / 'holdfast.map'

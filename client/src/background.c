@@ -18,6 +18,7 @@
 
 #include "base/limits.h"
 #include "base/srv.h"
+#include "client/private.h"
 #include "dispatch.h"
 #include "guest.h"
 #include "tls_files.h"
@@ -31,6 +32,7 @@ struct background {
     uint32_t attempt_timeout_ms;
     uint32_t max_waiting;
     bool no_resend;
+    bool separates_reservations;
     char *actor;
     struct tls_context *tls; /* NULL: plaintext */
     uv_thread_t thread;
@@ -289,6 +291,12 @@ struct encode_defaults request_defaults(const struct request *request)
 {
     assert(request->preparing);
     return (struct encode_defaults){.actor = request->client->actor, .now_ms = unix_time_ms()};
+}
+
+bool request_separates_reservations(const struct request *request)
+{
+    assert(request->preparing);
+    return request->client->separates_reservations;
 }
 
 void request_check(struct request *request, bool good)
@@ -679,6 +687,11 @@ void hf_client_set_leader_hints(hf_client *handle, bool follow)
         uv_async_send(&client->wake);
     }
     pthread_mutex_unlock(&client->lock);
+}
+
+void client_separate_reservations(hf_client *client)
+{
+    client->background->separates_reservations = true;
 }
 
 hf_client *hf_client_for(hf_client *client, const hf_guest *guest)

@@ -85,6 +85,8 @@ bool request_begin(struct request *request, hf_client *client, enum request_mode
                    const struct reply_shape *shape, size_t arena_bytes);
 /* Returns the defaults for fields that a command omits. request_begin must have succeeded. */
 struct encode_defaults request_defaults(const struct request *request);
+/* Returns true after client_separate_reservations. request_begin must have succeeded. */
+bool request_separates_reservations(const struct request *request);
 /* Refuses the request with HF_INVALID_ARGUMENT if `good` is false. In that case, the caller must
  * already have stored the message in request->error. */
 void request_check(struct request *request, bool good);

@@ -79,7 +79,10 @@ struct call {
     /* For a single command: the field number of its kind in the protobuf message Command. Needed to
      * embed the command in a batch. */
     uint32_t command_number;
-    bool is_unbatched; /* true after its batch was refused; the call is then sent alone */
+    /* For gather_split. All are zero unless the client separates reservations. */
+    bool is_reservation;
+    uint64_t order_hashes[2]; /* of the order that the command names, and the one it replaces */
+    bool is_unbatched;        /* true after its batch was refused; the call is then sent alone */
     /* The encoded request. Every attempt sends these bytes, and thus the same request id. The only
      * change is that a retry may append the protobuf field `resent`, which tells the ledger that an
      * earlier attempt may have been executed. */

@@ -8,18 +8,45 @@
  */
 #include "background.h"
 
+#include <assert.h>
+
+#include "base/hash.h"
 #include "base/limits.h"
 
 /* The initial arena size for a result: enough for a typical message, request id and stock level. */
 #define RESULT_ARENA_BYTES 640
 
-/* Allows a single command to be batched with other calls (gather.h). */
-static void allow_batching(struct call *call, const struct given_commands *given)
+static uint64_t order_hash(const char *order_id)
 {
+    return order_id != NULL ? hash64_of(bytes_of_string(order_id)) | 1 : 0;
+}
+
+/* Records what gather_split needs to know about a single command. A reservation is what the leader
+ * may skip (proposal_is_reservation). Only the project's own programs get here, so an hf_request
+ * has all fields. */
+static void describe_for_split(struct call *call, const struct given_commands *given)
+{
+    const hf_request *request = given->requests;
+    const hf_command *command = request != NULL ? &request->command : given->commands;
+    assert(command != NULL); /* it has been encoded */
+    bool is_forced = request != NULL && request->force;
+    call->is_reservation =
+        command->kind == HF_RESERVE || (command->kind == HF_DEDUCT_NOW && !is_forced);
+    call->order_hashes[0] = order_hash(command->order_id);
+    call->order_hashes[1] = order_hash(request != NULL ? request->replaces : NULL);
+}
+
+/* Allows a single command to be batched with other calls (gather.h). */
+static void allow_batching(const struct request *request, const struct given_commands *given)
+{
+    struct call *call = request->call;
     /* encode_single_kind returns 0 if the commands already form a batch. A batch is always sent on
      * its own. */
     call->command_number = (uint32_t)encode_single_kind(given);
     call->gathered_as = call->command_number != 0 ? GATHERED_COMMANDS : GATHERED_NEVER;
+    if (call->command_number != 0 && request_separates_reservations(request)) {
+        describe_for_split(call, given);
+    }
 }
 
 static hf_verdict call(hf_client *client, const struct given_commands *given,
@@ -34,7 +61,7 @@ static hf_verdict call(hf_client *client, const struct given_commands *given,
         request_check(&request, encoded);
         if (encoded) {
             path = encode_commands_path(given);
-            allow_batching(request.call, given);
+            allow_batching(&request, given);
         }
     }
     return request_wait(&request, path, options, out);
@@ -54,7 +81,7 @@ static const char *encode_batch(struct request *request, const struct given_comm
     }
     request_check(request, encoded);
     if (encoded) {
-        allow_batching(request->call, given);
+        allow_batching(request, given);
     }
     return encoded ? encode_commands_path(given) : NULL;
 }

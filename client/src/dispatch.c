@@ -31,7 +31,7 @@
 #include "guest.h"
 #include "rpc/client.h"
 
-/* New calls are held back for batching while this many requests of their kind are in flight. */
+/* New calls are held back for batching while this many batches of their kind are in flight. */
 #define GATHER_MAX_IN_FLIGHT 2
 /* The maximum time for which a call is held back. */
 #define GATHER_WAIT_MS 2
@@ -351,6 +351,7 @@ struct call_batch {
     struct dispatch *dispatch;
     struct call *first;
     size_t count;
+    bool is_counted; /* in the `in_flight` of its queue */
 };
 
 static size_t count_results(struct bytes response)
@@ -384,7 +385,9 @@ static void on_batch_done(void *context, const struct rpc_outcome *outcome)
     bool has_all_results = count_results(outcome->body) == call_batch.count;
     struct bytes rest = outcome->body;
     free(context);
-    dispatch->gathers[call_batch.first->gathered_as].in_flight--;
+    if (call_batch.is_counted) {
+        dispatch->gathers[call_batch.first->gathered_as].in_flight--;
+    }
     for (struct call *call = call_batch.first, *next; call != NULL; call = next) {
         struct rpc_outcome part = *outcome;
         next = call->next;
@@ -411,24 +414,23 @@ static void on_batch_of_one_done(void *context, const struct rpc_outcome *outcom
     on_attempt_done(call, outcome);
 }
 
-static void send_batch(struct dispatch *dispatch, struct gather *gather)
+/* Sends a list of calls as one request. */
+static void send_together(struct call *first, size_t index, uint64_t now_ms, bool is_counted)
 {
-    uint64_t now_ms = uv_now(dispatch->loop);
-    size_t index = endpoints_choose(&dispatch->connections.endpoints, now_ms);
-    struct call_batch *call_batch = memory_alloc(sizeof *call_batch);
-    call_batch->dispatch = dispatch;
-    call_batch->first = gather_take(gather, &call_batch->count);
-    gather->in_flight++;
-    if (call_batch->count == 1) {
-        struct call *call = call_batch->first;
-        free(call_batch);
-        send_to(call, index, now_ms, on_batch_of_one_done);
+    struct dispatch *dispatch = first->dispatch;
+    if (is_counted) {
+        dispatch->gathers[first->gathered_as].in_flight++;
+    }
+    if (first->next == NULL) {
+        send_to(first, index, now_ms, is_counted ? on_batch_of_one_done : on_attempt_done);
         return;
     }
+    struct call_batch *call_batch = memory_alloc(sizeof *call_batch);
+    *call_batch =
+        (struct call_batch){.dispatch = dispatch, .first = first, .is_counted = is_counted};
     uint64_t until_ms = UINT64_MAX;
-    const struct guest *guest = NULL;
-    for (struct call *call = call_batch->first; call != NULL; call = call->next) {
-        guest = call->guest; /* the same for all calls in a batch */
+    for (struct call *call = first; call != NULL; call = call->next) {
+        call_batch->count++;
         uint64_t call_until_ms = begin_attempt(call, index, now_ms);
         if (call_until_ms < until_ms) {
             until_ms = call_until_ms;
@@ -436,16 +438,34 @@ static void send_batch(struct dispatch *dispatch, struct gather *gather)
     }
     struct buffer request = {0};
     struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count = guest_metadata(guest, dispatch->connections.authorization, metadata);
+    /* All calls in a batch have equal guests. */
+    size_t metadata_count =
+        guest_metadata(first->guest, dispatch->connections.authorization, metadata);
     metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
-    const char *path = gather_encode(call_batch->first, &request);
+    const char *path = gather_encode(first, &request);
     rpc_client_call(dispatch->connections.endpoints.items[index].connection, path,
                     buffer_bytes(&request), until_ms, metadata, metadata_count, on_batch_done,
                     call_batch);
     buffer_free(&request);
 }
 
-/* Sends the held-back calls of each kind as long as fewer than max_in_flight requests of that kind
+/* Both parts of a split batch use one connection, so that they arrive in order. They count as one
+ * batch in flight, so that splitting does not hold later calls back for longer. */
+static void send_batch(struct dispatch *dispatch, struct gather *gather)
+{
+    uint64_t now_ms = uv_now(dispatch->loop);
+    size_t index = endpoints_choose(&dispatch->connections.endpoints, now_ms);
+    struct call *others = gather_take(gather);
+    struct call *reservations = gather_split(&others);
+    if (others != NULL) {
+        send_together(others, index, now_ms, reservations == NULL);
+    }
+    if (reservations != NULL) {
+        send_together(reservations, index, now_ms, true);
+    }
+}
+
+/* Sends the held-back calls of each kind as long as fewer than max_in_flight batches of that kind
  * are in flight. Returns true if any calls are still held back. */
 static bool send_held_back(struct dispatch *dispatch, uint32_t max_in_flight)
 {
@@ -580,8 +600,7 @@ void dispatch_begin(struct dispatch *dispatch, struct call *call)
 static void end_held_back(struct gather *gather)
 {
     while (gather->count > 0) {
-        size_t count;
-        for (struct call *call = gather_take(gather, &count), *next; call != NULL; call = next) {
+        for (struct call *call = gather_take(gather), *next; call != NULL; call = next) {
             next = call->next;
             dispatch_end_closed(call);
         }

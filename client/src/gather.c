@@ -8,6 +8,7 @@
 #include "gather.h"
 
 #include "codec/method.h"
+#include "guest.h"
 #include "holdfast/v1/ledger.pb-c.h"
 #include "rpc/protobuf_wire.h"
 
@@ -15,10 +16,24 @@
 #define FIELD_KEYS     1 /* BatchGetStockRequest.keys */
 #define FIELD_RESULTS  1 /* ExecuteResponse.results and BatchGetStockResponse.stocks */
 
+/* The attempt timeouts of a batch differ by at most this fraction of the longest. */
+#define TIMEOUT_SPREAD_DIVISOR 8
+
 void gather_init(struct gather *gather)
 {
     *gather = (struct gather){.first = NULL};
     gather->end = &gather->first;
+}
+
+/* A proxy passes on the time that its callers have left, so its timeouts are rarely identical. They
+ * must be if a call must not be retried, because that call cannot make up for a shorter attempt. */
+static bool has_similar_timeout(const struct gather *gather, const struct call *call)
+{
+    uint32_t timeout_ms = call->attempt_timeout_ms;
+    uint32_t min_ms = timeout_ms < gather->min_timeout_ms ? timeout_ms : gather->min_timeout_ms;
+    uint32_t max_ms = timeout_ms > gather->max_timeout_ms ? timeout_ms : gather->max_timeout_ms;
+    bool must_be_identical = call->at_most_once || gather->has_at_most_once;
+    return max_ms - min_ms <= (must_be_identical ? 0 : max_ms / TIMEOUT_SPREAD_DIVISOR);
 }
 
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms)
@@ -31,45 +46,87 @@ bool gather_accepts(const struct gather *gather, const struct call *call, uint64
     if (call->at_most_once) {
         min_left_ms = call->attempt_timeout_ms - call->attempt_timeout_ms / 16;
     }
-    /* The call must not come from a refused batch, and must be small enough. It must also have the
-     * same attempt timeout and the same delegated caller as the calls in the queue. */
+    /* The call must not come from a refused batch, and must be small enough. It must also have a
+     * similar attempt timeout and the same delegated caller as the calls in the queue. */
     return !call->is_unbatched && call->request.len <= GATHER_BYTES &&
            call->deadline_ms >= now_ms + min_left_ms &&
            (gather->first == NULL ||
-            (gather->first->attempt_timeout_ms == call->attempt_timeout_ms &&
-             gather->first->guest == call->guest));
+            (has_similar_timeout(gather, call) && guest_equal(gather->first->guest, call->guest)));
 }
 
 void gather_add(struct gather *gather, struct call *call)
 {
+    bool is_first = gather->first == NULL;
+    if (is_first || call->attempt_timeout_ms < gather->min_timeout_ms) {
+        gather->min_timeout_ms = call->attempt_timeout_ms;
+    }
+    if (is_first || call->attempt_timeout_ms > gather->max_timeout_ms) {
+        gather->max_timeout_ms = call->attempt_timeout_ms;
+    }
+    gather->has_at_most_once = call->at_most_once || (!is_first && gather->has_at_most_once);
     call->next = NULL;
     *gather->end = call;
     gather->end = &call->next;
     gather->count++;
 }
 
-struct call *gather_take(struct gather *gather, size_t *count)
+struct call *gather_take(struct gather *gather)
 {
     struct call *first = gather->first;
     /* Advance `end` to the link after the batch's last call. The batch always takes the first call,
      * and then as many as fit within GATHER_CALLS and GATHER_BYTES. */
     struct call **end = &gather->first;
     size_t bytes = 0;
-    for (*count = 0; *end != NULL && *count < GATHER_CALLS; (*count)++) {
+    size_t count = 0;
+    for (; *end != NULL && count < GATHER_CALLS; count++) {
         bytes += (*end)->request.len;
-        if (bytes > GATHER_BYTES && *count > 0) {
+        if (bytes > GATHER_BYTES && count > 0) {
             break;
         }
         end = &(*end)->next;
     }
     /* The rest of the list stays in the queue. Clearing *end then cuts the batch off from it. */
     gather->first = *end;
-    gather->count -= *count;
+    gather->count -= count;
     if (gather->first == NULL) {
         gather->end = &gather->first;
     }
     *end = NULL;
     return first;
+}
+
+static bool names_order(const struct call *call, uint64_t hash)
+{
+    return hash != 0 && (call->order_hashes[0] == hash || call->order_hashes[1] == hash);
+}
+
+/* A hash collision is harmless, because it only keeps a command in its original order. */
+static bool shares_order(const struct call *call, const struct call *list)
+{
+    for (; list != NULL; list = list->next) {
+        if (names_order(list, call->order_hashes[0]) || names_order(list, call->order_hashes[1])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct call *gather_split(struct call **batch)
+{
+    struct call *reservations = NULL;
+    struct call **end = &reservations;
+    for (struct call **link = batch; *link != NULL;) {
+        struct call *call = *link;
+        if (call->is_reservation || shares_order(call, reservations)) {
+            *link = call->next;
+            call->next = NULL;
+            *end = call;
+            end = &call->next;
+        } else {
+            link = &call->next;
+        }
+    }
+    return reservations;
 }
 
 /* Writes the tag and the length that precede a nested message. head_bytes returns their size. */

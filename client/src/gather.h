@@ -23,18 +23,25 @@ struct gather {
     struct call *first;
     struct call **end; /* the link in which the next call is stored */
     size_t count;
-    uint32_t in_flight; /* number of requests from this queue that are in flight */
+    /* Bounds on the attempt timeouts of the queued calls. Valid if the queue is not empty. */
+    uint32_t min_timeout_ms;
+    uint32_t max_timeout_ms;
+    bool has_at_most_once;
+    uint32_t in_flight; /* number of batches from this queue that are in flight */
 };
 
 void gather_init(struct gather *gather);
-/* Returns true if the call may join the queued calls. All calls in a batch must have the same
- * attempt timeout. They must also be made for the same caller (call->guest), because a request
- * carries only one token. */
+/* Returns true if the call may join the queued calls. All calls in a batch must have similar
+ * attempt timeouts. They must also be made for the same caller (call->guest), because a request
+ * carries only one token and address. */
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms);
 void gather_add(struct gather *gather, struct call *call);
-/* Removes one batch from the front of the queue. Returns its calls, linked by `next`, and stores
- * their number in *count. */
-struct call *gather_take(struct gather *gather, size_t *count);
+/* Removes one batch from the front of the queue. Returns its calls, linked by `next`. */
+struct call *gather_take(struct gather *gather);
+/* Moves the reservations of a batch to a list of their own, and returns that list. The commands
+ * that remain in *batch are to be sent first. A command moves too if it shares an order with an
+ * earlier one that has moved. Both lists keep their order, and either may be empty. */
+struct call *gather_split(struct call **batch);
 
 /* Encodes a list of calls as one request, and returns the path of its method. */
 const char *gather_encode(const struct call *first, struct buffer *out);

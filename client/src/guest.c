@@ -8,6 +8,7 @@
 #include "base/bytes.h"
 #include "base/limits.h"
 #include "rpc/client.h"
+#include "tls/secret.h"
 #include "tls/token.h"
 
 /* This header marks a call as delegated, and holds the delegated caller's address. The node then
@@ -87,6 +88,16 @@ void guest_release(struct guest *guest)
         free(guest->address);
         free(guest);
     }
+}
+
+bool guest_equal(const struct guest *a, const struct guest *b)
+{
+    if (a == b) {
+        return true;
+    }
+    /* A missing token compares as empty, which no valid token is. */
+    return a != NULL && b != NULL && strcmp(a->address, b->address) == 0 &&
+           secret_equal(bytes_of_string(a->authorization), bytes_of_string(b->authorization));
 }
 
 size_t guest_metadata(const struct guest *guest, const char *authorization,

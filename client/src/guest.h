@@ -29,6 +29,8 @@ char *authorization_of(const char *token, struct error *error);
 struct guest *guest_new(const hf_guest *config, struct error *error);
 struct guest *guest_retain(struct guest *guest);
 void guest_release(struct guest *guest); /* this function and guest_retain accept NULL */
+/* Returns true if both have the same token and address, or if both are NULL. */
+bool guest_equal(const struct guest *a, const struct guest *b);
 
 /* Fills in the authentication metadata for an attempt, and returns the number of fields. If `guest`
  * is NULL, uses the client's own `authorization`, which may also be NULL. The metadata points to

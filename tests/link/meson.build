@@ -24,7 +24,7 @@ foreach each : [
     ['rpc-server', rpc_server_lib, [base_dep, proto_dep, rpc_dep, rpc_json_dep, llhttp]],
     ['trace', trace_lib, [base_dep, daemon_dep, rpc_dep, otlp_dep, uv]],
     ['api', api_lib, [base_dep, reflection_proto_dep]],
-    ['client', client_lib, [base_dep, proto_dep, rpc_dep]],
+    ['client', client_lib, [base_dep, proto_dep, rpc_dep, tls_token_dep]],
     ['cluster', cluster_lib, [base_dep, archive_dep, client_dep, tls_issue_dep, tls_token_dep, zlib, jansson, libzip, expat, threads, math]],
     ['gateway', gateway_lib, [base_dep, daemon_dep, libcurl_dep, trace_dep, client_dep, rpc_server_dep, gateway_proto_dep, tls_token_dep, jansson, rabbitmq, rdkafka, zlib]],
     ['jepsen', jepsen_lib, [base_dep, threads, math]],
