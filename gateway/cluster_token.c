@@ -1,6 +1,7 @@
 /* cluster_token.c - the gateway's own client of the cluster, and its access token. */
 #include "cluster_token.h"
 
+#include "client/private.h"
 #include "daemon/log.h"
 
 hf_client *cluster_client_open(const struct gateway_options *options, struct error *error)
@@ -16,8 +17,9 @@ hf_client *cluster_client_open(const struct gateway_options *options, struct err
     if (opened == NULL) {
         error_set(error, "cannot create a client for --endpoints %s: %s", options->endpoints,
                   hf_last_error());
+        return NULL;
     }
-    /* This call does nothing if `opened` is NULL. */
+    client_separate_reservations(opened);
     hf_client_set_leader_hints(opened, options->leader_hints);
     return opened;
 }

@@ -19,13 +19,16 @@ list_calls = executable('list-calls', 'list_calls.c', dependencies: [gateway_dep
 # These install and start a real broker. They run only in the full suite, one at a time.
 real_brokers = ['broker_samples', 'kafka', 'queues', 'rabbitmq4', 'rocketmq', 'rocketmq_pair']
 # These need the whole machine.
-gateway_alone = real_brokers + ['payment_bursts']
+gateway_alone = real_brokers + ['healthy_loads', 'payment_bursts']
 # The gate runs these. All others are in the suite 'full'.
-gateway_gate = ['broker_options', 'capacity', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
+gateway_gate = [
+  'batches',
+  'broker_options', 'capacity', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
   'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'rocketmq_start', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
 
 # name, seconds
 foreach each : [
+    ['batches', 120],
     ['broker_options', 10],
     ['broker_samples', 300],
     ['capacity', 300],
@@ -35,6 +38,7 @@ foreach each : [
     ['fail_fast', 180],
     ['go_client', 120],
     ['goods_service', 30],
+    ['healthy_loads', 600],
     ['interleavings', 900],
     ['inventory_service', 30],
     ['json_calls', 30],
@@ -76,7 +80,8 @@ foreach each : [
       + (each[0] in real_brokers ? ['servers'] : []) + (each[0] in gateway_gate ? [] : ['full']),
     is_parallel: each[0] not in gateway_alone,
     env: each[0] in gateway_gate ? gate_environment : integration_environment,
-    depends: [gateway, list_calls, clock_offset, holdfastd, holdfast, integration_stubs, gateway_stubs],
+    depends: [gateway, list_calls, clock_offset, holdfastd, holdfast, integration_stubs, gateway_stubs]
+      + (each[0] == 'healthy_loads' ? [holdfastd_slow_leader] : []),
     timeout: each[1])
 endforeach
 
