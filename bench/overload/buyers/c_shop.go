@@ -62,15 +62,14 @@ func (s cShop) call(command C.hf_command, order string, timeout time.Duration) e
 	return fmt.Errorf("%w: %s", errRefused, C.GoString(C.hf_verdict_text(verdict)))
 }
 
-func (s cShop) reserve(order string, lines []line, timeout time.Duration) error {
-	memory := C.calloc(C.size_t(len(lines)), C.sizeof_hf_line)
-	defer C.free(memory)
-	copies := unsafe.Slice((*C.hf_line)(memory), len(lines))
+// The lines are never freed, because they are needed until the program ends.
+func (s cShop) prepare(lines []line) reservation {
+	copies := unsafe.Slice((*C.hf_line)(C.calloc(C.size_t(len(lines)), C.sizeof_hf_line)), len(lines))
 	for i, each := range lines {
 		copies[i] = C.hf_line{sku: C.CString(strconv.Itoa(each.Product)), quantity: C.int64_t(each.Quantity)}
-		defer C.free(unsafe.Pointer(copies[i].sku))
 	}
-	return s.call(C.hf_command{kind: C.HF_RESERVE, lines: &copies[0], line_count: C.size_t(len(lines))}, order, timeout)
+	command := C.hf_command{kind: C.HF_RESERVE, lines: &copies[0], line_count: C.size_t(len(lines))}
+	return func(order string, timeout time.Duration) error { return s.call(command, order, timeout) }
 }
 
 func (s cShop) deduct(order string, timeout time.Duration) error {

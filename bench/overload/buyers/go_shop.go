@@ -13,8 +13,12 @@ import (
 // goShop calls the nodes through the Go library, with its default options.
 type goShop struct{ client *holdfast.Client }
 
-func openGo() shop {
-	client, err := holdfast.Open(*endpoints, holdfast.Options{})
+func openGo(token string) goShop {
+	var options holdfast.Options
+	if token != "" {
+		options.Token = holdfast.Token(token)
+	}
+	client, err := holdfast.Open(*endpoints, options)
 	must(err)
 	return goShop{client}
 }
@@ -26,14 +30,16 @@ func checkVerdict(result *holdfastv1.CommandResult, err error) error {
 	return err
 }
 
-func (s goShop) reserve(order string, lines []line, timeout time.Duration) error {
-	ctx, cancel := context.WithTimeout(context.Background(), timeout)
-	defer cancel()
-	request := &holdfastv1.ReserveRequest{OrderId: order}
-	for _, each := range lines {
-		request.Lines = append(request.Lines, &holdfastv1.Line{Sku: strconv.Itoa(each.Product), Quantity: int64(each.Quantity)})
+func (s goShop) prepare(lines []line) reservation {
+	messages := make([]*holdfastv1.Line, len(lines))
+	for i, each := range lines {
+		messages[i] = &holdfastv1.Line{Sku: strconv.Itoa(each.Product), Quantity: int64(each.Quantity)}
 	}
-	return checkVerdict(s.client.Reserve(ctx, request))
+	return func(order string, timeout time.Duration) error {
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+		defer cancel()
+		return checkVerdict(s.client.Reserve(ctx, &holdfastv1.ReserveRequest{OrderId: order, Lines: messages}))
+	}
 }
 
 func (s goShop) deduct(order string, timeout time.Duration) error {

@@ -9,7 +9,10 @@ import (
 	"flag"
 	"fmt"
 	"log"
+	"math/rand"
 	"os"
+	"runtime/debug"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -25,13 +28,18 @@ const (
 )
 
 var (
-	endpoints = flag.String("endpoints", "", "addresses of the nodes")
-	gateway   = flag.String("gateway", "", "address of the gateway")
-	route     = flag.String("route", "go", "go, c or gateway")
-	file      = flag.String("orders", "", "JSON file with a list of lines for each order")
-	load      = flag.Float64("load", 1, "offered load, relative to capacity")
-	deadline  = flag.Duration("deadline", time.Second, "timeout of each call")
-	duration  = flag.Duration("duration", 10*time.Second, "length of the sale")
+	endpoints  = flag.String("endpoints", "", "addresses of the nodes")
+	targets    = flag.String("targets", "", "addresses that the clients grpc, gateway and http call")
+	clientKind = flag.String("client", "go", "go, c, grpc, gateway or http")
+	file       = flag.String("orders", "", "JSON file with a list of lines for each order")
+	load       = flag.Float64("load", 1, "offered load, relative to capacity")
+	deadline   = flag.Duration("deadline", time.Second, "timeout of each call")
+	jitter     = flag.Duration("jitter", 0, "each timeout is up to this much shorter")
+	duration   = flag.Duration("duration", 10*time.Second, "length of the sale")
+	httpMargin = flag.Duration("http-margin", -1, "if not negative, send the timeout less this in Connect-Timeout-Ms")
+	inFlight   = flag.Int64("in-flight", 0, "if not 0, turn buyers away while this many reservations are in flight")
+	addresses  = flag.Int("addresses", 1, "number of loopback addresses from which gRPC calls come")
+	hasTokens  = flag.Bool("tokens", false, "use the files buyer.token and payer.token")
 )
 
 // errRefused is a refusal by the ledger. It ends the run, because there is stock for every order.
@@ -39,9 +47,12 @@ var errRefused = errors.New("refused")
 
 type line struct{ Product, Quantity int }
 
+// A reservation reserves lines that were prepared in advance, which spares the generator's core during the sale.
+type reservation func(order string, timeout time.Duration) error
+
 // A shop is one client. Any error other than errRefused means that the call got no answer from the ledger.
 type shop interface {
-	reserve(order string, lines []line, timeout time.Duration) error
+	prepare(lines []line) reservation
 	deduct(order string, timeout time.Duration) error
 }
 
@@ -93,11 +104,11 @@ func openLoop(count int, call func(i int)) time.Duration {
 }
 
 // measureCapacity returns the orders per second of callers that wait for each reply. It places at least minimum orders.
-func measureCapacity(buyer shop, orders [][]line, minimum int) float64 {
+func measureCapacity(orders []reservation, minimum int) float64 {
 	var count atomic.Int64
 	start := time.Now()
 	closedLoop(func(i int) bool {
-		must(buyer.reserve(fmt.Sprint("early-", i), orders[i%len(orders)], patience))
+		must(orders[i%len(orders)](fmt.Sprint("early-", i), patience))
 		count.Add(1)
 		return i < minimum || time.Since(start) < capacityTime
 	})
@@ -106,7 +117,7 @@ func measureCapacity(buyer shop, orders [][]line, minimum int) float64 {
 
 // countHolds looks up every order of the sale. An answered order that is missing ends the run.
 func countHolds(answered []bool) (all, unanswered int64) {
-	client := openGo().(goShop).client
+	client := openGo(tokenOf("buyer")).client
 	closedLoop(func(i int) bool {
 		if i >= len(answered) {
 			return false
@@ -126,25 +137,59 @@ func countHolds(answered []bool) (all, unanswered int64) {
 	return all, unanswered
 }
 
-func main() {
-	flag.Parse()
-	open := map[string]func() shop{"go": openGo, "c": openC, "gateway": openGateway}[*route]
-	if open == nil {
-		log.Fatalf("unknown route %q; use go, c or gateway", *route)
+func tokenOf(user string) string {
+	if !*hasTokens {
+		return ""
 	}
+	text, err := os.ReadFile(user + ".token")
+	must(err)
+	return strings.TrimSpace(string(text))
+}
+
+func open(user string) shop {
+	switch *clientKind {
+	case "go":
+		return openGo(tokenOf(user))
+	case "c":
+		return openC()
+	case "grpc":
+		return openGRPC(ledgerAPI, tokenOf(user))
+	case "gateway":
+		return openGRPC(gatewayAPI, tokenOf(user))
+	case "http":
+		return openHTTP()
+	}
+	log.Fatalf("unknown client %q; use go, c, grpc, gateway or http", *clientKind)
+	return nil
+}
+
+func prepareOrders(buyer shop) (orders []reservation) {
 	text, err := os.ReadFile(*file)
 	must(err)
-	var orders [][]line
-	must(json.Unmarshal(text, &orders))
-	buyer, payer := open(), open()
-	payments := int(paymentsPerSecond * duration.Seconds())
-	capacity := measureCapacity(buyer, orders, payments)
+	var contents [][]line
+	must(json.Unmarshal(text, &contents))
+	for _, lines := range contents {
+		orders = append(orders, buyer.prepare(lines))
+	}
+	return orders
+}
 
-	var paid, finalSuccesses atomic.Int64
+func timeout() time.Duration {
+	return *deadline - time.Duration(rand.Int63n(int64(*jitter)+1))
+}
+
+func main() {
+	flag.Parse()
+	debug.SetGCPercent(400) // the generator needs processor time more than memory
+	orders, payer := prepareOrders(open("buyer")), open("payer")
+	payments := int(paymentsPerSecond * duration.Seconds())
+	capacity := measureCapacity(orders, payments)
+
+	var paid, finalSuccesses, reserving atomic.Int64
 	paying := make(chan time.Duration)
 	go func() {
 		paying <- openLoop(payments, func(i int) {
-			if isAnswered(payer.deduct(fmt.Sprint("early-", i), *deadline)) {
+			if isAnswered(payer.deduct(fmt.Sprint("early-", i), timeout())) {
 				paid.Add(1)
 			}
 		})
@@ -152,7 +197,11 @@ func main() {
 	answered := make([]bool, 1+int(*load*capacity*duration.Seconds()))
 	start := time.Now()
 	delay := openLoop(len(answered), func(i int) {
-		answered[i] = isAnswered(buyer.reserve(fmt.Sprint("sale-", i), orders[i%len(orders)], *deadline))
+		defer reserving.Add(-1)
+		if count := reserving.Add(1); *inFlight != 0 && count > *inFlight {
+			return
+		}
+		answered[i] = isAnswered(orders[i%len(orders)](fmt.Sprint("sale-", i), timeout()))
 		if at := time.Since(start); answered[i] && at >= *duration/2 && at < *duration {
 			finalSuccesses.Add(1)
 		}
