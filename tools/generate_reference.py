@@ -308,7 +308,7 @@ LIMITS = {
         "LIMIT_CONNECTIONS": "Client connections of a node",
         "LIMIT_STREAMS_PER_CONNECTION": "Concurrent calls on a connection",
         "LIMIT_CALLS": "Concurrent calls on a node",
-        "LIMIT_FORWARDED_CALLS": "Forwarded calls on the leader, from all followers; further ones wait",
+        "LIMIT_FORWARDED_CALLS": "Forwarded calls that await the leader, divided among the followers",
         "LIMIT_STREAMS": "Open streams on a node",
         "LIMIT_WAITING_COMMANDS": "Queued commands on a node",
     },

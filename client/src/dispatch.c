@@ -449,8 +449,8 @@ static void send_together(struct call *first, size_t index, uint64_t now_ms, boo
     buffer_free(&request);
 }
 
-/* Both parts of a split batch use one connection, so that they arrive in order. They count as one
- * batch in flight, so that splitting does not hold later calls back for longer. */
+/* Both parts of a split batch use one connection, so that they reach its node in order. They count
+ * as one batch in flight, so that splitting does not hold later calls back for longer. */
 static void send_batch(struct dispatch *dispatch, struct gather *gather)
 {
     uint64_t now_ms = uv_now(dispatch->loop);

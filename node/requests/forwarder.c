@@ -20,7 +20,7 @@
 #include "rpc/client.h"
 #include "telemetry/call_trace.h"
 
-/* The client for the current leader or to a former one. */
+/* The client for the current leader or for a former one. */
 struct target {
     struct forwarder *forwarder;
     struct target *next; /* link in the list of former leaders */
