@@ -99,7 +99,7 @@ class Recipe(RecipeCase):
         self.load(PAID, "--ttl", "3s")
         harness.wait_until(lambda: self.orders() == [], "the holds expire")
         self.follow(status=XARGS_FAILED)
-        self.assertIn("`holdfast order confirm ORDER --reacquire`", SECTION)
+        self.assertIn("`holdfast order confirm 'ORDER' --reacquire`", SECTION)
         for order in ("#1001", "#1002"):
             self.holdfast("order", "confirm", order, "--reacquire")
         self.assertEqual(self.levels("available"), AVAILABLE)
