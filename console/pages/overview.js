@@ -430,7 +430,7 @@ function firstSteps() {
   return section("There is no stock yet", [], el("ul", { class: "steps plain" }, steps));
 }
 
-/** @typedef {{refresh: (signal: AbortSignal) => Promise<void>}} Refreshable */
+/** @typedef {{refresh: (signal: AbortSignal) => Promise<unknown>}} Refreshable */
 
 /**
  * Refreshes all parts, and keeps the others current while `slow` waits for a long scan.
