@@ -19,6 +19,15 @@ import test_mode
 from cluster import Cluster, Stubs
 
 
+def without_log_end(events):
+    """The position of an expiry notice includes the end of the log, which moves even on an idle node."""
+    for event in events:
+        if event.HasField("expiring"):
+            cluster_id, _index, rest = event.position.split(".", 2)
+            event.position = f"{cluster_id}.{rest}"
+    return events
+
+
 class ColdNode(harness.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -85,7 +94,7 @@ class ColdNode(harness.TestCase):
                 self.assert_loop_was_spared()
                 self.assertLess(self.disk.longest_turn_reads, 20)
                 self.assertEqual(len({event.position for event in cold}), 600)
-                self.assertEqual(cold, call(ledger))
+                self.assertEqual(without_log_end(cold), without_log_end(call(ledger)))
 
     def test_commands(self):
         for user in USERS:
