@@ -225,8 +225,9 @@ static void create_checkpoint_done(struct pool_work *work)
 
 static bool is_client_active(const struct backups *backups)
 {
-    return backups->reader != NULL && core_now_ms(backups->core) - backups->last_request_ms <
-                                          backups->core->config.checkpoint_kept_ms;
+    return backups->reader != NULL && backups->final_description.len == 0 &&
+           core_now_ms(backups->core) - backups->last_request_ms <
+               backups->core->config.checkpoint_kept_ms;
 }
 
 static bool may_begin(const struct backups *backups, struct error *why)
@@ -453,8 +454,8 @@ static void remove_done(struct pool_work *work)
 void backups_upkeep(struct backups *backups)
 {
     struct error ignored; /* if the pool refuses the job, the next upkeep retries */
-    bool is_needed = is_client_active(backups) && backups->final_description.len == 0 &&
-                     !disk_watch_is_critical(backups->core->disk_watch);
+    bool is_needed =
+        is_client_active(backups) && !disk_watch_is_critical(backups->core->disk_watch);
     if (backups->phase == BACKUPS_HELD && !is_needed) {
         close_reader(backups);
         (void)start_work(backups, BACKUPS_REMOVING, remove_files, remove_done, &ignored);

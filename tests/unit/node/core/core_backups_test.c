@@ -206,6 +206,24 @@ static void one_at_a_time_and_only_while_it_is_asked_for(void **state)
     world_free(world);
 }
 
+static void a_finished_backup_does_not_delay_the_next(void **state)
+{
+    (void)state;
+    struct world *world = world_that_snapshots(1, 1000000);
+    world_write(world, 20);
+    struct backups *backups = world->nodes[1].core.backups;
+    struct hash128 name = must_begin(world, 1);
+    for (size_t i = 0; i < backups_find(backups, name)->list.count; i++) {
+        must_read_file(world, 1, name, i);
+    }
+    struct bytes description;
+    struct error why;
+    assert_true(backups_finish(backups, name, &description, &why));
+    assert_false(hash128_equal(must_begin(world, 1), name));
+    assert_int_equal(world_count_names(world, 1, "checkpoint."), 1);
+    world_free(world);
+}
+
 /* Also one that comes while the files of the last one are being removed. */
 static void the_next_one_waits_for_the_removal(void **state)
 {
@@ -303,6 +321,7 @@ int main(void)
         cmocka_unit_test(a_backup_is_whole_while_the_node_goes_on),
         cmocka_unit_test(parts_are_asked_for_in_order_and_again),
         cmocka_unit_test(one_at_a_time_and_only_while_it_is_asked_for),
+        cmocka_unit_test(a_finished_backup_does_not_delay_the_next),
         cmocka_unit_test(the_next_one_waits_for_the_removal),
         cmocka_unit_test(a_disk_that_runs_low_comes_first),
         cmocka_unit_test(damage_found_by_a_backup_is_repaired),
