@@ -69,10 +69,21 @@ static bool sync_parent(const char *path, struct error *error)
     return synced;
 }
 
+/* Makes a new file or directory durable. If that fails, removes it, because a retry would find it
+ * and assume that it is durable. */
+static bool sync_or_remove(const char *path, struct error *error)
+{
+    if (sync_parent(path, error)) {
+        return true;
+    }
+    (void)remove(path); /* the error of the sync is reported */
+    return false;
+}
+
 static bool make_directory(const char *path, struct error *error)
 {
     if (mkdir(path, DIRECTORY_MODE) == 0) {
-        return sync_parent(path, error);
+        return sync_or_remove(path, error);
     }
     return errno == EEXIST || fail("create", path, error);
 }
@@ -147,13 +158,12 @@ static enum backend_result put(struct archive_store *store, const char *name, st
                   strerror(errno));
         return BACKEND_FAILED;
     }
-    bool exists = access(path_of(store, name, path), F_OK) == 0;
-    bool stored = exists || (make_folders(store, name, error) &&
-                             write_and_rename(store, path, object, error));
-    if (!stored || !sync_parent(path, error)) {
-        return BACKEND_FAILED;
+    if (access(path_of(store, name, path), F_OK) == 0) {
+        return sync_parent(path, error) ? BACKEND_EXISTS : BACKEND_FAILED;
     }
-    return exists ? BACKEND_EXISTS : BACKEND_OK;
+    bool stored = make_folders(store, name, error) &&
+                  write_and_rename(store, path, object, error) && sync_or_remove(path, error);
+    return stored ? BACKEND_OK : BACKEND_FAILED;
 }
 
 static bool read_all(int fd, const char *path, struct buffer *object, struct error *error)

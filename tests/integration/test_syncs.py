@@ -7,6 +7,7 @@ in storage/ is also tested on a simulated disk, which does not.
 
 import os
 import pathlib
+import re
 import shutil
 
 import harness  # first: it finds grpcio and the stubs
@@ -89,17 +90,22 @@ class Copies(WithCluster):
         self.assertEqual(len(self.synced("/", attempt)), 1)
 
     def test_the_archive(self):
-        """It keeps retrying, but reports nothing as durable."""
-        for number, pattern in enumerate(("/archive-0/tmp/", "/log$", "/chunks$")):
+        """It reports nothing as durable, and leaves no unsynced object that its retry would trust."""
+        for number, pattern in enumerate(("/archive-0/tmp/", "/log$", "/chunks$", "/bases$")):
             with self.subTest(pattern):
                 archiver = self.start_archiver(f"archive-{number}", pattern)
                 archiver.wait_log(IO_ERROR)
                 archiver.stop()
                 self.assertEqual(archiver.durable_index(), 0)
+                files = [path for path in self.place.glob(f"archive-{number}/**/*") if path.is_file()]
+                self.assertEqual([path for path in files if re.search(pattern, str(path.parent))], [])
         self.start_archiver("healthy", "/another$").wait_durable(1)
 
     def test_a_new_directory_of_the_archive(self):
-        self.start_archiver("archive", "/timelines$").wait_log(f"timelines/: {IO_ERROR}")
+        archiver = self.start_archiver("archive", "/timelines$")
+        archiver.wait_log(f"timelines/: {IO_ERROR}")
+        archiver.stop()
+        self.assertEqual(os.listdir(self.place / "archive" / "timelines"), [])
 
     def start_archiver(self, name, pattern):
         environment = disk_fault(f"sync {pattern} EIO")
