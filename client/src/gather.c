@@ -26,14 +26,14 @@ void gather_init(struct gather *gather)
 }
 
 /* A proxy passes on the time that its callers have left, so its timeouts are rarely identical. They
- * must be if a call must not be retried, because that call cannot make up for a shorter attempt. */
+ * must be if a call must not be retried, because that call cannot make up for a shorter attempt.
+ * That applies to all commands of a client or to none. */
 static bool has_similar_timeout(const struct gather *gather, const struct call *call)
 {
     uint32_t timeout_ms = call->attempt_timeout_ms;
     uint32_t min_ms = timeout_ms < gather->min_timeout_ms ? timeout_ms : gather->min_timeout_ms;
     uint32_t max_ms = timeout_ms > gather->max_timeout_ms ? timeout_ms : gather->max_timeout_ms;
-    bool must_be_identical = call->at_most_once || gather->has_at_most_once;
-    return max_ms - min_ms <= (must_be_identical ? 0 : max_ms / TIMEOUT_SPREAD_DIVISOR);
+    return max_ms - min_ms <= (call->at_most_once ? 0 : max_ms / TIMEOUT_SPREAD_DIVISOR);
 }
 
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms)
@@ -63,7 +63,6 @@ void gather_add(struct gather *gather, struct call *call)
     if (is_first || call->attempt_timeout_ms > gather->max_timeout_ms) {
         gather->max_timeout_ms = call->attempt_timeout_ms;
     }
-    gather->has_at_most_once = call->at_most_once || (!is_first && gather->has_at_most_once);
     call->next = NULL;
     *gather->end = call;
     gather->end = &call->next;

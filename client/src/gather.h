@@ -26,7 +26,6 @@ struct gather {
     /* Bounds on the attempt timeouts of the queued calls. Valid if the queue is not empty. */
     uint32_t min_timeout_ms;
     uint32_t max_timeout_ms;
-    bool has_at_most_once;
     uint32_t in_flight; /* number of batches from this queue that are in flight */
 };
 
