@@ -448,6 +448,28 @@ static void a_followed_one_tells_its_way(void **state)
     proposer_free(proposer);
 }
 
+static void a_queue_of_few_lines_is_skipped_if_its_bytes_exceed_an_entry(void **state)
+{
+    (void)state;
+    const struct proposer_limits limits = {.entry_bytes = 1, .inflight_entries = 1};
+    struct proposer *proposer = setup_with(&limits);
+    struct call timed_out;
+    struct call late;
+    struct call payment;
+    commands_with(proposer, &timed_out);
+    commands_with(proposer, &late);
+    commands_with(proposer, &payment);
+    timed_out.proposal.cancelled = true;
+    timed_out.proposal.has_reservation = late.proposal.has_reservation = true;
+    timed_out.proposal.deadline_ms = late.proposal.deadline_ms = now_ms(NULL);
+    flush(proposer);
+    applied_with(proposer, 1, 1);
+    assert_ended(&payment, ANSWERED);
+    assert_int_equal(late.ends, 0);
+    proposer_abandon(proposer);
+    proposer_free(proposer);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -459,6 +481,7 @@ int main(void)
         cmocka_unit_test(what_came_first_leaves_first),
         cmocka_unit_test(a_quiet_caller_does_not_wait_for_a_busy_one),
         cmocka_unit_test(no_caller_fills_the_queue),
+        cmocka_unit_test(a_queue_of_few_lines_is_skipped_if_its_bytes_exceed_an_entry),
         cmocka_unit_test(what_was_begun_has_an_unknown_outcome),
         cmocka_unit_test(lost_leadership_answers_everything),
         cmocka_unit_test(a_followed_one_tells_its_way),
