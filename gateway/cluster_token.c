@@ -20,6 +20,7 @@ hf_client *cluster_client_open(const struct gateway_options *options, struct err
         return NULL;
     }
     client_separate_reservations(opened);
+    client_allow_long_attempts(opened);
     hf_client_set_leader_hints(opened, options->leader_hints);
     return opened;
 }

@@ -33,6 +33,7 @@ struct background {
     uint32_t max_waiting;
     bool no_resend;
     bool separates_reservations;
+    bool allows_long_attempts;
     char *actor;
     struct tls_context *tls; /* NULL: plaintext */
     uv_thread_t thread;
@@ -335,6 +336,8 @@ static bool set_timeouts(struct request *request, const hf_call_options *options
     request->call->attempt_timeout_ms = request->call->only_endpoint != NULL
                                             ? timeout_ms
                                             : retry_attempt_timeout_ms(timeout_ms, attempt_ms);
+    request->call->allows_long_attempts =
+        client->allows_long_attempts && request->call->shape->marks_resent;
     return true;
 }
 
@@ -692,6 +695,11 @@ void hf_client_set_leader_hints(hf_client *handle, bool follow)
 void client_separate_reservations(hf_client *client)
 {
     client->background->separates_reservations = true;
+}
+
+void client_allow_long_attempts(hf_client *client)
+{
+    client->background->allows_long_attempts = true;
 }
 
 hf_client *hf_client_for(hf_client *client, const hf_guest *guest)

@@ -91,6 +91,7 @@ struct call {
     size_t held_bytes; /* the request's initial size, as counted in the client's request_bytes */
     uint64_t deadline_ms;
     uint32_t attempt_timeout_ms;
+    bool allows_long_attempts; /* see long_attempts.h */
 
     /* The attempts so far. */
     struct dispatch *dispatch;
@@ -101,6 +102,7 @@ struct call {
     struct attempt_error *last_failure;
     size_t endpoint;           /* while ATTEMPTING: the index of the endpoint */
     uint64_t attempt_began_ms; /* valid while ATTEMPTING */
+    bool is_long_attempt;      /* valid while ATTEMPTING */
     bool sent_max_age;         /* valid while ATTEMPTING */
     uint64_t pause_ends_ms;    /* valid while PAUSING */
 

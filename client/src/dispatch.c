@@ -234,6 +234,15 @@ static bool reports_unauthenticated(const struct call *call)
     return call->guest != NULL || call->shape == &REPLY_IDENTITY;
 }
 
+/* Such a timeout must not send later calls to a follower, which would forward them to the same
+ * queue. */
+static bool timed_out_on_busy_leader(const struct call *call, const struct rpc_outcome *outcome)
+{
+    return call->is_long_attempt && outcome->status == RPC_DEADLINE_EXCEEDED &&
+           long_attempts_is_responsive(&call->dispatch->long_attempts, call->endpoint,
+                                       call->attempt_began_ms, call->attempt_timeout_ms);
+}
+
 static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
 {
     struct dispatch *dispatch = call->dispatch;
@@ -271,10 +280,14 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
 
     if (!dispatch->connections.closing) {
         /* A call to a specific node must not affect the routing of other calls. */
-        if (call->only_endpoint == NULL) {
+        if (call->only_endpoint == NULL && !timed_out_on_busy_leader(call, outcome)) {
             hints_learn(&dispatch->hints, call->endpoint, outcome,
                         last.class == ATTEMPT_NOT_EXECUTED || last.class == ATTEMPT_UNKNOWN);
             update_endpoint_health(dispatch, call, last.class);
+        }
+        if (call->allows_long_attempts) {
+            long_attempts_learn(&dispatch->long_attempts, call->endpoint, call->attempt_began_ms,
+                                outcome);
         }
         update_read_batching(call, outcome);
     }
@@ -309,40 +322,70 @@ static void on_attempt_done(void *context, const struct rpc_outcome *outcome)
     dispatch_flush(dispatch);
 }
 
-/* Records the start of an attempt, and returns the attempt's deadline. */
-static uint64_t begin_attempt(struct call *call, size_t index, uint64_t now_ms)
+/* Records the start of an attempt, and shortens the request's time limits to those of the call. */
+static void begin_attempt(struct call *call, struct attempt_request *request, uint64_t now_ms)
 {
-    uint64_t until_ms = now_ms + call->attempt_timeout_ms;
+    size_t index = request->endpoint;
     if (call->may_have_executed && call->shape->marks_resent && !call->is_resent) {
         encode_resent(&call->request);
         call->is_resent = true;
     }
     call->endpoint = index;
     call->attempt_began_ms = now_ms;
+    call->is_long_attempt =
+        call->allows_long_attempts && long_attempts_suit(&call->dispatch->long_attempts, index);
     call->attempts++;
     call_enter(call, CALL_ATTEMPTING);
     endpoints_begin(&call->dispatch->connections.endpoints, index, now_ms);
-    return until_ms < call->deadline_ms ? until_ms : call->deadline_ms;
+    if (call->deadline_ms < request->deadline_ms) {
+        request->deadline_ms = call->deadline_ms;
+    }
+    if (call->attempt_timeout_ms < request->timeout_ms) {
+        request->timeout_ms = call->attempt_timeout_ms;
+    }
+}
+
+static struct attempt_request new_request(size_t index, rpc_callback done, void *context)
+{
+    return (struct attempt_request){.endpoint = index,
+                                    .deadline_ms = UINT64_MAX,
+                                    .timeout_ms = UINT32_MAX,
+                                    .done = done,
+                                    .context = context};
+}
+
+/* `first` is the request's first call. All calls in a batch have equal guests. */
+static void send_request(const struct call *first, struct attempt_request request)
+{
+    struct dispatch *dispatch = first->dispatch;
+    struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
+    size_t count = guest_metadata(first->guest, dispatch->connections.authorization, metadata);
+    if (first->only_endpoint == NULL) {
+        count += hints_metadata(&dispatch->hints, request.endpoint, metadata + count);
+    }
+    if (first->is_long_attempt) {
+        long_attempts_send(&dispatch->long_attempts, &request, metadata, count);
+        return;
+    }
+    uint64_t until_ms = first->attempt_began_ms + request.timeout_ms;
+    rpc_client_call(dispatch->connections.endpoints.items[request.endpoint].connection,
+                    request.path, request.message,
+                    until_ms < request.deadline_ms ? until_ms : request.deadline_ms, metadata,
+                    count, request.done, request.context);
 }
 
 static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callback done)
 {
-    struct dispatch *dispatch = call->dispatch;
-    struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    size_t metadata_count =
-        guest_metadata(call->guest, dispatch->connections.authorization, metadata);
-    if (call->only_endpoint == NULL) {
-        metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
-    }
-    uint64_t until_ms = begin_attempt(call, index, now_ms);
-    const struct endpoint *endpoint = &dispatch->connections.endpoints.items[index];
-    struct bytes request = buffer_bytes(&call->request);
+    const struct endpoint *endpoint = &call->dispatch->connections.endpoints.items[index];
+    struct attempt_request request = new_request(index, done, call);
+    begin_attempt(call, &request, now_ms);
+    request.path = call->path;
+    request.message = buffer_bytes(&call->request);
     call->sent_max_age = call->is_bounded && endpoint->older_until_ms <= now_ms;
     if (call->is_bounded && !call->sent_max_age) {
-        request.len = call->max_age_offset;
+        request.message.len = call->max_age_offset;
     }
-    rpc_client_call(endpoint->connection, call->path, request, until_ms, metadata, metadata_count,
-                    done, call);
+    send_request(call, request);
 }
 
 /* ---- sending a batch ---- */
@@ -428,25 +471,16 @@ static void send_together(struct call *first, size_t index, uint64_t now_ms, boo
     struct call_batch *call_batch = memory_alloc(sizeof *call_batch);
     *call_batch =
         (struct call_batch){.dispatch = dispatch, .first = first, .is_counted = is_counted};
-    uint64_t until_ms = UINT64_MAX;
+    struct attempt_request request = new_request(index, on_batch_done, call_batch);
     for (struct call *call = first; call != NULL; call = call->next) {
         call_batch->count++;
-        uint64_t call_until_ms = begin_attempt(call, index, now_ms);
-        if (call_until_ms < until_ms) {
-            until_ms = call_until_ms;
-        }
+        begin_attempt(call, &request, now_ms);
     }
-    struct buffer request = {0};
-    struct rpc_metadata metadata[GUEST_METADATA + HINTS_METADATA];
-    /* All calls in a batch have equal guests. */
-    size_t metadata_count =
-        guest_metadata(first->guest, dispatch->connections.authorization, metadata);
-    metadata_count += hints_metadata(&dispatch->hints, index, metadata + metadata_count);
-    const char *path = gather_encode(first, &request);
-    rpc_client_call(dispatch->connections.endpoints.items[index].connection, path,
-                    buffer_bytes(&request), until_ms, metadata, metadata_count, on_batch_done,
-                    call_batch);
-    buffer_free(&request);
+    struct buffer message = {0};
+    request.path = gather_encode(first, &message);
+    request.message = buffer_bytes(&message);
+    send_request(first, request);
+    buffer_free(&message);
 }
 
 /* Both parts of a split batch use one connection, so that they reach its node in order. They count
@@ -575,6 +609,7 @@ bool dispatch_open(struct dispatch *dispatch, uv_loop_t *loop, const struct disp
     assert(rc == 0); /* uv_timer_init cannot fail */
     dispatch->timer.data = dispatch;
     dispatch->gather_timer.data = dispatch;
+    long_attempts_open(&dispatch->long_attempts, &dispatch->hints);
     for (size_t kind = 0; kind < GATHERED_KINDS; kind++) {
         gather_init(&dispatch->gathers[kind]);
     }
@@ -625,6 +660,7 @@ void dispatch_close(struct dispatch *dispatch)
             endpoint->connection = NULL;
         }
     }
+    long_attempts_close(&dispatch->long_attempts);
     uv_close((uv_handle_t *)&dispatch->timer, NULL);
     uv_close((uv_handle_t *)&dispatch->gather_timer, NULL);
 }

@@ -25,6 +25,7 @@
 #include "connections.h"
 #include "gather.h"
 #include "hints.h"
+#include "long_attempts.h"
 #include "pauses.h"
 #include "retry.h"
 #include "rpc/client.h"
@@ -45,6 +46,7 @@ struct dispatch {
     struct random random;
     struct connections connections;
     struct hints hints;
+    struct long_attempts long_attempts;
     struct pauses pauses;
     struct gather gathers[GATHERED_KINDS]; /* calls waiting to be batched, by kind */
     uv_timer_t gather_timer;               /* fires when those calls must be sent */

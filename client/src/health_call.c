@@ -4,16 +4,14 @@
 #include "codec/object_arena.h"
 #include "read_call.h"
 
-/* The encodings of HealthCheckRequest {service: "commands"} and HealthCheckResponse {status:
- * SERVING}. Each message has only that field. */
+/* The encoding of HealthCheckRequest {service: "commands"}. */
 #define COMMANDS_REQUEST BYTES_LITERAL("\012\010commands")
-#define SERVING_RESPONSE BYTES_LITERAL("\010\001")
 
 static hf_verdict decode_health(void *object, struct bytes reply, uint32_t attempts,
                                 struct error *error)
 {
     hf_health *health = object;
-    bool is_serving = bytes_begin_with(reply, SERVING_RESPONSE);
+    bool is_serving = bytes_begin_with(reply, HEALTH_SERVING);
     (void)error;
     health->verdict = is_serving ? HF_OK : HF_REFUSED;
     health->message = is_serving ? hf_verdict_text(HF_OK) : "the node does not accept commands";

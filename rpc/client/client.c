@@ -306,8 +306,7 @@ static void on_timer(uv_timer_t *timer)
         if (entry == NULL || entry->due_ms > uv_now(client->host.loop)) {
             break;
         }
-        struct rpc_request *request = request_of_deadline(entry);
-        end_locally(request, RPC_DEADLINE_EXCEEDED, deadline_message(request));
+        rpc_client_expire(request_of_deadline(entry));
     }
     struct client_connection *at = client->host.connections;
     while (at != NULL) {
@@ -543,6 +542,12 @@ void rpc_client_cancel(struct rpc_request *request)
 {
     assert(request->state != REQUEST_ENDED);
     end_locally(request, RPC_CANCELLED, "the caller cancelled the call");
+}
+
+void rpc_client_expire(struct rpc_request *request)
+{
+    assert(request->state != REQUEST_ENDED);
+    end_locally(request, RPC_DEADLINE_EXCEEDED, deadline_message(request));
 }
 
 size_t rpc_client_call_count(const struct rpc_client *client)

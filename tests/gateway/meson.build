@@ -22,7 +22,7 @@ real_brokers = ['broker_samples', 'kafka', 'queues', 'rabbitmq4', 'rocketmq', 'r
 gateway_alone = real_brokers + ['healthy_loads', 'payment_bursts']
 # The gate runs these. All others are in the suite 'full'.
 gateway_gate = [
-  'batches',
+  'batches', 'long_attempts',
   'broker_options', 'capacity', 'expiry_check', 'goods_service', 'inventory_service', 'json_calls', 'product_service', 'shelf_service', 'stock_service',
   'interleavings', 'late_payments', 'order_events', 'payment_calls', 'reads', 'rocketmq_start', 'scoped_health', 'settled_orders', 'stories', 'warehouse_events']
 
@@ -47,6 +47,7 @@ foreach each : [
     ['kills', 60],
     ['late_payments', 600],
     ['leader_hints', 60],
+    ['long_attempts', 180],
     ['moving_in', 60],
     ['no_cluster', 60],
     ['older_cluster', 1200],

@@ -45,6 +45,17 @@ class RecordingNode(ledger_pb2_grpc.LedgerServicer):
         return ledger_pb2.GetStockResponse(verdict=ledger_pb2.SKU_NOT_FOUND)
 
 
+def serve(test, node, *handlers):
+    """Serves the node until the test ends, and returns its address."""
+    address = new_address()
+    server = grpc.server(concurrent.futures.ThreadPoolExecutor(4), handlers)
+    ledger_pb2_grpc.add_LedgerServicer_to_server(node, server)
+    server.add_insecure_port(address)
+    server.start()
+    test.addCleanup(server.stop, 0)
+    return address
+
+
 def lock(order):
     return "LockInventory", shop.LockInventoryRequest(lock_key=order, items=[shop.LockItem(product_id=1, quantity=1)])
 
@@ -56,13 +67,8 @@ def pay(order):
 class Batches(harness.TestCase):
     def send_at_once(self, calls, timeout_ms):
         """Returns the requests that the node receives for these calls."""
-        node, address = RecordingNode(), new_address()
-        server = grpc.server(concurrent.futures.ThreadPoolExecutor(4))
-        ledger_pb2_grpc.add_LedgerServicer_to_server(node, server)
-        server.add_insecure_port(address)
-        server.start()
-        self.addCleanup(server.stop, 0)
-        gateway = gateways.Gateway(address)
+        node = RecordingNode()
+        gateway = gateways.Gateway(serve(self, node))
         self.addCleanup(gateway.stop)
         gateway.start()
         gateway.wait_ready()

@@ -86,10 +86,6 @@ class ThroughFollower(ThroughLeader):
 
 
 class ThroughGateway(ThroughLeader):
-    """A gateway gives up an attempt after a quarter of the deadline, so its callers must allow four times as long."""
-
-    deadline = {"Connect-Timeout-Ms": "8000"}
-
     def open_route(self):
         gateway = gateways.Gateway(self.cluster.endpoints)
         self.addCleanup(gateway.stop)
@@ -99,6 +95,16 @@ class ThroughGateway(ThroughLeader):
 
     def request(self, order):
         return SERVICE + "LockInventory", {"lock_key": order, "items": [{"product_id": 1, "quantity": 1}]}
+
+    @test_mode.timing
+    def test_a_frozen_leader(self):
+        leader = self.cluster.leader()
+        timer = threading.Timer(1, leader.pause)
+        timer.start()
+        self.addCleanup(leader.resume)
+        statuses = self.sell_at(CAPACITY / 4, 5, {})
+        leader.resume()
+        self.check_none_lost(statuses)
 
 
 class Crowd(gateways.TestCase):

@@ -12,4 +12,8 @@
  * also applies to delegated clients. */
 void client_separate_reservations(hf_client *client);
 
+/* Lets a command wait for a responsive leader until its deadline, instead of retrying it after the
+ * attempt timeout (long_attempts.h). The same conditions apply. */
+void client_allow_long_attempts(hf_client *client);
+
 #endif

@@ -8,6 +8,8 @@
  * The string is static. Asserts that the method exists. */
 const char *method_path(const ProtobufCMessageDescriptor *request);
 #define HEALTH_CHECK "/grpc.health.v1.Health/Check"
+/* The encoding of HealthCheckResponse {status: SERVING}. */
+#define HEALTH_SERVING BYTES_LITERAL("\010\001")
 /* Like method_path, but takes the request's C name, as in METHOD_PATH(get_stock). */
 #define METHOD_PATH(name) method_path(&holdfast__v1__##name##_request__descriptor)
 /* Returns the name of the method that takes this request, such as "GetStock". */

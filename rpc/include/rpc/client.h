@@ -136,6 +136,8 @@ void rpc_client_want(struct rpc_request *request, size_t messages);
 /* Ends a call with CANCELLED, and runs its callback before returning. It may be called from
  * on_message, but not from the call's own final callback. */
 void rpc_client_cancel(struct rpc_request *request);
+/* Does the same, but ends the call as if its deadline had passed. */
+void rpc_client_expire(struct rpc_request *request);
 
 /* Lets the client have up to max_streams calls open on the server. It opens a further connection,
  * up to LIMIT_CLIENT_CONNECTIONS, only when its others are full. Calls on different connections can
