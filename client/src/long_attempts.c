@@ -36,6 +36,18 @@ static uint64_t now_ms(const struct long_attempts *attempts)
 
 /* ---- silence ---- */
 
+/* An earlier leader may be a follower by now, without having answered a command as one. */
+static void set_leader(struct long_attempts *attempts, size_t index, uint64_t since_ms)
+{
+    for (size_t i = 0; i < attempts->hints->connections->endpoints.count; i++) {
+        if (endpoint_at(attempts, i)->role == ENDPOINT_LEADS) {
+            endpoint_at(attempts, i)->role = ENDPOINT_ROLE_UNKNOWN;
+        }
+    }
+    endpoint_at(attempts, index)->role = ENDPOINT_LEADS;
+    endpoint_at(attempts, index)->leads_since_ms = since_ms;
+}
+
 void long_attempts_learn(struct long_attempts *attempts, size_t index, uint64_t began_ms,
                          const struct rpc_outcome *outcome)
 {
@@ -44,8 +56,7 @@ void long_attempts_learn(struct long_attempts *attempts, size_t index, uint64_t 
         entry->role = ENDPOINT_FORWARDS;
     } else if (outcome->status == RPC_OK) {
         if (entry->role != ENDPOINT_LEADS) {
-            entry->role = ENDPOINT_LEADS;
-            entry->leads_since_ms = began_ms;
+            set_leader(attempts, index, began_ms);
         }
         entry->answered_ms = now_ms(attempts);
     }

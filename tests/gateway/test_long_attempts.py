@@ -23,7 +23,7 @@ class StuckNode(RecordingNode):
         super().__init__()
         self.health, self.release_after = health, release_after
         self.checks = 0
-        self.hint = None
+        self.hint = self.refuses = None
         self.attempts = []
         self.released = threading.Event()
 
@@ -32,11 +32,15 @@ class StuckNode(RecordingNode):
         if request.order_id == "stuck" and self.count("stuck") == 1:
             context.add_callback(self.released.set)
             self.released.wait()
+        if request.order_id == self.refuses:
+            context.abort(grpc.StatusCode.UNAVAILABLE, "not the leader")
         if self.hint:
             context.set_trailing_metadata([("holdfast-leader", self.hint)])
         return RESULTS["reserve"]
 
     def check_health(self, request, context):
+        if request:  # the gateway's periodic probe names a service
+            return SERVING
         self.checks += 1
         if self.checks == self.release_after:
             self.released.set()
@@ -94,6 +98,18 @@ class LongAttempts(harness.TestCase):
                 self.buy("other", 10)
             stuck.result()
         self.assertEqual(node.count("stuck"), 2)
+
+    def test_a_former_leader_is_given_up(self):
+        nodes = [StuckNode(), StuckNode()]
+        self.start(",".join(map(self.serve, nodes)))
+        self.buy("first", 10)
+        former, successor = sorted(nodes, key=lambda node: not node.attempts)
+        former.refuses = "second"
+        self.buy("second", 10)
+        successor.refuses = "stuck"
+        successor.released.set()
+        self.buy("stuck", 10)
+        self.assertEqual(former.count("stuck"), 2)
 
     def test_only_a_leader_is_sent_the_whole_deadline(self):
         node = StuckNode()

@@ -98,7 +98,7 @@ class Copies(WithCluster):
                 archiver.stop()
                 self.assertEqual(archiver.durable_index(), 0)
                 files = [path for path in self.place.glob(f"archive-{number}/**/*") if path.is_file()]
-                self.assertEqual([path for path in files if re.search(pattern, str(path.parent))], [])
+                self.assertEqual([path for path in files if re.search(pattern.rstrip("/"), str(path.parent))], [])
         self.start_archiver("healthy", "/another$").wait_durable(1)
 
     def test_a_new_directory_of_the_archive(self):
