@@ -33,8 +33,6 @@
 
 /* New calls are held back for batching while this many batches of their kind are in flight. */
 #define GATHER_MAX_IN_FLIGHT 2
-/* The maximum time for which a call is held back. */
-#define GATHER_WAIT_MS 2
 
 /* During a leader election, a call retries quickly: the pauses after its first ELECTION_ATTEMPTS
  * attempts are at most ELECTION_PAUSE_MS. Together, those attempts take longer than an election. */
@@ -528,7 +526,8 @@ void dispatch_flush(struct dispatch *dispatch)
     }
     bool any_held_back = send_held_back(dispatch, GATHER_MAX_IN_FLIGHT);
     if (any_held_back && !uv_is_active((uv_handle_t *)&dispatch->gather_timer)) {
-        int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, GATHER_WAIT_MS, 0);
+        uint64_t wait_ms = gather_wait_ms(&dispatch->gathers[GATHERED_COMMANDS]);
+        int rc = uv_timer_start(&dispatch->gather_timer, on_gather_timer, wait_ms, 0);
         assert(rc == 0);
     }
 }

@@ -9,7 +9,7 @@
  *
  * While earlier requests are in flight, single commands are held back and then sent as one batch
  * (gather.h). Reads of a single stock level are batched in the same way. A call is not held back
- * if nothing is in flight, and never for longer than GATHER_WAIT_MS.
+ * if nothing is in flight, and never for longer than gather_wait_ms.
  *
  * The dispatcher owns a call from dispatch_begin until it invokes call->ended. Every call ends with
  * a verdict, even if no node replies. There are at most LIMIT_CLIENT_ENDPOINTS connections. The

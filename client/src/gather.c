@@ -19,6 +19,9 @@
 /* The attempt timeouts of a batch differ by at most this fraction of the longest. */
 #define TIMEOUT_SPREAD_DIVISOR 8
 
+#define WAIT_MS              2
+#define BATCHES_PER_EXTRA_MS 16
+
 void gather_init(struct gather *gather)
 {
     *gather = (struct gather){.first = NULL};
@@ -67,6 +70,15 @@ void gather_add(struct gather *gather, struct call *call)
     *gather->end = call;
     gather->end = &call->next;
     gather->count++;
+}
+
+/* Long attempts stay in flight for seconds on an overloaded leader. At one batch every WAIT_MS,
+ * they would use all streams of the connection, so the wait grows with their number. With a
+ * deadline of 10 s, at most about 550 batches are then in flight, and the wait is 35 ms. */
+uint64_t gather_wait_ms(const struct gather *gather)
+{
+    bool has_long_attempts = gather->first != NULL && gather->first->allows_long_attempts;
+    return WAIT_MS + (has_long_attempts ? gather->in_flight / BATCHES_PER_EXTRA_MS : 0);
 }
 
 struct call *gather_take(struct gather *gather)

@@ -35,6 +35,8 @@ void gather_init(struct gather *gather);
  * carries only one token and address. */
 bool gather_accepts(const struct gather *gather, const struct call *call, uint64_t now_ms);
 void gather_add(struct gather *gather, struct call *call);
+/* Returns the maximum time for which the queued calls are held back. */
+uint64_t gather_wait_ms(const struct gather *gather);
 /* Removes one batch from the front of the queue. Returns its calls, linked by `next`. */
 struct call *gather_take(struct gather *gather);
 /* Moves the reservations of a batch to a list of their own, and returns that list. The commands

@@ -186,6 +186,27 @@ static void who_has_little_time_left_goes_alone(void **state)
     assert_true(gather_accepts(&gather, &call, 4610));
 }
 
+/* Returns the number of batches that are in flight after 10 s without a reply. */
+static uint32_t batches_without_reply(bool allows_long_attempts)
+{
+    struct gather gather;
+    gather_init(&gather);
+    struct call call = {.allows_long_attempts = allows_long_attempts};
+    gather_add(&gather, &call);
+    assert_int_equal(gather_wait_ms(&gather), 2);
+    for (uint64_t now_ms = 0; now_ms < 10000; now_ms += gather_wait_ms(&gather)) {
+        gather.in_flight++;
+    }
+    return gather.in_flight;
+}
+
+static void long_attempts_leave_streams_free(void **state)
+{
+    (void)state;
+    assert_in_range(batches_without_reply(true), 1, 550);
+    assert_int_equal(batches_without_reply(false), 5000);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -196,6 +217,7 @@ int main(void)
         cmocka_unit_test(other_names_are_those_of_the_proto),
         cmocka_unit_test(a_call_goes_its_way),
         cmocka_unit_test(who_has_little_time_left_goes_alone),
+        cmocka_unit_test(long_attempts_leave_streams_free),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
