@@ -6,7 +6,8 @@
  *
  * - If the connection fails, the attempt times out, or the node is unavailable or has lost
  *   leadership, the endpoint becomes suspect for a while. After a pause, the same request goes to
- *   another endpoint.
+ *   another endpoint. A long attempt that times out on a busy leader is an exception
+ *   (long_attempts.h).
  * - If the node is overloaded, the call is retried on the same endpoint after a pause.
  * - A permanent error ends the call immediately.
  * - If a batch is refused, each of its calls is retried alone, because a single call may have
@@ -283,7 +284,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
                         last.class == ATTEMPT_NOT_EXECUTED || last.class == ATTEMPT_UNKNOWN);
             update_endpoint_health(dispatch, call, last.class);
         }
-        if (call->allows_long_attempts) {
+        if (call->is_long_attempt) {
             long_attempts_learn(&dispatch->long_attempts, call->endpoint, call->attempt_began_ms,
                                 outcome);
         }
@@ -330,8 +331,8 @@ static void begin_attempt(struct call *call, struct attempt_request *request, ui
     }
     call->endpoint = index;
     call->attempt_began_ms = now_ms;
-    call->is_long_attempt =
-        call->allows_long_attempts && long_attempts_suit(&call->dispatch->long_attempts, index);
+    /* Without hints, an endpoint may be a load balancer, whose replies come from any node. */
+    call->is_long_attempt = call->allows_long_attempts && !call->dispatch->hints.are_ignored;
     call->attempts++;
     call_enter(call, CALL_ATTEMPTING);
     endpoints_begin(&call->dispatch->connections.endpoints, index, now_ms);

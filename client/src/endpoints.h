@@ -34,13 +34,6 @@ enum endpoint_origin {
     ENDPOINT_DIRECT,     /* the target of a single-node call; never chosen for other calls */
 };
 
-/* What the node did with the last command that it answered. */
-enum endpoint_role {
-    ENDPOINT_ROLE_UNKNOWN,
-    ENDPOINT_LEADS,
-    ENDPOINT_FORWARDS,
-};
-
 #define ENDPOINT_IDENTITY_BYTES 64
 
 struct endpoint {
@@ -57,11 +50,12 @@ struct endpoint {
     uint64_t failed_at_ms;
     uint64_t suspect_until_ms;
     uint64_t older_until_ms; /* until then, the node is assumed not to support max_age */
-    /* These four are for long_attempts.h. */
-    enum endpoint_role role;
-    uint64_t leads_since_ms; /* when the first command that it answered as leader was sent */
-    uint64_t answered_ms;    /* when it last answered a command or a health check as leader */
-    bool is_checking;        /* true while that health check is in flight */
+    /* These five are for long_attempts.h. */
+    uint64_t epoch; /* the last epoch whose leader the node was seen to be or use; 0: none */
+    uint64_t epoch_since_ms; /* from when that is known */
+    uint64_t answered_ms;    /* when it last answered a command or a health check */
+    bool is_leader;
+    bool is_checking; /* true while that health check is in flight */
     uint64_t used_at_ms;
     uint32_t calls;   /* number of calls in flight; the entry is not evicted unless this is 0 */
     void *connection; /* owned by the caller; initially NULL */

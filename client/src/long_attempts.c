@@ -2,7 +2,9 @@
 #include "long_attempts.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "codec/method.h"
 
@@ -36,42 +38,52 @@ static uint64_t now_ms(const struct long_attempts *attempts)
 
 /* ---- silence ---- */
 
-/* An earlier leader may be a follower by now, without having answered a command as one. */
-static void set_leader(struct long_attempts *attempts, size_t index, uint64_t since_ms)
+static void join_epoch(const struct long_attempts *attempts, struct endpoint *entry,
+                       uint64_t since_ms)
 {
-    for (size_t i = 0; i < attempts->hints->connections->endpoints.count; i++) {
-        if (endpoint_at(attempts, i)->role == ENDPOINT_LEADS) {
-            endpoint_at(attempts, i)->role = ENDPOINT_ROLE_UNKNOWN;
-        }
+    if (entry->epoch != attempts->epoch) {
+        entry->epoch = attempts->epoch;
+        entry->epoch_since_ms = since_ms;
     }
-    endpoint_at(attempts, index)->role = ENDPOINT_LEADS;
-    endpoint_at(attempts, index)->leads_since_ms = since_ms;
 }
 
 void long_attempts_learn(struct long_attempts *attempts, size_t index, uint64_t began_ms,
                          const struct rpc_outcome *outcome)
 {
     struct endpoint *entry = endpoint_at(attempts, index);
-    if (rpc_outcome_metadata(outcome, RPC_LEADER) != NULL) {
-        entry->role = ENDPOINT_FORWARDS;
-    } else if (outcome->status == RPC_OK) {
-        if (entry->role != ENDPOINT_LEADS) {
-            set_leader(attempts, index, began_ms);
-        }
-        entry->answered_ms = now_ms(attempts);
+    const char *hint = rpc_outcome_metadata(outcome, RPC_LEADER);
+    if (hint != NULL) {
+        entry->is_leader = false;
+    }
+    if (outcome->status != RPC_OK) {
+        return;
+    }
+    const char *leader = hint != NULL ? hint : entry->address;
+    if (strcmp(leader, attempts->leader) != 0) {
+        snprintf(attempts->leader, sizeof attempts->leader, "%s", leader);
+        attempts->epoch++;
+    }
+    join_epoch(attempts, entry, began_ms);
+    entry->answered_ms = now_ms(attempts);
+    /* After a hint, the first calls to the leader wait behind those that were forwarded. */
+    size_t leader_index = endpoints_lookup(&attempts->hints->connections->endpoints, leader);
+    if (leader_index != ENDPOINT_NONE) {
+        join_epoch(attempts, endpoint_at(attempts, leader_index), now_ms(attempts));
+        endpoint_at(attempts, leader_index)->is_leader = true;
     }
 }
 
-static bool has_led_since(const struct endpoint *entry, uint64_t since_ms)
+static bool has_kept_leader(const struct long_attempts *attempts, size_t index, uint64_t since_ms)
 {
-    return entry->role == ENDPOINT_LEADS && entry->leads_since_ms <= since_ms;
+    const struct endpoint *entry = endpoint_at(attempts, index);
+    return entry->epoch == attempts->epoch && entry->epoch_since_ms <= since_ms;
 }
 
 bool long_attempts_is_responsive(const struct long_attempts *attempts, size_t index,
                                  uint64_t began_ms, uint32_t timeout_ms)
 {
-    const struct endpoint *entry = endpoint_at(attempts, index);
-    return has_led_since(entry, began_ms) && now_ms(attempts) < entry->answered_ms + timeout_ms;
+    return has_kept_leader(attempts, index, began_ms) &&
+           now_ms(attempts) < endpoint_at(attempts, index)->answered_ms + timeout_ms;
 }
 
 static void on_health(void *context, const struct rpc_outcome *outcome)
@@ -91,7 +103,8 @@ static void check_health(const struct long_attempt *attempt)
 {
     struct long_attempts *attempts = attempt->attempts;
     struct endpoint *entry = endpoint_at(attempts, attempt->endpoint);
-    if (!has_led_since(entry, attempt->began_ms) || entry->is_checking) {
+    if (!entry->is_leader || entry->is_checking ||
+        !has_kept_leader(attempts, attempt->endpoint, attempt->began_ms)) {
         return;
     }
     struct rpc_metadata metadata[HINTS_METADATA];
@@ -113,9 +126,9 @@ static bool has_been_silent(const struct long_attempt *attempt, uint32_t duratio
 
 static void give_up(const struct long_attempt *attempt)
 {
-    struct endpoint *entry = endpoint_at(attempt->attempts, attempt->endpoint);
-    if (has_led_since(entry, attempt->began_ms)) {
-        entry->role = ENDPOINT_ROLE_UNKNOWN; /* a silent leader is likely to be replaced */
+    if (has_kept_leader(attempt->attempts, attempt->endpoint, attempt->began_ms)) {
+        /* A silent leader is likely to be replaced. */
+        endpoint_at(attempt->attempts, attempt->endpoint)->epoch = 0;
     }
     rpc_client_expire(attempt->request);
 }
@@ -138,11 +151,6 @@ static void scan(uv_timer_t *timer)
 }
 
 /* ---- attempts ---- */
-
-bool long_attempts_suit(const struct long_attempts *attempts, size_t index)
-{
-    return !attempts->hints->are_ignored && endpoint_at(attempts, index)->role != ENDPOINT_FORWARDS;
-}
 
 static void on_done(void *context, const struct rpc_outcome *outcome)
 {
@@ -176,7 +184,7 @@ void long_attempts_send(struct long_attempts *attempts, const struct attempt_req
 
 void long_attempts_open(struct long_attempts *attempts, struct hints *hints)
 {
-    attempts->hints = hints;
+    *attempts = (struct long_attempts){.hints = hints, .epoch = 1};
     TAILQ_INIT(&attempts->in_flight);
     int rc = uv_timer_init(hints->connections->loop, &attempts->timer);
     assert(rc == 0);

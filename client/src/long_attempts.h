@@ -5,8 +5,9 @@
  * busy leader, that timeout costs a command its place in the queue, and the retry adds to the load.
  *
  * A long attempt is given up only if its node has been silent for the attempt timeout. A node is
- * silent unless it answers commands or health checks, and has led since the attempt began. Any
- * other node may have forwarded the call to a hung former leader.
+ * silent unless it answers commands or, as leader, health checks. Its answers count only if it has
+ * had the same leader since the attempt began. Otherwise it may have forwarded the call to a hung
+ * former leader.
  *
  * Used only on the loop thread.
  */
@@ -19,6 +20,8 @@
 
 struct long_attempts {
     struct hints *hints;
+    char leader[LIMIT_ADDRESS_BYTES + 1]; /* the node that executed the last command */
+    uint64_t epoch;                       /* incremented when `leader` changes; never 0 */
     TAILQ_HEAD(, long_attempt) in_flight;
     uv_timer_t timer;
 };
@@ -37,15 +40,14 @@ void long_attempts_open(struct long_attempts *attempts, struct hints *hints);
 /* Call this after the connections are closed, which ends all attempts. */
 void long_attempts_close(struct long_attempts *attempts);
 
-/* Returns false if the endpoint forwards commands, or may be a load balancer for several nodes. */
-bool long_attempts_suit(const struct long_attempts *attempts, size_t index);
 void long_attempts_send(struct long_attempts *attempts, const struct attempt_request *request,
                         const struct rpc_metadata *metadata, size_t metadata_count);
 
-/* Records what the outcome of a command's attempt, long or not, shows about its endpoint. */
+/* Records what the outcome of a long attempt shows about its endpoint. */
 void long_attempts_learn(struct long_attempts *attempts, size_t index, uint64_t began_ms,
                          const struct rpc_outcome *outcome);
-/* Returns true if the endpoint has led since began_ms, and has answered within timeout_ms. */
+/* Returns true if the endpoint has had the same leader since began_ms, and has answered within
+ * timeout_ms. */
 bool long_attempts_is_responsive(const struct long_attempts *attempts, size_t index,
                                  uint64_t began_ms, uint32_t timeout_ms);
 

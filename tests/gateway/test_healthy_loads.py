@@ -86,8 +86,11 @@ class ThroughFollower(ThroughLeader):
 
 
 class ThroughGateway(ThroughLeader):
+    def endpoints(self):
+        return self.cluster.endpoints
+
     def open_route(self):
-        gateway = gateways.Gateway(self.cluster.endpoints)
+        gateway = gateways.Gateway(self.endpoints())
         self.addCleanup(gateway.stop)
         gateway.start()
         gateway.wait_ready()
@@ -105,6 +108,11 @@ class ThroughGateway(ThroughLeader):
         statuses = self.sell_at(CAPACITY / 4, 5, {})
         leader.resume()
         self.check_none_lost(statuses)
+
+
+class ThroughGatewayThatStartsAtAFollower(ThroughGateway):
+    def endpoints(self):
+        return ",".join(node.client_address for node in self.cluster.followers())
 
 
 class Crowd(gateways.TestCase):

@@ -1,8 +1,9 @@
 #!/usr/bin/python3
-"""A gateway waits for a busy leader until the caller's deadline, but not for a silent node or a follower."""
+"""A gateway waits for a busy leader until the caller's deadline, but not for a silent node or after a failover."""
 
 import concurrent.futures
 import threading
+import time
 
 import gateways  # first: it finds grpcio and the stubs
 
@@ -12,7 +13,10 @@ import harness
 import test_mode
 from test_batches import RESULTS, SERVICE, RecordingNode, lock, serve
 
+from cluster import new_address
+
 SERVING = b"\x08\x01"
+CLUSTER_ID = "0123456789abcdef"
 ATTEMPT_S = 2.6  # a little more than an ordinary attempt gets of a deadline of 10 s
 
 
@@ -35,12 +39,13 @@ class StuckNode(RecordingNode):
         if request.order_id == self.refuses:
             context.abort(grpc.StatusCode.UNAVAILABLE, "not the leader")
         if self.hint:
-            context.set_trailing_metadata([("holdfast-leader", self.hint)])
+            context.set_trailing_metadata([("holdfast-leader", self.hint), ("holdfast-leader-id", CLUSTER_ID)])
         return RESULTS["reserve"]
 
     def check_health(self, request, context):
         if request:  # the gateway's periodic probe names a service
             return SERVING
+        context.set_trailing_metadata([("holdfast-cluster", CLUSTER_ID)])
         self.checks += 1
         if self.checks == self.release_after:
             self.released.set()
@@ -111,13 +116,33 @@ class LongAttempts(harness.TestCase):
         self.buy("stuck", 10)
         self.assertEqual(former.count("stuck"), 2)
 
-    def test_only_a_leader_is_sent_the_whole_deadline(self):
+    def test_a_follower_that_only_passes_health_checks_is_given_up(self):
         node = StuckNode()
-        address = self.serve(node)
-        self.start(address)
-        for number, node.hint in enumerate((None, address, None, None)):
-            self.buy(f"order-{number}", 10)
-        self.assertEqual([left > ATTEMPT_S for _, left in node.attempts], [True, True, False, True])
+        node.hint = new_address()
+        self.assertEqual(self.attempts_of_a_stuck_call(node, 5), 2)
+
+    def test_a_follower_that_forwards_other_commands_is_waited_for(self):
+        node = StuckNode()
+        node.hint = new_address()
+        self.start(self.serve(node))
+        self.buy("first", 10)
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            stuck = pool.submit(self.buy, "stuck", 10)
+            harness.wait_until(lambda: node.count("stuck"), "the call does not reach the node")
+            until = time.monotonic() + ATTEMPT_S
+            while time.monotonic() < until:
+                self.buy("other", 10)
+            node.released.set()
+            stuck.result()
+        self.assertEqual(node.count("stuck"), 1)
+
+    def test_a_leader_that_a_follower_has_named_is_waited_for(self):
+        follower, leader = StuckNode(), StuckNode(release_after=4)  # the first check verifies the hint
+        follower.hint = self.serve(leader)
+        follower.released.set()
+        self.start(self.serve(follower))
+        harness.wait_until(lambda: self.buy("stuck", 10) or leader.attempts, "the hint is not followed")
+        self.assertEqual((leader.count("stuck"), leader.checks), (1, 4))
 
     def test_a_load_balancer_is_not_taken_for_the_leader(self):
         node = StuckNode()
