@@ -79,6 +79,7 @@ class LongAttempts(harness.TestCase):
         self.buy("stuck", timeout)
         return node.count("stuck")
 
+    @test_mode.timing
     def test_a_leader_that_passes_health_checks_is_waited_for(self):
         """The checks are half an attempt timeout apart, so the third comes after an ordinary attempt has timed out."""
         self.assertEqual(self.attempts_of_a_stuck_call(StuckNode(release_after=3), 10), 1)
@@ -99,6 +100,7 @@ class LongAttempts(harness.TestCase):
         with concurrent.futures.ThreadPoolExecutor() as pool:
             stuck = pool.submit(self.buy, "stuck", 5)
             harness.wait_until(lambda: node.attempts, "the call does not reach the node")
+            time.sleep(0.01)  # the gateway orders attempts by the millisecond
             while not stuck.done():
                 self.buy("other", 10)
             stuck.result()
@@ -121,6 +123,7 @@ class LongAttempts(harness.TestCase):
         node.hint = new_address()
         self.assertEqual(self.attempts_of_a_stuck_call(node, 5), 2)
 
+    @test_mode.timing
     def test_a_follower_that_forwards_other_commands_is_waited_for(self):
         node = StuckNode()
         node.hint = new_address()
@@ -136,6 +139,7 @@ class LongAttempts(harness.TestCase):
             stuck.result()
         self.assertEqual(node.count("stuck"), 1)
 
+    @test_mode.timing
     def test_a_leader_that_a_follower_has_named_is_waited_for(self):
         follower, leader = StuckNode(), StuckNode(release_after=4)  # the first check verifies the hint
         follower.hint = self.serve(leader)
@@ -143,6 +147,12 @@ class LongAttempts(harness.TestCase):
         self.start(self.serve(follower))
         harness.wait_until(lambda: self.buy("stuck", 10) or leader.attempts, "the hint is not followed")
         self.assertEqual((leader.count("stuck"), leader.checks), (1, 4))
+
+    def test_the_node_is_sent_the_whole_deadline(self):
+        node = StuckNode()
+        self.start(self.serve(node))
+        self.buy("first", 10)
+        self.assertEqual([left > ATTEMPT_S for _, left in node.attempts], [True])
 
     def test_a_load_balancer_is_not_taken_for_the_leader(self):
         node = StuckNode()
@@ -158,7 +168,7 @@ class LongAttempts(harness.TestCase):
         self.buy("first", 60)
         leader = next(node for node in nodes if node.attempts)
         self.assertRaises(grpc.RpcError, self.buy, "stuck", 4)
-        leader.released.wait()
+        harness.wait_until(leader.released.is_set, "the call does not end on the leader")
         self.buy("next", 60)
         self.assertEqual([order for order, _ in leader.attempts], ["first", "stuck", "next"])
 
