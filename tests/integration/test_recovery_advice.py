@@ -28,6 +28,7 @@ ACCEPT = re.compile(r"repair: node (\d): .* restart this node with (--accept-log
 FORCE = re.compile(r"--force-new-cluster NEWDIR(.*?) on node (\d)")
 NAMED = re.compile(r"Node (\d) has (?:all entries|all client commands|the latest log) of the reachable nodes")
 BRANCH = re.compile(r"Node (\d) has entries \d+ to (\d+), [^(]*\(last term: (\d+), client commands: (\w+)\)")
+UNREACHABLE = re.compile(r"Node (\d) is unreachable and may have later writes: bring it back first")
 UNRANKED = "the logs are not ranked"
 
 
@@ -211,11 +212,16 @@ class AdviceCase(LogLossCase):
         pattern = re.sub(r"\d+", r"\\d+", ".*".join(parts)).replace("/var/lib/holdfast", ".*")
         self.assertRegex(" ".join(self.advice.split()), pattern)
 
+    def awaited_nodes(self, advice):
+        """Returns the ids of running nodes that the advice says to bring back first, such as one that is starting."""
+        return {node.id for node in self.running()} & set(map(int, UNREACHABLE.findall(advice)))
+
     def assert_named_nodes_lack_nothing(self, shown):
-        reachable = {node.id for node in self.running()}
-        for named in map(int, NAMED.findall(shown)):
-            lacking = [order for order, (_, has) in self.orders.items() if has & reachable and named not in has]
-            self.assertEqual(lacking, [], shown)
+        for advice in shown.splitlines():
+            reachable = {node.id for node in self.running()} - self.awaited_nodes(advice)
+            for named in map(int, NAMED.findall(advice)):
+                lacking = [order for order, (_, has) in self.orders.items() if has & reachable and named not in has]
+                self.assertEqual(lacking, [], shown)
 
     def follow_advice(self):
         """Returns the orders that a surviving directory had, and that are now lost."""
@@ -227,6 +233,8 @@ class AdviceCase(LogLossCase):
             is_agreed = all("--force-new-cluster" in status_of(node).repair for node in self.running())
             shown = self.status()
             self.assert_named_nodes_lack_nothing(shown)
+            if self.awaited_nodes(shown):
+                return False
             if found := ACCEPT.search(shown):
                 self.advice = shown
                 self.restart(self.cluster.nodes[int(found[1]) - 1], found[2], found[3])
