@@ -103,6 +103,10 @@ class Release2f2278c(ReleaseF2849fa):
     commit = released.SEVENTH
 
 
+class Release8560340(ReleaseF2849fa):
+    commit = released.EIGHTH
+
+
 class PreviousRelease(ReleaseF2849fa):
     """The gate runs only this class, so it has every kind of shop."""
 

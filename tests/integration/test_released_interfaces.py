@@ -275,5 +275,10 @@ class LibraryOfEighth(Library):
     may_grow = MAY_GROW_SINCE_THIRD
 
 
+class LibraryOfNinth(Library):
+    commit = released.NINTH
+    may_grow = MAY_GROW_SINCE_THIRD
+
+
 if __name__ == "__main__":
     harness.main()

@@ -342,6 +342,10 @@ class FromSeventhRelease(FromFifthRelease):
     commit = released.SEVENTH
 
 
+class FromEighthRelease(FromFifthRelease):
+    commit = released.EIGHTH
+
+
 class FromPreviousRelease(FromFifthRelease):
     commit = released.PREVIOUS
 

@@ -47,6 +47,9 @@ class ReleasedGuides(harness.TestCase):
     def test_release_0_6_0(self):
         self.check(released.EIGHTH)
 
+    def test_release_0_7_0(self):
+        self.check(released.NINTH)
+
 
 if __name__ == "__main__":
     if subprocess.run([*ISOLATED, "true"], capture_output=True, check=False).returncode != 0:
