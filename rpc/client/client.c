@@ -446,11 +446,35 @@ static void on_goaway(struct client_connection_host *host, struct client_connect
     }
 }
 
+/* Whatever broke one connection may have silenced the others, and each would take two keepalive
+ * periods to show it. Their calls continue, but they get no new ones. Returns false if there are no
+ * others. */
+static bool retire_other_connections(struct rpc_client *client,
+                                     const struct client_connection *lost)
+{
+    struct connection_pool *pool = &client->pool;
+    if (pool->ready_count < 2 || !connection_pool_is_ready(pool, lost)) {
+        return false;
+    }
+    while (pool->ready_count > 1) {
+        struct client_connection *other = pool->ready[pool->ready[0] == lost ? 1 : 0];
+        client_connection_retire(other);
+        (void)remove_connection(client, other); /* the lost one is still in the pool */
+    }
+    return true;
+}
+
 static void on_lost(struct client_connection_host *host, struct client_connection *connection,
                     const char *reason)
 {
     struct rpc_client *client = client_of_host(host);
-    if (remove_connection(client, connection)) {
+    bool had_others = retire_other_connections(client, connection);
+    if (!remove_connection(client, connection)) {
+        return;
+    }
+    if (had_others && client->waiting.first != NULL) {
+        open_connection(client);
+    } else {
         disconnect(client, reason, reason);
     }
 }

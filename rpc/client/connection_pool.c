@@ -52,23 +52,32 @@ void connection_pool_mark_ready(struct connection_pool *pool)
     pool->connecting = NULL;
 }
 
-static bool remove_ready(struct connection_pool *pool, const struct client_connection *connection)
+/* Returns ready_count if the connection is not among the ready ones. */
+static size_t ready_index(const struct connection_pool *pool,
+                          const struct client_connection *connection)
 {
-    for (size_t i = 0; i < pool->ready_count; i++) {
-        if (pool->ready[i] == connection) {
-            pool->ready[i] = pool->ready[--pool->ready_count];
-            return true;
-        }
+    size_t i = 0;
+    while (i < pool->ready_count && pool->ready[i] != connection) {
+        i++;
     }
-    return false;
+    return i;
+}
+
+bool connection_pool_is_ready(const struct connection_pool *pool,
+                              const struct client_connection *connection)
+{
+    return ready_index(pool, connection) < pool->ready_count;
 }
 
 bool connection_pool_remove(struct connection_pool *pool,
                             const struct client_connection *connection, uint64_t now_ms)
 {
+    size_t index = ready_index(pool, connection);
     if (connection == pool->connecting) {
         pool->connecting = NULL;
-    } else if (!remove_ready(pool, connection)) {
+    } else if (index < pool->ready_count) {
+        pool->ready[index] = pool->ready[--pool->ready_count];
+    } else {
         return false;
     }
     pool->grow_after_ms = now_ms + GROW_PAUSE_MS;

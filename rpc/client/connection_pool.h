@@ -28,6 +28,8 @@ bool connection_pool_should_grow(const struct connection_pool *pool,
                                  const struct client_connection_host *host);
 /* Makes the `connecting` connection available for requests. */
 void connection_pool_mark_ready(struct connection_pool *pool);
+bool connection_pool_is_ready(const struct connection_pool *pool,
+                              const struct client_connection *connection);
 /* Removes a connection that was lost or retired. Returns false if it was not in the pool. */
 bool connection_pool_remove(struct connection_pool *pool,
                             const struct client_connection *connection, uint64_t now_ms);

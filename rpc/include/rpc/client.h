@@ -141,7 +141,8 @@ void rpc_client_expire(struct rpc_request *request);
 
 /* Lets the client have up to max_streams calls open on the server. It opens a further connection,
  * up to LIMIT_CLIENT_CONNECTIONS, only when its others are full. Calls on different connections can
- * overtake each other. Waiting calls fail only when the last connection does.
+ * overtake each other. If one is lost, the others finish their calls, and later calls use a new
+ * one. Waiting calls fail only if that fails too.
  *
  * With the default of 0, the client has one connection, and as many streams as the server allows.
  */

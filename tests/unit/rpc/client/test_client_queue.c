@@ -211,6 +211,72 @@ static void a_lost_server_ends_each_call_once(void **state)
     assert_int_equal(rpc_client_state(client), RPC_CLIENT_DISCONNECTED);
 }
 
+static void shut_down_one_connection(uv_handle_t *handle, void *is_done)
+{
+    struct sockaddr_in peer;
+    int len = sizeof peer;
+    if (*(bool *)is_done || handle->type != UV_TCP ||
+        uv_tcp_getpeername((uv_tcp_t *)handle, (struct sockaddr *)&peer, &len) != 0) {
+        return;
+    }
+    uv_os_fd_t fd;
+    assert_int_equal(uv_fileno(handle, &fd), 0);
+    assert_int_equal(shutdown(fd, SHUT_RDWR), 0);
+    *(bool *)is_done = true;
+}
+
+static void lose_one_connection(void)
+{
+    bool is_done = false;
+    uv_walk(&fixture.loop, shut_down_one_connection, &is_done);
+    assert_true(is_done);
+}
+
+static bool is_disconnected(void *context)
+{
+    (void)context;
+    return rpc_client_state(client) == RPC_CLIENT_DISCONNECTED;
+}
+
+static void idle_connections_are_not_used_after_another_is_lost(void **state)
+{
+    (void)state;
+    open_both(0, 3 * STREAMS);
+    start(3 * STREAMS);
+    expect_held(3 * STREAMS, 3);
+    loop_fixture_answer_held(&fixture);
+    run_until(&fixture.loop, is_idle, NULL);
+    lose_one_connection();
+    run_until(&fixture.loop, is_disconnected, NULL);
+    start(1);
+    expect_held(1, 4);
+}
+
+static bool has_replaced_a_connection(void *context)
+{
+    (void)context;
+    return rpc_server_stats(fixture.server).connections_total == 4 &&
+           fixture.held_count == 3 * STREAMS + 1;
+}
+
+static void a_lost_connection_fails_only_its_own_calls(void **state)
+{
+    (void)state;
+    open_both(0, 3 * STREAMS);
+    start(3 * STREAMS + 1);
+    expect_held(3 * STREAMS, 3);
+    lose_one_connection();
+    run_until(&fixture.loop, has_replaced_a_connection, NULL);
+    loop_fixture_answer_held(&fixture);
+    run_until(&fixture.loop, is_idle, NULL);
+    size_t failed = 0;
+    for (size_t i = 0; i < started; i++) {
+        failed += results[i].status != RPC_OK;
+    }
+    assert_int_equal(failed, STREAMS);
+    assert_outcome(&results[3 * STREAMS], RPC_OK, false);
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_teardown(name, close_both)
@@ -223,6 +289,8 @@ int main(void)
         TEST(the_limit_on_calls_covers_all_connections),
         TEST(a_refused_further_connection_fails_no_call),
         TEST(a_lost_server_ends_each_call_once),
+        TEST(idle_connections_are_not_used_after_another_is_lost),
+        TEST(a_lost_connection_fails_only_its_own_calls),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
