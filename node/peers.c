@@ -258,7 +258,8 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
         return false;
     }
     propagate_fence(peers);
-    peers->forwarder = forwarder_new(loop, peers->certificates->client);
+    peers->forwarder =
+        forwarder_new(loop, peers->certificates->client, peers->options->election_timeout_ms);
     return true;
 }
 
@@ -274,7 +275,7 @@ void peers_sync_leader(struct peers *peers)
     char identity[GUARD_IDENTITY_BYTES];
     cluster_guard_format_identity(identity, peers->core->cluster_id,
                                   transport_incarnation(peers->transport, leader_id));
-    forwarder_set_leader(peers->forwarder, address, identity);
+    forwarder_set_leader(peers->forwarder, leader_id, address, identity);
 }
 
 void peers_log_leader_change(struct peers *peers)

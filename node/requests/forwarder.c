@@ -2,7 +2,8 @@
  * forwarder.c - forwards clients' calls to the leader, and relays the replies.
  *
  * The forwarder keeps one RPC client for the current leader. When the leader changes, the old
- * client stays open until each of its calls has been answered or has failed.
+ * client stays open while that node still answers. If it hangs, its calls end a grace period after
+ * another leader is known, which is long before the connection's keepalive would notice.
  *
  * The leader can skip late reservations only if they are in its own queue (core/waiting.h). The
  * client therefore uses several connections if one is full, up to this node's equal share of
@@ -20,6 +21,9 @@
 #include "rpc/client.h"
 #include "telemetry/call_trace.h"
 
+/* The grace period is the election timeout, but at least this long. */
+#define MIN_GRACE_MS 1000
+
 /* The client for the current leader or for a former one. */
 struct target {
     struct forwarder *forwarder;
@@ -27,6 +31,9 @@ struct target {
     struct rpc_client *client;
     char *address;
     char identity[GUARD_IDENTITY_BYTES];
+    uint64_t node_id;
+    bool is_replaced;         /* another node is known as the leader */
+    uint64_t silent_since_ms; /* its replacement or its last answer, whichever is later */
     bool closing;
 };
 
@@ -37,6 +44,7 @@ struct forwarder {
     struct target *former;
     size_t open_targets;
     size_t max_streams; /* this node's share of LIMIT_FORWARDED_CALLS */
+    uint64_t grace_ms;
     uint64_t connect_failures;
     bool closing;
     void (*closed)(void *context);
@@ -51,11 +59,13 @@ struct forwarded {
     bool is_read;
 };
 
-struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls)
+struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls,
+                                uint32_t election_timeout_ms)
 {
     struct forwarder *forwarder = memory_zalloc(sizeof *forwarder);
     forwarder->loop = loop;
     forwarder->tls = tls;
+    forwarder->grace_ms = election_timeout_ms > MIN_GRACE_MS ? election_timeout_ms : MIN_GRACE_MS;
     forwarder_set_member_count(forwarder, 0);
     return forwarder;
 }
@@ -108,13 +118,23 @@ static void target_close(struct target *target)
     }
 }
 
-/* Closes the connections to former leaders that have no calls in flight. */
-static void close_idle_former_leaders(struct forwarder *forwarder)
+/* Closes the connections to former leaders that have no calls in flight, or that have been replaced
+ * and do not answer. */
+static void close_former_leaders(struct forwarder *forwarder, uint64_t leader_id)
 {
+    uint64_t now_ms = uv_now(forwarder->loop);
     struct target **link = &forwarder->former;
     while (*link != NULL) {
         struct target *target = *link;
-        if (rpc_client_call_count(target->client) == 0) {
+        if (!target->is_replaced) {
+            target->silent_since_ms = now_ms;
+        }
+        if (leader_id != 0) {
+            /* A node that leads again may still have the calls in its queue. */
+            target->is_replaced = target->node_id != leader_id;
+        }
+        bool hangs = target->is_replaced && now_ms - target->silent_since_ms >= forwarder->grace_ms;
+        if (hangs || rpc_client_call_count(target->client) == 0) {
             *link = target->next;
             target_close(target);
         } else {
@@ -123,12 +143,9 @@ static void close_idle_former_leaders(struct forwarder *forwarder)
     }
 }
 
-void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
-                          const char *identity)
+static void switch_leader(struct forwarder *forwarder, uint64_t leader_id,
+                          const char *client_address, const char *identity)
 {
-    if (forwarder->closing) {
-        return;
-    }
     const char *current_address = forwarder_leader(forwarder);
     bool stays_unknown = current_address == NULL && client_address == NULL;
     bool is_same_leader = current_address != NULL && client_address != NULL &&
@@ -142,7 +159,6 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
         forwarder->former = forwarder->leader;
         forwarder->leader = NULL;
     }
-    close_idle_former_leaders(forwarder);
     if (client_address == NULL) {
         return;
     }
@@ -156,10 +172,20 @@ void forwarder_set_leader(struct forwarder *forwarder, const char *client_addres
     }
     rpc_client_set_max_streams(target->client, forwarder->max_streams);
     target->forwarder = forwarder;
+    target->node_id = leader_id;
     target->address = memory_strdup(client_address);
     snprintf(target->identity, sizeof target->identity, "%s", identity);
     forwarder->open_targets++;
     forwarder->leader = target;
+}
+
+void forwarder_set_leader(struct forwarder *forwarder, uint64_t leader_id,
+                          const char *client_address, const char *identity)
+{
+    if (!forwarder->closing) {
+        switch_leader(forwarder, leader_id, client_address, identity);
+        close_former_leaders(forwarder, leader_id);
+    }
 }
 
 /* Adds the leader hint to the response: the address and identity of the node to call next time. */
@@ -182,8 +208,16 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
 {
     struct forwarded *forwarded = context;
     struct rpc_call *call = forwarded->call;
-    if (outcome->status != RPC_UNAUTHENTICATED) { /* unauthenticated clients get no hint */
-        add_hint(forwarded->target, call);
+    struct target *target = forwarded->target;
+    bool is_abandoned = target->is_replaced && !outcome->answered;
+    const char *cause = is_abandoned ? "another node has replaced it" : outcome->message;
+    if (outcome->answered) {
+        target->silent_since_ms = uv_now(target->forwarder->loop);
+    }
+    if (is_abandoned) {
+        forwarder_add_hint(target->forwarder, call);
+    } else if (outcome->status != RPC_UNAUTHENTICATED) { /* unauthenticated clients get no hint */
+        add_hint(target, call);
     }
     if (outcome->status == RPC_OK) {
         rpc_call_reply(call, outcome->body);
@@ -192,12 +226,12 @@ static void on_outcome(void *context, const struct rpc_outcome *outcome)
                       "too many calls are being forwarded to the leader; nothing was executed, try "
                       "again later");
     } else if (outcome->never_sent) {
-        forwarded->target->forwarder->connect_failures++;
+        target->forwarder->connect_failures += is_abandoned ? 0 : 1;
         rpc_call_fail(call, RPC_UNAVAILABLE, "cannot reach the leader; nothing was executed: %s",
-                      outcome->message);
+                      cause);
     } else if (!outcome->answered) {
         rpc_call_fail(call, forwarded->is_read ? RPC_UNAVAILABLE : RPC_UNKNOWN,
-                      "the leader did not respond: %s", outcome->message);
+                      "the leader did not respond: %s", cause);
     } else {
         uint32_t pause_ms = rpc_outcome_retry_delay_ms(outcome);
         if (pause_ms > 0) {

@@ -7,8 +7,8 @@
  * `holdfast-forwarded`, and a node that is not the leader refuses such a call.
  *
  * A call that could not be sent fails with UNAVAILABLE or RESOURCE_EXHAUSTED. A command fails with
- * UNKNOWN if it was sent and the connection was then lost, or if a proxy reported such a loss. The
- * forwarder never retries a command.
+ * UNKNOWN if it was sent and the connection was then lost, if a proxy reported such a loss, or if
+ * the leader was replaced and does not answer. The forwarder never retries a command.
  *
  * Ownership: the forwarder answers every call that is passed to forwarder_forward.
  * Threads: event loop only.
@@ -29,13 +29,15 @@ struct tls_context;
 
 /* Creates a forwarder. `tls` must outlive it. If `tls` is NULL, calls are forwarded in
  * plaintext. */
-struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls);
+struct forwarder *forwarder_new(uv_loop_t *loop, struct tls_context *tls,
+                                uint32_t election_timeout_ms);
 /* Sets the size of the cluster, which determines this node's share of the leader's calls. */
 void forwarder_set_member_count(struct forwarder *forwarder, size_t member_count);
-/* Sets the leader's address and identity (cluster_guard.h). The address is NULL if no leader is
- * known. Connections to former leaders are closed once their calls have ended. */
-void forwarder_set_leader(struct forwarder *forwarder, const char *client_address,
-                          const char *identity);
+/* Sets the leader's id, address and identity (cluster_guard.h). The id is 0 if no leader is known,
+ * and the address is NULL if there is none to forward to. Call this regularly, because it also ends
+ * the calls that a replaced leader leaves unanswered. */
+void forwarder_set_leader(struct forwarder *forwarder, uint64_t leader_id,
+                          const char *client_address, const char *identity);
 /* Adds the leader's address and identity to the response metadata, if a leader is known. */
 void forwarder_add_hint(const struct forwarder *forwarder, struct rpc_call *call);
 const char *forwarder_leader(const struct forwarder *forwarder);

@@ -112,7 +112,7 @@ class MuteLink(Link):
             sink.shutdown(socket.SHUT_RDWR)
 
 
-class Failures(harness.TestCase):
+class MutedCase(harness.TestCase):
     """The follower gets no replies, so that it has 10,000 calls in flight when the failure comes."""
 
     def programs(self):
@@ -152,6 +152,8 @@ class Failures(harness.TestCase):
             self.assertEqual(executed[order], status == UNKNOWN, order)
         self.cluster.check_sound()
 
+
+class Failures(MutedCase):
     def test_the_leader_is_killed(self):
         self.leader.kill()
         self.link.reject()
@@ -161,6 +163,17 @@ class Failures(harness.TestCase):
 
     def test_the_connections_are_dropped(self):
         self.link.reject()
+        self.check_outcomes()
+
+
+class Replacement(MutedCase):
+    def test_a_replaced_leader_is_given_up(self):
+        """It still answers pings, so only its replacement can end the calls."""
+        successor = self.cluster.nodes[2]
+        moved = harness.holdfast("cluster", "transfer-leader", successor.id, endpoints=self.cluster.endpoints)
+        self.assertEqual(moved.returncode, 0, moved.stderr)
+        replies = [connection.wait(stream) for connection, stream in self.buyers.calls.values()]
+        self.assertEqual({reply.headers["holdfast-leader"] for reply in replies}, {successor.client_address})
         self.check_outcomes()
 
 
