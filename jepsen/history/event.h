@@ -29,7 +29,7 @@
  * Each command of an atomic Execute is a separate operation with its own process. The invocations
  * of all the commands are recorded first, and then their completions.
  *
- * docs/internals/chaos.md lists the fields of every function.
+ * README.md in this folder lists the fields of every function.
  *
  * Ownership: struct event owns no memory. An event from event_read is valid until the next call
  * with the same reader.
