@@ -103,7 +103,8 @@ static void warn_of_other_archiver(const struct bases *bases,
         if (segment->writer != bases->archiver->writer && segment->first_index > since) {
             cli_note(bases->archiver->cli,
                      "warning: another archiver has written to %s since this one started. That "
-                     "is safe, but stores the log twice: stop one of them",
+                     "stores the log twice, and in a directory, a failed sync of one can damage a "
+                     "base backup of the other: stop one of them",
                      archive_store_name(bases->archiver->base_store));
             archiver_lock(bases->archiver)->first_written_index = 0;
             archiver_unlock(bases->archiver);
