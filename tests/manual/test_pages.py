@@ -15,7 +15,6 @@ from pages import SOURCES
 
 BUILD = pathlib.Path(os.environ.get("HOLDFAST_BUILD", SOURCES / "build"))
 PAGES = pages.find_pages()
-ROUNDED_RATIO = re.compile(r"[Aa]bout (\d+) times")
 
 
 class Links(unittest.TestCase):
@@ -65,9 +64,7 @@ def unmeasured_figures(rows, performance):
     for row in rows:
         if link := re.search(r"performance\.md#([\w-]+)", row):
             section = sections[link[1]]
-        missing += sorted(numbers_in(ROUNDED_RATIO.sub("", row)) - numbers_in(section))
-        ratios = {round(float(ratio)) for ratio in re.findall(r"(\d[\d.]*)\s+times", section)}
-        missing += [ratio for ratio in ROUNDED_RATIO.findall(row) if int(ratio) not in ratios]
+        missing += sorted(numbers_in(row) - numbers_in(section))
     return missing
 
 
@@ -83,7 +80,7 @@ class Figures(unittest.TestCase):
         performance = "## One\n4,050 a second, 33 ms, 3.1 times\n## Two\n0.4–0.6 s, 35 ms\n"
         rows = [
             "| [a](performance.md#one) | 4,050/s, p99 35 ms |",
-            "| b | 3 times, about 3 times, about 4 times |",
+            "| b | 3.1 times, about 3 times, 4 times |",
             "| [c](performance.md#two) | 35 |",
         ]
         self.assertEqual(unmeasured_figures(rows, performance), ["35", "3", "4"])

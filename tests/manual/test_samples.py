@@ -99,6 +99,26 @@ class Samples(harness.TestCase):
         times = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\d [+-]\d\d:\d\d")
         self.assertEqual(times.sub("TIME", transcript.read_text()), times.sub("TIME", shown))
 
+    def test_the_readme_fails_over_from_whichever_node_leads(self):
+        readme = pages.blocks((pages.SOURCES / "README.md").read_text())
+        (failover,) = (block.text for block in readme if "kill -9" in block.text)
+        for node in (1, 2, 3):
+            with self.subTest(leader=node):
+                page = harness.WORK.new("page") / "failover.md"
+                page.write_text(
+                    "```sh\n"
+                    "holdfast stock set TEAPOT 10\n"
+                    f"holdfast cluster transfer-leader {node}\n"
+                    f"old_pid=$(cat playground/node-{node}.pid)\n"
+                    f"{failover}"
+                    f"echo $leader    # => {node}\n"
+                    f"until curl -fs localhost:{7069 + node}/health; do sleep 0.05; done\n"
+                    "kill -0 $old_pid    # exit status 1\n"
+                    f"holdfast stock get TEAPOT --endpoints 127.0.0.1:{7069 + node} -o json | jq .stock.on_hand    # => 9\n"
+                    "```\n"
+                )
+                self.check(page)
+
     def test_the_readme_and_then_both_checkouts_on_one_playground(self):
         guides = ("checkout.md", "order-database.md", "deduct-at-dispatch.md")
         self.check("README.md", *(f"docs/guides/{guide}" for guide in guides))

@@ -142,9 +142,9 @@ class Playground(unittest.TestCase):
         self.assertEqual(self.on_hand(token), 5)
 
         shell = (*RUNC, "exec", "-e", f"HOLDFAST_TOKEN={token}", self.arguments.name, "bash", "-ec")
-        node_3_serves = "until holdfast stock get TEAPOT --endpoints 127.0.0.1:7072; do sleep 0.1; done"
+        it_serves = "until holdfast stock get TEAPOT --endpoints 127.0.0.1:$((7069 + leader)); do sleep 0.1; done"
         set_up = "cd /tmp\n" + "".join(re.findall(r"^export .*\n", readme_block("first-1"), re.MULTILINE))
-        run(*shell, set_up + readme_block("first-3") + node_3_serves)
+        run(*shell, set_up + readme_block("first-3") + it_serves)
         self.assertEqual(self.on_hand(token), 4)
         run(*shell, set_up + 'kill -9 "$(cat playground/node-1.pid)"; holdfast order sell first-4 TEAPOT=1')
 
