@@ -159,6 +159,19 @@ def find(commit=FIRST):
     return release
 
 
+def sources_of(commit):
+    """Returns the directory with the sources of a release. Builds nothing."""
+    release = Release(commit)
+    release.directory.mkdir(parents=True, exist_ok=True)
+    with (release.directory / "lock").open("w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not release.sources.exists():
+            if missing := _missing(commit):
+                raise unittest.SkipTest(missing)
+            _unpack(release)
+    return release.sources
+
+
 def gateway_of(release):
     """The gateway of a release that `find` has returned. Few tests need it, so it is built on demand."""
     _refuse_in_gate(f"the gateway of release {release.commit[:7]}")

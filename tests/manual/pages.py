@@ -88,10 +88,11 @@ def block_problem(block):
 
 
 def anchors(text):
-    """The anchors that GitHub and GitLab make of the headings."""
+    """The anchors that GitHub and GitLab make of the headings, and those that stand in for former headings."""
+    prose = FENCE.sub("", text)
     seen = collections.Counter()
-    found = set()
-    for heading in re.findall(r"^#+ (.*)", FENCE.sub("", text), re.MULTILINE):
+    found = set(re.findall(r'<a id="([^"]+)"></a>', prose))
+    for heading in re.findall(r"^#+ (.*)", prose, re.MULTILINE):
         slug = re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
         found.add(f"{slug}-{seen[slug]}" if seen[slug] else slug)
         seen[slug] += 1
