@@ -145,9 +145,9 @@ export class Graph {
     this.cursor?.setAttribute('x2', String(this.#x(at)));
     fill(
       this.legend,
+      el('span', {}, `${x === null ? 'Now' : timeText(at)}:`),
       el('span', { class: 'key on-hand' }, `${number(point.onHand)} on hand`),
       el('span', { class: 'key reserved' }, `${number(point.reserved)} reserved`),
-      el('span', {}, x === null ? 'now' : timeText(at)),
     );
   }
 }

@@ -2,7 +2,7 @@
 import { href } from '../address.js';
 import { CallError } from '../calls.js';
 import { actorColumn } from '../columns.js';
-import { el } from '../dom.js';
+import { el, fill } from '../dom.js';
 import { ask, choice, filterForm, warehouseChoice } from '../filter.js';
 import { itemLabel, itemName } from '../items.js';
 import { List } from '../list.js';
@@ -99,7 +99,7 @@ export function ordersPage(address, again) {
     'Orders',
     [id, { head: 'Status', csv: 'State', usual: 'active', main: true, value: stateText, text: orderStatus, show: stateMark }, itemsColumn, ...others.slice(0, -1), closedColumn, actorColumn],
     (order) => order.orderId,
-    'No orders found.',
+    '',
   );
   const list = new List(address, table, again);
   list.advice = `${EXPORT_ADVICE} Search finds any order by its whole id.`;
@@ -132,6 +132,7 @@ export function ordersPage(address, again) {
   async function show(state, signal) {
     if (state !== shownState) {
       shownState = state;
+      fill(table.empty, state === 'ACTIVE' ? 'No open orders. Choose All to see closed ones.' : 'No orders found.');
       isRecent = RECENT_STATES.includes(state);
       table.sortBy(isRecent || state === 'confirmed' ? '' : 'Created', -1);
     }

@@ -3,7 +3,7 @@ import { read } from '../calls.js';
 import { el, fill } from '../dom.js';
 import { heading, panel } from '../page.js';
 import { Table } from '../table.js';
-import { number, span, time, word } from '../words.js';
+import { number, span, time } from '../words.js';
 
 /** @typedef {import('../messages.d.ts').Setting} Setting */
 
@@ -22,7 +22,7 @@ function rangeText(setting) {
 
 /** @type {import('../table.js').Column<Setting>[]} */
 const columns = [
-  { head: 'Setting', main: 'long', value: (setting) => setting.name, text: (setting) => word(setting.name) },
+  { head: 'Setting', main: 'long', value: (setting) => setting.name },
   {
     head: 'Value',
     kind: 'number',

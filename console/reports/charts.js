@@ -109,14 +109,14 @@ export class DayChart {
     const values =
       bucket?.values ?? this.series.map((_, i) => this.#buckets.reduce((sum, { values }) => sum + values[i], 0));
     const parts = this.series.map(({ label }, i) => `${number(values[i])} ${label}`);
-    const when = bucket ? `${this.#prefix}${bucket.label}` : "Whole period";
+    const when = bucket ? `${this.#prefix}${bucket.label}:` : "Total for the period:";
     this.#selected = index;
     this.#columns.forEach((column, i) => column.classList.toggle("selected", i === index));
-    if (this.legend.textContent !== [...parts, when].join("")) {
+    if (this.legend.textContent !== [when, ...parts].join("")) {
       fill(
         this.legend,
-        parts.map((text, i) => el("span", { class: `key series-${i}` }, text)),
         el("span", { class: "note" }, when),
+        parts.map((text, i) => el("span", { class: `key series-${i}` }, text)),
       );
     }
   }

@@ -51,7 +51,7 @@ PEOPLE = ("Mia", "Tom", "Aylin")
 SCREENS = {"desktop": (1440, 900), "phone": (390, 844)}
 # Name: the address, the text that shows that it has loaded, and the buttons to press.
 VIEWS = {
-    "overview": ("overview", "Whole period"),
+    "overview": ("overview", "Total for the period:"),
     "inventory": ("stocks", "Cotton apron"),
     "stock": ("stock/MUG-SAGE", "Time"),
     "orders": ("orders", "Expires in"),
@@ -65,7 +65,7 @@ VIEWS = {
     "changes": ("changes", "Activity"),
     "warehouses": ("warehouses", "Munich"),
     "nodes": ("nodes", "Commit index"),
-    "settings": ("settings", "default ttl"),
+    "settings": ("settings", "default_ttl"),
     "search": ("search?q=mug", "Results"),
     "best-sellers": ("reports/best-sellers", "All rows"),
     "turnover": ("reports/turnover", "All rows"),

@@ -114,7 +114,8 @@ class Desktop(ShopCase):
         self.command("PutQuota", sku="POT", warehouse=HAMBURG, channel="app", quantity=20)
         until = f"{time.gmtime().tm_year + 2}-01-01T12:00"
 
-        user.visit("#/orders", "No orders found")
+        user.visit("#/orders?state=any", "No orders found.")
+        user.visit("#/orders", "No open orders. Choose All to see closed ones.")
         self.begin_order("plain", 21)
         self.is_told("POT: only 20 of 21 available")
         user.type("dialog input[aria-label='Quantity of POT']", 2)
@@ -154,7 +155,7 @@ class Desktop(ShopCase):
         user = self.open_shop(Grant(role=Grant.SELL))
         self.command("SetStock", sku="POT", warehouse=MUNICH, onHand=30)
         self.command("PutPool", pool="germany", warehouses=[HAMBURG, MUNICH])
-        user.visit("#/orders", "No orders found")
+        user.visit("#/orders", "No open orders")
         self.begin_order("large", 99)
         user.activate("dialog summary")
         user.select("pool", "germany")
@@ -181,8 +182,8 @@ class Desktop(ShopCase):
             self.assertEqual(self.activities(1), ["unusual"])
         self.command("SetStock", sku="POT", warehouse=MUNICH, onHand=90)
         self.assertEqual(self.activities(2), ["unusual", "unusual"])
-        user.visit("#/settings", "unusual units")
-        user.sees("unusual percent")
+        user.visit("#/settings", "unusual_units")
+        user.sees("unusual_percent")
         self.assertEqual(user.page.complaints, [])
 
 

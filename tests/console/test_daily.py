@@ -40,7 +40,7 @@ PAGES = {
     "search?q=teapot": "Munich",
     "import": "Import",
     "nodes": "Commit index",
-    "settings": "default ttl",
+    "settings": "default_ttl",
     **{f"reports/{name}": "All rows" for name in ("best-sellers", "turnover", "abc", "reorder", "accuracy", "rates")},
     "warehouses": "Hamburg",
 }

@@ -192,6 +192,10 @@ class Desktop(Case):
         self.apply("Cancel 3 units", "is closed")
         self.assertEqual(level(self.pot, "onHand", "incoming"), [27, 0])
 
+    def test_the_legend_of_a_stock_level_begins_with_its_time(self) -> None:
+        self.user.visit(f"#/stock/{self.pot}", "Now:")
+        self.assertRegex(self.page.text(".graph .legend"), r"^Now:\s+\d+ on hand\s+\d+ reserved$")
+
     def test_a_stock_level_has_one_main_action(self) -> None:
         user, tools = self.user, "header.page .tools"
         user.visit(f"#/stock/{self.pot}?warehouse={MUNICH}", "not stocked")
@@ -863,8 +867,8 @@ class Rules(Case):
         self.preview("was already received (4 units")
 
     def test_the_settings_of_version_5_are_listed(self) -> None:
-        self.user.visit("#/settings", "keep missing marks")
-        self.user.sees("larger deliveries wait")
+        self.user.visit("#/settings", "keep_missing_marks")
+        self.user.sees("larger_deliveries_wait")
 
 
 class Failures(Case):
@@ -1040,7 +1044,7 @@ class Pages(Case):
         for text in (
             "Low stock 1 of 2 stock levels Sold out 1",
             "Open deliveries 1 1 overdue Orders to ship 1",
-            "56 sold 6 returned Whole period",
+            "Total for the period: 56 sold 6 returned",
             f"{self.mug} 30 {self.pot} Red teapot 20",
             "15 left",
             f"{self.tag}-PO",
@@ -1107,7 +1111,7 @@ class Pages(Case):
             "import": "from this browser.",
             "warehouses": "Munich",
             "nodes": "Commit index",
-            "settings": "default ttl",
+            "settings": "default_ttl",
         } | {
             f"reports/{name}?{where}": "All rows"
             for name in ("best-sellers", "turnover", "abc", "reorder", "accuracy", "rates")
