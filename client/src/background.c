@@ -702,6 +702,14 @@ void client_allow_long_attempts(hf_client *client)
     client->background->allows_long_attempts = true;
 }
 
+void client_add_traffic(const hf_client *client, struct client_traffic *sum)
+{
+    const struct dispatch *dispatch = &client->background->dispatch;
+    sum->answered += dispatch->answered_commands;
+    sum->forwarded += dispatch->forwarded_commands;
+    sum->batches += dispatch->command_batches;
+}
+
 hf_client *hf_client_for(hf_client *client, const hf_guest *guest)
 {
     last_error.text[0] = '\0';

@@ -242,6 +242,17 @@ static bool timed_out_on_busy_leader(const struct call *call, const struct rpc_o
                                        call->attempt_began_ms, call->attempt_timeout_ms);
 }
 
+/* Only a follower adds a leader hint to a reply, so the hint shows that it was forwarded. */
+static void count_answer(const struct call *call, const struct rpc_outcome *outcome)
+{
+    if (call->shape->marks_resent) { /* only the ledger's commands have that mark */
+        call->dispatch->answered_commands++;
+        if (rpc_outcome_metadata(outcome, RPC_LEADER) != NULL) {
+            call->dispatch->forwarded_commands++;
+        }
+    }
+}
+
 static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
 {
     struct dispatch *dispatch = call->dispatch;
@@ -303,6 +314,7 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
     endpoints_end(&dispatch->connections.endpoints, call->endpoint);
 
     if (last.class == ATTEMPT_ANSWERED) {
+        count_answer(call, outcome);
         end(call, verdict);
     } else if (dispatch->connections.closing) {
         dispatch_end_closed(call);
@@ -466,6 +478,9 @@ static void send_together(struct call *first, size_t index, uint64_t now_ms, boo
     if (first->next == NULL) {
         send_to(first, index, now_ms, is_counted ? on_batch_of_one_done : on_attempt_done);
         return;
+    }
+    if (first->gathered_as == GATHERED_COMMANDS) {
+        dispatch->command_batches++;
     }
     struct call_batch *call_batch = memory_alloc(sizeof *call_batch);
     *call_batch =

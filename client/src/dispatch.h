@@ -18,6 +18,7 @@
 #ifndef CLIENT_DISPATCH_H
 #define CLIENT_DISPATCH_H
 
+#include <stdatomic.h>
 #include <uv.h>
 
 #include "base/random.h"
@@ -53,6 +54,10 @@ struct dispatch {
     /* True if reads may be batched. This requires that the last reply showed no rate limits for
      * this user, because the node would count a whole batch as one call. */
     bool gathers_reads;
+    /* The counts of struct client_traffic, which any thread may read. */
+    atomic_uint_fast64_t answered_commands;
+    atomic_uint_fast64_t forwarded_commands;
+    atomic_uint_fast64_t command_batches;
 };
 
 /* Initializes the dispatcher and validates the endpoints, without connecting. On failure, returns

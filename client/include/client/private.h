@@ -16,4 +16,14 @@ void client_separate_reservations(hf_client *client);
  * attempt timeout (long_attempts.h). The same conditions apply. */
 void client_allow_long_attempts(hf_client *client);
 
+/* How a client's commands have travelled. A call with several commands counts as one command. */
+struct client_traffic {
+    uint64_t answered;  /* commands that got a verdict from the ledger */
+    uint64_t forwarded; /* those of them whose verdict a follower relayed */
+    uint64_t batches;   /* requests into which the library combined the commands of several calls */
+};
+
+/* Adds the counts of the client and its delegated clients to `sum`. Thread-safe. */
+void client_add_traffic(const hf_client *client, struct client_traffic *sum);
+
 #endif
