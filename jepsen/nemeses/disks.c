@@ -23,6 +23,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -30,8 +31,9 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#define EXIT_GRACE_MS 2000 /* total time to wait for nodes that are about to exit */
-#define MEBIBYTE      ((uint64_t)1 << 20)
+#define EXIT_GRACE_MS       2000 /* total time to wait for nodes that are about to exit */
+#define STALL_BEFORE_CUT_MS 400
+#define MEBIBYTE            ((uint64_t)1 << 20)
 
 static bool node_exists(struct nemesis_context *context, uint32_t id)
 {
@@ -304,6 +306,27 @@ static bool stop_filled(struct nemesis_context *context, void *state, struct buf
 
 /* ---- power cuts ---- */
 
+/* Cuts the power while the log syncs of the followers among the victims are pending. A sync is
+ * otherwise too quick for a cut to reveal a follower that acknowledges an entry before it. */
+static bool cut_during_syncs(struct nemesis_context *context, const struct host_list *victims,
+                             struct error *error)
+{
+    static const struct rule stall = {"sync", "log/", "10000"};
+    struct host_list followers = {.count = 0};
+    uint32_t leader = nodes_leader(context->nodes);
+    for (uint32_t i = 0; i < victims->count; i++) {
+        if (victims->ids[i] != leader) {
+            followers.ids[followers.count++] = victims->ids[i];
+        }
+    }
+    if (!set_rule(context, &followers, &stall, error)) {
+        return false;
+    }
+    (void)poll(NULL, 0, STALL_BEFORE_CUT_MS);
+    return nodes_cut_power_of(context->nodes, victims->ids, victims->count, error) &&
+           set_rule(context, &followers, NULL, error);
+}
+
 /* Cuts the power of up to `count` random members at the same time. */
 static bool start_cut(struct nemesis_context *context, uint32_t count, void **state,
                       struct buffer *value, struct error *error)
@@ -316,7 +339,7 @@ static bool start_cut(struct nemesis_context *context, uint32_t count, void **st
     buffer_printf(value, "{");
     record_victims(context, &victims, state, value);
     buffer_printf(value, "}");
-    return nodes_cut_power_of(context->nodes, victims.ids, victims.count, error);
+    return cut_during_syncs(context, &victims, error);
 }
 
 static bool start_cut_one(struct nemesis_context *context, void **state, struct buffer *value,
@@ -396,6 +419,7 @@ const struct nemesis nemesis_power_cut_one = {
     .kind = KIND,
     .help = "one node loses power, and with it all unsynced data",
     .nodes_may_exit = true,
+    .needs_disk_faults = true,
     .start = start_cut_one,
     .stop = stop_cut,
 };
@@ -404,6 +428,7 @@ const struct nemesis nemesis_power_cut_majority = {
     .kind = KIND,
     .help = "a majority of the nodes loses power at the same time",
     .nodes_may_exit = true,
+    .needs_disk_faults = true,
     .start = start_cut_majority,
     .stop = stop_cut,
 };
@@ -412,6 +437,7 @@ const struct nemesis nemesis_power_cut_all = {
     .kind = KIND,
     .help = "all nodes lose power at the same time",
     .nodes_may_exit = true,
+    .needs_disk_faults = true,
     .start = start_cut_all,
     .stop = stop_cut,
 };

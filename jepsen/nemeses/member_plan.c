@@ -19,8 +19,9 @@
 
 #include "clock.h"
 
-#define CALL_TIMEOUT_MS 1000
-#define RETRY_DELAY_MS  50
+#define CALL_TIMEOUT_MS      1000
+#define RETRY_DELAY_MS       50
+#define RUN_AFTER_REMOVAL_MS 2000
 
 bool member_plan_has_hosts(struct nemesis_context *context, uint32_t joins, struct buffer *value)
 {
@@ -100,17 +101,23 @@ static bool try_join(struct nemesis_context *context, struct member_plan *plan, 
 static bool try_leave(struct nemesis_context *context, struct member_plan *plan, uint32_t id,
                       bool *done, struct error *error)
 {
-    hf_membership *answer;
-    hf_client *client = nodes_operator(context->nodes, error);
-    if (client == NULL) {
-        return false;
-    }
-    hf_verdict verdict = hf_remove_server(client, id, &call_options, &answer);
-    if (!was_accepted(plan, verdict, answer)) {
-        if (nodes_leader(context->nodes) == id) {
-            /* The leader cannot be removed, so transfer leadership before the next attempt. */
-            (void)!hf_transfer_leadership(client, 0, &call_options, NULL);
+    if (plan->wipe_at_ms == 0) {
+        hf_membership *answer;
+        hf_client *client = nodes_operator(context->nodes, error);
+        if (client == NULL) {
+            return false;
         }
+        hf_verdict verdict = hf_remove_server(client, id, &call_options, &answer);
+        if (!was_accepted(plan, verdict, answer)) {
+            if (nodes_leader(context->nodes) == id) {
+                /* The leader cannot be removed, so transfer leadership before the next attempt. */
+                (void)!hf_transfer_leadership(client, 0, &call_options, NULL);
+            }
+            return true;
+        }
+        plan->wipe_at_ms = clock_now_ms() + RUN_AFTER_REMOVAL_MS;
+    }
+    if (nodes_state(context->nodes, id) == NODE_RUNNING && clock_now_ms() < plan->wipe_at_ms) {
         return true;
     }
     *done = true;
@@ -133,6 +140,7 @@ bool member_plan_advance(struct nemesis_context *context, struct member_plan *pl
         if (done) {
             plan->done++;
             plan->added = false;
+            plan->wipe_at_ms = 0;
             continue;
         }
         if (clock_now_ms() + RETRY_DELAY_MS >= deadline_ms) {

@@ -6,7 +6,8 @@
  * current step for a limited time. The cluster may refuse the step, for example because it has no
  * quorum or the new node is still catching up. The next call then retries it.
  *
- * A leaving node is removed from the cluster and then wiped, unless it was wiped earlier. A joining
+ * A leaving node is removed from the cluster and then wiped, unless it was wiped earlier. In
+ * between it runs for two seconds, in which it must not serve its clients outdated data. A joining
  * node gets a new id and a new disk, and becomes a voter when it has caught up.
  *
  * Only the nemesis thread may call these functions. They fail on testbed errors. Only
@@ -25,9 +26,10 @@ struct member_plan {
         uint32_t id; /* node id; 0 for a join whose node has not been created yet */
     } steps[MEMBER_PLAN_STEPS];
     uint32_t count;
-    uint32_t done;     /* number of completed steps */
-    bool added;        /* true once the currently joining node has been added and started */
-    char refusal[256]; /* the cluster's most recent error message */
+    uint32_t done;      /* number of completed steps */
+    bool added;         /* true once the currently joining node has been added and started */
+    int64_t wipe_at_ms; /* when to wipe the currently leaving node; 0 until it is removed */
+    char refusal[256];  /* the cluster's most recent error message */
 };
 
 /* Returns true if there are hosts for `joins` more nodes. Otherwise notes that the fault is skipped
