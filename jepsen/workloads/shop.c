@@ -264,7 +264,9 @@ bool shop_read_final_stocks(struct shop *shop, struct client *client, uint32_t c
 bool shop_end(void *shared, struct client *client, uint32_t client_number, struct error *error)
 {
     struct shop *shop = shared;
-    for (uint64_t i = client_number; i < shop_order_count(shop); i += shop->options.client_count) {
+    /* Clients differ in speed. With fixed shares, a fast one would read its stock levels long
+     * before the last orders, and the conservation checker would know fewer of them exactly. */
+    for (uint64_t i; (i = atomic_fetch_add(&shop->final_reads, 1)) < shop_order_count(shop);) {
         struct shop_order order;
         shop_order(shop, i + 1, &order);
         if (!shop_read_final_order(client, order.id, error)) {

@@ -58,6 +58,7 @@ struct shop {
     char (*skus)[SHOP_NAME];
     double *weights; /* cumulative distribution of demand over the SKUs */
     atomic_uint_fast64_t orders;
+    atomic_uint_fast64_t final_reads; /* number of orders that shop_end has begun to read */
     struct shop_client *clients;
 };
 
