@@ -21,10 +21,24 @@ static void print_check(const struct check *check)
     }
 }
 
+/* Without an explanation, a skipped search suggests that linearizability was not checked. */
+static void print_skipped_search(const struct analysis *analysis)
+{
+    enum check_verdict witness = analysis_find(analysis, "witness")->verdict;
+    if (witness == CHECK_VALID || witness == CHECK_INVALID) {
+        printf("    witness has checked linearizability, using the reported log positions\n");
+    }
+    printf("    this search needs single-line orders; --workload single runs it\n");
+}
+
 void report_print_checks(const struct analysis *analysis)
 {
+    const struct check *search = analysis_find(analysis, "linearizable");
     for (uint32_t i = 0; i < analysis->count; i++) {
         print_check(&analysis->checks[i]);
+        if (&analysis->checks[i] == search && search->verdict == CHECK_SKIPPED) {
+            print_skipped_search(analysis);
+        }
     }
 }
 

@@ -145,6 +145,8 @@ struct analysis {
  * node logs, or NULL if there are none. */
 void analysis_run(struct analysis *analysis, const struct history *history, const char *logs,
                   const struct check_options *options);
+/* Returns the result of the checker with this name, which must exist. */
+const struct check *analysis_find(const struct analysis *analysis, const char *name);
 void analysis_free(struct analysis *analysis);
 
 #endif

@@ -11,28 +11,42 @@
 #include "edn.h"
 #include "faults.h"
 
-/* Counts the network partitions that had no effect. The event that ends a partition has an EDN map
- * as its value, in which :packets is the number of packets that were dropped. */
-static int64_t count_ineffective_partitions(const struct history *history)
+/* The number of faults that cut links or block a port, by their effect. */
+struct cuts {
+    int64_t ineffective; /* those that dropped no packet */
+    int64_t partitions;  /* the partition-* faults that dropped packets */
+};
+
+/* The event that ends such a fault has an EDN map as its value, in which :packets is the number of
+ * packets that were dropped. */
+static struct cuts count_cuts(const struct history *history)
 {
-    int64_t count = 0;
+    struct cuts cuts = {0};
     struct edn edn = {0};
     struct error unused;
     for (uint32_t i = 0; i < history->faults.count; i++) {
-        uint32_t value = history->faults.items[i].value;
-        if (value != NAME_NONE && edn_parse(&edn, names_text(&history->texts, value), &unused)) {
-            uint32_t packets = edn_get(&edn, 0, "packets");
-            if (packets != EDN_NONE && edn_at(&edn, packets)->number == 0) {
-                count++;
-            }
+        const struct fault_event *event = &history->faults.items[i];
+        if (event->value == NAME_NONE ||
+            !edn_parse(&edn, names_text(&history->texts, event->value), &unused)) {
+            continue;
+        }
+        uint32_t packets = edn_get(&edn, 0, "packets");
+        if (packets == EDN_NONE) {
+            continue;
+        }
+        if (edn_at(&edn, packets)->number == 0) {
+            cuts.ineffective++;
+        } else if (bytes_begin_with(names_text(&history->texts, event->fault),
+                                    BYTES_LITERAL("stop-partition"))) {
+            cuts.partitions++;
         }
     }
     edn_free(&edn);
-    return count;
+    return cuts;
 }
 
 /* Counts the faults that had an effect. */
-static int64_t count_faults(const struct history *history)
+static int64_t count_faults(const struct history *history, int64_t ineffective)
 {
     uint32_t count;
     int64_t faults = 0;
@@ -43,7 +57,6 @@ static int64_t count_faults(const struct history *history)
         }
     }
     free(windows);
-    int64_t ineffective = count_ineffective_partitions(history);
     return faults > ineffective ? faults - ineffective : 0;
 }
 
@@ -94,7 +107,8 @@ void check_enough(struct check *check, const struct history *history,
                       " in a thousand",
                       answered, all, options->min_answered_permille);
     }
-    int64_t faults = count_faults(history);
+    struct cuts cuts = count_cuts(history);
+    int64_t faults = count_faults(history, cuts.ineffective);
     if ((uint64_t)faults < options->min_faults) {
         check_unknown(check, CHECK_NAMES_NONE,
                       "%" PRId64 " faults, of %" PRIu64 " that a run needs", faults,
@@ -116,6 +130,7 @@ void check_enough(struct check *check, const struct history *history,
     check_add_fact(check, "refused", outcomes[OUTCOME_REFUSED]);
     check_add_fact(check, "failed", outcomes[OUTCOME_FAILED]);
     check_add_fact(check, "unknown", outcomes[OUTCOME_UNKNOWN]);
+    check_add_fact(check, "partitions", cuts.partitions);
     if (buyers > 0) {
         check_add_fact(check, "buyers", buyers);
     }

@@ -1,4 +1,6 @@
 /* checkers.c - the table of all checkers, in the order in which their results are listed. */
+#include <assert.h>
+
 #include "check.h"
 #include "clock.h"
 
@@ -51,6 +53,16 @@ void analysis_run(struct analysis *analysis, const struct history *history, cons
             analysis->verdict = check->verdict;
         }
     }
+}
+
+const struct check *analysis_find(const struct analysis *analysis, const char *name)
+{
+    uint32_t at = 0;
+    while (at < analysis->count && strcmp(analysis->checks[at].name, name) != 0) {
+        at++;
+    }
+    assert(at < analysis->count);
+    return &analysis->checks[at];
 }
 
 void analysis_free(struct analysis *analysis)

@@ -56,6 +56,25 @@ class Recheck(unittest.TestCase):
         self.assertEqual(self.run_recheck().returncode, 0)
         self.assertEqual((self.store / "results.edn").read_bytes(), first)
 
+    def test_a_skipped_search_is_explained(self):
+        history = good_history(300)
+        history += event("invoke", 1, "reserve", '{:order "two", :lines [["A" 1] ["B" 1]]}', 100)
+        history += event("info", 1, "reserve", '{:order "two"}', 101, ', :error "OUTCOME_UNKNOWN"')
+        self.put(history)
+        self.assertRegex(self.run_recheck().stdout, r"linearizable +skipped.*\n +witness has checked .*\n.*--workload single")
+        self.put(history, "{:check {:skip [:witness]}}")
+        self.assertRegex(self.run_recheck().stdout, r"linearizable +skipped.*\n.*--workload single")
+        self.put(good_history(300))
+        self.assertNotIn("--workload single", self.run_recheck().stdout)
+
+    def test_only_partitions_that_dropped_packets_are_counted(self):
+        history = good_history(300)
+        for at, (name, packets) in enumerate([("partition-one", 0), ("partition-leader", 5), ("client-port", 5), ("partition-one", 1)]):
+            history += event("info", ":nemesis", f"start-{name}", "nil", 10 + at)
+            history += event("info", ":nemesis", f"stop-{name}", f"{{:packets {packets}}}", 10.5 + at)
+        self.put(history)
+        self.assertIn("  partitions 2  ", self.run_recheck().stdout)
+
     def test_pictures(self):
         self.put(good_history(5000))
         self.assertEqual(self.run_recheck().returncode, 0)
