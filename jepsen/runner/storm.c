@@ -19,6 +19,7 @@
 #include "storm.h"
 
 #include <assert.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "clock.h"
@@ -44,6 +45,14 @@ static void record(struct storm *storm, const char *prefix, const char *name, st
     buffer_free(&fault);
 }
 
+/* Prints a fault that is about to begin, with its time in the history. */
+static void print_start(const struct storm *storm, const struct nemesis *nemesis)
+{
+    printf("%7.1f s  %-24s %s\n", (double)recorder_now_ns(storm->recorder) / 1e9, nemesis->name,
+           nemesis->help);
+    fflush(stdout);
+}
+
 /* Starts a fault. The event is recorded twice: before the action, and after it with a
  * description of what was done. `stop` and `finish_all` do the same. */
 static bool start(struct storm *storm, const struct act *act, struct error *error)
@@ -54,6 +63,7 @@ static bool start(struct storm *storm, const struct act *act, struct error *erro
     struct active_fault *active_fault = &storm->active_fault[storm->active_count];
     *active_fault = (struct active_fault){.nemesis = nemesis, .random = act->random};
     storm->context.random = active_fault->random;
+    print_start(storm, nemesis);
     record(storm, "start-", nemesis->name, bytes_of(NULL, 0));
     bool ok = nemesis->start(&storm->context, &active_fault->state, &value, error);
     active_fault->random = storm->context.random;
