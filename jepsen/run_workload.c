@@ -162,6 +162,14 @@ static const char *endpoints_of(void *context, uint32_t client_number)
     return arguments->endpoints;
 }
 
+/* Each client counts as a host of its own, and so has its own connections. */
+static struct load_role role_of(void *context, uint32_t client_number)
+{
+    const struct arguments *arguments = context;
+    return (struct load_role){.host = client_number,
+                              .resends = arguments->resends && client_number % 2 == 1};
+}
+
 /* Waits for `time_s` seconds, or until SIGINT or SIGTERM arrives. All threads block these
  * signals. */
 static void wait_for_timeout_or_signal(uint64_t time_s)
@@ -249,12 +257,12 @@ static bool run(struct arguments *arguments, const struct workload *workload, st
         .workload = workload,
         .recorder = recorder,
         .endpoints = endpoints_of,
+        .role = role_of,
         .context = arguments,
         .client_count = (uint32_t)arguments->clients,
         .stock_count = (uint32_t)arguments->stocks,
         .rate = (uint32_t)arguments->rate,
         .timeout_ms = (uint32_t)arguments->timeout_ms,
-        .resends = arguments->resends,
         .seed = arguments->seed,
     };
     struct load *load = load_open(&options, error);

@@ -61,22 +61,22 @@ static void *query_node(void *context)
     struct client_options client_options = {
         .recorder = options->recorder,
         .processes = options->processes,
-        .endpoints = query->endpoint,
-        .timeout_ms = options->timeout_ms,
-        .tls = options->tls,
+        .handles = handles_open(),
+        .handle = {.endpoints = query->endpoint,
+                   .timeout_ms = options->timeout_ms,
+                   .tls = options->tls},
         .seed = query->node,
     };
     struct client *client = client_open(&client_options, &query->error);
-    if (client == NULL) {
-        query->failed = true;
-        return NULL;
-    }
-    query->responded = client_read_digest(client, query->node, query->endpoint, query->at_index,
-                                          options->timeout_ms, &answer) == CLIENT_OK;
+    query->failed = client == NULL;
+    query->responded =
+        client != NULL && client_read_digest(client, query->node, query->endpoint, query->at_index,
+                                             options->timeout_ms, &answer) == CLIENT_OK;
     if (query->responded && answer != NULL && !answer->sound) {
         record_unsound(query, answer);
     }
     client_close(client);
+    handles_close(client_options.handles);
     return NULL;
 }
 

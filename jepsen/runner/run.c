@@ -297,8 +297,7 @@ static bool run_phases(struct run *run, struct error *error)
         !load_begin(run->stage.load, error) || !load_start(run->stage.load, error)) {
         return false;
     }
-    const struct schedule_choice choice = {run->chaos.nemeses, run->chaos.nemesis_count,
-                                           run->chaos.first, run->chaos.first_count};
+    const struct schedule_choice choice = chaos_options_choice(&run->chaos);
     enum storm_end end = run_round(run, &choice, run->options->seed, run->chaos.time_ms, error);
     if (end == STORM_OVER) {
         end = extend(run, error);
@@ -327,6 +326,9 @@ static void record_history(struct run *run)
     struct error error;
     if (!open_recorder(run, &error) || !open_stage(run, &error) || !run_phases(run, &error)) {
         fail(run, &error);
+    }
+    if (run->stage.load != NULL) {
+        run->result->traffic = load_traffic(run->stage.load);
     }
     if (run->stage.nodes != NULL && !stage_end_nodes(&run->stage, &error)) {
         fail(run, &error);

@@ -27,6 +27,7 @@ struct run_result {
     uint64_t answered; /* operations that succeeded or were refused */
     /* Operations whose outcome is unknown. */
     uint64_t unknown;
+    struct client_traffic traffic;
     uint32_t faults;
     int64_t longest_ms;   /* longest recovery time */
     uint64_t resumptions; /* number of times that change feed consumers resumed */

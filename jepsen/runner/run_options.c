@@ -49,7 +49,8 @@ static const struct option {
     {"workload", "W", KIND_WORKLOAD, 0, 0, 0,
      "workload to run, or all for one run of each (default orders)"},
     {"nemesis", "N,...", KIND_NEMESIS, 0, 0, 0,
-     "faults to inject: a list, none, or all that this machine supports (default all)"},
+     "faults to inject: a list, none, or all that this machine supports (default all, which "
+     "begins with partition-leader unless --first is given)"},
     {"first", "N,...", KIND_FIRST, 0, 0, 0,
      "nemeses to schedule before the others, such as those that earlier runs missed"},
     {"time", "T", KIND_TIME, offsetof(struct chaos_options, time_ms), 5000, 24 * HOUR_MS,
@@ -364,6 +365,15 @@ bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
         options->time_ms = soak_run_time_ms(options);
     }
     return validate_combination(options, error);
+}
+
+struct schedule_choice chaos_options_choice(const struct chaos_options *options)
+{
+    return (struct schedule_choice){.among = options->nemeses,
+                                    .count = options->nemesis_count,
+                                    .first = options->first,
+                                    .first_count = options->first_count,
+                                    .is_all = options->all_nemeses};
 }
 
 void chaos_options_help(struct buffer *out)

@@ -9,7 +9,7 @@
 #define JEPSEN_RUN_OPTIONS_H
 
 #include "base/bytes.h"
-#include "nemesis.h"
+#include "schedule.h"
 #include "workload.h"
 
 #define CHAOS_NODES_MAX   9
@@ -54,6 +54,8 @@ struct chaos_catalogue {
 
 bool chaos_options_parse(struct chaos_options *options, int argc, char **argv,
                          const struct chaos_catalogue *catalogue, struct error *error);
+/* Returns the nemeses from which the run's schedule is made. The result points into `options`. */
+struct schedule_choice chaos_options_choice(const struct chaos_options *options);
 void chaos_options_help(struct buffer *out);
 /* Writes the names and descriptions of all workloads and nemeses. */
 void chaos_options_list(struct buffer *out, const struct chaos_catalogue *catalogue);

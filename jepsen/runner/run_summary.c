@@ -1,6 +1,6 @@
 /*
- * run_summary.c - prints the summary of a run: operation outcomes, faults, recovery times, each
- * checker's verdict, and the commands to repeat or recheck the run.
+ * run_summary.c - prints the summary of a run: operation outcomes, traffic, faults, recovery times,
+ * each checker's verdict, and the commands to repeat or recheck the run.
  */
 #include "run_summary.h"
 
@@ -10,16 +10,6 @@
 
 #include "faults.h"
 #include "report.h"
-
-static const struct check *find_check(const struct analysis *analysis, const char *name)
-{
-    for (uint32_t i = 0; i < analysis->count; i++) {
-        if (strcmp(analysis->checks[i].name, name) == 0) {
-            return &analysis->checks[i];
-        }
-    }
-    return NULL;
-}
 
 /* Prints the number of operations with each outcome. The numbers come from the checker that is
  * named "enough". */
@@ -35,6 +25,16 @@ static void print_operations(const struct check *enough)
                all > 0 ? 100.0 * (double)count / (double)all : 0.0);
     }
     printf("\n");
+}
+
+static void print_traffic(const struct client_traffic *traffic)
+{
+    printf("forwarded    %" PRIu64 " of %" PRIu64 " answered commands (%.1f %%)\n",
+           traffic->forwarded, traffic->answered,
+           traffic->answered > 0 ? 100.0 * (double)traffic->forwarded / (double)traffic->answered
+                                 : 0.0);
+    printf("batches      %" PRIu64 ", in which the client library combined commands\n",
+           traffic->batches);
 }
 
 static bool has_same_name(const struct fault_window *one, const struct fault_window *other)
@@ -100,9 +100,12 @@ void summary_print(const struct run_options *options, const struct run_result *r
     struct buffer command_line = {0};
     chaos_options_write(&command_line, options->chaos, options->workload, options->seed);
     printf("\n");
-    print_operations(find_check(analysis, "enough"));
+    print_operations(analysis_find(analysis, "enough"));
+    print_traffic(&result->traffic);
     print_faults(history);
-    print_recovery(find_check(analysis, "recovery"));
+    printf("partitions   %" PRId64 " that dropped packets\n",
+           check_fact(analysis_find(analysis, "enough"), "partitions"));
+    print_recovery(analysis_find(analysis, "recovery"));
     printf("\n");
     report_print_checks(analysis);
     printf("\n");

@@ -24,6 +24,11 @@
 #define STORM_MAX_MS   20000
 #define QUIET_MIN_MS   2000
 
+/* The faults of the opening, in order. The last two test what no leader failure does: that an
+ * acknowledged command is on disk, and that a removed node stops serving. */
+static const char *const opening[] = {"partition-leader", "kill-leader", "pause-leader",
+                                      "power-cut-all", "member-replace"};
+
 /* The nemeses that have not been scheduled since the bag was last filled. */
 struct bag {
     const struct schedule_choice *choice;
@@ -112,6 +117,19 @@ static uint32_t take_from_bag(struct bag *bag, struct random *random, uint32_t m
     return count;
 }
 
+/* Takes the nemesis with this name from the bag. Returns NULL if it is not there. */
+static const struct nemesis *take_named(struct bag *bag, const char *name)
+{
+    for (uint32_t i = 0; i < bag->left_count; i++) {
+        const struct nemesis *nemesis = bag->left[i];
+        if (strcmp(nemesis->name, name) == 0) {
+            bag->left[i] = bag->left[--bag->left_count];
+            return nemesis;
+        }
+    }
+    return NULL;
+}
+
 static int by_time(const void *left, const void *right)
 {
     const struct act *a = left;
@@ -142,6 +160,25 @@ static void add_storm(struct schedule *schedule, struct random *random,
     }
     qsort(&schedule->acts[first], schedule->count - first, sizeof *schedule->acts, by_time);
     add_act(schedule, at_ms + length_ms, ACT_HEALTH, NULL);
+}
+
+/* Adds the opening, and fills the bag with the nemeses that were not part of it. Returns the time
+ * at which the next storm may start. */
+static int64_t add_opening(struct schedule *schedule, struct bag *bag, struct random *random,
+                           int64_t at_ms, int64_t time_ms)
+{
+    int64_t until_ms = time_ms - LAST_QUIET_MS;
+    fill_bag(bag, bag->choice->among, bag->choice->count, random);
+    for (size_t i = 0; i < sizeof opening / sizeof *opening; i++) {
+        const struct nemesis *nemesis =
+            at_ms + STORM_MIN_MS <= until_ms ? take_named(bag, opening[i]) : NULL;
+        if (nemesis != NULL) {
+            add_storm(schedule, random, &nemesis, 1, at_ms, STORM_MIN_MS);
+            at_ms += STORM_MIN_MS + QUIET_MIN_MS;
+            until_ms = time_ms / 3;
+        }
+    }
+    return at_ms;
 }
 
 /* Draws the parameters of a chapter. Storms and chapters scale with the length of the run, so that
@@ -187,9 +224,13 @@ void schedule_make(struct schedule *schedule, const struct schedule_choice *choi
     *schedule = (struct schedule){.acts = NULL};
     int64_t at_ms = FIRST_QUIET_MS;
     add_act(schedule, at_ms, ACT_DIGESTS, NULL);
-    /* The bag starts with only the nemeses that must run first. Once it is empty, take_from_bag
-     * refills it with all nemeses of the run. */
-    fill_bag(&bag, choice->first, choice->first_count, &random);
+    if (choice->is_all && choice->first_count == 0) {
+        at_ms = add_opening(schedule, &bag, &random, at_ms, time_ms);
+    } else {
+        /* The bag starts with only the nemeses that must run first. Once it is empty,
+         * take_from_bag refills it with all nemeses of the run. */
+        fill_bag(&bag, choice->first, choice->first_count, &random);
+    }
     while (choice->count > 0) {
         int64_t length_ms = draw(&random, chapter.max_storm_ms / 2, chapter.max_storm_ms);
         if (at_ms + length_ms + LAST_QUIET_MS > time_ms) {

@@ -10,6 +10,10 @@
  * runs twice. In a campaign (a series of runs), each run starts with the nemeses that have run
  * least often so far.
  *
+ * A run with all nemeses is too short to draw each of them. Unless some must come first, it
+ * therefore begins with the opening: a fixed series of short faults, of which the first isolates
+ * the leader. The others are left out if they would end after the first third of the run.
+ *
  * schedule_make asserts these invariants:
  * - Acts are sorted by time, and none is after the end of the run.
  * - Every fault that starts is stopped, and does not start again before that.
@@ -51,6 +55,7 @@ struct schedule_choice {
     /* Nemeses to schedule before the others. Any that are not in `among` are ignored. */
     const struct nemesis *const *first;
     uint32_t first_count;
+    bool is_all; /* true if `among` was selected as "all", which allows the opening */
 };
 
 /* Builds the schedule for a run that lasts time_ms. */

@@ -17,20 +17,44 @@
 /* The election timeout. The default of 300 ms is too short if all processes share two cores. */
 #define ELECTION_MS 500
 
-/* Moves the calling thread into the network namespace of the client's host. */
-static bool enter(void *context, uint32_t client_number, struct error *error)
+/* Each group of this many clients has one forwarded client, and at most one reader (stage.h). */
+#define GROUP_CLIENTS   4
+#define READER_PLACE    2
+#define FORWARDED_PLACE 3
+
+static bool enter(void *context, uint32_t host, struct error *error)
 {
     const struct stage *stage = context;
-    return network_enter(
-        stage->network, stage->first_client_host + client_number % stage->client_host_count, error);
+    return network_enter(stage->network, host, error);
 }
 
-/* Gives every fourth client the endpoint of a single node, and the other clients all endpoints. */
+static struct load_role role_of(void *context, uint32_t client_number)
+{
+    const struct stage *stage = context;
+    uint32_t place = client_number % GROUP_CLIENTS;
+    if (place == READER_PLACE && stage->has_readers) {
+        /* No partition cuts off the operator's host, so a reader also reaches an isolated node. */
+        return (struct load_role){
+            .host = network_host_count(stage->network), .ignores_hints = true, .only_reads = true};
+    }
+    /* Forwarded clients all have odd numbers, so they alternate by group. A successful retry would
+     * hide a follower's false claim that a command was not executed. */
+    bool is_forwarded = place == FORWARDED_PLACE;
+    uint32_t turn = is_forwarded ? client_number / GROUP_CLIENTS : client_number;
+    return (struct load_role){
+        .host = stage->first_client_host + client_number % stage->client_host_count,
+        .resends = turn % 2 == 1,
+        .ignores_hints = is_forwarded,
+    };
+}
+
+/* Gives a client that ignores hints the node of its group, and any other client all nodes. */
 static const char *endpoints_of(void *context, uint32_t client_number)
 {
     struct stage *stage = context;
-    if (client_number % 4 == 3) {
-        return nodes_endpoint(stage->nodes, nodes_nth_member(stage->nodes, client_number / 4));
+    if (role_of(stage, client_number).ignores_hints) {
+        return nodes_endpoint(stage->nodes,
+                              nodes_nth_member(stage->nodes, client_number / GROUP_CLIENTS));
     }
     return nodes_endpoints(stage->nodes);
 }
@@ -87,6 +111,7 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
     *stage = (struct stage){
         .first_client_host = NODE_HOSTS + 1,
         .client_host_count = clients < CLIENT_HOSTS_MAX ? clients : CLIENT_HOSTS_MAX,
+        .has_readers = options->workload->read != NULL,
     };
     /* The extra host is the operator's. */
     stage->network = network_open(NODE_HOSTS + stage->client_host_count + 1, options->seed, error);
@@ -101,13 +126,13 @@ bool stage_open(struct stage *stage, const struct stage_options *options, struct
         .workload = options->workload,
         .recorder = options->recorder,
         .endpoints = endpoints_of,
+        .role = role_of,
         .enter = enter,
         .context = stage,
         .client_count = clients,
         .rate = options->chaos->rate,
         .timeout_ms = CLIENT_TIMEOUT_MS,
         .tls = options->chaos->has_tls ? &stage->certificates.clients : NULL,
-        .resends = true,
         .seed = options->seed,
     };
     stage->load = load_open(&load_options, error);

@@ -2,8 +2,11 @@
  * stage.h - the environment of a run: the network, the nodes and the client load.
  *
  * The network has one host for each possible node, then the clients' hosts, and last the operator's
- * host. Clients are spread evenly over their hosts. Every fourth client is given the endpoint of
- * only one node, and finds the leader through it. The other clients are given all endpoints.
+ * host. Most clients are given all endpoints, and follow leader hints. Two kinds stay with one
+ * node:
+ * - Every fourth client is a forwarded client. Its node forwards its commands, unless it leads.
+ * - If the workload supports it, another fourth are readers. A client whose command hangs sends no
+ *   reads, so without readers a deposed leader or a removed node would hardly be read.
  *
  * Only the run's main thread may call these functions. A host is a network namespace, and each
  * client thread enters the namespace of its host by itself.
@@ -23,6 +26,7 @@ struct stage {
     struct load *load;
     uint32_t first_client_host;
     uint32_t client_host_count;
+    bool has_readers;
 };
 
 struct stage_options {

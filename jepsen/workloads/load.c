@@ -9,6 +9,9 @@
  * allowed one operation per fixed interval. After n operations, it waits until n intervals have
  * passed since it started. A client that was stalled by a fault does not catch up, because that
  * would flood the cluster just as it recovers.
+ *
+ * The clients of one host start their steps at the same moments. At a moderate rate, their calls
+ * would otherwise rarely meet in the library, and it would send few batches.
  */
 #include "load.h"
 
@@ -30,6 +33,7 @@ enum phase { PHASE_BEGIN, PHASE_STEPS, PHASE_END };
 struct worker {
     struct load *load;
     uint32_t number;
+    struct load_role role;
     pthread_t thread;
     _Atomic(struct client *) client;
     bool failed;
@@ -39,6 +43,7 @@ struct worker {
 struct load {
     struct load_options options;
     void *shared;
+    struct handles *handles;
     atomic_uint processes;
     enum phase phase;
     uint32_t running; /* number of threads in the current phase */
@@ -62,10 +67,13 @@ static bool open_client(struct worker *worker)
     struct client_options client = {
         .recorder = options->recorder,
         .processes = &worker->load->processes,
-        .endpoints = endpoints,
-        .timeout_ms = options->timeout_ms,
-        .tls = options->tls,
-        .resends = options->resends && worker->number % 2 == 1,
+        .handles = worker->load->handles,
+        .handle = {.host = worker->role.host,
+                   .endpoints = endpoints,
+                   .timeout_ms = options->timeout_ms,
+                   .tls = options->tls,
+                   .resends = worker->role.resends,
+                   .ignores_hints = worker->role.ignores_hints},
         /* The low 8 bits hold the client number, which is below LOAD_CLIENTS. */
         .seed = (options->seed << 8) + worker->number,
     };
@@ -101,6 +109,16 @@ static uint32_t rate_of(const struct load_options *options)
                : options->rate;
 }
 
+/* Returns the lowest number of a client on the worker's host. */
+static uint32_t first_on_host(const struct worker *worker)
+{
+    uint32_t number = 0;
+    while (worker->load->workers[number].role.host != worker->role.host) {
+        number++;
+    }
+    return number;
+}
+
 static bool run_steps(struct worker *worker)
 {
     struct load *load = worker->load;
@@ -109,9 +127,12 @@ static bool run_steps(struct worker *worker)
     uint32_t rate = rate_of(options);
     /* The time between two operations of one client. `rate` is the total over all clients. */
     int64_t interval_ns = rate > 0 ? INT64_C(1000000000) * options->client_count / rate : 0;
-    /* Spread the first steps of the clients evenly over one interval. */
-    int64_t due_ns = recorder_now_ns(options->recorder) +
-                     interval_ns * worker->number / (int64_t)options->client_count;
+    /* Spread the first steps of the hosts over one interval. */
+    int64_t due_ns = recorder_now_ns(options->recorder);
+    if (interval_ns > 0) {
+        due_ns += interval_ns - due_ns % interval_ns +
+                  interval_ns * first_on_host(worker) / (int64_t)options->client_count;
+    }
     int64_t flush_ns = 0;
     while (!atomic_load(&load->stopping)) {
         int64_t now_ns = recorder_now_ns(options->recorder);
@@ -127,11 +148,16 @@ static bool run_steps(struct worker *worker)
             return false;
         }
         uint64_t before = client_operations(client);
-        options->workload->step(load->shared, client, worker->number);
+        if (worker->role.only_reads) {
+            options->workload->read(load->shared, client);
+        } else {
+            options->workload->step(load->shared, client, worker->number);
+        }
         due_ns += interval_ns * (int64_t)(client_operations(client) - before);
         now_ns = recorder_now_ns(options->recorder);
-        if (due_ns < now_ns - STALL_NS) {
-            due_ns = now_ns;
+        if (interval_ns > 0 && due_ns < now_ns - STALL_NS) {
+            /* Skip whole intervals, to stay in step with the other clients of the host. */
+            due_ns = now_ns - (now_ns - due_ns) % interval_ns;
         }
     }
     return true;
@@ -142,7 +168,7 @@ static bool run_phase(struct worker *worker)
     struct load *load = worker->load;
     const struct load_options *options = &load->options;
     if ((options->enter != NULL &&
-         !options->enter(options->context, worker->number, &worker->error)) ||
+         !options->enter(options->context, worker->role.host, &worker->error)) ||
         !open_client(worker)) {
         return false;
     }
@@ -285,10 +311,13 @@ struct load *load_open(const struct load_options *options, struct error *error)
     }
     struct load *load = memory_zalloc(sizeof *load);
     load->options = *options;
+    load->handles = handles_open();
     init_lock(load);
     for (uint32_t i = 0; i < options->client_count; i++) {
         load->workers[i].load = load;
         load->workers[i].number = i;
+        load->workers[i].role = options->role(options->context, i);
+        assert(!load->workers[i].role.only_reads || options->workload->read != NULL);
     }
     struct workload_options shape = {options->seed, options->client_count, options->stock_count,
                                      NULL};
@@ -306,6 +335,7 @@ void load_close(struct load *load)
     for (uint32_t i = 0; i < load->options.client_count; i++) {
         client_close(atomic_load(&load->workers[i].client));
     }
+    handles_close(load->handles);
     pthread_cond_destroy(&load->stopped);
     pthread_mutex_destroy(&load->lock);
     free(load);
@@ -319,4 +349,9 @@ uint64_t load_operations(const struct load *load)
         operations += client != NULL ? client_operations(client) : 0;
     }
     return operations;
+}
+
+struct client_traffic load_traffic(const struct load *load)
+{
+    return handles_traffic(load->handles);
 }

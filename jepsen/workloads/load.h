@@ -27,20 +27,28 @@
 
 #define LOAD_CLIENTS 256
 
+/* How one client uses the cluster. */
+struct load_role {
+    uint32_t host;      /* clients on one host may share a handle (handles.h) */
+    bool resends;       /* as in struct handle_options */
+    bool ignores_hints; /* as in struct handle_options */
+    bool only_reads;    /* its steps are workload.read, which must not be NULL */
+};
+
 struct load_options {
     const struct workload *workload;
     struct recorder *recorder;
     /* Returns the endpoints for a client, as "host:port,...". The string is copied. The client's
      * thread calls this before each step, because the membership may have changed. */
     const char *(*endpoints)(void *context, uint32_t client_number);
-    bool (*enter)(void *context, uint32_t client_number, struct error *error); /* may be NULL */
+    struct load_role (*role)(void *context, uint32_t client_number);
+    bool (*enter)(void *context, uint32_t host, struct error *error); /* may be NULL */
     void *context;
     uint32_t client_count;
     uint32_t stock_count; /* number of SKUs; 0 for the workload's default */
     uint32_t rate; /* limit on operations per second over all clients; 0 for the workload's limit */
     uint32_t timeout_ms; /* timeout of each call */
     const hf_tls *tls;   /* NULL for plaintext; must outlive the load */
-    bool resends;        /* if true, every second client lets the library retry */
     uint64_t seed;
 };
 
@@ -58,5 +66,7 @@ void load_close(struct load *load);
 
 /* Returns the number of operations that all clients have recorded so far. Thread-safe. */
 uint64_t load_operations(const struct load *load);
+/* Returns how the commands of all clients have travelled so far. Thread-safe. */
+struct client_traffic load_traffic(const struct load *load);
 
 #endif

@@ -31,5 +31,6 @@ const struct workload workload_membership = {
     .close = shop_close,
     .begin = shop_begin,
     .step = membership_step,
+    .read = trade_read,
     .end = shop_end,
 };

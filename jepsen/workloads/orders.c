@@ -32,5 +32,6 @@ const struct workload workload_orders = {
     .close = shop_close,
     .begin = shop_begin,
     .step = orders_step,
+    .read = trade_read,
     .end = shop_end,
 };

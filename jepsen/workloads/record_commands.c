@@ -2,7 +2,7 @@
  * record_commands.c - implements client_command and client_request, which send a command and record
  * it in the history.
  *
- * If client->resends is false, the library's no_resend option is set. The library then retries only
+ * Without `resends`, the library's no_resend option is set. The library then retries only
  * attempts that were certainly not executed, so the history records a single attempt.
  *
  * A command without a response is recorded as :info if it may have been executed, and as :fail
@@ -269,7 +269,7 @@ struct event recording_answer(struct client *client, const struct event *invocat
         .log_position = result->log_position,
         .state = result->order_state,
         .held_ms = held_ms(result),
-        .attempts = client->resends ? result->attempts : 1,
+        .attempts = client->handle.resends ? result->attempts : 1,
         .failed = recording_failed(client, result->failed_lines, result->failed_line_count),
         .failed_count = (uint32_t)result->failed_line_count,
         .placed = storage->placed,
@@ -323,6 +323,10 @@ enum client_outcome client_request(struct client *client, const hf_request *give
     }
     struct event invocation = recording_invocation(client, &request);
     recording_invoke(client, &invocation);
+    if (client->handle.resends) {
+        /* Leave a missing id to the library, which must then keep its own in every retry. */
+        request.command.request_id = given->command.request_id;
+    }
 
     hf_result *result = NULL;
     hf_verdict verdict = hf_call_request(client->library, &request, NULL, &result);

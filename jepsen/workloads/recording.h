@@ -15,12 +15,10 @@ struct client {
     struct recorder *recorder;
     /* The next free process number, shared by all clients. */
     atomic_uint *processes;
-    hf_client *library;
-    char *endpoints;
-    uint32_t timeout_ms;
-    const hf_tls *tls;
-    /* If true, the client library may also retry a request that might have been executed. */
-    bool resends;
+    struct handles *handles;
+    struct handle_options handle;
+    char *endpoints;    /* the storage of handle.endpoints */
+    hf_client *library; /* other clients may share it */
     struct random random;
     uint32_t process;
     uint32_t requests; /* number of request ids generated so far */

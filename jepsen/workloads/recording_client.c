@@ -24,16 +24,31 @@ static void assign_process_number(struct client *client)
     assert(client->process < EVENT_PROCESSES);
 }
 
-static bool open_library(struct client *client, struct error *error)
+static void release_handle(struct client *client)
 {
-    hf_options options;
-    hf_options_init(&options);
-    options.endpoints = client->endpoints;
-    options.timeout_ms = client->timeout_ms;
-    options.no_resend = !client->resends;
-    client->library = hf_client_open_tls(&options, client->tls);
-    return client->library != NULL ||
-           error_set(error, "%s: %s", client->endpoints, hf_last_error());
+    hf_watch_close(client->watch);
+    client->watch = NULL;
+    if (client->library != NULL) {
+        handles_release(client->handles, client->library);
+    }
+    free(client->endpoints);
+}
+
+/* Moves the client to another handle with these endpoints. Changes nothing if that fails. */
+static bool replace_handle(struct client *client, const char *endpoints, struct error *error)
+{
+    struct handle_options options = client->handle;
+    options.endpoints = endpoints;
+    hf_client *library = handles_take(client->handles, &options, client->library, error);
+    if (library == NULL) {
+        return false;
+    }
+    char *copy = memory_strdup(endpoints); /* first, because `endpoints` may be the old copy */
+    release_handle(client);
+    client->library = library;
+    client->endpoints = copy;
+    client->handle.endpoints = copy;
+    return true;
 }
 
 struct client *client_open(const struct client_options *options, struct error *error)
@@ -41,13 +56,11 @@ struct client *client_open(const struct client_options *options, struct error *e
     struct client *client = memory_zalloc(sizeof *client);
     client->recorder = options->recorder;
     client->processes = options->processes;
-    client->endpoints = memory_strdup(options->endpoints);
-    client->timeout_ms = options->timeout_ms;
-    client->tls = options->tls;
-    client->resends = options->resends;
+    client->handles = options->handles;
+    client->handle = options->handle;
     client->seed = options->seed;
     client->random = (struct random){options->seed};
-    if (!open_library(client, error)) {
+    if (!replace_handle(client, options->handle.endpoints, error)) {
         client_close(client);
         return NULL;
     }
@@ -57,31 +70,12 @@ struct client *client_open(const struct client_options *options, struct error *e
 
 bool client_reopen(struct client *client, struct error *error)
 {
-    hf_client *before = client->library;
-    if (!open_library(client, error)) {
-        client->library = before;
-        return false;
-    }
-    hf_client_close(before);
-    hf_watch_close(client->watch);
-    client->watch = NULL;
-    return true;
+    return replace_handle(client, client->endpoints, error);
 }
 
 bool client_set_endpoints(struct client *client, const char *endpoints, struct error *error)
 {
-    if (strcmp(client->endpoints, endpoints) == 0) {
-        return true;
-    }
-    char *before = client->endpoints;
-    client->endpoints = memory_strdup(endpoints);
-    if (!client_reopen(client, error)) {
-        free(client->endpoints);
-        client->endpoints = before;
-        return false;
-    }
-    free(before);
-    return true;
+    return strcmp(client->endpoints, endpoints) == 0 || replace_handle(client, endpoints, error);
 }
 
 void client_close(struct client *client)
@@ -89,13 +83,11 @@ void client_close(struct client *client)
     if (client == NULL) {
         return;
     }
-    hf_client_close(client->library);
-    hf_watch_close(client->watch);
+    release_handle(client);
     hf_free(client->answer);
     buffer_free(&client->lines);
     buffer_free(&client->response_items);
     buffer_free(&client->row_texts);
-    free(client->endpoints);
     free(client->position);
     free(client);
 }

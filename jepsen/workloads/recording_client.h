@@ -16,8 +16,9 @@
  * A read without a response is recorded as :fail. A read and its retries count as one operation,
  * because reads have no effect.
  *
- * If a command needs a request id to be idempotent and has none, the client generates one, so that
- * the history can record it.
+ * If a command needs a request id to be idempotent and has none, the history records a fresh one. A
+ * client with `resends` does not send that id, so that the library must generate an id and keep it
+ * in all attempts. The workload cannot repeat such a command, so the two ids are equivalent.
  *
  * Each client may be used by one thread at a time. Any number of clients can share a recorder.
  * Responses belong to the client and are valid until its next call.
@@ -28,15 +29,14 @@
 #include <stdatomic.h>
 
 #include "base/random.h"
+#include "handles.h"
 #include "recorder.h"
 
 struct client_options {
     struct recorder *recorder;
-    atomic_uint *processes; /* next free process number, shared between clients */
-    const char *endpoints;
-    uint32_t timeout_ms;
-    const hf_tls *tls; /* NULL for plaintext; must outlive the client */
-    bool resends;
+    atomic_uint *processes;  /* next free process number, shared between clients */
+    struct handles *handles; /* must outlive the client */
+    struct handle_options handle;
     uint64_t seed;
 };
 
@@ -45,8 +45,8 @@ struct client;
 struct client *client_open(const struct client_options *options, struct error *error);
 void client_close(struct client *client);
 struct random *client_random(struct client *client);
-/* Replaces the underlying libholdfast client with a new one, as if the program had restarted.
- * Returns false and keeps the old one if that fails. */
+/* Replaces the client's handle with a newer one, as if the program had restarted. Other clients
+ * keep the old handle. Returns false and changes nothing if that fails. */
 bool client_reopen(struct client *client, struct error *error);
 /* Reopens the client with new endpoints after a membership change. Does nothing if the endpoints
  * are unchanged. */

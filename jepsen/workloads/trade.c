@@ -120,8 +120,9 @@ static void restock(struct shop *shop, struct client *client, uint32_t client_nu
     shop_adjust(shop, client, client_number, sku, damaged ? -change : change, NULL);
 }
 
-void trade_read(struct shop *shop, struct client *client)
+void trade_read(void *shared, struct client *client)
 {
+    struct shop *shop = shared;
     struct random *random = client_random(client);
     struct shop_order order;
     if (draw_permille(random, 500)) {

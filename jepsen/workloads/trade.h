@@ -32,6 +32,7 @@ void trade_make_order(struct shop *shop, struct client *client, uint32_t client_
  * trade_mix. */
 void trade_finish_order(struct shop *shop, struct client *client, uint32_t client_number,
                         uint32_t parts, uint32_t edits);
-void trade_read(struct shop *shop, struct client *client);
+/* Reads a stock level or a recent order. `shared` is the shop, as in workload.read. */
+void trade_read(void *shared, struct client *client);
 
 #endif

@@ -38,6 +38,8 @@ struct workload {
     void (*close)(void *shared);
     bool (*begin)(void *shared, struct client *client, struct error *error);
     void (*step)(void *shared, struct client *client, uint32_t client_number);
+    /* A step that sends no command, for clients that only read. If NULL, there are none. */
+    void (*read)(void *shared, struct client *client);
     bool (*end)(void *shared, struct client *client, uint32_t client_number, struct error *error);
     /* Adjusts the checker options for this workload. NULL keeps the defaults. */
     void (*configure_checks)(struct check_options *options);

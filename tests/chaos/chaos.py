@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import re
 import shutil
 import signal
 import subprocess
@@ -39,6 +40,15 @@ def start(store, *words):
     return subprocess.Popen(
         [CHAOS, "--store", str(store), *words], stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, start_new_session=True
     )
+
+
+def assert_default_coverage(test, output):
+    """Checks the summary for a partition, for batches, and that a tenth of all commands was forwarded."""
+    test.assertRegex(output, r"\npartitions +[1-9]")
+    test.assertRegex(output, r"\nbatches +[1-9]")
+    forwarded = int(re.search(r"\nforwarded +(\d+) of", output)[1])
+    commands = int(re.search(r"\nenough .* commands (\d+)", output)[1])
+    test.assertTrue(commands / 10 <= forwarded <= commands / 2, f"{forwarded} of {commands} commands were forwarded")
 
 
 def interrupt(process):

@@ -1,28 +1,28 @@
-"""A short run with a fixed seed in which the leader is partitioned. It must be valid.
+"""A short run with the default workload, faults, nodes and clients, and a fixed seed. It must be valid.
 
-The runner extends it until it has enough operations and a partition that dropped packets, so a busy machine makes it
-longer but not inconclusive.
+It must also isolate the leader, and its clients must go through followers and send batches. The run is too short for
+a second fault. The runner extends it until it has enough operations, so a busy machine makes it longer but not
+inconclusive.
 """
 
 import re
-import sys
+import unittest
 
 import chaos
 
 
-def main():
-    chaos.skip_unless_possible()
-    store = chaos.fresh_store("partition")
-    scenario = ("--workload", "orders", "--nemesis", "partition-leader", "--seed", "1", "--time", "15s")
-    status, output = chaos.run(store, *scenario, "--nodes", "3", "--clients", "10", "--rate", "200", timeout=80)
-    print(output)
-    if status != 0:
-        return status
-    history = (store / "latest" / "history.edn").read_text()
-    if not re.search(r":f :stop-partition-leader.* :packets [1-9]", history):
-        sys.exit("no partition dropped a packet")
-    return 0
+class PartitionTest(unittest.TestCase):
+    def test_the_default_run_isolates_the_leader_of_forwarded_clients(self):
+        store = chaos.fresh_store("partition")
+        status, output = chaos.run(store, "--seed", "1", "--time", "10s", "--rate", "300", timeout=80)
+        print(output, flush=True)
+        self.assertEqual(status, 0)
+        self.assertRegex(output, r"\n +[0-9.]+ s  partition-leader +the leader is cut off(?s:.*)\nanalysing")
+        chaos.assert_default_coverage(self, output)
+        history = (store / "latest" / "history.edn").read_text()
+        self.assertTrue(re.search(r":f :stop-partition-leader.* :packets [1-9]", history), "no packet was dropped")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    chaos.skip_unless_possible()
+    unittest.main()

@@ -27,16 +27,23 @@ int create_limited_thread(pthread_t *thread, const pthread_attr_t *attributes, v
 }
 
 /* Ends each client before it connects, so that the test needs no cluster. */
-static bool refuse_to_enter(void *context, uint32_t client_number, struct error *error)
+static bool refuse_to_enter(void *context, uint32_t host, struct error *error)
 {
     (void)context;
-    (void)client_number;
+    (void)host;
     return error_set(error, "no host");
+}
+
+static struct load_role role_of(void *context, uint32_t client_number)
+{
+    (void)context;
+    return (struct load_role){.host = client_number};
 }
 
 static void test_the_error_names_the_client_without_a_thread(void **state)
 {
     const struct load_options options = {.workload = workload_find("single"),
+                                         .role = role_of,
                                          .enter = refuse_to_enter,
                                          .client_count = 4,
                                          .timeout_ms = 1000};

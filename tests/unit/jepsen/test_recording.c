@@ -34,6 +34,7 @@ struct fixture {
     char path[80];
     struct recorder *recorder;
     atomic_uint processes;
+    struct handles *handles;
     uint32_t timeout_ms;
     struct client *client;
     struct history *history; /* once it is read */
@@ -45,9 +46,10 @@ static struct client *open_client(struct fixture *fixture, bool resends)
     struct client_options options = {
         .recorder = fixture->recorder,
         .processes = &fixture->processes,
-        .endpoints = fake_cluster_address(fixture->nodes, 0),
-        .timeout_ms = fixture->timeout_ms,
-        .resends = resends,
+        .handles = fixture->handles,
+        .handle = {.endpoints = fake_cluster_address(fixture->nodes, 0),
+                   .timeout_ms = fixture->timeout_ms,
+                   .resends = resends},
         .seed = 7,
     };
     struct client *client = client_open(&options, &error);
@@ -68,6 +70,7 @@ static int setup_with_timeout(void **state, uint32_t timeout_ms)
     assert_non_null(fixture->recorder);
     fixture->nodes = fake_cluster_open();
     fixture->timeout_ms = timeout_ms;
+    fixture->handles = handles_open();
     fixture->client = open_client(fixture, false);
     *state = fixture;
     return 0;
@@ -107,6 +110,7 @@ static int teardown(void **state)
         struct error error;
         recorder_close(fixture->recorder, &error);
     }
+    handles_close(fixture->handles);
     history_free(fixture->history);
     fake_cluster_close(fixture->nodes);
     unlink(fixture->path);
@@ -251,6 +255,36 @@ static void request_ids_are_recorded(void **state)
     assert_true(operations[4].set_lines);
     assert_int_not_equal(operations[4].request, NAME_NONE);
     free(made);
+}
+
+static void a_client_with_resends_leaves_missing_ids_to_the_library(void **state)
+{
+    struct fixture *fixture = *state;
+    hf_command part = {.kind = HF_DEDUCT, .order_id = "o", .lines = LINES, .line_count = 1};
+    const hf_result *answer = NULL;
+    client_close(fixture->client);
+    fixture->client = open_client(fixture, true);
+    assert_int_equal(client_command(fixture->client, &part, &answer), CLIENT_OK);
+    char *sent = strdup(answer->request_id);
+    part.request_id = "mine";
+    assert_int_equal(client_command(fixture->client, &part, &answer), CLIENT_OK);
+    assert_string_equal(answer->request_id, "mine");
+    const struct operation *operations = read_back(fixture, 2);
+    expect_text(fixture, operations[0].request, "r7-1");
+    assert_string_not_equal(sent, "r7-1");
+    expect_text(fixture, operations[1].request, "mine");
+    free(sent);
+}
+
+static void reopening_a_client_leaves_its_handle_to_the_others(void **state)
+{
+    struct fixture *fixture = *state;
+    struct error error;
+    struct client *other = open_client(fixture, false);
+    assert_true(client_reopen(other, &error));
+    assert_int_equal(reserve(fixture), CLIENT_OK);
+    client_close(other);
+    assert_int_equal(reserve(fixture), CLIENT_OK);
 }
 
 /* Each command is an operation of a process of its own. */
@@ -450,10 +484,15 @@ static void a_consumer_goes_on_from_what_it_has_kept(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(a_verdict_is_an_answer),       TEST(request_ids_are_recorded),
-        TEST(a_digest_is_one_nodes),        TEST(a_client_that_comes_back_goes_on),
-        TEST(a_batch_is_told_part_by_part), TEST(what_a_command_names_beside_its_order),
+        TEST(a_verdict_is_an_answer),
+        TEST(request_ids_are_recorded),
+        TEST(a_digest_is_one_nodes),
+        TEST(a_client_that_comes_back_goes_on),
+        TEST(a_batch_is_told_part_by_part),
+        TEST(what_a_command_names_beside_its_order),
         TEST(what_a_command_is_about),
+        TEST(a_client_with_resends_leaves_missing_ids_to_the_library),
+        TEST(reopening_a_client_leaves_its_handle_to_the_others),
     };
     const struct CMUnitTest timing_tests[] = {
         TIMING_TEST(a_doubt_is_an_info_and_the_process_is_gone),

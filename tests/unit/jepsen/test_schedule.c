@@ -21,7 +21,7 @@ static void make(struct schedule *schedule, uint32_t count, uint64_t seed, int64
     for (uint32_t i = 0; i < count; i++) {
         among[i] = &some[i];
     }
-    const struct schedule_choice choice = {among, count, NULL, 0};
+    const struct schedule_choice choice = {.among = among, .count = count};
     schedule_make(schedule, &choice, seed, time_ms);
 }
 
@@ -144,7 +144,7 @@ static void test_runs_share_a_bag(void **state)
     for (uint64_t seed = 0; seed < 50; seed++) {
         uint32_t turns[SOME] = {0};
         const struct nemesis *first[SOME];
-        struct schedule_choice choice = {all, SOME, first, 0};
+        struct schedule_choice choice = {all, SOME, first, 0, false};
         for (uint64_t run = 0; run < RUNS; run++) {
             struct schedule schedule;
             uint32_t least;
@@ -176,7 +176,8 @@ static void test_some_come_first(void **state)
     }
     for (uint64_t seed = 0; seed < 50; seed++) {
         struct schedule schedule;
-        schedule_make(&schedule, &(struct schedule_choice){all, SOME, first, 3}, seed, 120000);
+        schedule_make(&schedule, &(struct schedule_choice){all, SOME, first, 3, false}, seed,
+                      120000);
         uint32_t started = 0;
         for (uint32_t i = 0; i < schedule.count && started < 2; i++) {
             const struct nemesis *nemesis = schedule.acts[i].nemesis;

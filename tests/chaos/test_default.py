@@ -1,0 +1,25 @@
+"""The run without options, from a fresh seed. It must be valid, and exercise what the manual promises."""
+
+import re
+import unittest
+
+import chaos
+
+
+class DefaultTest(unittest.TestCase):
+    def test_the_default_run(self):
+        store = chaos.fresh_store("default")
+        status, output = chaos.run(store, timeout=340)
+        print(output, flush=True)
+        self.assertEqual(status, 0)
+        chaos.assert_default_coverage(self, output)
+        faults = re.findall(r"(?m)^ +[0-9.]+ s  (\S+)", output)
+        self.assertEqual(
+            faults[:5], ["partition-leader", "kill-leader", "pause-leader", "power-cut-all", "member-replace"]
+        )
+        self.assertIn(f"\nfaults       {len(faults)}: ", output)
+
+
+if __name__ == "__main__":
+    chaos.skip_unless_possible()
+    unittest.main()

@@ -1,0 +1,44 @@
+"""Two faults leave a bug time to show: a power cut meets pending syncs, and a removed node keeps running."""
+
+import contextlib
+import pathlib
+import time
+import unittest
+
+import chaos
+
+SCENARIO = ("--seed", "1", "--time", "10s", "--nodes", "3", "--clients", "12", "--rate", "200")
+
+
+def count_stalled_nodes(run: pathlib.Path) -> int:
+    count = 0
+    for rules in run.glob("n*.faults"):
+        with contextlib.suppress(FileNotFoundError):  # the run removes these files when it ends
+            count += rules.read_text().startswith("sync ")
+    return count
+
+
+class NemesesTest(unittest.TestCase):
+    def test_the_followers_stall_before_a_power_cut(self):
+        store = chaos.fresh_store("power-cut")
+        process = chaos.start(store, *SCENARIO, "--nemesis", "power-cut-all")
+        self.addCleanup(process.kill)
+        most_stalled = 0
+        while process.poll() is None:
+            most_stalled = max(most_stalled, count_stalled_nodes(store / "latest"))
+            time.sleep(0.02)
+        output, _ = process.communicate()
+        self.assertEqual(process.returncode, 0, output)
+        self.assertEqual(most_stalled, 2, output)
+
+    def test_a_removed_node_runs_long_enough_to_notice(self):
+        store = chaos.fresh_store("removal")
+        status, output = chaos.run(store, *SCENARIO, "--nemesis", "member-replace", timeout=80)
+        self.assertEqual(status, 0, output)
+        logs = "".join(log.read_text() for log in (store / "latest").glob("n*.log"))
+        self.assertIn('"event":"removed"', logs)
+
+
+if __name__ == "__main__":
+    chaos.skip_unless_possible()
+    unittest.main()
