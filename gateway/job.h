@@ -35,6 +35,9 @@ struct service_method {
     /* It uses shop_read_available. For a caller with only the role `availability`, it is then a
      * blocking handler. */
     bool checks_availability;
+    /* A number that overwrites a stored value. JSON may omit it, because many encoders omit zeros.
+     * But null means that the caller has no value, so it is refused. May be NULL. */
+    const char *not_null;
 };
 
 struct service {

@@ -50,7 +50,8 @@ struct rpc_method *methods_make(rpc_handler handler, struct job_method **job_met
                                                       .handler = handler,
                                                       .input = method->input,
                                                       .output = descriptor->methods[k].output,
-                                                      .reads = method->method->reads};
+                                                      .reads = method->method->reads,
+                                                      .not_null = method->method->not_null};
         }
     }
     return methods;

@@ -67,7 +67,7 @@ static void reback(struct job *job, const void *input)
 }
 
 static const struct service_method methods[] = {
-    {.name = "SetInv", .handler = set_inv},
+    {.name = "SetInv", .handler = set_inv, .not_null = "num"},
     {.name = "InvDetail", .handler = inv_detail, .reads = true, .may_be_stale = true},
     {.name = "Sell", .handler = sell},
     {.name = "Reback", .handler = reback},

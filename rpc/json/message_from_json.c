@@ -34,19 +34,19 @@ static bool read_text(struct decoder decoder, const ProtobufCMessageDescriptor *
 }
 
 bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
-                               const struct json_requirement *needs, struct bytes json,
+                               const struct json_rules *rules, struct bytes json,
                                struct buffer *out, struct error *error)
 {
-    return read_text((struct decoder){.out = out, .error = error, .needs = needs}, type, json);
+    return read_text((struct decoder){.out = out, .error = error, .rules = rules}, type, json);
 }
 
 /* "Common JSON" is the lenient dialect of services that do not use protobuf (message_json.h). */
 bool message_from_common_json(const ProtobufCMessageDescriptor *type,
-                              const struct json_requirement *needs, struct bytes json,
-                              struct buffer *out, struct error *error)
+                              const struct json_rules *rules, struct bytes json, struct buffer *out,
+                              struct error *error)
 {
     const struct decoder decoder = {
-        .out = out, .error = error, .needs = needs, .is_common_json = true};
+        .out = out, .error = error, .rules = rules, .is_common_json = true};
     return read_text(decoder, type, json.len > 0 ? json : BYTES_LITERAL("{}"));
 }
 

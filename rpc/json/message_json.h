@@ -48,11 +48,21 @@ struct json_requirement {
     const char *field;
 };
 
-/* Like message_from_json, but also enforces `needs` at every level of nesting. The array ends with
- * an entry whose type is NULL. Do not use this for generated clients, which cannot distinguish an
- * absent field from 0 or an empty list. */
+/* The extra checks of a request. */
+struct json_rules {
+    /* Enforced at every level of nesting. The array ends with an entry whose type is NULL. May be
+     * NULL. */
+    const struct json_requirement *needs;
+    /* The sender may be a generated client, which cannot distinguish an absent field from 0 or an
+     * empty list. It never writes null for a number, so `needs` then refuses only that. */
+    bool allows_defaults;
+    /* A top-level field that may be omitted, but must not be null. May be NULL. */
+    const char *not_null;
+};
+
+/* Like message_from_json, but also enforces `rules`, which may be NULL. */
 bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
-                               const struct json_requirement *needs, struct bytes json,
+                               const struct json_rules *rules, struct bytes json,
                                struct buffer *out, struct error *error);
 
 /* Like message_from_json, but reads a percent-encoded query string such as
@@ -76,8 +86,8 @@ bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes messag
  */
 
 bool message_from_common_json(const ProtobufCMessageDescriptor *type,
-                              const struct json_requirement *needs, struct bytes json,
-                              struct buffer *out, struct error *error);
+                              const struct json_rules *rules, struct bytes json, struct buffer *out,
+                              struct error *error);
 /* Like message_from_query, but ignores unknown keys and parameters with an empty value. */
 bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                                struct buffer *out, struct error *error);

@@ -2,8 +2,8 @@
  * read_message.c - converts a JSON object to protobuf. Members are encoded in input order, and then
  * sorted by field number if necessary. Every error includes the path of the offending value.
  *
- * decoder->input->expected is NULL unless the JSON parser has found a syntax error. decoder->needs
- * lists the fields that the caller requires (struct json_requirement).
+ * decoder->input->expected is NULL unless the JSON parser has found a syntax error. decoder->rules
+ * has the extra checks that the caller requires (struct json_rules).
  */
 #include "read_message.h"
 
@@ -192,7 +192,7 @@ static const struct supplied *find_oneof_conflict(const ProtobufCMessageDescript
 static bool is_required(const struct decoder *enclosing, const ProtobufCMessageDescriptor *type,
                         const ProtobufCFieldDescriptor *field)
 {
-    for (const struct json_requirement *requirement = enclosing->needs;
+    for (const struct json_requirement *requirement = enclosing->rules->needs;
          requirement != NULL && requirement->type != NULL; requirement++) {
         bool applies_to_message = requirement->list == NULL
                                       ? requirement->type == type
@@ -205,8 +205,8 @@ static bool is_required(const struct decoder *enclosing, const ProtobufCMessageD
     return false;
 }
 
-static bool refuse_missing(const struct decoder *decoder, const struct json_path *location,
-                           const ProtobufCFieldDescriptor *field)
+static bool refuse_field(const struct decoder *decoder, const struct json_path *location,
+                         const ProtobufCFieldDescriptor *field, const char *problem)
 {
     struct buffer name = {0};
     if (decoder->is_common_json) {
@@ -215,36 +215,44 @@ static bool refuse_missing(const struct decoder *decoder, const struct json_path
         field_name_append(&name, field->name);
     }
     const struct json_path member = {.up = location, .key = buffer_bytes(&name)};
-    json_path_error(
-        &member, decoder->error,
-        field->label == PROTOBUF_C_LABEL_REPEATED
-            ? "must not be empty; omit it to select all, or skip the request to select none"
-            : "this field is required; set it even if its value is 0");
+    json_path_error(&member, decoder->error, "%s", problem);
     buffer_free(&name);
     return false;
 }
 
-/* Returns whether the field would be rejected if it were required. A singular field is rejected if
- * it is absent. A list is rejected if it is present but empty. */
-static bool is_missing_or_empty(const ProtobufCFieldDescriptor *field,
-                                const struct supplied *supplied)
+/* Returns how the field breaks the decoder's rules, or NULL if it does not. */
+static const char *problem_of(const struct decoder *decoder, const ProtobufCMessageDescriptor *type,
+                              const ProtobufCFieldDescriptor *field,
+                              const struct supplied *supplied)
 {
-    return field->label == PROTOBUF_C_LABEL_REPEATED
-               ? supplied->is_set && supplied->begin == supplied->end
-               : !supplied->is_set;
+    const struct json_rules *rules = decoder->rules;
+    if (field->label == PROTOBUF_C_LABEL_REPEATED) {
+        bool is_empty = supplied->is_set && supplied->begin == supplied->end;
+        return is_empty && !rules->allows_defaults && is_required(decoder, type, field)
+                   ? "must not be empty; omit it to select all, or skip the request to select none"
+                   : NULL;
+    }
+    if (supplied->is_set) {
+        return NULL;
+    }
+    bool is_null = supplied->key.data != NULL;
+    if ((is_null || !rules->allows_defaults) && is_required(decoder, type, field)) {
+        return "this field is required; set it even if its value is 0";
+    }
+    return is_null && decoder->depth == 0 && rules->not_null != NULL &&
+                   strcmp(rules->not_null, field->name) == 0
+               ? "must not be null, which would be read as 0; send a number"
+               : NULL;
 }
 
 static bool check_requirements(const struct decoder *decoder,
                                const ProtobufCMessageDescriptor *type,
                                const struct json_path *location, const struct supplied *supplied)
 {
-    if (decoder->needs == NULL) {
-        return true;
-    }
-    for (unsigned i = 0; i < type->n_fields; i++) {
-        const ProtobufCFieldDescriptor *field = &type->fields[i];
-        if (is_missing_or_empty(field, &supplied[i]) && is_required(decoder, type, field)) {
-            return refuse_missing(decoder, location, field);
+    for (unsigned i = 0; decoder->rules != NULL && i < type->n_fields; i++) {
+        const char *problem = problem_of(decoder, type, &type->fields[i], &supplied[i]);
+        if (problem != NULL) {
+            return refuse_field(decoder, location, &type->fields[i], problem);
         }
     }
     return true;

@@ -10,7 +10,7 @@ struct decoder {
     struct json_input *input;
     struct buffer *out;
     struct error *error;
-    const struct json_requirement *needs; /* required fields (message_json.h); may be NULL */
+    const struct json_rules *rules; /* extra checks (message_json.h); may be NULL */
     /* The message type and the field that are being read. Both are NULL at the top level. */
     const ProtobufCMessageDescriptor *type;
     const ProtobufCFieldDescriptor *field;

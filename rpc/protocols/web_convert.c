@@ -25,8 +25,7 @@
  * thread. */
 struct conversion {
     const ProtobufCMessageDescriptor *type;
-    /* The fields that a request must have. NULL for the Connect protocol. */
-    const struct json_requirement *needs;
+    struct json_rules rules; /* for a request */
     bool to_json;
     /* True for the JSON dialect of the REST routes (message_json.h). */
     bool is_common_json;
@@ -47,15 +46,12 @@ static void convert(struct conversion *conversion)
         }
     } else if (conversion->is_common_json) {
         conversion->ok =
-            message_from_common_json(conversion->type, conversion->needs, conversion->from,
+            message_from_common_json(conversion->type, &conversion->rules, conversion->from,
                                      &conversion->to, &conversion->error);
-    } else if (conversion->needs != NULL) {
-        conversion->ok =
-            message_from_json_checked(conversion->type, conversion->needs, conversion->from,
-                                      &conversion->to, &conversion->error);
     } else {
-        conversion->ok = message_from_json(conversion->type, conversion->from, &conversion->to,
-                                           &conversion->error);
+        conversion->ok =
+            message_from_json_checked(conversion->type, &conversion->rules, conversion->from,
+                                      &conversion->to, &conversion->error);
     }
 }
 
@@ -65,7 +61,9 @@ static struct conversion conversion_of(const struct rpc_call *call, bool is_repl
     bool is_plain = !call->form->is_connect;
     return (struct conversion){
         .type = is_reply ? method->output : method->input,
-        .needs = is_plain ? call->registry->needs : NULL,
+        .rules = {.needs = call->registry->needs,
+                  .allows_defaults = !is_plain,
+                  .not_null = method->not_null},
         .to_json = is_reply,
         .is_common_json = call->form->is_common_json,
         .ends_line = is_plain,

@@ -49,6 +49,36 @@ class JsonCalls(paths.TestCase):
         self.assertFailed(self.post("InventoryService/SetStock", product_id=product), 400, "invalid_argument", "count: this field is required")
         self.assertEqual(self.stock_of(product), (2, 0))
 
+    def test_a_stock_is_not_emptied_by_null(self):
+        for service in ("/Inventory", "/inventory.InventoryService"):
+            for headers in ({}, {"Connect_Protocol_Version": "1"}):
+                with self.subTest(service=service, headers=headers):
+                    product = self.new_stock(10)
+                    null = {"goodsId": product, "num": None}
+                    answer = self.call("POST", f"{service}/SetInv", null, **headers)
+                    self.assertFailed(answer, 400, "invalid_argument", "num: must not be null")
+                    # A read takes the same message, and does not use num.
+                    self.assertDone(self.call("POST", f"{service}/InvDetail", null, **headers), num=10)
+                    self.assertDone(self.call("POST", f"{service}/SetInv", {"goodsId": product}, **headers))
+                    self.assertEqual(self.stock_of(product), (0, 0))
+
+    def test_connect_may_omit_a_quantity_but_not_send_null(self):
+        for method, field in (("SetInventory", "stock"), ("SetStock", "count")):
+            product = self.new_stock(10)
+            path = f"/inventory.InventoryService/{method}"
+            answer = self.call("POST", path, {"product_id": product, field: None}, Connect_Protocol_Version="1")
+            self.assertFailed(answer, 400, "invalid_argument", field)
+            self.assertEqual(self.stock_of(product), (10, 0))
+            self.assertDone(self.call("POST", path, {"product_id": product}, Connect_Protocol_Version="1"))
+            self.assertEqual(self.stock_of(product), (0, 0))
+
+    def test_a_warehouse_is_not_disabled_by_null(self):
+        status, created = self.post("InventoryService/CreateWarehouse", name="North", status=None)
+        self.assertEqual((status, created["status"]), (200, 1))
+        answer = self.post("InventoryService/UpdateWarehouse", id=created["id"], name="North", status=None)
+        self.assertFailed(answer, 400, "invalid_argument", "status: must not be null")
+        self.assertDone(self.post("InventoryService/UpdateWarehouse", id=created["id"], name="N", phone=None, status=1))
+
 
 if __name__ == "__main__":
     harness.main()

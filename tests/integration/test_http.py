@@ -198,6 +198,14 @@ class Shop(HttpCase):
             self.assertEqual((answer.status, answer.json["code"]), (400, "invalid_argument"), answer)
         self.assertEqual(self.leader.ask("GET", f"/holdfast.v1.Ledger/GetStock?sku={self.sku}").json["stock"]["onHand"], 7)
 
+    def test_connect_may_omit_a_number_but_not_send_null(self):
+        connect = {**JSON, "Connect-Protocol-Version": "1"}
+        for number, (fields, status, on_hand) in enumerate((({"onHand": 7}, 200, 7), ({"onHand": None}, 400, 7), ({}, 200, 0))):
+            request = {"sku": self.sku, "requestId": f"{number}-{self.sku}", **fields}
+            self.assertEqual(self.leader.ledger("SetStock", request, connect).status, status)
+            stock = self.leader.ask("GET", f"/holdfast.v1.Ledger/GetStock?sku={self.sku}").json["stock"]
+            self.assertEqual(stock["onHand"], on_hand)
+
     def test_curl(self):
         curl = shutil.which("curl")
         if curl is None:

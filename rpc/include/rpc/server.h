@@ -56,7 +56,8 @@ struct rpc_method {
      * the Connect protocol. If NULL, the status is 200.
      */
     int (*http_status)(struct bytes reply);
-    void *context; /* passed to the handler; NULL selects the server's context */
+    const char *not_null; /* a field that JSON may omit, but must not set to null; may be NULL */
+    void *context;        /* passed to the handler; NULL selects the server's context */
 };
 
 /* An additional REST-style path to a method, for clients of an existing HTTP API. Routes use
@@ -167,7 +168,7 @@ struct rpc_server_config {
     size_t page_count;
     /*
      * Required fields, which a request in plain or common JSON must not omit or leave empty
-     * (json/message_json.h). May be NULL.
+     * (json/message_json.h). With Connect, the numbers must only not be null. May be NULL.
      */
     const struct json_requirement *needs;
     /* host_names is a comma-separated list of names that HTTP clients may use for this server, in

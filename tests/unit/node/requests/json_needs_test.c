@@ -14,8 +14,8 @@ static void assert_needed(const ProtobufCMessageDescriptor *type, const char *js
 {
     struct buffer message = {0};
     struct error error = {.text = "no error"};
-    assert_false(
-        message_from_json_checked(type, json_needs, bytes_of_string(json), &message, &error));
+    assert_false(message_from_json_checked(type, &(struct json_rules){.needs = json_needs},
+                                           bytes_of_string(json), &message, &error));
     assert_string_equal(error.text, expected);
     buffer_free(&message);
 }
@@ -58,9 +58,9 @@ static void an_empty_list_is_not_all(void **state)
         struct buffer message = {0};
         struct error error = {.text = "no error"};
         assert_needed(types[i], "{\"lines\": []}", refused);
-        assert_true(
-            message_from_json_checked(types[i], json_needs, BYTES_LITERAL("{}"), &message, &error));
-        assert_true(message_from_json_checked(types[i], json_needs,
+        assert_true(message_from_json_checked(types[i], &(struct json_rules){.needs = json_needs},
+                                              BYTES_LITERAL("{}"), &message, &error));
+        assert_true(message_from_json_checked(types[i], &(struct json_rules){.needs = json_needs},
                                               BYTES_LITERAL("{\"lines\": [{\"sku\": \"A\"}]}"),
                                               &message, &error));
         buffer_free(&message);

@@ -38,7 +38,8 @@ static inline void assert_not_read(const ProtobufCMessageDescriptor *type,
     struct buffer wire = {0};
     struct error error = {.text = "no error"};
     buffer_append(&wire, "before", 6);
-    bool good = message_from_json_checked(type, needs, json, &wire, &error);
+    bool good =
+        message_from_json_checked(type, &(struct json_rules){.needs = needs}, json, &wire, &error);
     assert_string_equal(error.text, expected);
     assert_false(good);
     assert_int_equal(error.kind, ERROR_ARGUMENT);

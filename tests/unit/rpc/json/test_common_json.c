@@ -100,13 +100,14 @@ static void needs_are_held_against_it(void **state)
     static const struct json_requirement needs[] = {{LINE, NULL, "quantity"}, {0}};
     struct buffer wire = {0};
     struct error error;
-    assert_false(
-        message_from_common_json(LINE, needs, BYTES_LITERAL("{\"stock\": 5}"), &wire, &error));
+    assert_false(message_from_common_json(LINE, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL("{\"stock\": 5}"), &wire, &error));
     assert_string_equal(error.text,
                         "quantity: this field is required; set it even if its value is 0");
-    assert_false(message_from_common_json(LINE, needs, BYTES_LITERAL(""), &wire, &error));
-    assert_true(
-        message_from_common_json(LINE, needs, BYTES_LITERAL("{\"quantity\": 0}"), &wire, &error));
+    assert_false(message_from_common_json(LINE, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL(""), &wire, &error));
+    assert_true(message_from_common_json(LINE, &(struct json_rules){.needs = needs},
+                                         BYTES_LITERAL("{\"quantity\": 0}"), &wire, &error));
     buffer_free(&wire);
 }
 

@@ -343,11 +343,12 @@ static void needed_numbers(void **state)
         BYTES_LITERAL("{\"commands\": [{\"submitCount\": {\"lines\": [{\"sku\": \"A\"}]}}]}"),
         "commands[0].submitCount.lines[0].quantity: this field is required; set it even if its "
         "value is 0");
-    assert_true(message_from_json_checked(SET_STOCK, needs, BYTES_LITERAL("{\"onHand\": 0}"), &wire,
-                                          &error));
+    assert_true(message_from_json_checked(SET_STOCK, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL("{\"onHand\": 0}"), &wire, &error));
     /* Lines of others need none. */
-    assert_true(message_from_json_checked(
-        RESERVE, needs, BYTES_LITERAL("{\"lines\": [{\"sku\": \"A\"}]}"), &wire, &error));
+    assert_true(message_from_json_checked(RESERVE, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL("{\"lines\": [{\"sku\": \"A\"}]}"), &wire,
+                                          &error));
     assert_true(message_from_json(SET_STOCK, BYTES_LITERAL("{}"), &wire, &error));
     buffer_free(&wire);
 }
@@ -361,11 +362,12 @@ static void lists_that_must_not_be_empty(void **state)
     assert_not_read(
         RESERVE, needs, BYTES_LITERAL("{\"lines\": []}"),
         "lines: must not be empty; omit it to select all, or skip the request to select none");
-    assert_true(message_from_json_checked(RESERVE, needs, BYTES_LITERAL("{}"), &wire, &error));
-    assert_true(message_from_json_checked(RESERVE, needs, BYTES_LITERAL("{\"lines\": null}"), &wire,
-                                          &error));
-    assert_true(message_from_json_checked(RESERVE, needs, BYTES_LITERAL("{\"lines\": [{}]}"), &wire,
-                                          &error));
+    assert_true(message_from_json_checked(RESERVE, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL("{}"), &wire, &error));
+    assert_true(message_from_json_checked(RESERVE, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL("{\"lines\": null}"), &wire, &error));
+    assert_true(message_from_json_checked(RESERVE, &(struct json_rules){.needs = needs},
+                                          BYTES_LITERAL("{\"lines\": [{}]}"), &wire, &error));
     assert_true(message_from_json(RESERVE, BYTES_LITERAL("{\"lines\": []}"), &wire, &error));
     buffer_free(&wire);
 }
