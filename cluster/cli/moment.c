@@ -190,10 +190,13 @@ bool moment_parse(const char *text, enum moment_kind kind, int64_t now_ms, int64
     *time_ms = now_ms;
     if (cell_time_readings(timestamp, &readings, &why)) {
         if (!cell_time(timestamp, time_ms, error)) {
-            return false; /* the clocks change, so this local time is ambiguous or skipped */
+            return false; /* the clocks change, or the time zone is unknown */
         }
-    } else if (strcmp(text, "now") != 0 && !parse_day(text, kind, now_ms, time_ms) &&
-               !parse_relative_time(text, kind, now_ms, time_ms)) {
+    } else if (parse_day(text, kind, now_ms, time_ms)) {
+        if (!local_time_check_zone(error)) {
+            return false;
+        }
+    } else if (strcmp(text, "now") != 0 && !parse_relative_time(text, kind, now_ms, time_ms)) {
         return error_set(error, "is not a valid time; use a value %s", examples_of(kind));
     }
     if (*time_ms <= 0) {

@@ -8,11 +8,9 @@
 #include "cell_time.h"
 
 #include <ctype.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
-#include <sys/stat.h>
 #include <time.h>
 
 #include "base/amount.h"
@@ -20,8 +18,6 @@
 
 /* The size of a buffer that fits every accepted format. */
 #define TEXT_BYTES 64
-
-#define DAY_SECONDS ((time_t)24 * 3600)
 
 static bool refuse(struct error *error)
 {
@@ -114,36 +110,6 @@ static bool to_seconds(const struct tm *given, time_t *seconds)
                   tm.tm_sec < 60;
     *seconds = timegm(&tm);
     return exists;
-}
-
-static time_t utc_offset_at(time_t instant)
-{
-    struct tm tm;
-    return localtime_r(&instant, &tm) != NULL ? tm.tm_gmtoff : 0;
-}
-
-/* Finds the Unix times at which the local clock shows `wall`. `wall` is the local date and time,
- * converted to seconds as if it were UTC. There can be two results when the clocks change, and
- * mktime would silently choose one of them. */
-static struct time_readings read_local_time(time_t wall)
-{
-    tzset(); /* localtime_r need not notice a change of TZ */
-    /* Try the UTC offsets of the day before and the day after. An offset fits if it is in effect at
-     * the Unix time (wall - offset). Around a clock change, both fit if the time occurs twice, and
-     * neither fits if the time is skipped. */
-    time_t old_offset = utc_offset_at(wall - DAY_SECONDS);
-    time_t new_offset = utc_offset_at(wall + DAY_SECONDS);
-    bool fits_old = utc_offset_at(wall - old_offset) == old_offset;
-    bool fits_new = utc_offset_at(wall - new_offset) == new_offset;
-    int64_t old_ms = (int64_t)(wall - old_offset) * 1000;
-    int64_t new_ms = (int64_t)(wall - new_offset) * 1000;
-    if (fits_old != fits_new) {
-        int64_t only_ms = fits_old ? old_ms : new_ms;
-        return (struct time_readings){.earlier_ms = only_ms, .later_ms = only_ms};
-    }
-    return (struct time_readings){.earlier_ms = old_ms < new_ms ? old_ms : new_ms,
-                                  .later_ms = old_ms < new_ms ? new_ms : old_ms,
-                                  .is_skipped = !fits_old};
 }
 
 static enum date_order date_order;
@@ -269,7 +235,7 @@ static bool parse_calendar(const char *text, struct time_readings *out, bool *is
     }
     int64_t zoned_ms = ((int64_t)seconds - offset_s) * 1000;
     *out = has_zone ? (struct time_readings){.earlier_ms = zoned_ms, .later_ms = zoned_ms}
-                    : read_local_time(seconds);
+                    : local_time_readings(seconds);
     out->earlier_ms += ms;
     out->later_ms += ms;
     return true;
@@ -342,47 +308,23 @@ bool cell_time_readings(struct bytes cell, struct time_readings *out, struct err
                                          "first, such as 2026-11-20 07:35");
 }
 
-/* Formats the UTC offset at an instant, such as "+02:00". */
-static const char *format_offset(int64_t time_ms, char out[TEXT_BYTES])
-{
-    int minutes = (int)(utc_offset_at((time_t)(time_ms / 1000)) / 60);
-    snprintf(out, TEXT_BYTES, "%c%02d:%02d", minutes < 0 ? '-' : '+', abs(minutes) / 60,
-             abs(minutes) % 60);
-    return out;
-}
-
 bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error)
 {
     struct time_readings readings = {0};
     char text[TEXT_BYTES];
-    char before[TEXT_BYTES];
-    char after[TEXT_BYTES];
     if (!cell_time_readings(cell, &readings, error)) {
         return false;
     }
     *time_ms = readings.earlier_ms;
-    if (readings.earlier_ms == readings.later_ms) {
-        return true;
-    }
     copy_to_string(cell, text);
-    return error_set(error,
-                     "%s, because the clocks change; write \"%s %s\" for the time before the "
-                     "change, or \"%s %s\" for the time after it",
-                     readings.is_skipped ? "does not exist in this time zone"
-                                         : "is ambiguous: it occurs twice in this time zone",
-                     text, format_offset(readings.earlier_ms, before), text,
-                     format_offset(readings.later_ms, after));
+    return local_time_check(&readings, text, error);
 }
 
-/* Returns true if the time zone database has this name. The check is needed because libc silently
- * treats an unknown name as UTC. */
+/* Paths are refused, because the zone may come from a request to a node. */
 static bool is_zone_name(const char *zone)
 {
-    char path[PATH_MAX];
-    struct stat status;
-    int len = snprintf(path, sizeof path, "/usr/share/zoneinfo/%s", zone);
     return isalpha((unsigned char)zone[0]) && strstr(zone, "..") == NULL &&
-           len < (int)sizeof path && stat(path, &status) == 0 && S_ISREG(status.st_mode);
+           local_time_is_zone(zone);
 }
 
 bool cell_time_set_zone(const char *zone, struct error *error)

@@ -4,6 +4,7 @@
 
 #include "base/bytes.h"
 #include "base/error.h"
+#include "base/local_time.h"
 
 /*
  * Parses a timestamp such as 2026-11-20 07:35.
@@ -15,20 +16,12 @@
  * - A 10-digit number is Unix time in seconds, and a 13-digit number is Unix time in milliseconds.
  *
  * Rejects a date without a time, and an ambiguous date such as 01/02/2026 unless the date order has
- * been set. Also rejects a local time that occurs twice or never because the clocks change.
+ * been set. Also rejects a local time that occurs twice or never because the clocks change, and
+ * any local time if TZ is not a known zone.
  */
 bool cell_time(struct bytes cell, int64_t *time_ms, struct error *error);
 
-/* The instants that a timestamp can mean. Normally both are the same. They differ for a local
- * time in the hour in which the clocks change. One instant then uses the UTC offset before the
- * change, and the other uses the offset after it. */
-struct time_readings {
-    int64_t earlier_ms;
-    int64_t later_ms;
-    bool is_skipped; /* this local time never occurs, because the clocks jump over it */
-};
-
-/* Like cell_time, but also accepts a local time that occurs twice or never. */
+/* Like cell_time, but accepts every local time; see local_time_check. */
 bool cell_time_readings(struct bytes cell, struct time_readings *out, struct error *error);
 
 /* The process-wide rule for reading an ambiguous date such as 01/02/2026. */
