@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "base/local_time.h"
 #include "option_table.h"
 #include "options.h"
 
@@ -62,11 +63,11 @@ static bool read_offset(const char *zone, time_t *seconds)
     return hours >= 0 && hours < 24 && minutes >= 0 && minutes < 60 && *zone == '\0';
 }
 
-/* Parses an RFC 3339 time whose seconds are optional. A time without a zone is in this machine's
- * local time. */
-static bool read_time(const char *text, int64_t *time_ms)
+/* Parses an RFC 3339 time whose seconds are optional. A space may precede the zone. A time without
+ * a zone is in this machine's local time. */
+static bool read_time(const char *text, struct time_readings *readings)
 {
-    struct tm fields = {.tm_year = read_digits(&text, 4) - 1900, .tm_isdst = -1};
+    struct tm fields = {.tm_year = read_digits(&text, 4) - 1900};
     fields.tm_mon = read_field(&text, "-") - 1;
     fields.tm_mday = read_field(&text, "-");
     fields.tm_hour = read_field(&text, "T ");
@@ -74,15 +75,19 @@ static bool read_time(const char *text, int64_t *time_ms)
     fields.tm_sec = *text == ':' ? read_field(&text, ":") : 0;
     int ms = read_fraction_ms(&text);
     time_t offset = 0;
-    if (*text != '\0' && !read_offset(text, &offset)) {
+    if (*text != '\0' && !read_offset(*text == ' ' ? text + 1 : text, &offset)) {
         return false;
     }
-    /* timegm and mktime normalize fields that are out of range, so a changed field reveals an
+    /* timegm normalizes fields that are out of range, so a changed field reveals an
      * invalid date. This also rejects a malformed field, which was read as -1. */
     struct tm normalized = fields;
-    time_t seconds = *text != '\0' ? timegm(&normalized) - offset : mktime(&normalized);
-    *time_ms = (int64_t)seconds * 1000 + ms;
-    return seconds > 0 && normalized.tm_mon == fields.tm_mon &&
+    time_t seconds = timegm(&normalized) - offset;
+    int64_t zoned_ms = (int64_t)seconds * 1000;
+    *readings = *text != '\0' ? (struct time_readings){.earlier_ms = zoned_ms, .later_ms = zoned_ms}
+                              : local_time_readings(seconds);
+    readings->earlier_ms += ms;
+    readings->later_ms += ms;
+    return readings->earlier_ms > 0 && normalized.tm_mon == fields.tm_mon &&
            normalized.tm_mday == fields.tm_mday && normalized.tm_hour == fields.tm_hour &&
            normalized.tm_min == fields.tm_min && normalized.tm_sec == fields.tm_sec;
 }
@@ -98,10 +103,20 @@ static bool parse_until(struct node_options *options, const struct raw_options *
     if (text[digits] == '\0' && digits <= MAX_INDEX_DIGITS) {
         options->until_index = strtoull(text, NULL, 10);
     }
-    return options->until_index != 0 || read_time(text, &options->until_ms) ||
-           error_set(error,
-                     "%s: '%s' is neither a log index nor a time such as 2026-11-20T07:35:00Z",
-                     raw_options->where[OPTION_UNTIL], text);
+    if (options->until_index != 0) {
+        return true;
+    }
+    const char *where = raw_options->where[OPTION_UNTIL];
+    struct time_readings readings;
+    struct error why;
+    if (!read_time(text, &readings)) {
+        return error_set(error,
+                         "%s: '%s' is neither a log index nor a time such as 2026-11-20T07:35:00Z",
+                         where, text);
+    }
+    options->until_ms = readings.earlier_ms;
+    return local_time_check(&readings, text, &why) ||
+           error_set(error, "%s: '%s' %s", where, text, why.text);
 }
 
 bool options_parse_restore_point(struct node_options *options,

@@ -307,6 +307,37 @@ static void test_values_mean_the_same_everywhere(void **state)
     REFUSED("--data: unexpected 'x' after the closing quote", "--data", "'/d' x");
 }
 
+#define RESTORE "--restore", "/a", "--data", "/d", "--id", "1", "--peer-address", "h:1", "--until"
+
+static int64_t until_s(const char *text)
+{
+    struct node_options options;
+    struct error error;
+    assert_int_equal(RUN(&options, &error, RESTORE, text), OPTIONS_RUN);
+    int64_t seconds = options.until_ms / 1000;
+    options_free(&options);
+    return seconds;
+}
+
+static void test_a_restore_time_is_never_guessed(void **state)
+{
+    (void)state;
+    const int64_t midnight_s = 1761436800; /* 2025-10-26T00:00Z */
+    setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1);
+    REFUSED("occurs twice", RESTORE, "2025-10-26 02:30");
+    REFUSED("write \"2025-10-26 02:30 +02:00\"", RESTORE, "2025-10-26 02:30");
+    REFUSED("does not exist", RESTORE, "2025-03-30 02:30");
+    REFUSED("neither a log index nor a time", RESTORE, "2025-02-30 12:00");
+    assert_int_equal(until_s("2025-10-26 02:30 +02:00"), midnight_s + 1800);
+    assert_int_equal(until_s("2025-10-26T02:30+01:00"), midnight_s + 5400);
+    assert_int_equal(until_s("2025-10-26 01:30"), midnight_s - 1800);
+    assert_int_equal(until_s("2025-10-26 03:30"), midnight_s + 9000);
+    setenv("TZ", "America/NewYork", 1);
+    REFUSED("TZ='America/NewYork' is not a known zone", RESTORE, "2025-10-26 12:00");
+    assert_int_equal(until_s("2025-10-26T00:00Z"), midnight_s);
+    unsetenv("TZ");
+}
+
 static void test_help_and_version_come_first(void **state)
 {
     (void)state;
@@ -328,6 +359,7 @@ int main(void)
         cmocka_unit_test(test_tls),
         cmocka_unit_test(test_snapshots),
         cmocka_unit_test(test_values_mean_the_same_everywhere),
+        cmocka_unit_test(test_a_restore_time_is_never_guessed),
         cmocka_unit_test(test_help_and_version_come_first),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
