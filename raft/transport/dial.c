@@ -248,6 +248,17 @@ static void note_successor(struct peer *peer, const struct hello *theirs)
     }
 }
 
+/* Returns whether the answer came from another node of this cluster than the peer, or from this
+ * process itself. That happens while DNS is out of date after nodes have changed addresses, so the
+ * refusal says nothing about this node. Another process with this node's id does not count, because
+ * it may be a clone. */
+static bool is_misdirected(const struct peer *peer, const struct hello *theirs)
+{
+    const struct hello *self = &peer->transport->self;
+    return theirs->cluster_id == self->cluster_id && theirs->node_id != peer->id &&
+           (theirs->node_id != self->node_id || theirs->session == self->session);
+}
+
 static bool dialled_on_frame(struct connection *connection, struct frame_content *content,
                              struct error *error)
 {
@@ -263,6 +274,12 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     /* A temporary refusal counts as an ordinary connection failure, and is retried. */
     if (content->is_temporary) {
         return error_set(error, "%s", content->refusal);
+    }
+    if (content->refusal[0] != '\0' && is_misdirected(peer, &content->hello)) {
+        return error_set(error,
+                         "node %" PRIu64 " dialed node %" PRIu64 " but reached node %" PRIu64
+                         "; if this persists, check the peer addresses and DNS",
+                         transport->self.node_id, peer->id, content->hello.node_id);
     }
     if (content->refusal[0] != '\0') {
         note_successor(peer, &content->hello);

@@ -87,7 +87,7 @@ static void its_own_id_is_refused(void **state)
     says(a->why, "the same id");
 }
 
-static void crossed_addresses_are_refused(void **state)
+static void crossed_addresses_are_retried(void **state)
 {
     struct fixture *fixture = *state;
     members(fixture, 3);
@@ -98,8 +98,26 @@ static void crossed_addresses_are_refused(void **state)
     config.members = crossed;
     config.member_count = 1;
     struct node *b = node_open_with(fixture, 2, &config);
-    wait_for(fixture, b->refused[3] == 1);
+    wait_for(fixture, statistics_of(&fixture->nodes[1]).connection_rejected >= 3);
     says(b->reason, "node 2 dialed node 3 but reached node 1");
+    assert_int_equal(b->disconnected[3], 1);
+    assert_int_equal(b->refused[3], 0);
+    assert_int_equal(b->connected[3], 0);
+}
+
+static void an_address_that_leads_back_is_retried(void **state)
+{
+    struct fixture *fixture = *state;
+    members(fixture, 2);
+    struct transport_config config = node_config(fixture, 2);
+    struct replica_member crossed[] = {
+        {.id = 1, .role = REPLICA_VOTER, .address = fixture->address[2]}};
+    config.members = crossed;
+    config.member_count = 1;
+    struct node *b = node_open_with(fixture, 2, &config);
+    wait_for(fixture, statistics_of(b).connection_rejected >= 3);
+    says(b->reason, "node 2 dialed node 1 but reached node 2");
+    assert_int_equal(b->refused[1], 0);
 }
 
 /* ---- strangers ---- */
@@ -464,7 +482,8 @@ int main(void)
         together(another_protocol_is_refused),
         together(an_incarnation_that_is_not_admitted_is_refused),
         together(its_own_id_is_refused),
-        together(crossed_addresses_are_refused),
+        together(crossed_addresses_are_retried),
+        together(an_address_that_leads_back_is_retried),
         together(garbage_is_turned_away),
         together(faults_that_take_turns_are_told_once),
         together(messages_before_hello_are_turned_away),
