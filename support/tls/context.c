@@ -251,6 +251,59 @@ static void set_up_client(SSL_CTX *ssl, const struct tls_context *context)
     SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER, verify_certificate);
 }
 
+static int64_t seconds_of(const ASN1_TIME *time)
+{
+    struct tm parts = {0};
+    (void)ASN1_TIME_to_tm(time, &parts); /* an unreadable time counts as long past */
+    return timegm(&parts);
+}
+
+/* Returns the period in which the own certificate and all of its intermediates are valid. */
+static struct tls_validity own_validity(SSL_CTX *ssl)
+{
+    const X509 *own = SSL_CTX_get0_certificate(ssl);
+    struct tls_validity validity = {seconds_of(X509_get0_notBefore(own)),
+                                    seconds_of(X509_get0_notAfter(own))};
+    STACK_OF(X509) *chain = NULL;
+    SSL_CTX_get0_chain_certs(ssl, &chain);
+    for (int i = 0; i < sk_X509_num(chain); i++) {
+        int64_t start_s = seconds_of(X509_get0_notBefore(sk_X509_value(chain, i)));
+        int64_t expiry_s = seconds_of(X509_get0_notAfter(sk_X509_value(chain, i)));
+        validity.start_s = start_s > validity.start_s ? start_s : validity.start_s;
+        validity.expiry_s = expiry_s < validity.expiry_s ? expiry_s : validity.expiry_s;
+    }
+    return validity;
+}
+
+static bool is_valid_at(struct tls_validity validity, int64_t time_s)
+{
+    return validity.start_s <= time_s && time_s < validity.expiry_s;
+}
+
+/* Fails, and sets context->is_postponed, if `renewed` would replace a valid certificate with one
+ * that peers reject because of its dates. */
+static bool check_replacement(SSL_CTX *renewed, struct tls_context *context, struct error *error)
+{
+    if (context->ssl == NULL || context->certificate == NULL) {
+        return true;
+    }
+    int64_t now_s = time(NULL);
+    struct tls_validity validity = own_validity(renewed);
+    if (is_valid_at(validity, now_s) || !is_valid_at(own_validity(context->ssl), now_s)) {
+        return true;
+    }
+    context->is_postponed = true;
+    bool is_early = now_s < validity.start_s;
+    time_t limit = (time_t)(is_early ? validity.start_s : validity.expiry_s);
+    struct tm parts;
+    char text[32];
+    (void)strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&limit, &parts));
+    return error_set(error,
+                     is_early ? "%s: the certificate is not valid until %s, and will be loaded then"
+                              : "%s: the certificate expired at %s; replace the file",
+                     context->certificate, text);
+}
+
 /* Builds an OpenSSL context from the files, or returns NULL. On success, it also replaces
  * context->trust, so the caller must install the result as context->ssl. */
 static SSL_CTX *build_ssl_context(struct tls_context *context, struct error *error)
@@ -273,7 +326,7 @@ static SSL_CTX *build_ssl_context(struct tls_context *context, struct error *err
     } else {
         set_up_client(ssl, context);
     }
-    if (!load_own_certificate(ssl, context, error) ||
+    if (!load_own_certificate(ssl, context, error) || !check_replacement(ssl, context, error) ||
         !load_authorities(ssl, context, &trust, error)) {
         trust_free(&trust);
         SSL_CTX_free(ssl);
@@ -334,14 +387,16 @@ enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t no
      * its key are replaced one after the other, so a single poll could see a mismatched pair. */
     bool is_stable = !context->is_server || stamps_equal(&now, &context->seen);
     context->seen = now;
-    if (!is_stable || stamps_equal(&now, &context->used)) {
+    bool is_new = !stamps_equal(&now, &context->used);
+    if (!is_stable || !(is_new || context->is_postponed)) {
         return TLS_UNCHANGED;
     }
     /* Record these files even if they are invalid, so that a failure is reported only once. */
     context->used = now;
+    context->is_postponed = false;
     SSL_CTX *renewed = found ? build_ssl_context(context, why) : NULL;
     if (renewed == NULL) {
-        return TLS_REFUSED;
+        return !is_new && context->is_postponed ? TLS_UNCHANGED : TLS_REFUSED;
     }
     SSL_CTX_free(context->ssl);
     context->ssl = renewed;
@@ -394,13 +449,6 @@ bool tls_context_trusts(const struct tls_context *client, const struct tls_conte
 bool tls_context_is_dedicated_node(const struct tls_context *context)
 {
     return certificate_is_dedicated(SSL_CTX_get0_certificate(context->ssl));
-}
-
-static int64_t seconds_of(const ASN1_TIME *time)
-{
-    struct tm parts = {0};
-    (void)ASN1_TIME_to_tm(time, &parts); /* an unreadable time counts as long past */
-    return timegm(&parts);
 }
 
 static void keep_earliest_expiry(const X509 *certificate, struct tls_validity *validity)

@@ -42,6 +42,7 @@ struct tls_context {
     bool is_client_cert_optional;
     struct file_stamps used; /* the files as last loaded or rejected */
     struct file_stamps seen; /* the files at the last check */
+    bool is_postponed;       /* the files in `used` wait for their certificate to become valid */
     uint64_t checked_ms;
     uint32_t generation; /* incremented by each reload, to invalidate older session tickets */
 };

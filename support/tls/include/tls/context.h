@@ -61,6 +61,9 @@ enum tls_reload_result {
  * one at a time. A client reloads immediately, because it checks only when it connects, which may
  * be once a day. If the client's certificate and key do not match yet, they are rejected, and a
  * later check loads them.
+ *
+ * A certificate outside its validity period does not replace a valid one. It is refused once, and
+ * is loaded by the first check at which it is valid or the previous one is not.
  */
 enum tls_reload_result tls_context_poll(struct tls_context *context, uint64_t now_ms,
                                         struct error *why);

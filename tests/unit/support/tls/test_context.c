@@ -6,6 +6,7 @@
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdlib.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -87,6 +88,120 @@ static void files_that_change_are_taken_when_they_are_whole(void **state)
     tls_context_free(context);
 }
 
+enum { DAY_S = 86400 };
+
+static time_t clock_offset_s;
+
+/* Replaces libc's function, also for OpenSSL. */
+__attribute__((visibility("default"))) time_t time(time_t *out)
+{
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    if (out != NULL) {
+        *out = now.tv_sec + clock_offset_s;
+    }
+    return now.tv_sec + clock_offset_s;
+}
+
+/* Writes dated.crt, issued on `first_day` for `days`. Day 0 is today. tls_issue backdates it. */
+static void issue_dated(int first_day, int days)
+{
+    clock_offset_s = (time_t)first_day * DAY_S;
+    /* The fixture's CA is valid for only two days. */
+    const struct tls_certificate_spec authority = {
+        .holder = TLS_AUTHORITY, .name = "CA", .days = days};
+    struct error error;
+    tls_pair_free(&files.authority);
+    assert_true(tls_issue(&authority, NULL, &files.authority, &error));
+    tls_fixture_add(&files, "dated", TLS_NODE, days);
+    clock_offset_s = 0;
+}
+
+static struct tls_context *open_dated(void)
+{
+    struct error error;
+    const struct tls_config config = {
+        .is_server = true,
+        .certificate = tls_fixture_path(&files, "dated.crt"),
+        .key = tls_fixture_path(&files, "dated.key"),
+    };
+    struct tls_context *context = tls_context_open(&config, &error);
+    assert_non_null(context);
+    return context;
+}
+
+/* Polls several times on that day, and checks that only one poll has a result. */
+static enum tls_reload_result poll_on(struct tls_context *context, int day, struct error *why)
+{
+    static uint64_t now_ms;
+    enum tls_reload_result only = TLS_UNCHANGED;
+    clock_offset_s = (time_t)day * DAY_S;
+    for (int i = 0; i < 5; i++) {
+        now_ms += 1000;
+        enum tls_reload_result result = tls_context_poll(context, now_ms, why);
+        if (result != TLS_UNCHANGED) {
+            assert_int_equal(only, TLS_UNCHANGED);
+            only = result;
+        }
+    }
+    clock_offset_s = 0;
+    return only;
+}
+
+static int64_t last_day_of(const struct tls_context *context)
+{
+    struct tls_validity validity;
+    assert_true(tls_context_validity(context, TLS_FILE_CERTIFICATE, &validity));
+    return (validity.expiry_s - time(NULL) + DAY_S / 2) / DAY_S;
+}
+
+static void a_future_certificate_waits_until_it_is_valid(void **state)
+{
+    (void)state;
+    struct error why;
+    issue_dated(0, 10);
+    struct tls_context *context = open_dated();
+    issue_dated(3, 30);
+    assert_int_equal(poll_on(context, 0, &why), TLS_REFUSED);
+    assert_non_null(strstr(why.text, "dated.crt: the certificate is not valid until 20"));
+    assert_int_equal(poll_on(context, 1, &why), TLS_UNCHANGED);
+    assert_int_equal(last_day_of(context), 10);
+    assert_int_equal(poll_on(context, 3, &why), TLS_RELOADED);
+    assert_int_equal(last_day_of(context), 33);
+    tls_context_free(context);
+}
+
+static void a_future_certificate_is_loaded_if_there_is_no_valid_one(void **state)
+{
+    (void)state;
+    struct error why;
+    issue_dated(0, 1);
+    struct tls_context *context = open_dated();
+    issue_dated(5, 30);
+    assert_int_equal(poll_on(context, 0, &why), TLS_REFUSED);
+    assert_int_equal(poll_on(context, 2, &why), TLS_RELOADED);
+    tls_context_free(context);
+    context = open_dated();
+    assert_int_equal(last_day_of(context), 35);
+    tls_context_free(context);
+}
+
+static void an_expired_certificate_does_not_replace_a_valid_one(void **state)
+{
+    (void)state;
+    struct error why;
+    issue_dated(0, 10);
+    struct tls_context *context = open_dated();
+    issue_dated(-5, 1);
+    assert_int_equal(poll_on(context, 0, &why), TLS_REFUSED);
+    assert_non_null(strstr(why.text, "dated.crt: the certificate expired at 20"));
+    assert_int_equal(last_day_of(context), 10);
+    issue_dated(0, 20);
+    assert_int_equal(poll_on(context, 0, &why), TLS_RELOADED);
+    assert_int_equal(last_day_of(context), 20);
+    tls_context_free(context);
+}
+
 /* other.key, behind a passphrase. */
 static void lock_key(void)
 {
@@ -123,6 +238,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(files_that_are_no_good_are_named),
         cmocka_unit_test(files_that_change_are_taken_when_they_are_whole),
+        cmocka_unit_test(a_future_certificate_waits_until_it_is_valid),
+        cmocka_unit_test(a_future_certificate_is_loaded_if_there_is_no_valid_one),
+        cmocka_unit_test(an_expired_certificate_does_not_replace_a_valid_one),
     };
     return cmocka_run_group_tests(tests, set_up, tear_down);
 }
