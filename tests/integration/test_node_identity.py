@@ -398,7 +398,7 @@ class Expiry(IdentityCase):
 
     def test_prepared_certificates_expire_a_month_apart(self):
         directory = WORK.new("prepared") / "cluster"
-        result = holdfast("cluster", "prepare", "--dir", directory, "a.shop", "b.shop", "c.shop")
+        result = holdfast("cluster", "prepare", "--dir", directory, *map(host_of, (1, 2, 3)))
         self.assertEqual(result.returncode, 0, result)
         expiries = [pki.expiry_of(directory / f"node-{number}" / "node.crt") for number in (1, 2, 3)]
         self.assertEqual([(expiry - expiries[0]).days for expiry in expiries], [0, 30, 60])

@@ -9,6 +9,7 @@
 #include "bootstrap_files.h"
 
 #include <errno.h>
+#include <netdb.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -37,11 +38,30 @@ static void append_address(struct buffer *out, const struct address *address)
     buffer_printf(out, "%s", text);
 }
 
+/* Returns false for a name that does not resolve, because the machine need not exist yet. */
+static bool resolves_only_to_ipv6(const char *name)
+{
+    /* AI_ADDRCONFIG is not set, because this machine's interfaces say nothing about the node's. */
+    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found;
+    if (getaddrinfo(name, NULL, &hints, &found) != 0) {
+        return false;
+    }
+    bool has_ipv4 = false;
+    for (const struct addrinfo *at = found; at != NULL; at = at->ai_next) {
+        has_ipv4 = has_ipv4 || at->ai_family == AF_INET;
+    }
+    freeaddrinfo(found);
+    return !has_ipv4;
+}
+
 /* Returns the wildcard address to listen on. A node does not listen on its host name, because that
  * name may resolve to a loopback address, as it does on Debian. */
 static const char *wildcard_address(const struct address *address)
 {
-    return address->kind == ADDRESS_IPV6 ? "[::]" : "0.0.0.0";
+    bool is_ipv6 = address->kind == ADDRESS_IPV6 ||
+                   (address->kind == ADDRESS_NAME && resolves_only_to_ipv6(address->host));
+    return is_ipv6 ? "[::]" : "0.0.0.0";
 }
 
 static void append_configuration(struct buffer *out, const struct bootstrap_files *bootstrap_files,
@@ -49,16 +69,16 @@ static void append_configuration(struct buffer *out, const struct bootstrap_file
 {
     const struct address *client = &bootstrap_files->clients[node];
     const struct address *peer = &bootstrap_files->peers[node];
+    const char *wildcard = wildcard_address(client); /* both ports have the same host */
     buffer_printf(out,
                   "# Written by `holdfast cluster prepare`. Any option of holdfastd(8) may be set "
                   "here.\n"
                   "data = /var/lib/holdfast\n"
                   "client-address = %s:%u\n"
                   "advertise-client = ",
-                  wildcard_address(client), client->port);
+                  wildcard, client->port);
     append_address(out, client);
-    buffer_printf(out, "\npeer-address = %s:%u\nadvertise-peer = ", wildcard_address(peer),
-                  peer->port);
+    buffer_printf(out, "\npeer-address = %s:%u\nadvertise-peer = ", wildcard, peer->port);
     append_address(out, peer);
     buffer_printf(out, "\njoin = ");
     for (size_t i = 0; i < bootstrap_files->count; i++) {

@@ -111,6 +111,7 @@ const struct subcommand cluster_prepare_subcommand = {
     .summary = "Generate the configuration, TLS certificates and admin token for a new "
                "cluster, and print the commands that deploy them.",
     .details = "Each HOST is the name or IP address at which clients and peers reach a node. "
+               "A node listens on IPv6 if its HOST has only IPv6 addresses. "
                "Three nodes are typical and tolerate one failure.\n\n"
                "The directory also contains the CA key and the admin token, so keep it secret. "
                "To issue more certificates, run `holdfast cert node` or `holdfast cert client` "

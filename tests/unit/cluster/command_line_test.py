@@ -291,7 +291,9 @@ class Founding(unittest.TestCase):
         self.addCleanup(shutil.rmtree, self.directory)
 
     def prepare(self, *args, code=0):
-        result = holdfast("cluster", "prepare", *args, "--dir", self.directory / "new")
+        resolver = pathlib.Path(PROGRAM).resolve().parents[1] / "tests/lib/libfixed_names.so"
+        sanitizer = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
+        result = holdfast("cluster", "prepare", *args, "--dir", self.directory / "new", LD_PRELOAD=str(resolver), ASAN_OPTIONS=sanitizer)
         self.assertEqual(result.returncode, code, result)
         return (result.stdout or result.stderr).decode()
 
@@ -317,6 +319,13 @@ class Founding(unittest.TestCase):
         # With node-hosts, the certificate of a removed node cannot pose as that of a member that has moved.
         self.assertEqual([each["node-hosts"] for each in (first, second, third)], ["10.0.0.1", "stock-2.shop", "2001:db8::3"])
         self.assertFalse({"id", "initial-cluster"} & first.keys())
+
+    def test_only_a_name_without_ipv4_listens_on_ipv6(self):
+        wildcards = {"ipv4.test": "0.0.0.0", "ipv6.test": "[::]", "both.test": "0.0.0.0", "unknown.test": "0.0.0.0"}
+        self.prepare(*wildcards)
+        for number, wildcard in enumerate(wildcards.values(), 1):
+            settings = self.settings(number)
+            self.assertEqual((settings["client-address"], settings["peer-address"]), (f"{wildcard}:7070", f"{wildcard}:7071"))
 
     def test_a_shell_takes_what_it_prints_and_writes(self):
         told = self.prepare("10.0.0.1", "2001:db8::3", "--client-port", "80", "--peer-port", "81")
