@@ -6,14 +6,18 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/address.h"
 #include "base/bytes.h"
 #include "daemon/option_value.h"
 
+/* Drops a trailing dot, as the server does with the host of a request. */
 static void add(struct buffer *names, const char *name)
 {
-    buffer_printf(names, "%s%s", names->len != 0 ? "," : "", name);
+    int len = (int)strlen(name);
+    len -= name[len - 1] == '.' ? 1 : 0;
+    buffer_printf(names, "%s%.*s", names->len != 0 ? "," : "", len, name);
 }
 
 static void add_host_of_address(struct buffer *names, const char *text)

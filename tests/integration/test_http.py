@@ -2,6 +2,7 @@
 """JSON and the Connect protocol over HTTP/1.1, from Python's http.client and from curl: every method of every service answers as it does over
 gRPC, from every node; verdicts have HTTP statuses; streams come line by line; slow clients, stops and browsers' pages do no harm."""
 
+import contextlib
 import http.client
 import json
 import shutil
@@ -278,6 +279,15 @@ class Shop(HttpCase):
                 self.assertIn(words, answer.json["message"])
         self.assertEqual(self.leader.ask("GET", f"/holdfast.v1.Ledger/GetStock?sku={self.sku}").status, 404)
         self.assertEqual(self.leader.ledger("SetStock", request, {**JSON, "Origin": f"http://{address}"}).status, 200)
+
+
+class HostNames(harness.TestCase):
+    def test_a_trailing_dot_is_ignored(self):
+        node = self.open_cluster(1, flags=("--host-names", "shop.example.com.")).nodes[0]
+        for host, status in (("shop.example.com", 200), ("shop.example.com.", 200), ("other.example.com.", 403)):
+            with contextlib.closing(http.client.HTTPConnection(node.client_address, timeout=seconds(10))) as connection:
+                connection.request("GET", "/holdfast.v1.Cluster/Status", headers={"Host": host})
+                self.assertEqual(connection.getresponse().status, status, host)
 
 
 class Ends(HttpCase):

@@ -214,6 +214,12 @@ static void test_host_names(void **state)
                      OPTIONS_RUN);
     assert_string_equal(options.host_names, "stock.example,db1,n2");
     options_free(&options);
+    assert_int_equal(RUN(&options, &error, GOOD, "--host-names", "shop.example.com.",
+                         "--client-address", "0.0.0.0:7070", "--advertise-client",
+                         "n2.example.com.:7070"),
+                     OPTIONS_RUN);
+    assert_string_equal(options.host_names, "shop.example.com,n2.example.com");
+    options_free(&options);
     REFUSED("--host-names: 'db1:7070' is not a valid host name", GOOD, "--host-names", "db1:7070");
     REFUSED("is not a valid host name", GOOD, "--host-names", "http://db1");
     REFUSED("is not a valid host name", GOOD, "--host-names", "10.0.0.1");
