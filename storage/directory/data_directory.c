@@ -212,10 +212,7 @@ static bool load_manifest(struct data_directory *directory,
     char *path = directory_join(directory->path, "manifest");
     bool loaded;
     if (!contents->manifest && (contents->log || contents->generation_count > 0)) {
-        loaded = error_set(error,
-                           "%s is missing, but the directory contains a node's data: restore this "
-                           "node's latest manifest, or " ADVICE_NODE_LOST,
-                           path);
+        loaded = directory_contents_refuse_orphan(contents, files, directory->path, error);
     } else if (!contents->manifest && options->cluster_id == 0) {
         loaded = error_set(error,
                            "the data directory %s is new; specify --initial-cluster to bootstrap a "

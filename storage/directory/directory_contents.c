@@ -123,3 +123,33 @@ bool directory_contents_has(const struct directory_contents *contents, uint64_t 
     }
     return false;
 }
+
+static bool note_log_file(void *context, const char *name)
+{
+    bool *has_files = context;
+    *has_files = *has_files || strcmp(name, "lost+found") != 0;
+    return true;
+}
+
+bool directory_contents_refuse_orphan(const struct directory_contents *contents,
+                                      const struct file_system *files, const char *directory,
+                                      struct error *error)
+{
+    char *log = directory_join(directory, "log");
+    bool has_data = contents->generation_count > 0;
+    /* A log that cannot be listed may have data. */
+    if (has_data || !files->list(files->context, log, note_log_file, &has_data, error) ||
+        has_data) {
+        error_set(error,
+                  "%s/manifest is missing, but the directory contains a node's data: restore this "
+                  "node's latest manifest, or " ADVICE_NODE_LOST,
+                  directory);
+    } else {
+        error_set(error,
+                  "%s is empty, and there is no manifest. For a new node, remove it; if it is a "
+                  "volume, mount that at %s instead. If this node had data, check its mounts",
+                  log, directory);
+    }
+    free(log);
+    return false;
+}

@@ -12,6 +12,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "storage/file.h"
+
 /* File name of the enrollment plan, which records the identity that a joining node has agreed to
  * take. The plan is written before the manifest exists (empty_directory.h). */
 #define ENROLLMENT_PLAN_NAME "enrollment"
@@ -34,6 +36,10 @@ bool directory_contents_add(void *context, const char *name);
 void directory_contents_free(struct directory_contents *contents);
 /* Returns true if a state directory of this generation exists. */
 bool directory_contents_has(const struct directory_contents *contents, uint64_t generation);
+/* Sets the error for a directory that has a log or a state but no manifest. Returns false. */
+bool directory_contents_refuse_orphan(const struct directory_contents *contents,
+                                      const struct file_system *files, const char *directory,
+                                      struct error *error);
 
 char *directory_join(const char *directory, const char *name);
 char *directory_state_path(const char *directory, uint64_t generation);

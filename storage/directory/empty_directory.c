@@ -23,10 +23,7 @@ bool empty_directory_check(const char *path, struct error *error)
     bool ok = is_absent(path) ||
               files->list(files->context, path, directory_contents_add, &contents, error);
     if (ok && (contents.log || contents.generation_count > 0)) {
-        ok = error_set(error,
-                       "%s/manifest is missing, but the directory contains a node's data: "
-                       "restore this node's latest manifest, or " ADVICE_NODE_LOST,
-                       path);
+        ok = directory_contents_refuse_orphan(&contents, files, path, error);
     } else if (ok && contents.foreign != NULL) {
         ok = error_set(
             error,

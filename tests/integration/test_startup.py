@@ -254,6 +254,13 @@ class Refused(harness.TestCase):
         (self.data / "README").write_text("node 1 of the shop")
         self.start_and_stop()
 
+    def test_an_empty_volume_for_the_log(self):
+        (self.data / "log" / "lost+found").mkdir(parents=True)
+        for flags in (self.flags(), self.flags(id=None, initial_cluster=None, peer_address=self.peer, join=self.client)):
+            self.refused(flags, f"{self.data}/log is empty", f"mount that at {self.data} instead")
+        shutil.rmtree(self.data / "log")
+        self.start_and_stop()
+
     def test_a_directory_of_another_user(self):
         if os.geteuid() != 0:
             self.skipTest("only root can start a node as somebody else")

@@ -133,7 +133,13 @@ static void test_missing_manifest(void **state)
     struct error error;
     data_directory_close(directory_must_open(&options));
     assert_true(files.remove(disk, MANIFEST, &error));
+    assert_true(files.make_directory(disk, "/data/log/lost+found", &error));
+    must_refuse(&options, "/data/log is empty");
+    struct file *segment = files.open(disk, "/data/log/segment", true, &error);
+    assert_non_null(segment);
+    files.close(segment);
     must_refuse(&options, MANIFEST " is missing");
+    assert_true(files.remove_tree(disk, "/data/log/lost+found", &error));
     assert_true(files.remove_tree(disk, "/data/log", &error));
     assert_true(files.make_directory(disk, "/data/state.1", &error));
     must_refuse(&options, MANIFEST " is missing");
