@@ -4,6 +4,8 @@
  * Insufficient stock maps to FAILED_PRECONDITION. Some services use RESOURCE_EXHAUSTED for it, but
  * common client interceptors retry that status automatically.
  */
+#include <string.h>
+
 #include "job.h"
 
 /* Returns the gRPC status for a verdict other than HF_OK. */
@@ -62,14 +64,18 @@ void job_refuse_result(struct job *job, const hf_result *result)
 {
     struct buffer text = {0};
     bool is_order_conflict = result->verdict == HF_ORDER_CONFLICT && result->failed_line_count > 0;
-    buffer_printf(&text, "%s", message_of(result, is_order_conflict));
+    /* The lines belong to the problem, so they precede any advice, which may end in a command. */
+    const char *message = message_of(result, is_order_conflict);
+    const char *advice = strstr(message, "; ");
+    advice = advice != NULL ? advice : "";
+    buffer_append(&text, message, strlen(message) - strlen(advice));
     for (size_t i = 0; i < result->failed_line_count; i++) {
         const hf_failed_line *line = &result->failed_lines[i];
         buffer_printf(&text, "%s%s: %lld wanted, %lld %s", i == 0 ? ": " : "; ", line->sku,
                       (long long)line->requested, (long long)line->available,
                       is_order_conflict ? "in the order" : "available");
     }
-    buffer_append(&text, "", 1);
+    buffer_append(&text, advice, strlen(advice) + 1);
     job_refuse(job, result->verdict, (const char *)text.data);
     buffer_free(&text);
 }

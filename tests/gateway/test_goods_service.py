@@ -5,6 +5,7 @@ import gateways  # first: it finds grpcio and the stubs
 import goods_service_pb2 as shop
 import goods_service_pb2_grpc
 from cluster import reserve
+from holdfast.v1 import ledger_pb2
 
 
 def sell_info(order, *lines):
@@ -54,6 +55,12 @@ class Inventory(gateways.TestCase):
         self.assertRefused("FAILED_PRECONDITION", self.service.Sell, order, "not enough stock")
         self.assertEqual((self.stock_of(a), self.stock_of(b)), ((10, 0), (5, 0)))
         self.service.Sell(sell_info(self.order + "-3", (a, 3), (b, 2)))
+
+    def test_a_refusal_by_a_quota_ends_with_its_advice(self):
+        product = self.new_stock(10)
+        self.ledger.PutQuota(ledger_pb2.PutQuotaRequest(sku=str(product), channel="app", quantity=8, request_id=self.order))
+        words = f"can take: {product}: 5 wanted, 2 available; to see them, run: holdfast quota list"
+        self.assertRefused("FAILED_PRECONDITION", self.service.Sell, sell_info(self.order, (product, 5)), words)
 
     def test_given_back_before_it_is_sold(self):
         product = self.new_stock(10)
