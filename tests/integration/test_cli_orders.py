@@ -76,6 +76,7 @@ class Orders(ClusterCase):
         self.holdfast("order", "reserve", "cli-conflict-1", "cli-conflict=2")
         conflict = self.holdfast("order", "reserve", "cli-conflict-1", "cli-conflict=3", status=REFUSED)
         self.assertRegex(conflict.stdout, r"REQUESTED +IN ORDER +REASON\ncli-conflict +1 +3 +2 +ORDER_CONFLICT")
+        self.assertIn("see the column IN ORDER", conflict.stdout)
         short = self.holdfast("order", "reserve", "cli-conflict-2", "cli-conflict=9", status=REFUSED)
         self.assertRegex(short.stdout, r"REQUESTED +AVAILABLE +REASON\ncli-conflict +1 +9 +8 +INSUFFICIENT_STOCK")
 

@@ -304,6 +304,7 @@ static void append_message(struct buffer *line, const hf_command *command, const
         {"set actor to", "use --actor to"},
         {"`until` of a purchase limit", "--limit-until"},
         {"its \"available\" is the remaining", "AVAILABLE is the remaining"},
+        {"see \"available\"", "see the column IN ORDER"},
         {"ends_at is in the past", "--until is in the past"},
         {"set backorder_limit to 0", "run holdfast stock policy SKU --backorder-limit 0"},
         {"or create the pool", "or create the pool with holdfast pool put"},
