@@ -69,6 +69,12 @@ class Allocation(CommandCase):
         self.assertIn("--quantity is required", run("quota put A app", USAGE))
         self.assertIn("is not after --from", run("quota put A app --quantity 1 --from 2h --until 1h", USAGE))
 
+    def test_a_key_may_cap_skus_that_the_order_lacks(self) -> None:
+        run = self.ledger.run
+        run("stock set S 10")
+        self.assertNotIn("none of these", run(f"order reserve a S=1 --limit k=5:M --limit k=5:S {UNTIL}"))
+        self.assertIn("SKU M, which is in none", run(f"order reserve b S=1 --limit other=5:M --limit k=5:S {UNTIL}"))
+
     def test_purchase_limits(self) -> None:
         run = self.ledger.run
         limits = f"--limit a2V5===2:B=1:x --limit all=5 {UNTIL}"

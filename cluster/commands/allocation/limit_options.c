@@ -70,6 +70,19 @@ static bool has_sku(const hf_command *command, const char *sku)
     return false;
 }
 
+/* Returns whether a limit with this key applies to a line. A limit without a SKU applies to all. */
+static bool key_matches_line(const struct limit_options *options, const char *key,
+                             const hf_command *command)
+{
+    for (size_t i = 0; i < options->count; i++) {
+        const hf_purchase_limit *limit = &options->parsed[i];
+        if (strcmp(limit->key, key) == 0 && (limit->sku == NULL || has_sku(command, limit->sku))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool limit_options_apply(struct cli *cli, struct limit_options *options, hf_request *order)
 {
     int64_t until_ms;
@@ -87,9 +100,12 @@ bool limit_options_apply(struct cli *cli, struct limit_options *options, hf_requ
         if (!parse_limit((char *)options->texts[i], limit, &error)) {
             return cli_usage_error(cli, error.text);
         }
-        /* A limit may name a SKU that is not in the order, because a later edit may add that SKU.
-         * It may also be a typo, so print a note. */
-        if (limit->sku != NULL && !has_sku(&order->command, limit->sku)) {
+    }
+    /* A limit may name a SKU that is not in the order, because a later edit may add that SKU, or
+     * because its key caps several SKUs together. If nothing matches the key, it may be a typo. */
+    for (size_t i = 0; i < options->count; i++) {
+        const hf_purchase_limit *limit = &options->parsed[i];
+        if (limit->sku != NULL && !key_matches_line(options, limit->key, &order->command)) {
             cli_note(cli, "--limit names the SKU %s, which is in none of these lines", limit->sku);
         }
     }
