@@ -28,6 +28,7 @@
 #include "join/waiting.h"
 #include "node.h"
 #include "recovery/backup_copy.h"
+#include "recovery/directory_owner.h"
 #include "recovery/recovery.h"
 #include "recovery/restore.h"
 #include "recovery/restore_directory.h"
@@ -69,6 +70,7 @@ static int refuse_options(struct node_options *options, const struct error *erro
 static int force_new_cluster(struct node_options *options)
 {
     struct error error;
+    directory_owner_warn(options->data);
     enum recovery_outcome end = recovery_run(options, &error);
     if (end == RECOVERY_FAILED) {
         log_error("force-new-cluster", LOG_TEXT("message", error.text));
@@ -183,6 +185,7 @@ int main(int argc, char **argv)
     if (!log_file_open(options.log_file, &error)) {
         log_fatal("start", error.text);
     }
+    directory_owner_warn(options.data);
     signal(SIGPIPE, SIG_IGN);
     process_allow_descriptors(LIMIT_CONNECTIONS + NODE_OWN_DESCRIPTORS);
     limit_retained_memory();

@@ -171,7 +171,7 @@ static bool check_confirmed(const struct recovery *recovery, struct error *error
     uint64_t confirmed_id = recovery->options->confirmed_cluster_id;
     return confirmed_id == cluster_id ||
            error_set(error,
-                     "nothing was created: you confirmed cluster %016" PRIx64
+                     "no cluster was created: you confirmed cluster %016" PRIx64
                      ", but this directory belongs to cluster %016" PRIx64
                      ". To abandon that cluster, use --confirm-data-loss %016" PRIx64,
                      confirmed_id, cluster_id, cluster_id);
@@ -186,7 +186,7 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
      * gets the second error message. */
     if (survivor_state_is_intact(&recovery->check) && recovery->check.log_loss.text[0] != '\0') {
         return error_set(error,
-                         "nothing was created: the log in %s has lost acknowledged entries. See "
+                         "no cluster was created: the log in %s has lost acknowledged entries. See "
                          "\"Choosing a directory\" in docs/operating/disaster-recovery.md. To use "
                          "this one, add --accept-damage on; the writes in those entries are then "
                          "lost",
@@ -194,7 +194,7 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
     }
     return survivor_state_is_intact(&recovery->check) ||
            error_set(error,
-                     "nothing was created: the state in %s is damaged. Use another node's "
+                     "no cluster was created: the state in %s is damaged. Use another node's "
                      "directory, or restore an archive or a backup. If there is none, add "
                      "--accept-damage on; the new cluster then cannot add members or take backups",
                      recovery->options->data);
@@ -202,7 +202,7 @@ static bool check_undamaged(const struct recovery *recovery, struct error *error
 
 static void print_how_to_confirm(const struct recovery *recovery)
 {
-    printf("nothing was created. To create %s, confirm the id of the cluster to abandon:\n"
+    printf("no cluster was created. To create %s, confirm the id of the cluster to abandon:\n"
            "  --confirm-data-loss %016" PRIx64 "\n",
            recovery->options->force_new_cluster, recovery->old.cluster_id);
 }

@@ -261,6 +261,26 @@ class Refused(harness.TestCase):
         shutil.rmtree(self.data / "log")
         self.start_and_stop()
 
+    def test_root_is_warned_of_another_users_directory(self):
+        if os.geteuid() != 0:
+            self.skipTest("only root can start a node as somebody else")
+
+        def inspect():
+            command = [HOLDFASTD, "--data", self.data, "--force-new-cluster", self.directory / "new"]
+            run = subprocess.run(command, capture_output=True, text=True, timeout=seconds(20), env=environment(), check=False)
+            self.assertIn("last log entry", run.stdout, run.stderr)
+            return run.stderr
+
+        cluster = self.open_cluster(1)
+        node = cluster.nodes[0]
+        self.data = node.data
+        self.assertEqual(node.terminate(), 0)
+        self.assertNotIn("data-owner", inspect() + node.log_path.read_text())
+        subprocess.run(["chown", "-R", "65534:65534", self.data], check=True)
+        self.assertIn(f"run: chown -R 65534:65534 {self.data}", inspect())
+        cluster.start()
+        self.assertEqual(len(node.log_events("data-owner")), 1)
+
     def test_a_directory_of_another_user(self):
         if os.geteuid() != 0:
             self.skipTest("only root can start a node as somebody else")
