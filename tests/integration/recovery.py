@@ -84,7 +84,7 @@ class RecoveryCase(harness.TestCase):
         commands = [block.text for block in pages.blocks(section) if block.language == "sh"][number]
         for example in values:
             self.assertIn(example, commands)
-        values = {**values, "-R holdfast:": f"-R {os.getuid()}"}
+        values = {**values, "-R holdfast:": f"-R {os.getuid()}", "runuser -u holdfast -- ": ""}
         examples = "|".join(map(re.escape, sorted(values, key=len, reverse=True)))
         commands = re.sub(examples, lambda match: str(values[match[0]]), commands)
         self.assertNotRegex(commands, r" (/var/lib|/archive/|/etc/|10\.\d+\.0\.\d)", "an example value is left")

@@ -20,7 +20,7 @@ HEADING = "## When all addresses change at once\n"
 class Runbook(RecoveryCase):
     def step(self, number: int, values: dict[str, object], status: int = 0, endpoints: str = "") -> Run:
         commands = pages.blocks(PAGE.read_text().split(HEADING)[1])[number].text
-        values = values | {"-R holdfast:": f"-R {os.getuid()}"}
+        values = values | {"runuser -u holdfast -- ": ""}
         commands = re.sub("|".join(map(re.escape, values)), lambda match: str(values[match[0]]), commands)
         self.assertNotRegex(commands, r" (/var/lib|10\.9\.)", "an example value is left")
         path = f"{harness.HOLDFAST.parent}:{harness.HOLDFASTD.parent}:{os.environ['PATH']}"

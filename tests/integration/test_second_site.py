@@ -47,10 +47,10 @@ class SecondSite(RecoveryCase):
         """Returns the new cluster, and the time and the log index that the failover reported."""
         new = self.new_cluster(1, flags=("--remote", "on"))
         (node,) = new.nodes
-        node.id, node.peer_address = standby.id, standby.peer_address
-        paths = {"/var/lib/holdfast": standby.data, "/var/lib/holdfast-new": node.data}
+        node.id, node.peer_address, node.data = standby.id, standby.peer_address, standby.data
+        paths = {"/var/lib/holdfast": standby.data}
         report = self.manual("Recovering from quorum loss", 0, paths, status=1).stdout
-        self.assertFalse(node.data.exists())
+        self.assertFalse((node.data / "new").exists())
         heard = re.search(
             r"last heard from the leader at (\S+), .*up to log index (\d+).*-data-loss (\w+)", report, re.DOTALL
         )
