@@ -1,5 +1,8 @@
 #!/usr/bin/python3
-"""The migration guide's recipe for paid, unshipped orders, and the messages of `holdfast import` that lead to it."""
+"""`holdfast import --confirm`, as the migration guide uses it, and the messages of `holdfast import` that lead to it.
+
+Shopify's order export is in test_shopify_orders.py.
+"""
 
 import datetime
 import os
@@ -9,14 +12,17 @@ import subprocess
 import sys
 
 import harness
-from import_case import REFUSED, ImportCase
+from import_case import DONE, REFUSED, ImportCase
 
 sys.path.insert(0, str(harness.SOURCES / "tests" / "manual"))
 import pages  # noqa: E402
 
 GUIDE = 'docs/guides/migrating.md, "Paid orders"'
 SECTION = (harness.SOURCES / "docs/guides/migrating.md").read_text().split("\n## Paid orders\n")[1].split("\n## ")[0]
-PAID, RECIPE = (block.text for block in pages.blocks(SECTION))
+PAID, COMMANDS = (block.text for block in pages.blocks(SECTION))
+# The guide of release 0.7.0 gave this recipe instead.
+RECIPE = """holdfast import paid.csv --ttl 7d &&
+    tail -n +2 paid.csv | cut -d, -f1 | tr -d '"' | sort -u | xargs -t -r -d '\\n' -n 1 holdfast order confirm --"""
 SHOPIFY = (
     "Handle,SKU,Incoming,Committed,Unavailable,On hand (current)\nt,TEAPOT,0,3,0,5\nm,MUG,0,1,0,4\nj,JUG,0,2,0,2\n"
 )
@@ -33,12 +39,12 @@ class RecipeCase(ImportCase):
         self.directory = harness.WORK.new("paid")
         self.assertIn(GUIDE, self.load(SHOPIFY))
 
-    def follow(self, paid=PAID, status=0):
+    def follow(self, paid=PAID, status=0, commands=RECIPE):
         (self.directory / "paid.csv").write_text(paid)
         path = f"{harness.HOLDFAST.parent}:{os.environ['PATH']}"
         environment = {**os.environ, "PATH": path, "HOLDFAST_ENDPOINTS": self.endpoints}
         done = subprocess.run(
-            ["sh", "-c", RECIPE], cwd=self.directory, env=environment, capture_output=True, text=True, check=False
+            ["sh", "-ec", commands], cwd=self.directory, env=environment, capture_output=True, text=True, check=False
         )
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
 
@@ -56,7 +62,7 @@ class DaysLater(RecipeCase):
 
     def test_paid_orders_outlast_every_ttl_and_a_cart_does_not(self):
         self.holdfast("order", "reserve", "cart", "MUG=2")
-        self.follow()
+        self.follow(commands=COMMANDS)
         self.assertEqual(self.orders("--confirmed"), ["#1001", "#1002"])
         self.assertEqual(self.levels("available"), AVAILABLE | {"MUG": 1})
         self.holdfast("order", "reserve", "week", "TEAPOT=1", "--ttl", "7d")
@@ -99,7 +105,6 @@ class Recipe(RecipeCase):
         self.load(PAID, "--ttl", "3s")
         harness.wait_until(lambda: self.orders() == [], "the holds expire")
         self.follow(status=XARGS_FAILED)
-        self.assertIn("`holdfast order confirm 'ORDER' --reacquire`", SECTION)
         for order in ("#1001", "#1002"):
             self.holdfast("order", "confirm", order, "--reacquire")
         self.assertEqual(self.levels("available"), AVAILABLE)
@@ -110,6 +115,144 @@ class Recipe(RecipeCase):
         self.follow(paid)
         self.holdfast("order", "reserve", "#1003", "JUG=3", "--confirm", "--force")
         self.assertEqual(self.levels("confirmed"), {"TEAPOT": 3, "MUG": 1, "JUG": 5})
+
+
+class Confirm(ImportCase):
+    def setUp(self):
+        super().setUp()
+        self.load("sku,on_hand\nTEAPOT,5\nMUG,4\nJUG,2\n")
+
+    def confirm(self, content, *options, status=DONE):
+        """Returns the summary's figures other than 0, which a dry run must predict."""
+        predicted, summary = (
+            {name: value for name, value in line.items() if value and name != "seconds"}
+            for extra in (("--dry-run",), ())
+            for line in self.json_lines("import", self.write(content), "--confirm", *options, *extra, status=status)
+        )
+        self.assertEqual(predicted, summary)
+        return summary
+
+    def history(self):
+        return self.holdfast("export", "history").stdout
+
+    def test_separators_and_line_ends(self):
+        self.assertEqual(self.confirm(PAID.replace("\n", "\r")), {"orders": 2, "confirmed": 2, "confirmed_units": 6})
+        for separator in ",;\t":
+            summary = self.confirm(PAID.replace(",", separator))
+            self.assertEqual(summary, {"orders": 2, "unchanged": 2, "unchanged_units": 6})
+        self.assertEqual(self.levels("confirmed"), {"TEAPOT": 3, "MUG": 1, "JUG": 2})
+
+    def test_statuses(self):
+        content = (
+            "order,sku,quantity,status,created_at\n"
+            "a,MUG,1,paid,2020-01-01 10:00\nb,MUG,1,open,\nc,MUG,7,shipped,\na,JUG,1,shipped,\n"
+            "d,JUG,2,open,2020-01-01 10:00\na,MUG,1,2,not a time\n"
+        )
+        summary = {"orders": 4, "confirmed": 1, "confirmed_units": 2, "held": 1, "held_units": 1}
+        self.assertEqual(self.confirm(content), summary | {"skipped": 2, "skipped_units": 10, "left_out": 2})
+        self.assertEqual((self.levels("confirmed")["MUG"], self.levels("reserved")["MUG"]), (2, 3))
+
+    def test_orders_with_a_list_of_lines(self):
+        content = 'order_sn\tstatus\tdetail\n1\t2\t[{"sku":"MUG","num":2}]\n2\t3\t[{"sku":"MUG","num":9}]\n'
+        summary = {"orders": 2, "confirmed": 1, "confirmed_units": 2, "skipped": 1, "skipped_units": 9, "left_out": 1}
+        self.assertEqual(self.confirm(content), summary)
+
+    def test_a_paid_order_gets_the_last_unit_before_a_cart(self):
+        summary = self.confirm("order,sku,quantity,status\ncart,JUG,2,open\nsale,JUG,1,paid\n", status=REFUSED)
+        self.assertEqual((summary["refused_units"], self.levels("confirmed")["JUG"]), (2, 1))
+
+    def test_an_oversold_order_does_not_stop_the_others(self):
+        content = PAID + "#1003,JUG,3\n"
+        self.assertEqual(self.confirm(content, status=REFUSED)["confirmed"], 2)
+        self.holdfast("order", "reserve", "#1003", "JUG=3", "--confirm", "--force")
+        self.assertEqual(self.confirm(content)["unchanged"], 3)
+
+    def test_a_refused_order_is_confirmed_once_there_is_stock(self):
+        content = "order,sku,quantity\na,CUP,1\n"
+        self.confirm(content, status=REFUSED)
+        self.load("sku,on_hand\nCUP,1\n")
+        self.assertEqual(self.confirm(content)["confirmed"], 1)
+
+    def test_existing_holds_are_confirmed_and_a_repeat_after_shipping_changes_nothing(self):
+        self.load("order,sku,quantity\n#1002,MUG,1\n#1002,JUG,2\n")
+        self.holdfast("order", "deduct", "#1002", "JUG=1")
+        self.holdfast("order", "reserve", "#1001", "TEAPOT=3", "--channel", "web")
+        self.holdfast("order", "reserve", "cart", "MUG=1")
+        self.assertEqual(self.confirm(PAID)["confirmed"], 2)
+        self.assertEqual(self.levels("confirmed"), {"TEAPOT": 3, "MUG": 1, "JUG": 1})
+        self.holdfast("order", "deduct", "#1001")
+        self.holdfast("order", "deduct", "#1002", "MUG=1")
+        before = self.history()
+        self.assertEqual(self.confirm(PAID)["unchanged"], 2)
+        self.assertEqual(self.history(), before)
+
+    def test_an_imported_hold_that_has_shipped_needs_nothing(self):
+        self.load(PAID)
+        self.holdfast("order", "deduct", "#1001")
+        self.assertEqual(self.confirm(PAID)["unchanged_units"], 3)
+
+    def test_an_order_that_was_cancelled_since_gets_a_warning(self):
+        self.confirm(PAID)
+        self.assertNotIn("warning", self.load(PAID, "--confirm"))
+        self.holdfast("order", "release", "#1001")
+        self.assertIn("line 2: warning: units of the order were released", self.load(PAID, "--confirm"))
+        self.assertEqual(self.levels("reserved")["TEAPOT"], 0)
+
+    def test_existing_orders_that_lack_units_are_refused(self):
+        self.holdfast("order", "reserve", "#1001", "MUG=1")
+        self.load("order,sku,quantity\n#1002,MUG,1\n#1002,JUG,2\n")
+        self.holdfast("order", "release", "#1002", "JUG=1")
+        self.assertEqual(self.confirm(PAID, status=REFUSED), {"orders": 2, "refused": 2, "refused_units": 6})
+        self.holdfast("order", "deduct", "#1002")
+        self.assertEqual(self.confirm(PAID, status=REFUSED)["refused"], 2)
+
+    def test_an_expired_hold_is_refused_until_it_is_reacquired(self):
+        self.load(PAID, "--ttl", "1s")
+        harness.wait_until(lambda: self.json_lines("order", "list") == [], "the holds expire")
+        self.assertIn("order confirm --reacquire", self.load(PAID, "--confirm", status=REFUSED))
+        for order in ("#1001", "#1002"):
+            self.holdfast("order", "confirm", order, "--reacquire")
+        self.assertNotIn("warning", self.load(PAID, "--confirm"))
+        self.assertEqual(self.levels("available"), AVAILABLE)
+
+    def test_ambiguous_files(self):
+        self.holdfast("order", "reserve", "cart", "MUG=1")
+        start = "order,sku,quantity"
+        for message, content in {
+            "live carts": self.holdfast("export", "orders").stdout,
+            "both paid and open rows": f"{start},status\na,MUG,1,paid\nb,MUG,1,open\na,JUG,1,open\n",
+            "line 3: the row has no status": f"{start},status\na,MUG,1,refunded\na,JUG,1,\n",
+            "line 1: the row has no status": '{"order":"a","sku":"MUG","qty":1}\n'
+            '{"order":"b","sku":"MUG","qty":1,"status":"open"}\n',
+            "replace it with paid": f"{start},status\na,MUG,1,processing\n",
+            "applies only to a file of orders": "sku,on_hand\nCUP,1\n",
+        }.items():
+            with self.subTest(message):
+                self.assert_stops(content, message, "--confirm")
+
+    def test_unread_columns_that_may_be_a_status(self):
+        self.load("sku,on_hand\nCUP,9\n")
+        values = {"Payment Status": "paid", "state": "", "is_paid": "0", "qty_shipped": "1", "stage": "Shipped"}
+        for column, value in values.items():
+            with self.subTest(column):
+                content = f"order,sku,quantity,{column}\n{column},CUP,1,{value}\n"
+                self.assert_stops(content, f'the column "{column}" is not read', "--confirm")
+                self.assertEqual(self.confirm(content, "--ignore", column)["confirmed"], 1)
+
+    def test_harmless_unread_columns(self):
+        content = "order,sku,quantity,is_paid,qty_shipped,deadline,position\na,MUG,1,yes,0,2020-01-01,1\n"
+        self.assertEqual(self.confirm(content)["confirmed"], 1)
+
+    def test_held_adds_what_the_import_holds(self):
+        holds = self.directory / "holds"
+        holds.write_text(
+            "order,sku,quantity,status,since\n"
+            "a,CUP,1,paid,2020-01-01 10:00\nb,CUP,2,open,\nc,CUP,4,shipped,\nd,CUP,8,open,2020-01-01 10:00\n"
+        )
+        messages = self.assert_imports("sku,available\nCUP,20\n", {"CUP": 23}, "--held", holds, "--confirm")
+        self.assertIn("line 5: warning", messages)
+        self.holdfast("import", holds, "--confirm")
+        self.assertEqual(self.levels("available")["CUP"], 20)
 
 
 class Messages(ImportCase):
@@ -143,7 +286,7 @@ class Messages(ImportCase):
     def test_skipped_rows_that_may_be_paid(self):
         statuses = ("paid", "shipped", "Confirmed", "cancelled", "已付款", "open")
         content = "order,sku,quantity,status\n" + "".join(f"o-{each},MUG,1,{each}\n" for each in statuses)
-        self.assertRegex(self.load(content), f"lines 2, 4, 6: warning: skipped 3 rows .*{re.escape(GUIDE)}")
+        self.assertRegex(self.load(content), f"lines 2, 4, 6: warning: skipped 3 rows .*--confirm.*{re.escape(GUIDE)}")
         self.assertEqual(self.levels("reserved"), {"MUG": 1})
 
     def test_closed_rows_get_no_warning(self):

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "hold_list.h"
 #include "output/table.h"
+#include "table_input.h"
 
 /* Returns the entry for a stock level. Adds one with 0 units if the level is new. */
 static struct held_stock *find_or_add(struct held_units *held, struct bytes sku, uint32_t warehouse)
@@ -24,10 +25,17 @@ static struct held_stock *find_or_add(struct held_units *held, struct bytes sku,
     return &held->stocks[number];
 }
 
-static void add_orders(struct held_units *held, const struct hold_list *list)
+static void add_orders(struct held_units *held, const struct hold_list *list,
+                       const struct import *import)
 {
+    struct noted_rows not_added = {0};
     for (uint32_t i = 0; i < list->ids.count; i++) {
         const struct held_order *order = &list->orders[i];
+        if (import->confirm && (order->unknown_remainder != NULL ||
+                                held_order_end_ms(order, import->now_ms) <= import->now_ms)) {
+            noted_rows_add_line(&not_added, order->line);
+            continue;
+        }
         for (size_t k = 0; k < order->line_count; k++) {
             const hf_line *line = &list->lines[order->first_line + k];
             struct held_stock *stock =
@@ -42,6 +50,10 @@ static void add_orders(struct held_units *held, const struct hold_list *list)
             }
         }
     }
+    noted_rows_report(&not_added, import,
+                      "warning: the order is expired, partly fulfilled or partly refunded, so its "
+                      "units are not added; add those that are still on the shelf with holdfast "
+                      "stock adjust");
 }
 
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
@@ -50,24 +62,22 @@ bool held_units_read(struct held_units *held, const struct import *import, const
     struct import as_holds = *import;
     struct table_form form = *import->form;
     struct hold_list list;
-    struct error error;
+    struct id_table headings = {0};
     as_holds.name = path;
     form.columns = NULL; /* these options apply only to the stock list */
     form.choices.map = NULL;
     form.sheet = NULL;
-    form.headings = NULL;
+    form.headings = &headings;
     as_holds.form = &form;
     *held = (struct held_units){.name = path};
-    struct table_file *file = table_file_open_as(path, path, hold_layouts, &form, &error);
-    if (file == NULL) {
-        line_errors_add_with(line_errors, 0, error.text, form.offered);
-        return false;
-    }
-    if (hold_list_read(&list, &as_holds, file, line_errors)) {
-        add_orders(held, &list);
+    struct table_file *file = table_input_open_path(
+        &as_holds, path, import->confirm ? paid_order_layouts : hold_layouts, line_errors);
+    if (file != NULL && hold_list_read(&list, &as_holds, file, line_errors)) {
+        add_orders(held, &list, &as_holds);
         hold_list_free(&list);
     }
     table_file_close(file);
+    id_table_free(&headings);
     return line_errors->count == 0;
 }
 

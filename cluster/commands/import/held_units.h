@@ -25,7 +25,8 @@ struct held_units {
 };
 
 /* Reads a file of open holds (hold_list.h) and sums their units. Expired holds are included,
- * because the other system has not yet returned their units to stock. On failure, adds the errors
+ * because the other system has not yet returned their units to stock. With --confirm, only the
+ * orders that an import of the file would hold are included. On failure, adds the errors
  * to `line_errors` and returns false, with nothing left to free. */
 bool held_units_read(struct held_units *held, const struct import *import, const char *path,
                      struct line_errors *line_errors);

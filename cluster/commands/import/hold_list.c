@@ -1,7 +1,7 @@
 /*
  * hold_list.c - groups the rows of a file into orders and their lines.
  *
- * Rows of orders that are no longer open are counted and skipped. All other rows are validated. The
+ * Rows that order_statuses.h rules out are counted and skipped. All other rows are validated. The
  * rows are then sorted by order, SKU and warehouse, and an order's rows for the same stock level
  * are summed. An order therefore has the same lines however its rows are arranged.
  *
@@ -18,6 +18,7 @@
 #include "files/cell_time.h"
 #include "files/json_lines.h"
 #include "hold_tables.h"
+#include "order_statuses.h"
 #include "output/readable.h"
 
 /* The tolerated clock skew between this machine and the one that wrote the file. */
@@ -29,6 +30,7 @@ struct row {
     uint32_t order;
     uint32_t sku;
     uint32_t warehouse;
+    uint32_t line; /* the line in the file, which is at most 1 GiB long */
     int64_t quantity;
     size_t exported; /* the index in reader.exported */
 };
@@ -37,6 +39,7 @@ struct row {
 struct reader {
     struct hold_list *list;
     const struct import *import;
+    struct order_statuses statuses;
     struct row *rows;
     size_t row_capacity;
     size_t order_capacity;
@@ -82,11 +85,6 @@ static bool check_expiry(const struct reader *reader, const struct table_file *f
                LIMIT_TTL_DAYS);
 }
 
-static bool is_confirmed(const struct table_file *file)
-{
-    return hold_table_is_export(file) && table_file_text(file, EXPORT_CONFIRMED).len > 0;
-}
-
 static bool parse_expiry(const struct reader *reader, const struct table_file *file,
                          struct hold_expiry *hold_expiry, struct error *error)
 {
@@ -95,12 +93,6 @@ static bool parse_expiry(const struct reader *reader, const struct table_file *f
     int64_t until_ms = 0;
     int64_t ttl_ms = reader->import->ttl_ms;
     struct bytes ttl = table_file_text(file, HOLD_TTL);
-    if (is_confirmed(file)) {
-        /* A confirmed order does not expire. Give it a placeholder duration, so that it is not
-         * skipped as expired. */
-        *hold_expiry = (struct hold_expiry){.ttl_ms = 1};
-        return true;
-    }
     if (!take_time(file, HOLD_SINCE, &since_ms, error) ||
         !take_time(file, HOLD_UNTIL, &until_ms, error)) {
         return false;
@@ -161,6 +153,7 @@ struct order_fields {
     struct bytes order;
     uint64_t line; /* the line in the file */
     struct hold_expiry hold_expiry;
+    enum row_action action;
 };
 
 static bool take_optional(const struct table_file *file, size_t column, int64_t max,
@@ -208,13 +201,27 @@ static bool take_terms(const struct reader *reader, const struct table_file *fil
                : hold_terms_check_row(order->terms, file, columns, error);
 }
 
+/* Counts the units of a skipped line. Such a line is not validated, so it may have none. */
+static void count_skipped_units(struct hold_list *list, const struct table_file *file, size_t first)
+{
+    struct error ignored;
+    int64_t quantity;
+    if (table_file_number(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &quantity, &ignored)) {
+        list->skipped_units += (double)quantity;
+    }
+}
+
 /* Reads one order line, whose columns start at index `first`. */
 static bool take_line(struct reader *reader, const struct order_fields *order_fields,
                       const struct table_file *file, size_t first, struct error *error)
 {
-    struct row row = {0};
+    struct row row = {.line = (uint32_t)order_fields->line};
     struct bytes sku;
     int64_t backordered = 0;
+    if (order_fields->action == ROW_SKIP) {
+        count_skipped_units(reader->list, file, first);
+        return true;
+    }
     if (!table_file_id(file, first + LINE_SKU, &sku, error) ||
         !table_file_quantity(file, first + LINE_QUANTITY, 1, LIMIT_QUANTITY, &row.quantity,
                              error) ||
@@ -234,7 +241,7 @@ static bool take_line(struct reader *reader, const struct order_fields *order_fi
     struct held_order *parent_order =
         add_row(reader, order_fields->order, order_fields->line, order_fields->hold_expiry, row);
     parent_order->allows_backorder |= backordered > 0;
-    parent_order->is_confirmed |= is_confirmed(file);
+    parent_order->is_confirmed |= order_fields->action == ROW_CONFIRM;
     parent_order->may_have_backordered |= table_file_text(file, first + LINE_BACKORDERED).len > 0;
     parent_order->row_count++;
     if (parent_order->row_count > ORDER_ROWS_MAX) {
@@ -271,7 +278,7 @@ static bool take_lines(struct reader *reader, const struct order_fields *order_f
         }
         good = outcome == TABLE_FILE_ROW && take_line(reader, order_fields, list, 0, error);
     }
-    if (lines.len == 0) {
+    if (lines.len == 0 && order_fields->action != ROW_SKIP) {
         reader->list->left_out++;
     }
     table_file_close(list);
@@ -279,28 +286,87 @@ static bool take_lines(struct reader *reader, const struct order_fields *order_f
     return good || table_file_add_location(file, error);
 }
 
+static bool take_row_lines(struct reader *reader, const struct order_fields *order_fields,
+                           const struct table_file *file, struct error *error)
+{
+    return hold_table_has_lists(file) ? take_lines(reader, order_fields, file, error)
+                                      : take_line(reader, order_fields, file, HOLD_LINE, error);
+}
+
+/* Counts the units of a skipped row for the summary of --confirm. The row may be invalid. */
+static void count_skipped_row(struct reader *reader, const struct table_file *file)
+{
+    struct error ignored;
+    if (reader->import->confirm) {
+        take_row_lines(reader, &(struct order_fields){.action = ROW_SKIP}, file, &ignored);
+    }
+}
+
 static bool take_row(void *user, const struct table_file *file, struct error *error)
 {
     struct reader *reader = user;
-    struct order_fields order_fields = {.line = table_file_line(file)};
-    enum row_state state;
-    if (!hold_table_row_state(file, &state, error)) {
+    /* A confirmed order does not expire. It keeps this placeholder duration, so that it is not
+     * skipped as expired. */
+    struct order_fields order_fields = {.line = table_file_line(file), .hold_expiry.ttl_ms = 1};
+    if (!order_statuses_read_row(&reader->statuses, file, &order_fields.action, error)) {
         return false;
     }
-    if (state == ROW_PAID) {
-        noted_rows_add(&reader->list->paid, file);
-    }
-    if (state != ROW_OPEN) {
+    if (order_fields.action == ROW_SKIP) {
         reader->list->left_out++;
+        count_skipped_row(reader, file);
         return true;
     }
+    if (hold_table_is_export(file) && table_file_text(file, EXPORT_CONFIRMED).len > 0) {
+        order_fields.action = ROW_CONFIRM;
+    }
     return table_file_id(file, HOLD_ORDER, &order_fields.order, error) &&
-           parse_expiry(reader, file, &order_fields.hold_expiry, error) &&
-           (hold_table_has_lists(file) ? take_lines(reader, &order_fields, file, error)
-                                       : take_line(reader, &order_fields, file, HOLD_LINE, error));
+           (order_fields.action == ROW_CONFIRM ||
+            parse_expiry(reader, file, &order_fields.hold_expiry, error)) &&
+           take_row_lines(reader, &order_fields, file, error);
+}
+
+static bool take_skipped_row(void *user, const struct table_file *file, struct error *error)
+{
+    struct reader *reader = user;
+    count_skipped_row(reader, file);
+    return order_statuses_skip_row(&reader->statuses, file, error);
 }
 
 /* ---- orders ---- */
+
+/* Applies the statuses that cover a whole order. Removes the orders that they skip, whose other
+ * rows may have been read before the row with the statuses. */
+static void apply_order_statuses(struct reader *reader)
+{
+    struct hold_list *list = reader->list;
+    struct id_table kept = {0};
+    size_t row_count = 0;
+    struct held_order *orders = memory_alloc((list->ids.count + 1) * sizeof *orders);
+    for (size_t i = 0; i < list->row_count; i++) {
+        struct row row = reader->rows[i];
+        const char *id = id_table_text(&list->ids, row.order);
+        struct order_decision decision = order_statuses_decide(&reader->statuses, id);
+        if (decision.is_paid) {
+            noted_rows_add_line(&list->paid, row.line);
+        }
+        if (decision.is_skipped) {
+            list->left_out++;
+            list->skipped_units += (double)row.quantity;
+            continue;
+        }
+        uint32_t number = id_table_add(&kept, bytes_of_string(id));
+        orders[number] = list->orders[row.order];
+        orders[number].is_not_yet_paid = decision.is_not_yet_paid;
+        orders[number].unknown_remainder = decision.unknown_remainder;
+        row.order = number;
+        reader->rows[row_count++] = row;
+    }
+    id_table_free(&list->ids);
+    free(list->orders);
+    list->ids = kept;
+    list->orders = orders;
+    list->row_count = row_count;
+}
 
 /* Compares rows by order, SKU and warehouse. SKUs are compared by name, because their numbers
  * depend on their position in the file. */
@@ -378,12 +444,36 @@ static void report_layout(const struct import *import, const struct table_file *
 {
     bool has_times = table_file_column_name(file, HOLD_SINCE) != NULL ||
                      table_file_column_name(file, HOLD_UNTIL) != NULL;
+    bool has_holds = !import->confirm || table_file_column_name(file, HOLD_STATUS) != NULL;
     char now[READABLE_BYTES];
     struct error note;
     error_set(&note, "times without a zone are read as %s (change this with --zone)",
               /* The last word of a formatted time is its zone. */
               strrchr(readable_time(import->now_ms, now), ' ') + 1);
-    import_report_columns(import, file, has_times ? note.text : NULL);
+    import_report_columns(import, file, has_times && has_holds ? note.text : NULL);
+}
+
+/* Reads all rows into reader->rows, and keeps those that are to be held or confirmed. */
+static bool read_rows(struct reader *reader, struct table_file *file,
+                      struct line_errors *line_errors)
+{
+    struct hold_list *list = reader->list;
+    const struct import *import = reader->import;
+    const struct row_reader rows = {reader, take_row, take_skipped_row, &list->left_out};
+    if (!order_statuses_begin(&reader->statuses, import, file, line_errors) ||
+        !import_read_rows_with(import, file, &rows, line_errors) ||
+        !order_statuses_check(&reader->statuses, line_errors)) {
+        return false;
+    }
+    list->paid = reader->statuses.paid;
+    if (reader->statuses.is_shopify) {
+        apply_order_statuses(reader);
+    }
+    if (import->confirm) {
+        list->skipped_orders = reader->statuses.ids.count - list->ids.count;
+    }
+    noted_rows_report(&reader->statuses.without_sku, import, "skipped, because the row has no SKU");
+    return true;
 }
 
 bool hold_list_read(struct hold_list *list, const struct import *import, struct table_file *file,
@@ -392,8 +482,7 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
     struct reader reader = {.list = list, .import = import};
     *list = (struct hold_list){.row_count = 0};
     report_layout(import, file);
-    const struct row_reader rows = {.user = &reader, .take = take_row, .left_out = &list->left_out};
-    if (import_read_rows_with(import, file, &rows, line_errors) && list->row_count > 0) {
+    if (read_rows(&reader, file, line_errors) && list->row_count > 0) {
         qsort_r(reader.rows, list->row_count, sizeof *reader.rows, compare_rows, list);
         list->lines = memory_alloc(list->row_count * sizeof *list->lines);
         list->exported = hold_table_is_export(file)
@@ -410,6 +499,7 @@ bool hold_list_read(struct hold_list *list, const struct import *import, struct 
         check_orders(list, import, line_errors);
     }
     free(reader.rows);
+    order_statuses_free(&reader.statuses);
     buffer_free(&reader.exported);
     if (line_errors->count > 0) {
         hold_list_free(list);

@@ -27,7 +27,10 @@ struct held_order {
      * backorder. Its maximum duration comes from the ledger setting `longest_hold`, whereas other
      * orders use the setting `longest_ttl`. */
     bool may_have_backordered;
-    bool is_confirmed; /* a confirmed order does not expire */
+    bool is_confirmed;    /* a confirmed order does not expire */
+    bool is_not_yet_paid; /* true if it is confirmed although its payment is outstanding */
+    /* Why the units that remain to be shipped are unknown, or NULL. Such an order is never sent. */
+    const char *unknown_remainder;
     /* True if restore_holds.c must send the order. Set only if the file is an export. */
     bool needs_restoring;
     struct hold_terms *terms; /* the channel and purchase limits; NULL if it has none */
@@ -53,6 +56,10 @@ struct hold_list {
     size_t row_count;
     uint64_t left_out;      /* the number of skipped rows, which hold no units */
     struct noted_rows paid; /* the skipped rows that may be paid but not shipped */
+    /* With --confirm: the orders of which all rows are skipped, and the units of all skipped rows.
+     */
+    uint64_t skipped_orders;
+    double skipped_units;
 };
 
 /* Returns the order's expiry time if it is imported at `now_ms`. */

@@ -115,9 +115,12 @@ static const struct table_column chinese_columns[] = {
     {                                                                                              \
         .name = "open holds", .columns = (its_columns), .kind = FILE_HOLDS                         \
     }
-const struct table_layout *const hold_layouts[] = {HOLDS(our_columns),   HOLDS(reservation_columns),
-                                                   HOLDS(order_columns), HOLDS(chinese_columns),
-                                                   &export_layout,       NULL};
+#define HOLD_LAYOUTS                                                                               \
+    HOLDS(our_columns), HOLDS(reservation_columns), HOLDS(order_columns), HOLDS(chinese_columns),  \
+        &export_layout
+const struct table_layout *const hold_layouts[] = {HOLD_LAYOUTS, NULL};
+const struct table_layout *const paid_order_layouts[] = {&shopify_orders_layout, HOLD_LAYOUTS,
+                                                         NULL};
 
 bool hold_table_has_lists(const struct table_file *file)
 {
@@ -146,22 +149,24 @@ static const struct status {
     {"已关闭", ROW_CLOSED},    {"已退款", ROW_CLOSED},
 };
 
-static const struct status *find_status(struct bytes word)
+bool hold_table_find_status(struct bytes word, enum row_state *state)
 {
     for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
         if (cell_is_name(word, statuses[i].word)) {
-            return &statuses[i];
+            *state = statuses[i].state;
+            return true;
         }
     }
-    return NULL;
+    return false;
 }
 
-bool hold_table_row_state(const struct table_file *file, enum row_state *state, struct error *error)
+bool hold_table_row_state(const struct table_file *file, bool confirm, enum row_state *state,
+                          struct error *error)
 {
     struct bytes word = table_file_text(file, HOLD_STATUS);
-    const struct status *status = find_status(word);
     bool is_deleted = cell_is_set(table_file_text(file, HOLD_DELETED));
-    *state = status != NULL ? status->state : ROW_OPEN;
+    *state = ROW_OPEN;
+    bool is_known = hold_table_find_status(word, state);
     if (is_deleted) {
         *state = ROW_CLOSED;
     }
@@ -170,8 +175,9 @@ bool hold_table_row_state(const struct table_file *file, enum row_state *state, 
                                  "indicates a change log, which does not show current holds; "
                                  "export the table of open holds instead");
     }
-    return status != NULL || word.len == 0 || is_deleted ||
-           table_file_refuse(
-               file, HOLD_STATUS, error,
-               "is not a known hold status; export only the open holds, without this column");
+    return is_known || word.len == 0 || is_deleted ||
+           table_file_refuse(file, HOLD_STATUS, error, "is not a known hold status; %s",
+                             confirm ? "replace it with paid if the row is to be shipped, open if "
+                                       "it awaits payment, or closed"
+                                     : "export only the open holds, without this column");
 }

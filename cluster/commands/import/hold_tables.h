@@ -40,12 +40,15 @@ extern const struct table_column hold_line_columns[];
 /* Returns true if each row is a whole order with an array of lines. */
 bool hold_table_has_lists(const struct table_file *file);
 
-/* Only an open row is imported. The units of a paid one may still be on the shelf. */
+/* The units of a paid row may still be on the shelf. It is imported only with --confirm. */
 enum row_state { ROW_OPEN, ROW_PAID, ROW_CLOSED };
 
+/* Returns false, and leaves *state unchanged, if `word` is not a known status. */
+bool hold_table_find_status(struct bytes word, enum row_state *state);
+
 /* Reads the state of the current row. Returns false and sets `error` if the row has an unknown
- * status or belongs to a change log. */
-bool hold_table_row_state(const struct table_file *file, enum row_state *state,
+ * status or belongs to a change log. `confirm` selects the advice. */
+bool hold_table_row_state(const struct table_file *file, bool confirm, enum row_state *state,
                           struct error *error);
 
 #endif

@@ -30,6 +30,7 @@ struct import {
     const char *name; /* the file name, for messages */
     bool overwrite;   /* update records that already exist */
     bool dry_run;
+    bool confirm;    /* confirm the paid orders of the file, or count them with --held */
     bool skip_empty; /* skip rows without a quantity */
     bool skip_no_sku;
     const char *skip_rows; /* skip the rows whose SKU is listed here; may be NULL */
@@ -130,6 +131,10 @@ void import_report_columns(const struct import *import, const struct table_file 
  * own column names. */
 extern const struct table_layout *const stock_layouts[];
 extern const struct table_layout *const hold_layouts[];
+/* Used only with --confirm (shopify_orders.h). Its first columns are those of enum hold_column. */
+extern const struct table_layout shopify_orders_layout;
+/* The layouts for --confirm: hold_layouts, preceded by Shopify's order export. */
+extern const struct table_layout *const paid_order_layouts[];
 extern const struct table_layout *const warehouse_layouts[];
 extern const struct table_layout *const transfer_layouts[];
 extern const struct table_layout *const item_layouts[];

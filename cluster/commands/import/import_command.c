@@ -31,18 +31,25 @@ static const struct import_kind {
 
 #define LAYOUTS_MAX 48
 
-const struct table_layout *const *import_layouts(void)
+static const struct table_layout *const *collect_layouts(bool confirm)
 {
     static const struct table_layout *layouts[LAYOUTS_MAX + 1];
     size_t count = 0;
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
-        for (const struct table_layout *const *each = kinds[i].layouts; *each != NULL; each++) {
+        const struct table_layout *const *each =
+            confirm && i == FILE_HOLDS ? paid_order_layouts : kinds[i].layouts;
+        for (; *each != NULL; each++) {
             assert(count < LAYOUTS_MAX);
             layouts[count++] = *each;
         }
     }
     layouts[count] = NULL;
     return layouts;
+}
+
+const struct table_layout *const *import_layouts(void)
+{
+    return collect_layouts(false);
 }
 
 /* If the user passed an option that applies only to stock lists, returns its name. Otherwise
@@ -83,6 +90,11 @@ static void import_file(const struct import *import, struct table_file *file)
         cli_fail(import->cli, EXIT_CODE_USAGE,
                  "--warehouse applies only to stock levels and holds, but %s is read as %s",
                  import->name, layout->name);
+    } else if (import->confirm && layout->kind != FILE_HOLDS && import->held == NULL) {
+        cli_fail(import->cli, EXIT_CODE_USAGE,
+                 "--confirm applies only to a file of orders, or together with --held, but %s is "
+                 "read as %s",
+                 import->name, layout->name);
     } else {
         kinds[layout->kind].run(import, file);
     }
@@ -108,7 +120,8 @@ static void run_import(struct cli *cli)
     input.import.run_bytes = IMPORT_RUN_BYTES;
     input.locations.created.is_offered = true;
     if (check_zeroing_options(cli) && table_input_begin(&input, cli, cli->arguments.operands[0])) {
-        struct table_file *file = table_input_open_or_fail(&input, import_layouts());
+        struct table_file *file =
+            table_input_open_or_fail(&input, collect_layouts(input.import.confirm));
         if (file != NULL) {
             import_file(&input.import, file);
         }
@@ -148,14 +161,19 @@ const struct subcommand import_subcommand = {
         "duration). The rows of an order need not be adjacent. If their expiry times differ, "
         "the latest applies. Expired holds are skipped and reported. A hold without an expiry "
         "time or duration lasts for --ttl, from its start time if it has one, otherwise from "
-        "now. An imported hold expires even if its order is paid, until you confirm it with order "
-        "confirm (see " PAID_ORDERS_GUIDE ").\n\n"
+        "now.\n\n"
+        "With --confirm, paid orders are imported as confirmed orders, which never expire. Without "
+        "a "
+        "status column, every order counts as paid. With one, open orders become holds and closed "
+        "ones are skipped. Shopify's order export is read as it is; do not filter it "
+        "(see " PAID_ORDERS_GUIDE ").\n\n"
         "Exports of Shopify, Magento, WooCommerce, Square, Amazon and eBay are recognized, as are "
         "common "
         "column names of shop databases, and Chinese ones. Locations are matched to warehouses by "
         "name. If a "
         "stock list has only available quantities, use --held to add the units of open holds. "
-        "Holds that another system marks as confirmed (sold), cancelled or deleted are skipped. "
+        "Holds that another system marks as cancelled or deleted are skipped, and so are paid ones "
+        "without --confirm. "
         "Confirmed orders in a Holdfast export are imported, and stay confirmed.\n\n"
         "A file of warehouses needs the columns warehouse (a number) and enabled. Optional "
         "columns are name, address, contact and kind. An existing warehouse is reported if it "
@@ -173,12 +191,16 @@ const struct subcommand import_subcommand = {
                 "holdfast import store.csv --warehouse 2\n"
                 "holdfast import products.xlsx --map sku=Reference,on_hand=Qty\n"
                 "holdfast import erp.csv --as-of \"2026-11-20 11:00\" --complete\n"
-                "holdfast import holds.csv --ttl 30m\n",
+                "holdfast import holds.csv --ttl 30m\n"
+                "holdfast import orders_export.csv --confirm\n",
     .options = OPTIONS(
         FLAG_OPTION("dry-run", &input.import.dry_run,
                     "Show what would be done without changing anything"),
         FLAG_OPTION("overwrite", &input.import.overwrite,
                     "Overwrite existing stock levels, warehouses or items"),
+        FLAG_OPTION(
+            "confirm", &input.import.confirm,
+            "Import paid, unshipped orders as confirmed orders; with --held, add their units"),
         WAREHOUSE_OPTION("warehouse", &input.locations.only,
                          "Warehouse of all stock levels or holds in the file; a row that names "
                          "another is refused",

@@ -1,5 +1,7 @@
 /*
- * import_holds.c - imports open holds. Each becomes an order with the same id and expiry time.
+ * import_holds.c - imports open holds. Each becomes an order with the same id and expiry time. With
+ * --confirm, a paid order is reserved and confirmed by one command, so that an interrupted import
+ * never leaves it as a hold that expires.
  *
  * Orders that already exist are handled first (known_holds.c). Concurrent runs of the same import
  * have the same result as a single run. They send the same request ids, and the ledger remembers
@@ -28,6 +30,27 @@
 
 /* ---- messages ---- */
 
+static double units_of(const struct hold_list *list, const struct held_order *order)
+{
+    double units = 0;
+    for (size_t i = 0; i < order->line_count; i++) {
+        units += (double)list->lines[order->first_line + i].quantity;
+    }
+    return units;
+}
+
+static void add_to_tally(struct order_tally *tally, const struct hold_list *list,
+                         const struct held_order *order)
+{
+    tally->orders++;
+    tally->units += units_of(list, order);
+}
+
+void count_unchanged(struct holds_import *run, size_t item)
+{
+    add_to_tally(&run->unchanged, &run->list, live_order(run, item));
+}
+
 void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
 {
     struct buffer id = {0};
@@ -39,6 +62,7 @@ void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)
     append_name(&id, bytes_of_string(live_order_id(run, item)));
     import_add_error(run->import, &run->refused, live_order(run, item)->line, "order %.*s: %s",
                      (int)id.len, (const char *)id.data, rest.text);
+    run->refused_units += units_of(&run->list, live_order(run, item));
     buffer_free(&id);
 }
 
@@ -66,7 +90,8 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
 void count_hold(struct holds_import *run, size_t item, int64_t expires_at_ms)
 {
     const struct held_order *order = live_order(run, item);
-    run->held++;
+    add_to_tally(order->is_confirmed ? &run->confirmed : &run->held, &run->list, order);
+    run->not_yet_paid += order->is_not_yet_paid ? 1 : 0;
     if (order->is_confirmed || expires_at_ms == HF_NEVER_EXPIRES_MS) {
         return;
     }
@@ -92,18 +117,18 @@ static void report_expiry(const struct holds_import *run)
     }
     readable_time(run->expiring.first_ms, first);
     bool is_range = strcmp(first, readable_time(run->expiring.last_ms, last)) != 0;
-    cli_note(
-        run->import->cli,
-        "%s %s %s expire %s %s%s%s, which puts the units back on sale; confirm the orders that "
-        "are paid (see " PAID_ORDERS_GUIDE ")",
-        readable_number((int64_t)run->expiring.count, count),
-        readable_plural(run->expiring.count, "hold", "holds"),
-        run->import->dry_run ? "would" : "will", is_range ? "between" : "at", first,
-        is_range ? " and " : "", is_range ? last : "");
+    const char *advice = run->import->confirm || run->list.exported != NULL
+                             ? "confirm each order when it is paid"
+                             : "import paid orders with --confirm (see " PAID_ORDERS_GUIDE ")";
+    cli_note(run->import->cli, "%s %s %s expire %s %s%s%s, which puts the units back on sale; %s",
+             readable_number((int64_t)run->expiring.count, count),
+             readable_plural(run->expiring.count, "hold", "holds"),
+             run->import->dry_run ? "would" : "will", is_range ? "between" : "at", first,
+             is_range ? " and " : "", is_range ? last : "", advice);
 }
 
 #define UNSHIPPED_ADVICE                                                                           \
-    "if on_hand includes the units of paid, unshipped orders, import and confirm those orders "    \
+    "if on_hand includes the units of paid, unshipped orders, import those orders with --confirm " \
     "(see " PAID_ORDERS_GUIDE ")"
 
 /* Warns about skipped rows that may be paid but not shipped. */
@@ -116,11 +141,11 @@ static void warn_about_skipped(const struct holds_import *run)
         &text, "warning: skipped %s %s with a status such as paid or confirmed; " UNSHIPPED_ADVICE,
         readable_number((int64_t)paid->count, count), readable_plural(paid->count, "row", "rows"));
     noted_rows_report(paid, run->import, text.text);
-    /* In an export, a paid order is confirmed and never skipped. */
-    if (run->expired_orders > 0 && run->list.exported == NULL) {
+    /* In an export, and with --confirm, a paid order is confirmed and never skipped. */
+    if (run->expired.orders > 0 && run->list.exported == NULL && !run->import->confirm) {
         cli_note(run->import->cli, "%s: warning: skipped %s expired %s; " UNSHIPPED_ADVICE,
-                 run->import->name, readable_number((int64_t)run->expired_orders, count),
-                 readable_plural(run->expired_orders, "order", "orders"));
+                 run->import->name, readable_number((int64_t)run->expired.orders, count),
+                 readable_plural(run->expired.orders, "order", "orders"));
     }
 }
 
@@ -230,7 +255,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         record_refusal(run, attempt.item, result);
     } else if (result->replayed && result->attempts == 1) {
         /* The first attempt was already a replay, so an earlier run created the order. */
-        run->unchanged++;
+        count_unchanged(run, attempt.item);
     } else {
         count_hold(run, attempt.item, result->expires_at_ms);
     }
@@ -340,7 +365,7 @@ static void skip_expired(struct holds_import *run)
         }
         char time[READABLE_BYTES];
         struct buffer id = {0};
-        run->expired_orders++;
+        add_to_tally(&run->expired, &run->list, order);
         append_name(&id, bytes_of_string(id_table_text(&run->list.ids, i)));
         import_add_error(import, &expired_orders, order->line,
                          "order %.*s skipped: its hold expired at %s%s", (int)id.len,
@@ -352,14 +377,60 @@ static void skip_expired(struct holds_import *run)
     line_errors_free(&expired_orders);
 }
 
+/* Moves the confirmed orders to the front, so that a cart does not take the last unit from a paid
+ * order. They keep their sequence, which is also that of their backorders. */
+static void put_confirmed_first(struct holds_import *run)
+{
+    uint32_t *holds = memory_alloc((run->live_count + 1) * sizeof *holds);
+    size_t hold_count = 0;
+    size_t confirmed_count = 0;
+    for (size_t i = 0; i < run->live_count; i++) {
+        if (live_order(run, i)->is_confirmed) {
+            run->live[confirmed_count++] = run->live[i];
+        } else {
+            holds[hold_count++] = run->live[i];
+        }
+    }
+    memcpy(run->live + confirmed_count, holds, hold_count * sizeof *holds);
+    free(holds);
+}
+
+/* Every order and every unit of the file is in one of the five groups. */
+static void print_confirm_summary(const struct holds_import *run, double seconds)
+{
+    const struct hold_list *list = &run->list;
+    const struct statistic statistics[] = {
+        {"orders", (double)(list->ids.count + list->skipped_orders), 0},
+        {"confirmed", (double)run->confirmed.orders, 0},
+        {"confirmed_units", run->confirmed.units, 0},
+        {"not_yet_paid", (double)run->not_yet_paid, 0},
+        {"held", (double)run->held.orders, 0},
+        {"held_units", run->held.units, 0},
+        {"unchanged", (double)run->unchanged.orders, 0},
+        {"unchanged_units", run->unchanged.units, 0},
+        {"skipped", (double)(list->skipped_orders + run->expired.orders), 0},
+        {"skipped_units", list->skipped_units + run->expired.units, 0},
+        {"left_out", (double)list->left_out, 0},
+        {"refused", (double)run->refused.count, 0},
+        {"refused_units", run->refused_units, 0},
+        {"seconds", seconds, 3},
+    };
+    size_t count = sizeof statistics / sizeof *statistics;
+    summary_print(run->import->cli, statistics, run->import->dry_run ? count - 1 : count);
+}
+
 static void print_summary(const struct holds_import *run, double seconds)
 {
+    if (run->import->confirm) {
+        print_confirm_summary(run, seconds);
+        return;
+    }
     const struct statistic statistics[] = {
         {"lines", (double)run->list.row_count, 0},
         {"orders", (double)run->list.ids.count, 0},
-        {"held", (double)run->held, 0},
-        {"unchanged", (double)run->unchanged, 0},
-        {"ended", (double)run->expired_orders, 0},
+        {"held", (double)(run->held.orders + run->confirmed.orders), 0},
+        {"unchanged", (double)run->unchanged.orders, 0},
+        {"ended", (double)run->expired.orders, 0},
         {"refused", (double)run->refused.count, 0},
         {"left_out", (double)run->list.left_out, 0},
         {"seconds", seconds, 3},
@@ -382,6 +453,9 @@ void import_holds(const struct import *import, struct table_file *file)
     uint64_t start_ns = clock_now_ns();
     uint64_t log_index;
     skip_expired(&run);
+    if (import->confirm) {
+        put_confirmed_first(&run);
+    }
     warn_about_skipped(&run);
     if (cli_connect(import->cli) && check_expiry_times(&run, &log_index) &&
         handle_existing_holds(&run, log_index) &&

@@ -9,6 +9,13 @@
 
 #include "hold_list.h"
 
+/* A number of orders and their units. The units only appear in the summary, and a double cannot
+ * overflow. */
+struct order_tally {
+    uint64_t orders;
+    double units;
+};
+
 struct holds_import {
     const struct import *import;
     struct hold_list list;
@@ -16,17 +23,20 @@ struct holds_import {
      * those that need no command. An `item` parameter is an index into this array. */
     uint32_t *live;
     size_t live_count;
-    uint64_t expired_orders;
+    struct order_tally expired;
     /* The maximum duration of a hold without backorders (ledger setting longest_ttl). */
     int64_t longest_ttl_ms;
     /* The maximum duration of a hold with backorders (ledger setting longest_hold). */
     int64_t longest_hold_ms;
-    /* For the summary: the numbers of orders that this run reserved or extended (`held`), and of
-     * those that needed no change. */
-    uint64_t held;
-    uint64_t unchanged;
+    /* For the summary: the orders that this run confirmed, those that it only reserved or extended
+     * (`held`), and those that needed no change. */
+    struct order_tally confirmed;
+    struct order_tally held;
+    struct order_tally unchanged;
+    uint64_t not_yet_paid; /* among `confirmed` */
     struct line_errors refused;
-    /* The orders in `held` that are not confirmed, and the range of their expiry times. */
+    double refused_units;
+    /* The orders in `held` that will expire, and the range of their expiry times. */
     struct {
         uint64_t count;
         int64_t first_ms;
@@ -46,6 +56,8 @@ static inline const char *live_order_id(const struct holds_import *run, size_t i
 /* Records that an order was reserved or extended, or would be in a dry run. `expires_at_ms` is the
  * ledger's expiry time, or 0 to use that of the file. */
 void count_hold(struct holds_import *run, size_t item, int64_t expires_at_ms);
+
+void count_unchanged(struct holds_import *run, size_t item);
 
 /* Records that an order was refused. The message gets the prefix "FILE: line 5: order X: ". */
 void refuse_hold(struct holds_import *run, size_t item, const char *format, ...)

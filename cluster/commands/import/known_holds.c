@@ -3,7 +3,8 @@
  * to do with each. An import and its dry run both start with this step, so they agree.
  *
  * An order that an earlier import created is left unchanged, even if it has since been deducted or
- * released. The one exception is that its hold is extended if the file has a later expiry time.
+ * released. The one exception is that its hold is extended if the file has a later expiry time,
+ * or confirms the order.
  *
  * An `item` identifies one order of the file. It is an index into run->live, the list of the file's
  * unexpired orders.
@@ -21,19 +22,25 @@
 #define EXPIRY_TOLERANCE_MS INT64_C(60000)
 
 /* How the ledger's order compares with the file's order of the same id. */
+enum comparison {
+    EXISTING_NONE,
+    EXISTING_SAME,
+    EXISTING_NEEDS_EXTENSION,
+    /* An interrupted import created only part of the order. */
+    EXISTING_PARTIAL,
+    /* The lines differ. */
+    EXISTING_OTHER_LINES,
+    /* The channel or the purchase limits differ. */
+    EXISTING_OTHER_TERMS,
+    EXISTING_CLOSED,
+    /* The order was confirmed, and some of its units have been released since. */
+    EXISTING_RELEASED_SINCE,
+    /* The file does not say which units remain to be shipped. */
+    EXISTING_UNKNOWN_REMAINDER
+};
+
 struct existing {
-    enum {
-        EXISTING_NONE,
-        EXISTING_SAME,
-        EXISTING_NEEDS_EXTENSION,
-        /* An interrupted import created only part of the order. */
-        EXISTING_PARTIAL,
-        /* The lines differ. */
-        EXISTING_OTHER_LINES,
-        /* The channel or the purchase limits differ. */
-        EXISTING_OTHER_TERMS,
-        EXISTING_CLOSED
-    } comparison;
+    enum comparison comparison;
     hf_order_state state;
 };
 
@@ -107,6 +114,39 @@ static bool is_partly_imported(const struct holds_import *run, size_t item, cons
     return found == order->line_count;
 }
 
+/* Classifies an order that --confirm is to confirm. Once confirmed or shipped, it needs nothing
+ * more, whether an import or a shop created it. */
+static enum comparison compare_paid_order(const struct holds_import *run, size_t item,
+                                          const hf_order *order, bool is_imported)
+{
+    bool is_confirmed = hf_order_message(order)->confirmed_at_ms != 0;
+    bool has_freed_units = false;
+    for (size_t i = 0; i < order->line_count; i++) {
+        const hf_order_line *line = &order->lines[i];
+        has_freed_units = has_freed_units || line->open + line->deducted != line->reserved;
+    }
+    if (live_order(run, item)->unknown_remainder != NULL) {
+        /* The refusal asks the user to enter the remainder. An imported order predates it. */
+        return is_confirmed && !is_imported ? EXISTING_SAME : EXISTING_UNKNOWN_REMAINDER;
+    }
+    bool is_active = order->state == HF_STATE_ACTIVE;
+    if (!is_active && !is_confirmed && (has_freed_units || !is_imported)) {
+        return EXISTING_CLOSED;
+    }
+    if (!has_same_lines(run, item, order) || (has_freed_units && !is_confirmed)) {
+        return EXISTING_OTHER_LINES;
+    }
+    if (has_freed_units) {
+        return EXISTING_RELEASED_SINCE;
+    }
+    return is_active && !is_confirmed ? EXISTING_NEEDS_EXTENSION : EXISTING_SAME;
+}
+
+static bool is_paid_order(const struct holds_import *run, size_t item)
+{
+    return run->import->confirm && live_order(run, item)->is_confirmed;
+}
+
 static void classify_order(void *user, size_t item, const hf_order *order)
 {
     struct search *search = user;
@@ -115,6 +155,10 @@ static void classify_order(void *user, size_t item, const hf_order *order)
     bool extends_hold = would_extend_hold(run, live_order(run, item), order);
     bool is_imported = strcmp(order->reason, IMPORT_REASON) == 0;
     existing->state = order->state;
+    if (is_paid_order(run, item)) {
+        existing->comparison = compare_paid_order(run, item, order, is_imported);
+        return;
+    }
     /* An order that is no longer active is refused if no import created it, or if the file would
      * extend its hold. */
     if (order->state != HF_STATE_ACTIVE && (extends_hold || !is_imported)) {
@@ -140,18 +184,42 @@ static const char *id_of(const void *user, size_t item)
     return live_order_id(search->run, item);
 }
 
+static void refuse_unknown_remainder(struct holds_import *run, size_t item, bool exists)
+{
+    const char *reason = live_order(run, item)->unknown_remainder;
+    if (exists) {
+        refuse_hold(run, item,
+                    "%s, and the order already exists; check its units with holdfast order get",
+                    reason);
+    } else {
+        refuse_hold(run, item,
+                    "%s, and the file does not say which units remain; hold them with holdfast "
+                    "order reserve --confirm",
+                    reason);
+    }
+}
+
 /* Returns true if the order still has to be sent. Otherwise records the order's outcome (unchanged,
  * held or refused) and returns false. */
 static bool triage_order(struct holds_import *run, size_t item, const struct existing *existing)
 {
+    bool is_paid = is_paid_order(run, item);
     switch (existing->comparison) {
+    case EXISTING_UNKNOWN_REMAINDER:
+        refuse_unknown_remainder(run, item, true);
+        return false;
     case EXISTING_NONE:
     case EXISTING_PARTIAL:
+        if (live_order(run, item)->unknown_remainder != NULL) {
+            refuse_unknown_remainder(run, item, false);
+            return false;
+        }
         run->list.orders[run->live[item]].needs_restoring =
             run->list.exported != NULL && live_order(run, item)->allows_backorder;
         return true;
     case EXISTING_SAME:
-        run->unchanged++;
+    case EXISTING_RELEASED_SINCE:
+        count_unchanged(run, item);
         return false;
     case EXISTING_NEEDS_EXTENSION:
         if (run->import->dry_run) {
@@ -159,7 +227,10 @@ static bool triage_order(struct holds_import *run, size_t item, const struct exi
         }
         return !run->import->dry_run;
     case EXISTING_OTHER_LINES:
-        refuse_hold(run, item, "already exists with different lines and was not changed");
+        refuse_hold(run, item, "already exists with different lines and was not changed%s",
+                    is_paid ? "; if it is the same order and the file is right, correct it with "
+                              "holdfast order reserve --set-lines --confirm"
+                            : "");
         return false;
     case EXISTING_OTHER_TERMS:
         refuse_hold(
@@ -167,7 +238,10 @@ static bool triage_order(struct holds_import *run, size_t item, const struct exi
             "already exists with a different channel or purchase limits, and was not changed");
         return false;
     case EXISTING_CLOSED:
-        refuse_hold(run, item, "already exists and is %s", hf_order_state_name(existing->state));
+        refuse_hold(run, item, "already exists and is %s%s", hf_order_state_name(existing->state),
+                    is_paid
+                        ? "; if it is still to be shipped, use holdfast order confirm --reacquire"
+                        : "");
         return false;
     }
     return true;
@@ -184,7 +258,11 @@ bool handle_existing_holds(struct holds_import *run, uint64_t log_index)
                                         .on_found = classify_order};
     bool answered = run->live_count == 0 || order_search_run(&search);
     size_t kept = 0;
+    struct noted_rows released = {0};
     for (size_t i = 0; answered && i < run->live_count; i++) {
+        if (found.existing[i].comparison == EXISTING_RELEASED_SINCE) {
+            noted_rows_add_line(&released, live_order(run, i)->line);
+        }
         if (triage_order(run, i, &found.existing[i])) {
             run->live[kept++] = run->live[i];
         }
@@ -192,6 +270,9 @@ bool handle_existing_holds(struct holds_import *run, uint64_t log_index)
     if (answered) {
         run->live_count = kept;
     }
+    noted_rows_report(&released, run->import,
+                      "warning: units of the order were released after it was confirmed, and are "
+                      "not held again");
     free(found.existing);
     return answered;
 }

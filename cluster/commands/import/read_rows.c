@@ -212,6 +212,7 @@ static void begin_reading(struct reading_state *state)
         (layout->kind == FILE_STOCK || layout->kind == FILE_COUNT) && !form->exact_ids;
     state->totals = (struct total_rows){.sku_column = state->sku_column,
                                         .quantity_column = state->quantity_column};
+    state->unread.confirms_orders = state->import->confirm && layout->kind == FILE_HOLDS;
     state->survey = column_survey_begin(state->file, &form->choices, state->quantity_column);
 }
 

@@ -154,7 +154,7 @@ static bool has_unavailable(const struct table_file *file)
         .has_unavailable = true, .warnings = {                                                     \
             {.applies = has_committed,                                                             \
              .text = "on_hand includes Committed units, which are for sale until you "             \
-                     "import and confirm the paid orders (see " PAID_ORDERS_GUIDE ")"},            \
+                     "import the order export with --confirm (see " PAID_ORDERS_GUIDE ")"},        \
             {.applies = has_unavailable,                                                           \
              .text =                                                                               \
                  "Unavailable units are marked for inspection only in new stock levels, and by a " \

@@ -4,6 +4,7 @@
 #include "cli/command_time.h"
 #include "cli/moment.h"
 #include "files/cell_time.h"
+#include "shopify_orders.h"
 
 /* Parses --as-of. Its meaning depends on --zone and --dates, so apply those options first. */
 static bool take_as_of(struct import *import, const char *as_of)
@@ -54,17 +55,27 @@ bool table_input_begin(struct table_input *input, struct cli *cli, const char *p
     return good;
 }
 
+struct table_file *table_input_open_path(const struct import *import, const char *path,
+                                         const struct table_layout *const *layouts,
+                                         struct line_errors *line_errors)
+{
+    struct error error;
+    struct table_file *file = table_file_open_as(path, import->name, layouts, import->form, &error);
+    if (!shopify_orders_check_use(file, import->name, import->form, import->confirm, &error)) {
+        table_file_close(file);
+        file = NULL;
+    }
+    if (file == NULL) {
+        line_errors_add_with(line_errors, 0, error.text, import->form->offered);
+    }
+    return file;
+}
+
 struct table_file *table_input_open(struct table_input *input,
                                     const struct table_layout *const *layouts,
                                     struct line_errors *line_errors)
 {
-    struct error error;
-    struct table_file *file =
-        table_file_open_as(input->path, input->import.name, layouts, &input->form, &error);
-    if (file == NULL) {
-        line_errors_add_with(line_errors, 0, error.text, &input->offered);
-    }
-    return file;
+    return table_input_open_path(&input->import, input->path, layouts, line_errors);
 }
 
 struct table_file *table_input_open_or_fail(struct table_input *input,

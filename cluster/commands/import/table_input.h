@@ -101,6 +101,10 @@ bool table_input_begin(struct table_input *input, struct cli *cli, const char *p
 struct table_file *table_input_open(struct table_input *input,
                                     const struct table_layout *const *layouts,
                                     struct line_errors *line_errors);
+/* Like table_input_open, for a second file. import->form->headings must be an empty table. */
+struct table_file *table_input_open_path(const struct import *import, const char *path,
+                                         const struct table_layout *const *layouts,
+                                         struct line_errors *line_errors);
 /* Like table_input_open, but reports a failure as a usage error. */
 struct table_file *table_input_open_or_fail(struct table_input *input,
                                             const struct table_layout *const *layouts);

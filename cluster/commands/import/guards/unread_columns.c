@@ -15,13 +15,17 @@ enum {
     IN_COUNT = 1 << FILE_COUNT,
     IN_COSTS = 1 << FILE_COSTS,
     IN_ALL = IN_STOCK | IN_HOLDS | IN_COUNT,
+    IN_CONFIRMED = IN_COSTS << 1, /* holds that are read with --confirm */
 };
 
 /* The condition under which a non-empty value in an unread column stops the import. Below, "the
  * target" is the import's own column that rule->column names, such as "sku". */
 enum trigger {
+    ALWAYS, /* even if the value is empty */
     IF_PRESENT,
     IF_SET,            /* cell_is_set is true for the value */
+    IF_UNSET,          /* the opposite, even for an empty value, if the file has no status column */
+    IF_UNPAID_STATUS,  /* the value is a word such as "open", and the file has no status column */
     IF_CLOSED_STATUS,  /* the value is a word such as "cancelled" */
     IF_VARYING,        /* the value differs from an earlier row's, and the file lacks the target */
     IF_MIXED,          /* the value differs from an earlier row's */
@@ -66,6 +70,18 @@ static const struct rule {
                   "isarchived", "archivedat", "cancel*ed", "iscancel*ed", "cancel*edat", "void",
                   "voided", "是否删除", "已删除", "删除时间", "删除标[记志]"),
      IN_ALL, IF_SET, "marks the row as deleted or cancelled", "deleted_at", false},
+    /* A confirmed order never expires, so --confirm does not guess at any status. */
+    {COLUMN_NAMES("*status*", "state", "orderstate", "paymentstate", "*状态", "*狀態"),
+     IN_CONFIRMED, ALWAYS, "may be the order's status, which decides whether it is confirmed",
+     "status", false},
+    {COLUMN_NAMES("paid", "ispaid", "paid[ao][tn]", "confirmed", "isconfirmed", "confirmedat",
+                  "是否付款", "是否支付"),
+     IN_CONFIRMED, IF_UNSET, "indicates an order that is not paid", NULL, false},
+    {COLUMN_NAMES("*"), IN_CONFIRMED, IF_UNPAID_STATUS, "may be the order's status", "status",
+     false},
+    {COLUMN_NAMES("shipped*", "isshipped", "q*shipped", "fulfilled*", "q*fulfilled", "refunded*",
+                  "q*refunded", "是否发货", "发货时间"),
+     IN_CONFIRMED, IF_SET, "indicates units that are no longer to be shipped", NULL, false},
     {COLUMN_NAMES("*status", "state", "orderstate", "*状态"), IN_HOLDS, IF_CLOSED_STATUS,
      "indicates an order that is no longer open", "status", false},
     {COLUMN_NAMES("status", "state", "状态"), IN_STOCK | IN_COUNT, IF_CLOSED_STATUS,
@@ -122,14 +138,30 @@ static bool is_unambiguous(const struct table_file *file, size_t column)
                                         "stock", "instock", "count", "cost", "数量", "數量"));
 }
 
+/* With --confirm, a status column says which orders are paid. Without one, all orders are confirmed
+ * and none expires. */
+static bool is_irrelevant_to_confirm(const struct table_file *file, const struct rule *rule)
+{
+    size_t status = layout_column(table_file_layout(file), "status");
+    if (status != TABLE_NO_CELL && table_file_position(file, status) != TABLE_NO_CELL) {
+        return rule->trigger == IF_UNSET || rule->trigger == IF_UNPAID_STATUS;
+    }
+    return rule->column != NULL && strcmp(rule->column, "until") == 0;
+}
+
 /* Returns true if the suspect's rule applies to this file. Some rules suggest that the unread
  * column should be read as rule->column. Those rules apply only if the layout has rule->column, and
  * the file does not already provide it under an unambiguous name. */
-static bool rule_applies(const struct table_file *file, const struct suspect *suspect)
+static bool rule_applies(const struct unread_columns *unread, const struct table_file *file,
+                         const struct suspect *suspect)
 {
     const struct table_layout *layout = table_file_layout(file);
     const struct rule *rule = suspect->rule;
-    if ((rule->kinds & (1u << layout->kind)) == 0) {
+    unsigned kinds = 1u << layout->kind | (unread->confirms_orders ? IN_CONFIRMED : 0u);
+    if ((rule->kinds & kinds) == 0) {
+        return false;
+    }
+    if (unread->confirms_orders && is_irrelevant_to_confirm(file, rule)) {
         return false;
     }
     if (layout_is_platform(layout) && !rule->also_in_exports) {
@@ -168,6 +200,15 @@ static bool heading_matches(struct bytes heading, const char *const *patterns)
     return matches;
 }
 
+/* In Shopify's order export, these columns say where an order was placed, not where its units are.
+ */
+static bool is_place_of_sale(const struct table_file *file, struct bytes heading)
+{
+    const struct table_layout *layout = table_file_layout(file);
+    return layout->kind == FILE_HOLDS && layout_is_platform(layout) &&
+           column_matches(heading, COLUMN_NAMES("source", "location"));
+}
+
 static void find_suspects(struct unread_columns *unread, const struct table_file *file,
                           const struct column_choices *choices)
 {
@@ -175,13 +216,14 @@ static void find_suspects(struct unread_columns *unread, const struct table_file
     buffer_clear(&unread->suspects);
     for (size_t position = 0; position < names.count; position++) {
         if (table_file_is_read(file, position) ||
-            column_is_ignored(choices, names.each[position])) {
+            column_is_ignored(choices, names.each[position]) ||
+            is_place_of_sale(file, names.each[position])) {
             continue;
         }
         for (const struct rule *rule = rules; rule < rules + sizeof rules / sizeof *rules; rule++) {
             struct suspect suspect = {rule, position,
                                       layout_column(table_file_layout(file), rule->column)};
-            if (rule_applies(file, &suspect) &&
+            if (rule_applies(unread, file, &suspect) &&
                 heading_matches(names.each[position], rule->patterns)) {
                 buffer_append(&unread->suspects, &suspect, sizeof suspect);
             }
@@ -215,6 +257,12 @@ static bool is_closed_status(const struct table_file *file, struct bytes value)
                                                "已完成", "*关闭", "已退*")));
 }
 
+static bool is_open_status(struct bytes value)
+{
+    return column_matches(value, COLUMN_NAMES("open", "pending", "unpaid", "reserved", "locked",
+                                              "held", "待付款", "待支付", "已锁定"));
+}
+
 static bool is_currency(struct bytes value)
 {
     return column_matches(
@@ -233,9 +281,18 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
                            const struct suspect *suspect, struct bytes value)
 {
     struct bytes name = table_file_names(file).each[suspect->position];
-    switch (suspect->rule->trigger) {
+    enum trigger trigger = suspect->rule->trigger;
+    if (value.len == 0) {
+        return trigger == ALWAYS || trigger == IF_UNSET;
+    }
+    switch (trigger) {
+    case ALWAYS:
     case IF_PRESENT:
         return true;
+    case IF_UNPAID_STATUS:
+        return is_open_status(value) || is_closed_status(file, value);
+    case IF_UNSET:
+        return !cell_is_set(value);
     case IF_SET:
         return cell_is_set(value);
     case IF_LOT_DATE:
@@ -308,7 +365,7 @@ bool unread_columns_check(struct unread_columns *unread, const struct table_file
     const struct suspect *suspects = (const void *)unread->suspects.data;
     for (size_t i = 0; i < unread->suspects.len / sizeof *suspects; i++) {
         struct bytes value = table_file_text_at(file, suspects[i].position);
-        if (value.len > 0 && changes_result(unread, file, &suspects[i], value)) {
+        if (changes_result(unread, file, &suspects[i], value)) {
             return refuse(file, &suspects[i], value, error);
         }
     }

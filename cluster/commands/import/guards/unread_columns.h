@@ -23,8 +23,11 @@ enum file_kind {
     FILE_COSTS
 };
 
-/* Must be zero-initialized. All members are private. */
+/* To initialize it, set `confirms_orders` and zero the rest. */
 struct unread_columns {
+    bool confirms_orders; /* the file has orders, and is read with --confirm */
+
+    /* private */
     bool is_started;
     /*
      * The value of table_file_name_changes when `suspects` was built. In JSON Lines, the column
