@@ -11,7 +11,13 @@
  */
 #include "nemesis_helpers.h"
 
+#include <poll.h>
 #include <stdlib.h>
+
+/* How long a leader receives only client calls: before it is killed, and after it is resumed. The
+ * first is shorter than the election timeout, so that the node still leads when it dies. */
+#define BEFORE_KILL_MS  200
+#define AFTER_RESUME_MS 500
 
 typedef bool (*node_action)(struct nodes *nodes, uint32_t id, struct error *error);
 
@@ -59,6 +65,15 @@ static struct host_list pick_majority(struct nemesis_context *context)
     return pick_running(context, nemesis_members(context).count / 2 + 1);
 }
 
+/* Drops the packets that peers send to these nodes, or ends that. Client calls still arrive. */
+static void drop_peer_packets(struct nemesis_context *context, const struct host_list *nodes,
+                              bool drop)
+{
+    for (uint32_t i = 0; i < nodes->count; i++) {
+        network_allow_only_port(context->network, nodes->ids[i], drop ? NODES_CLIENT_PORT : 0);
+    }
+}
+
 /* ---- kill -9 ---- */
 
 static bool kill_one(struct nemesis_context *context, void **state, struct buffer *value,
@@ -67,10 +82,17 @@ static bool kill_one(struct nemesis_context *context, void **state, struct buffe
     return apply_to_nodes(context, pick_running(context, 1), nodes_kill, state, value, error);
 }
 
+/* The leader first misses its followers' acknowledgements. It then dies with commands that take
+ * effect but are never answered, which a kill at a random moment rarely achieves. */
 static bool kill_leader(struct nemesis_context *context, void **state, struct buffer *value,
                         struct error *error)
 {
-    return apply_to_nodes(context, pick_leader(context), nodes_kill, state, value, error);
+    struct host_list leader = pick_leader(context);
+    drop_peer_packets(context, &leader, true);
+    (void)poll(NULL, 0, BEFORE_KILL_MS);
+    bool ok = apply_to_nodes(context, leader, nodes_kill, state, value, error);
+    drop_peer_packets(context, &leader, false);
+    return ok;
 }
 
 static bool kill_majority(struct nemesis_context *context, void **state, struct buffer *value,
@@ -178,10 +200,15 @@ static bool pause_one(struct nemesis_context *context, void **state, struct buff
     return apply_to_nodes(context, pick_running(context, 1), nodes_pause, state, value, error);
 }
 
+/* The leader also misses its peers' messages, until shortly after it resumes. It would otherwise
+ * learn of its successor before it handles the first client call. */
 static bool pause_leader(struct nemesis_context *context, void **state, struct buffer *value,
                          struct error *error)
 {
-    return apply_to_nodes(context, pick_leader(context), nodes_pause, state, value, error);
+    struct host_list leader = pick_leader(context);
+    bool ok = apply_to_nodes(context, leader, nodes_pause, state, value, error);
+    drop_peer_packets(context, &leader, ok);
+    return ok;
 }
 
 static bool pause_majority(struct nemesis_context *context, void **state, struct buffer *value,
@@ -206,6 +233,16 @@ static bool resume_paused(struct nemesis_context *context, void *state, struct b
     nemesis_write_hosts(value, context, &resumed);
     buffer_printf(value, "}");
     free(victims);
+    return ok;
+}
+
+static bool resume_leader(struct nemesis_context *context, void *state, struct buffer *value,
+                          struct error *error)
+{
+    struct host_list leader = *(struct host_list *)state;
+    bool ok = resume_paused(context, state, value, error);
+    (void)poll(NULL, 0, AFTER_RESUME_MS);
+    drop_peer_packets(context, &leader, false);
     return ok;
 }
 
@@ -266,7 +303,7 @@ const struct nemesis nemesis_pause_leader = {
     .kind = KIND,
     .help = "SIGSTOP of the leader",
     .start = pause_leader,
-    .stop = resume_paused,
+    .stop = resume_leader,
 };
 const struct nemesis nemesis_pause_majority = {
     .name = "pause-majority",

@@ -1,7 +1,8 @@
-"""Two faults leave a bug time to show: a power cut meets pending syncs, and a removed node keeps running."""
+"""Faults leave a bug time to show. For pause-leader, test_planted.py checks that with the bug read-unconfirmed."""
 
 import contextlib
 import pathlib
+import re
 import time
 import unittest
 
@@ -30,6 +31,13 @@ class NemesesTest(unittest.TestCase):
         output, _ = process.communicate()
         self.assertEqual(process.returncode, 0, output)
         self.assertEqual(most_stalled, 2, output)
+
+    def test_a_killed_leader_leaves_executed_commands_unanswered(self):
+        store = chaos.fresh_store("kill")
+        status, output = chaos.run(store, *SCENARIO, "--nemesis", "kill-leader", timeout=80)
+        self.assertEqual(status, 0, output)
+        history = (store / "latest" / "history.edn").read_text()
+        self.assertTrue(re.search(r":attempts \d+, .*:replayed true", history), "no retry found its command executed")
 
     def test_a_removed_node_runs_long_enough_to_notice(self):
         store = chaos.fresh_store("removal")

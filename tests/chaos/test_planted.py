@@ -5,9 +5,8 @@ For each bug below a short run on nodes that have it (holdfastd-planted): it mus
 by chance only is looked for in several runs, seed after seed. That such runs are valid without a bug is what the other runs show. TAP, one test a
 bug, with the checkers that were red and the time that it took. Runs live in namespaces of their own, so they go side by side.
 
-Of the simulator's list these are the ones that make sense on real processes: what needs an event at one certain moment (read-unconfirmed: a leader
-that is read from while it does not know yet that it is none), or what the client library makes good by asking again (unknown-as-failed), is the
-simulator's alone.
+Of the simulator's list these are the ones that make sense on real processes: what the client library makes good by asking again (unknown-as-failed)
+is the simulator's alone.
 """
 
 import argparse
@@ -41,6 +40,7 @@ CAUGHT = {
     "ack-before-quorum": Planted("orders", "partition-leader", 15, ("witness", "acknowledged")),
     # Old values, from whoever is asked; from a leader that is none any more; before what was asked for.
     "stale-read": Planted("queries", "partition-leader", 12, ("stale", "witness"), runs=3),
+    "read-unconfirmed": Planted("orders", "pause-leader", 15, ("stale", "witness"), clients=12, runs=3),
     "min-index-ignored": Planted("queries", "kill-one", 10, ("stale",)),
     # Done twice.
     "no-deduplication": Planted("idempotency", "none", 8, ("acknowledged", "witness")),

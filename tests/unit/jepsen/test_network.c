@@ -349,6 +349,22 @@ static void test_throughput(void **state)
     (void)close(server);
 }
 
+static void test_only_one_port_is_allowed(void **state)
+{
+    int client;
+    int server;
+    (void)state;
+    network_allow_only_port(network, 2, PORT);
+    connect_pair(&client, &server);
+    expect_passes(1, 2, false); /* a datagram is for no TCP port */
+    expect_passes(2, 1, true);
+    network_allow_only_port(network, 2, 0);
+    expect_passes(1, 2, true);
+    assert_int_equal(network_count(network).disallowed, 1);
+    (void)close(client);
+    (void)close(server);
+}
+
 /* A connection outlives a cut: TCP sends again what was lost. */
 static void test_tcp_outlives_a_cut(void **state)
 {
@@ -381,7 +397,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         CASE(test_cut_is_one_way),      CASE(test_jitter_reorders),
         CASE(test_loss_and_duplicates), CASE(test_an_address_of_nobody),
-        CASE(test_tcp_outlives_a_cut),
+        CASE(test_tcp_outlives_a_cut),  CASE(test_only_one_port_is_allowed),
     };
     const struct CMUnitTest timing_tests[] = {
         CASE(test_cut_takes_what_is_on_its_way),
