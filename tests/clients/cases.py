@@ -125,6 +125,32 @@ class Doubt(Case):
             self.assertEqual(told.outcome, "unknown", told)
             self.assertEqual(len(self.attempts()), before + 3, status)
 
+    def test_definite_failures_keep_the_doubt(self):
+        """Attempts that were not executed do not hide an earlier one that may have been."""
+        self.open(self.one)
+        self.one.next(UNKNOWN, UNAVAILABLE, OVERLOADED, node_says("INVALID_ARGUMENT"))
+        outcome = self.adjust()
+        self.assertEqual(outcome.outcome, "unknown", outcome)
+        self.assertEqual(outcome.request["requestId"], self.attempts()[0].message.request_id)
+        self.assert_one_request([False, True, True, True])
+
+    def test_deadline_keeps_the_doubt(self):
+        """If the deadline ends a call whose last attempts were not executed, an earlier doubt is still reported."""
+        self.open(self.one)
+        self.assert_answer(self.adjust())
+        self.one.always = UNAVAILABLE
+        for timeout_ms in (500, 4000, 32000):  # longer only if the machine was too slow for a second attempt
+            self.one.forget_steps()
+            self.one.next(UNKNOWN)
+            mark = f"WITHIN_{timeout_ms}"  # an attempt of an earlier call may arrive late
+            outcome = self.call("AdjustStock", {**ADJUST, "reason": mark}, timeout_ms=timeout_ms)
+            steps = [attempt.step for attempt in self.attempts() if attempt.message.reason == mark]
+            if UNKNOWN in steps:
+                self.assertEqual(outcome.outcome, "unknown", outcome)
+            if steps[:2] == [UNKNOWN, UNAVAILABLE]:
+                return
+        self.fail("no call made a second attempt")
+
     def test_not_executed(self):
         """Where every attempt was surely not executed, the caller is told so; all nodes were asked, and not without pauses."""
         self.open()

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""run_cases.py [--only WORD] [--list] DRIVER-COMMAND...
+"""run_cases.py [--only WORD]... [--list] DRIVER-COMMAND...
 
 Holds a client package to the cases that all of them pass (cases.py, cluster_cases.py, token_cases.py), through its driver (driver.py has what the two say to each other). Several
 cases run side by side, each with fake nodes of its own and a driver that serves it alone meanwhile: most only wait. Exit status: 0 all passed, 1 not.
@@ -24,9 +24,9 @@ from driver import Driver  # noqa: E402
 SIDE_BY_SIDE = 3  # two for the cases that take long, and one for the others; each costs the start of a driver
 
 
-def all_cases(word):
+def all_cases(words):
     found = [test for module in (cases, cluster_cases, token_cases) for suite in unittest.defaultTestLoader.loadTestsFromModule(module) for test in suite]
-    return [test for test in found if word in test.id()]
+    return [test for test in found if not words or any(word in test.id() for word in words)]
 
 
 class Runner:
@@ -94,17 +94,20 @@ class Runner:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", metavar="WORD", default="", help="cases with this in their name")
+    parser.add_argument("--only", metavar="WORD", action="append", default=[], help="cases with this in their name; may be repeated")
     parser.add_argument("--list", action="store_true", help="tell the promises, and run nothing")
     parser.add_argument("command", nargs=argparse.REMAINDER, metavar="DRIVER-COMMAND")
     arguments = parser.parse_args()
     tests = all_cases(arguments.only)
+    for word in arguments.only:
+        if not any(word in test.id() for test in tests):
+            parser.error(f"no case has {word} in its name")
     if arguments.list:
         for test in tests:
             print(f"{test.id().rpartition('.')[2]}: {test.promise()}")
         return 0
-    if not arguments.command or not tests:
-        parser.error("no case has that name" if arguments.command else "give the command that starts a driver")
+    if not arguments.command:
+        parser.error("give the command that starts a driver")
     return 0 if Runner(arguments.command).run(tests) else 1
 
 

@@ -86,10 +86,20 @@ class Checkout:
         self.assertEqual(self.driver.ask(close=True).outcome().outcome, "ok")
         self.assertEqual(self.driver.close(), 0)
 
-    def run_cases(self, name):
-        command = [sys.executable, prepare.HERE / "run_cases.py", "--only", name, *self.driver_command()]
+    def run_cases(self, *names):
+        selection = [f"--only={name}" for name in names]
+        command = [sys.executable, prepare.HERE / "run_cases.py", *selection, *self.driver_command()]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+    def test_a_command_is_applied_once(self):
+        self.run_cases(
+            "test_same_request",
+            "test_lost_answer",
+            "test_refused_by_a_node",
+            "test_definite_failures_keep_the_doubt",
+            "test_deadline_keeps_the_doubt",
+        )
 
     def test_bounded_staleness(self):
         self.run_cases("BoundedStaleness")
