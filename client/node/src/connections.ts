@@ -2,7 +2,8 @@
  * connections.ts - one gRPC channel to each node that is asked, and what came of each attempt there. The library's own retries are off: dispatch.ts gives a
  * command again, and says so.
  */
-import { Client as Channel, Metadata, connectivityState, status, type ChannelCredentials, type ClientReadableStream, type Interceptor, type StatusObject } from "@grpc/grpc-js";
+import { Client as Channel, Metadata, connectivityState, status, type ClientReadableStream, type Interceptor, type StatusObject } from "@grpc/grpc-js";
+import type { Security } from "./credentials";
 
 const LEADER = "holdfast-leader";
 const LEADER_ID = "holdfast-leader-id";
@@ -106,15 +107,15 @@ function plainWords(details: string): string {
 
 interface Connection {
   channel: Channel;
-  credentials: ChannelCredentials;
+  credentials: Security;
 }
 
 export class Connections {
   readonly #open = new Map<string, Connection>();
-  readonly #credentials: () => ChannelCredentials;
+  readonly #credentials: () => Security;
   readonly #interceptors: Interceptor[];
 
-  constructor(credentials: () => ChannelCredentials, interceptors: Interceptor[] = []) {
+  constructor(credentials: () => Security, interceptors: Interceptor[] = []) {
     this.#interceptors = interceptors;
     this.#credentials = credentials;
   }
@@ -125,7 +126,7 @@ export class Connections {
       return known.channel;
     }
     const credentials = this.#credentials();
-    const channel = new Channel(`dns:${address}`, credentials, { ...CHANNEL_OPTIONS, interceptors: this.#interceptors });
+    const channel = new Channel(`dns:${address}`, credentials(address), { ...CHANNEL_OPTIONS, interceptors: this.#interceptors });
     this.#open.set(address, { channel, credentials });
     return channel;
   }

@@ -3,6 +3,8 @@
  * renewed; one that can't be read just then, or is only half there, leaves what was read before.
  */
 import { readFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import { credentials, type ChannelCredentials } from "@grpc/grpc-js";
 import { HoldfastError, wordsOf } from "./errors";
 
@@ -67,13 +69,35 @@ function load<T>(option: string, paths: readonly (string | undefined)[], make: (
   }
 }
 
-/** The same object for as long as the files are the same. */
-export function loadTls(tls: TlsOptions | undefined): () => ChannelCredentials {
+/** Returns the credentials of a channel to "host:port". */
+export type Security = (address: string) => ChannelCredentials;
+
+/**
+ * grpc-js sends the target's host as the TLS server name, and has no option to omit it. RFC 6066 forbids an IP address
+ * there, and Node.js 26 and Bun refuse one. So the connector gets a target without a host, and the certificate is checked
+ * against the address here.
+ */
+function credentialsForIp(ip: string, [ca, key, certificate]: (Buffer | null)[]): ChannelCredentials {
+  const secure = credentials.createSsl(ca, key, certificate, { checkServerIdentity: (_, peer) => checkServerIdentity(ip, peer) });
+  const createConnector = secure._createSecureConnector.bind(secure);
+  secure._createSecureConnector = (target, ...rest) => createConnector({ ...target, path: "" }, ...rest);
+  return secure;
+}
+
+/** The same function for as long as the files are the same. */
+export function loadTls(tls: TlsOptions | undefined): () => Security {
   if (tls === undefined) {
-    const plain = credentials.createInsecure();
+    const plain: Security = () => credentials.createInsecure();
     return () => plain;
   }
-  return load("tls", [tls.caFile, tls.keyFile, tls.certificateFile], ([ca, key, certificate]) => credentials.createSsl(ca, key, certificate));
+  return load("tls", [tls.caFile, tls.keyFile, tls.certificateFile], (files): Security => {
+    const [ca, key, certificate] = files;
+    const forNames = credentials.createSsl(ca, key, certificate); // throws if a file is invalid
+    return (address) => {
+      const host = address.slice(0, address.lastIndexOf(":")).replace(/^\[(.*)\]$/, "$1");
+      return isIP(host) === 0 ? forNames : credentialsForIp(host, files);
+    };
+  });
 }
 
 /** What a header can hold. The token itself is in no message. */
