@@ -17,7 +17,27 @@ export interface ErrorDetails {
   cause?: unknown;
 }
 
+/**
+ * Makes `instanceof` recognize the errors of every copy of this package, because a bundler such as Next.js can load
+ * several into one process. Subclasses inherit the method, and keep the ordinary test.
+ */
+export function shareAcrossCopies(type: abstract new (...args: never[]) => Error, name: string): void {
+  const mark = Symbol.for(`@holdfast/client/${name}`);
+  Object.defineProperty(type.prototype, mark, { value: true });
+  Object.defineProperty(type, Symbol.hasInstance, {
+    configurable: true,
+    writable: true,
+    value(this: object, value: unknown): boolean {
+      return this === type ? mark in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
+    },
+  });
+}
+
 export class HoldfastError extends Error {
+  static {
+    shareAcrossCopies(this, "HoldfastError");
+  }
+
   override readonly name = "HoldfastError";
   readonly kind: ErrorKind;
   /** True if the kind is `notExecuted` because the cluster or this client is overloaded. */

@@ -1,4 +1,5 @@
 /** verdicts.ts - whether a reply is a success, for every kind of reply. */
+import { shareAcrossCopies } from "./errors";
 import type { Verdict } from "./generated/holdfast/v1/ledger";
 
 /** A line that could not be fulfilled. */
@@ -43,6 +44,10 @@ function refusalOf(reply: object): Decision | undefined {
  * a batch, it describes the first refusal.
  */
 export class VerdictError extends Error {
+  static {
+    shareAcrossCopies(this, "VerdictError");
+  }
+
   override readonly name = "VerdictError";
   readonly verdict: Verdict;
   readonly failedLines: readonly RefusedLine[];
