@@ -14,7 +14,7 @@ import type { CommandResult, ExecuteResponse } from "./generated/holdfast/v1/led
 import { Hints } from "./hints";
 import { toNumbers, type Int64, type ReplaceBigint, type WithInt64 } from "./numbers";
 import { iterate } from "./pages";
-import { checkSelection, isPaginated, makeCall, SELECTS_LINES, type MethodName } from "./requests";
+import { checkSelection, isPaginated, makeCall, plainRequest, SELECTS_LINES, type MethodName } from "./requests";
 import { UnderWay } from "./underway";
 import { withOk } from "./verdicts";
 import { follow } from "./watch";
@@ -172,7 +172,9 @@ class Caller<Int extends Int64> {
         define(name, (client, request, options) => client.#call(name, request, options));
       }
       if (isPaginated(name)) {
-        define(`${name}Iter`, (client, request, options) => iterate((page) => client.#call(name, page, options), request));
+        define(`${name}Iter`, async function* (client, request, options) {
+          yield* iterate((page) => client.#call(name, page, options), plainRequest(name, request));
+        });
       }
     }
     for (const name of SELECTS_LINES) {
@@ -209,7 +211,7 @@ class Caller<Int extends Int64> {
     const patienceMs = checkTimeout(options.timeoutMs ?? this.#timeoutMs, Infinity);
     const place = this.#underWay.enter(options.signal);
     try {
-      for await (const event of follow(this.#nodes, request, patienceMs, place.signal)) {
+      for await (const event of follow(this.#nodes, plainRequest("watch", request), patienceMs, place.signal)) {
         yield this.#convert(event);
       }
     } finally {

@@ -43,11 +43,8 @@ function mapScalars(
     return value.map((element, index) => mapScalars(element, convert, twinAt(index), name));
   }
   const copy: Record<string, unknown> = {};
-  // The twin's keys include those that a line of a program's own class has as getters.
-  for (const key of new Set([...Object.keys(value), ...(isContainer(twin) ? Object.keys(twin) : [])])) {
-    if (key in value) {
-      copy[key] = mapScalars(value[key], convert, twinAt(key), key);
-    }
+  for (const key of Object.keys(value)) {
+    copy[key] = mapScalars(value[key], convert, twinAt(key), key);
   }
   return copy;
 }

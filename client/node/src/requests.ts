@@ -5,6 +5,7 @@ import { randomBytes } from "node:crypto";
 import { HoldfastError, wordsOf } from "./errors";
 import { ExecuteRequest, LedgerDefinition } from "./generated/holdfast/v1/ledger";
 import { isContainer, toBigints } from "./numbers";
+import { isPlain, toPlain } from "./plain";
 
 export type MethodName = keyof typeof LedgerDefinition.methods;
 
@@ -213,9 +214,10 @@ function findInvalid(codec: Codec, value: unknown, path: string, place: Place): 
   return path === "" ? reason : `invalid value for ${path}: ${reason}`;
 }
 
-function encodeOrExplain(codec: Codec, request: Fields): Buffer {
+/** Runs a step of the codec, and names the field if it fails. */
+function explained<T>(codec: Codec, request: Fields, step: () => T): T {
   try {
-    return encode(codec, request);
+    return step();
   } catch (error) {
     throw new TypeError(findInvalid(codec, request, "", (fields) => fields as Fields) ?? wordsOf(error), { cause: error });
   }
@@ -305,18 +307,32 @@ function decodeWith(codec: Codec, command: Fields | undefined): Call["decode"] {
 /** What a node takes as one request, but for the room that `resent` needs. */
 const MOST_BYTES = (4 << 20) - RESENT.length;
 
-export function makeCall(name: MethodName, request: object): Call {
-  const method = METHODS[name];
-  const given = request as Fields;
-  const isRead = method.options.idempotencyLevel === "NO_SIDE_EFFECTS";
+function invalid(name: MethodName, error: unknown): HoldfastError {
+  return new HoldfastError("invalid", `${name}: ${wordsOf(error)}`, { cause: error });
+}
+
+/** Returns the request as plain objects, which can be copied without losing a field. */
+export function plainRequest(name: MethodName, request: object): Fields {
+  const codec = METHODS[name].requestType;
   try {
     if (!isFields(request)) {
       throw new TypeError("the request must be an object");
     }
+    return isPlain(request) ? request : (toPlain("the request", request, explained(codec, request, () => codec.fromPartial(request))) as Fields);
+  } catch (error) {
+    throw invalid(name, error);
+  }
+}
+
+export function makeCall(name: MethodName, request: object): Call {
+  const method = METHODS[name];
+  const given = plainRequest(name, request);
+  const isRead = method.options.idempotencyLevel === "NO_SIDE_EFFECTS";
+  try {
     checkAbsence(name, given);
     const identified = isRead ? given : name === "execute" ? identifyAll(given) : identify(given);
     const command = isRead ? undefined : identified;
-    const bytes = encodeOrExplain(method.requestType, identified);
+    const bytes = explained(method.requestType, identified, () => encode(method.requestType, identified));
     if (bytes.length > MOST_BYTES) {
       throw new RangeError(`the request has ${bytes.length} bytes; the maximum is ${MOST_BYTES}. Split it into smaller requests`);
     }
@@ -333,6 +349,6 @@ export function makeCall(name: MethodName, request: object): Call {
       decode: decodeWith(method.responseType, command),
     };
   } catch (error) {
-    throw new HoldfastError("invalid", `${name}: ${wordsOf(error)}`, { cause: error });
+    throw invalid(name, error);
   }
 }
