@@ -25,6 +25,7 @@ PACKAGE = SOURCES / "client" / "node"
 MADE = ("node_modules", "dist", "generated", "*.tgz")
 # What the example and the tracing test use. These releases support Node.js 18.
 OTHERS = ("express@5.1.0", "@opentelemetry/api@1.9.0", "@opentelemetry/sdk-trace-node@2.2.0", "@opentelemetry/instrumentation-grpc@0.208.0")
+ESBUILD = "esbuild@0.28.2"
 
 checkout = None  # a copy of the sources, in which the package is built
 outside = None  # where a user has installed it
@@ -129,6 +130,20 @@ class Program(harness.TestCase):
         (directory / "shop.test.mts").write_text(programs.fixture_sample(PACKAGE / "README.md"))
         shutil.copy(pathlib.Path(__file__).with_name("node_types.mts"), directory)
         check_types(directory, "order.mts", "fragments.mts", "shop.test.mts", "node_types.mts")
+
+    def test_esm_bundle(self):
+        """The README's first program as one ESM file. It runs with the README's banner, and crashes without it."""
+        readme = (PACKAGE / "README.md").read_text()
+        (code,) = re.findall(r"^```js\n(import \{ Client.*?)^```", readme, re.DOTALL | re.MULTILINE)
+        (banner,) = re.findall(r'`--banner:js="(.*)"`', readme)
+        directory, alone = program("bundled"), WORK.new("bundle")
+        (directory / "order.mjs").write_text(programs.first_order(self, code))
+        esbuild = [tools.npm_with(ESBUILD) / ".bin" / "esbuild", "order.mjs", "--bundle", "--platform=node", "--format=esm"]
+        run(*esbuild, f"--outfile={alone}/with.mjs", f"--banner:js={banner}", directory=directory)
+        run(*esbuild, f"--outfile={alone}/without.mjs", directory=directory)
+        self.assertEqual(run("node", "with.mjs", directory=alone, timeout=seconds(60)), "OK done\n")
+        with self.assertRaisesRegex(AssertionError, "Dynamic require of"):
+            run("node", "without.mjs", directory=alone, timeout=seconds(60))
 
     def test_checkout(self):
         directory = with_others(program("shop", PACKAGE / "examples" / "checkout.mjs"))
