@@ -59,6 +59,10 @@ class PythonPackage(harness.TestCase):
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         skips.relay_unittest(done.stderr)
 
+    def test_with_debians_grpcio(self):
+        """It is the oldest supported release, and words its errors differently."""
+        run(sys.executable, "-B", PACKAGE / "tests" / "test_client.py", "Unsent", env=self.environment)
+
     def pytest(self, *files, **options):
         output = run(self.python, "-m", "pytest", "--quiet", "-p", "no:cacheprovider", *files, **options)
         self.assertRegex(output.splitlines()[-1], r"^\d+ passed(, \d+ warnings?)? in ")

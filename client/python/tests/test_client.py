@@ -5,6 +5,9 @@ import concurrent.futures
 import itertools
 import os
 import queue
+import socket
+import subprocess
+import sys
 import threading
 import unittest
 import unittest.mock
@@ -179,6 +182,49 @@ class Watching(Node):
             await asyncio.to_thread(self.ended_watches.get, timeout=PATIENCE)
 
         self.with_asyncio(work)
+
+
+class Exiting(Node):
+    PROGRAM = """
+import sys, holdfast
+ledger = holdfast.Client(sys.argv[1])
+watch = ledger.watch()
+print(next(watch).position)
+"""
+    # grpc's reader holds the call's lock only for moments. This thread is frozen with it in every run.
+    HOLD_THE_LOCK = """
+import threading
+thread = threading.Thread(target=watch._stream._call._state.condition.acquire)
+thread.start()
+thread.join()
+"""
+
+    def assert_exits_quietly(self, program):
+        done = subprocess.run([sys.executable, "-c", program, self.address], capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertEqual((done.returncode, done.stdout, done.stderr), (0, "x\n", ""))
+
+    def test_with_an_open_watch(self):
+        self.assert_exits_quietly(self.PROGRAM)
+
+    def test_while_another_thread_holds_the_lock_of_the_call(self):
+        self.assert_exits_quietly(self.PROGRAM + self.HOLD_THE_LOCK)
+
+
+class Unsent(unittest.TestCase):
+    """Only grpc's message shows that an attempt was not sent, so these cases provoke the real messages."""
+
+    def assert_leaves_no_doubt(self, address):
+        """The second attempt has no token, which ends the call. After a doubt, the error would be OutcomeUnknown."""
+        with holdfast.Client(address, timeout=PATIENCE, token=["secret"].pop) as client:
+            self.assertRaises(holdfast.Denied, client.adjust_stock, sku="A", change=1)
+
+    def test_a_name_that_does_not_resolve(self):
+        self.assert_leaves_no_doubt(f"{'x' * 64}.invalid:7070")  # the label is too long, so no name server is asked
+
+    def test_a_refused_connection(self):
+        with socket.socket() as unused:
+            unused.bind(("127.0.0.1", 0))
+            self.assert_leaves_no_doubt(f"127.0.0.1:{unused.getsockname()[1]}")
 
 
 class Failover(unittest.TestCase):

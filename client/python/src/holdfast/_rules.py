@@ -32,7 +32,8 @@ SILENCE = 10.0  # of a watch; a node has something to say every 2 s
 MOST_BYTES = (4 << 20) - 3  # what a node takes as one request, but for the room that `resent` needs
 
 # What grpc says of a call that has not left: there was no connection that it could have taken.
-_NEVER_SENT = ("failed to connect to all addresses", "DNS resolution failed")
+# The last two are the old and the new wording for a name that does not resolve. grpc has no code for any of them.
+_NEVER_SENT = ("failed to connect to all addresses", "DNS resolution failed", "errors resolving ")
 
 
 @dataclass(frozen=True)

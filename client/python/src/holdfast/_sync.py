@@ -220,9 +220,11 @@ class _Stream(threading.Thread):
 
     def abandon(self) -> None:
         self._is_abandoned = True
+        if sys.is_finalizing():
+            return  # the reading thread is frozen by now, and may hold the lock that `cancel` needs
         if hasattr(self._call, "cancel"):
             self._call.cancel()
-        elif not sys.is_finalizing():
+        else:
             # Closing waits for grpc's own thread, and the garbage collector may be calling from that one.
             with contextlib.suppress(RuntimeError):  # no new threads at exit
                 threading.Thread(target=self._channel.close, daemon=True).start()
