@@ -34,11 +34,13 @@ def takes_long(test):
 class Case(unittest.TestCase):
     runner = None  # both are run_cases.py's
     driver = None
+    tls = None  # an authority.Tls; None: plaintext
+    is_ipv6 = False
     maxDiff = None
 
     def setUp(self):
         self.ledger = Ledger(A=10)
-        self.nodes = Nodes(self.ledger)
+        self.nodes = Nodes(self.ledger, credentials=self.tls and self.tls.credentials, is_ipv6=self.is_ipv6)
         self.addCleanup(self.nodes.close)
         self.one, self.two, self.three = self.nodes.all
         self.is_open = False
@@ -55,6 +57,8 @@ class Case(unittest.TestCase):
     def open(self, *nodes, needs=None, **options):
         """A client that was given these nodes; all of them, if none are named. The case is for those that have what it `needs`."""
         endpoints = ",".join(node.address for node in nodes or self.nodes.all)
+        if self.tls is not None:
+            options["tls"] = {"caFile": self.tls.ca_file}
         outcome = self.driver.ask(open={"endpoints": endpoints, **options}).outcome()
         self.assertEqual(outcome.outcome, "ok", outcome)
         self.is_open = True

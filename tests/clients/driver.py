@@ -15,6 +15,7 @@ serves many cases in turn, each with a client that it opens and closes. The end 
         -> {"id": 5, "outcome": "ok"}, once all calls under way have ended as "closed"
 
 Instead of "token", "tokenFile" names a file that the client reloads. If the client cannot, its driver does so before each call.
+With "tls": {"caFile": "ca.crt"}, the client connects with TLS and trusts that authority.
 
 Requests, results and events are protobuf's JSON of the messages. Without `timeoutMs` the client's default holds. The outcomes of a call: "answer", whatever
 the verdict; "notExecuted"; "unknown", with the `request` to be sent again, request id and time included; "invalid", "denied", "unsupported", "refused";

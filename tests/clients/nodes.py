@@ -103,14 +103,16 @@ class Attempt:
 class Relay:
     """The address of a node, and the connections to it. They end at the socket that `behind` names."""
 
-    def __init__(self, loop, behind):
+    def __init__(self, loop, behind, is_ipv6=False):
         self.behind = behind
+        self.connections = 0  # accepted so far
         self._loop = loop
         self._server = None
         self._transports = set()
         self._moves = None
         # Of this process, and never given twice: what has stopped finds its port free when it starts again, and nobody else answers there meanwhile.
-        self.address = new_address()
+        # IPv6 has only one loopback address, so there the system chooses the port.
+        self.address = "[::1]:0" if is_ipv6 else new_address()
         self.listen()
 
     def _do(self, coroutine):
@@ -120,7 +122,9 @@ class Relay:
         async def begin():
             self._moves = self._moves or asyncio.Event()
             self._moves.set()
-            self._server = await asyncio.start_server(self._connected, *self.address.split(":"))
+            host, _, port = self.address.rpartition(":")
+            self._server = await asyncio.start_server(self._connected, host.strip("[]"), port)
+            self.address = f"{host}:{self._server.sockets[0].getsockname()[1]}"
 
         self._do(begin())
 
@@ -159,6 +163,7 @@ class Relay:
             transport.abort()
 
     async def _connected(self, reader, writer):
+        self.connections += 1
         try:
             behind_reader, behind_writer = await asyncio.open_unix_connection(self.behind)
         except OSError:
@@ -199,11 +204,15 @@ class Node(grpc.GenericRpcHandler):
         self._server = None
         self._relay = None
         self._serve()
-        self._relay = Relay(cluster.loop, self._path())
+        self._relay = Relay(cluster.loop, self._path(), cluster.is_ipv6)
         self.address = self._relay.address
 
     def __repr__(self):
         return f"node {self.number}"
+
+    @property
+    def connections(self):
+        return self._relay.connections
 
     # ---- what a case says ----
 
@@ -248,7 +257,10 @@ class Node(grpc.GenericRpcHandler):
             handlers=[self],
             options=[("grpc.keepalive_permit_without_calls", 1), ("grpc.http2.min_ping_interval_without_data_ms", 10), ("grpc.http2.max_ping_strikes", 0)],
         )
-        self._server.add_insecure_port(f"unix:{self._path()}")
+        if self._cluster.credentials is None:
+            self._server.add_insecure_port(f"unix:{self._path()}")
+        else:
+            self._server.add_secure_port(f"unix:{self._path()}", self._cluster.credentials)
         self._server.start()
 
     def close(self):
@@ -389,10 +401,12 @@ class Node(grpc.GenericRpcHandler):
 
 
 class Nodes:
-    """Some nodes with one ledger, and what they saw."""
+    """Some nodes with one ledger, and what they saw. With grpc's server `credentials`, they accept only TLS."""
 
-    def __init__(self, ledger, count=3):
+    def __init__(self, ledger, count=3, credentials=None, is_ipv6=False):
         self.ledger = ledger
+        self.credentials = credentials
+        self.is_ipv6 = is_ipv6
         self.attempts = []
         self.steps = []
         self.late_ones_come = threading.Event()

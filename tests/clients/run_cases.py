@@ -1,11 +1,12 @@
 #!/usr/bin/python3
-"""run_cases.py [--only WORD]... [--list] DRIVER-COMMAND...
+"""run_cases.py [--only WORD]... [--tls] [--list] DRIVER-COMMAND...
 
-Holds a client package to the cases that all of them pass (cases.py, cluster_cases.py, token_cases.py), through its driver (driver.py has what the two say to each other). Several
+Holds a client package to the cases that all of them pass (cases.py, cluster_cases.py, endpoint_cases.py, token_cases.py), through its driver (driver.py has what the two say to each other). Several
 cases run side by side, each with fake nodes of its own and a driver that serves it alone meanwhile: most only wait. Exit status: 0 all passed, 1 not.
 """
 
 import argparse
+import os
 import pathlib
 import queue
 import sys
@@ -13,10 +14,13 @@ import threading
 import time
 import unittest
 
+os.environ.setdefault("GRPC_VERBOSITY", "NONE")  # grpcio logs every refused handshake, which would bury the results
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
 import harness  # noqa: E402, F401
+import authority  # noqa: E402
 import cases  # noqa: E402
 import cluster_cases  # noqa: E402
+import endpoint_cases  # noqa: E402
 import skips  # noqa: E402
 import token_cases  # noqa: E402
 from driver import Driver  # noqa: E402
@@ -25,7 +29,7 @@ SIDE_BY_SIDE = 3  # two for the cases that take long, and one for the others; ea
 
 
 def all_cases(words):
-    found = [test for module in (cases, cluster_cases, token_cases) for suite in unittest.defaultTestLoader.loadTestsFromModule(module) for test in suite]
+    found = [test for module in (cases, cluster_cases, endpoint_cases, token_cases) for suite in unittest.defaultTestLoader.loadTestsFromModule(module) for test in suite]
     return [test for test in found if not words or any(word in test.id() for word in words)]
 
 
@@ -95,6 +99,7 @@ class Runner:
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", metavar="WORD", action="append", default=[], help="cases with this in their name; may be repeated")
+    parser.add_argument("--tls", action="store_true", help="connect with TLS in every case; the endpoints are IP addresses")
     parser.add_argument("--list", action="store_true", help="tell the promises, and run nothing")
     parser.add_argument("command", nargs=argparse.REMAINDER, metavar="DRIVER-COMMAND")
     arguments = parser.parse_args()
@@ -108,6 +113,9 @@ def main():
         return 0
     if not arguments.command:
         parser.error("give the command that starts a driver")
+    if arguments.tls:
+        for test in tests:
+            test.tls = authority.trusted()
     return 0 if Runner(arguments.command).run(tests) else 1
 
 

@@ -161,8 +161,12 @@ class Node(Checkout, harness.TestCase):
     def driver_command(self):
         return ["node", prepare.node_client() / "node.mjs"]
 
+    def test_tls_to_an_ip_address(self):
+        """Only this client checks the address itself."""
+        self.run_cases("TlsOverIpv4")
+
     def test_unit_tests(self):
-        files = [f"test/{name}.test.mjs" for name in ("endpoints", "requests", "retry")]
+        files = [f"test/{name}.test.mjs" for name in ("endpoints", "errors", "plain", "requests", "retry", "transport")]
         package = medusa_package.built_client()
         output = medusa_package.run("node", "--test", "--test-reporter=tap", *files, directory=package)
         self.assertRegex(output, r"(?m)^# pass [1-9]")
@@ -175,7 +179,8 @@ class Python(Checkout, harness.TestCase):
 
     def test_unit_tests(self):
         program = prepare.CLIENTS / "python" / "tests" / "test_client.py"
-        command = [*prepare.python_client(), program, "--verbose", "Tokens", "Mistakes", "Failover"]
+        classes = ("Tokens", "Mistakes", "Exiting", "Unsent", "Failover")
+        command = [*prepare.python_client(), program, "--verbose", *classes]
         done = subprocess.run(command, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         skips.relay_unittest(done.stderr)

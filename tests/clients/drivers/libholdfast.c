@@ -465,7 +465,9 @@ static void open_client(json_t *id, json_t *line)
     hf_options options;
     hf_options_init(&options);
     options.endpoints = json_string_value(json_object_get(open, "endpoints"));
-    client = hf_client_open(&options);
+    hf_tls tls = HF_TLS;
+    tls.ca_file = json_string_value(json_object_get(json_object_get(open, "tls"), "caFile"));
+    client = tls.ca_file == NULL ? hf_client_open(&options) : hf_client_open_tls(&options, &tls);
     if (client == NULL || (token != NULL && hf_client_set_token(client, token) != HF_OK)) {
         say(json_incref(id), failure(HF_INVALID_ARGUMENT, hf_last_error()));
         return;

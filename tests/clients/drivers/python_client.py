@@ -28,6 +28,8 @@ OUTCOMES = [
 
 def keywords(options):
     names = {"leaderHints": "leader_hints", "tokenFile": "token_file"}
+    if "tls" in options:
+        options = {**options, "tls": holdfast.Tls(options["tls"]["caFile"])}
     return {names.get(name, name): value for name, value in options.items()}
 
 

@@ -27,6 +27,7 @@ type line struct {
 		Endpoints, Token string
 		TokenFile        string
 		LeaderHints      *bool
+		TLS              *struct{ CAFile string }
 	}
 	Call string
 	// Of a call.
@@ -127,6 +128,13 @@ func (d *driver) open(asked line) {
 	}
 	if asked.Open.TokenFile != "" {
 		options.Token = holdfast.TokenFile(asked.Open.TokenFile)
+	}
+	if asked.Open.TLS != nil {
+		security, err := holdfast.TLSFiles(asked.Open.TLS.CAFile, "", "")
+		if err != nil {
+			log.Fatal(err)
+		}
+		options.TLS = security
 	}
 	client, err := holdfast.Open(asked.Open.Endpoints, options)
 	if err != nil {

@@ -99,6 +99,9 @@ public final class Driver {
         if (options.has("tokenFile")) {
             builder.tokenFile(Path.of(options.get("tokenFile").getAsString()));
         }
+        if (options.has("tls")) {
+            builder.tls(Path.of(options.getAsJsonObject("tls").get("caFile").getAsString()));
+        }
         if (options.has("leaderHints")) {
             builder.leaderHints(options.get("leaderHints").getAsBoolean());
         }
