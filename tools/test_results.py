@@ -4,6 +4,7 @@
 Prints "PASSED FAILED SKIPPED" on standard output. PASSED and FAILED count test programs. SKIPPED counts cases, also
 those of a program that passed. A test reports a skipped case with a line "SKIPPED: case: reason"; the forms that
 unittest, cmocka and TAP use are recognized too. In CI, a skip that tests/allowed-skips.toml does not list is a failure.
+A line "NOTE: text" is repeated in the findings, because Meson hides the output of a test that passes.
 """
 
 import argparse
@@ -28,6 +29,7 @@ SKIP_LINES = [
         r"^(?:not )?ok \d+ (?:- )?(?P<case>.*?) ?# SKIP ?(?P<reason>.*)$",  # TAP
     )
 ]
+NOTE_LINE = re.compile(r"^NOTE: (.+)$", re.MULTILINE)
 UNITTEST_TOTAL = re.compile(r"^(?:OK|FAILED) \(.*skipped=(\d+)", re.MULTILINE)
 
 
@@ -63,7 +65,7 @@ def is_allowed(skip: Skip, rules: list[dict[str, str]]) -> bool:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("log", type=Path, help="Meson's testlog.json")
-    parser.add_argument("findings", type=Path, help="a file to append one line to for each failure and skip")
+    parser.add_argument("findings", type=Path, help="a file to append one line to for each failure, note and skip")
     parser.add_argument("--allowed-skips", type=Path, default=ALLOWED_SKIPS)
     arguments = parser.parse_args()
     rules = tomllib.loads(arguments.allowed_skips.read_text()).get("skip", [])
@@ -83,6 +85,8 @@ def main() -> None:
                 heading = f"{test} ({result} after {record['duration']:.0f} s, exit code {record['returncode']})"
                 print(f"FAILED: {heading}", file=findings)
                 print(f"\n-- {heading}", *output.splitlines()[-TAIL_LINES:], sep="\n   ", file=sys.stderr)
+            for note in NOTE_LINE.findall(output):
+                print(f"note: {test}: {note}", file=findings)
             for skip in skips_in(test, output, result == "SKIP"):
                 if in_ci and not is_allowed(skip, rules):
                     failed += 1

@@ -54,6 +54,7 @@ jobs:
           - simulation
           - chaos
           - clients
+          - runtimes
           - console
           - gateway
           - conformance

@@ -70,28 +70,24 @@ def go_client():
     return tools.compiled("go-client", [*COMMON_INPUTS, package], build, toolchain)
 
 
+def build_java_client(place, env=None):
+    """Compiles the package and its driver with -Xlint:all -Werror, and writes their class path to `classpath`."""
+    shutil.copytree(PROTO, place / "proto")
+    copy = shutil.copytree(CLIENTS / "java", place / "client" / "java", ignore=shutil.ignore_patterns("target"))
+    maven = ("mvn", "--batch-mode", "--quiet", f"-Dmaven.repo.local={tools.MAVEN_REPOSITORY}")
+    # The build already uses the exec plugin. The dependency plugin would be a large additional download.
+    print_classpath = ("exec:exec", "-Dexec.executable=echo", "-Dexec.args=%classpath", "-Dexec.classpathScope=test")
+    with tools.locked(tools.MAVEN_REPOSITORY):
+        run(*maven, "test-compile", directory=copy, env=env)
+        run(*maven, *print_classpath, f"-Dexec.outputFile={place / 'classpath'}", directory=copy, env=env)
+
+
 def java_client():
-    """Returns the class path of the package and its driver. pom.xml compiles them with -Xlint:all -Werror."""
+    """Returns the class path of the package and its driver."""
     tools.require("mvn", "javac")
-    package = CLIENTS / "java"
-
-    def build(place):
-        shutil.copytree(PROTO, place / "proto")
-        copy = shutil.copytree(package, place / "client" / "java", ignore=shutil.ignore_patterns("target"))
-        maven = ("mvn", "--batch-mode", "--quiet", f"-Dmaven.repo.local={tools.MAVEN_REPOSITORY}")
-        # The build already uses the exec plugin. The dependency plugin would be a large additional download.
-        print_classpath = (
-            "exec:exec",
-            "-Dexec.executable=echo",
-            "-Dexec.args=%classpath",
-            "-Dexec.classpathScope=test",
-        )
-        with tools.locked(tools.MAVEN_REPOSITORY):
-            run(*maven, "test-compile", directory=copy)
-            run(*maven, *print_classpath, f"-Dexec.outputFile={place / 'classpath'}", directory=copy)
-
+    inputs = [*COMMON_INPUTS, CLIENTS / "java" / "pom.xml", CLIENTS / "java" / "src"]
     toolchain = str(pathlib.Path(shutil.which("javac")).resolve())
-    place = tools.compiled("java-client", [*COMMON_INPUTS, package / "pom.xml", package / "src"], build, toolchain)
+    place = tools.compiled("java-client", inputs, build_java_client, toolchain)
     return (place / "classpath").read_text().strip()
 
 

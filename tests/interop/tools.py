@@ -214,14 +214,20 @@ def maven_libraries(pom):
     return cached(f"maven-{_digest(''.join(dependencies))}", install)
 
 
+def conda_environment(prefix, package):
+    """Installs a package from conda-forge into a new directory, and returns the directory of its programs."""
+    require("micromamba")
+    _run("micromamba", "create", "--yes", "--prefix", prefix, "--override-channels", "--channel", "conda-forge", package)
+    return prefix / "bin"
+
+
 def conda_program(name, package=None):
     """Returns the path of a program: from the PATH, or else from conda-forge."""
     if path := shutil.which(name):
         return pathlib.Path(path)
 
     def install(place):
-        require("micromamba")
-        _run("micromamba", "create", "--yes", "--prefix", place / "prefix", "--channel", "conda-forge", package or name)
+        conda_environment(place / "prefix", package or name)
 
     return cached(f"conda-{name}", install) / "prefix" / "bin" / name
 

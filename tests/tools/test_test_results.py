@@ -50,6 +50,9 @@ class Results(unittest.TestCase):
     def test_a_program_that_is_skipped_entirely(self):
         self.assertEqual(count(("a", "SKIP", "no browser\n")), ("0 0 1", ["skipped: a: all cases: no browser"]))
 
+    def test_a_note_of_a_passing_test_is_repeated(self):
+        self.assertEqual(count(("a", "OK", "other\nNOTE: Go 1.26\n")), ("1 0 0", ["note: a: Go 1.26"]))
+
     def test_ci_allows_only_the_listed_test_with_the_listed_reason(self):
         self.assertEqual(count(("replay_1", "OK", "SKIPPED: year: no data set here"), ci=True)[0], "1 0 1")
         self.assertEqual(count(("replay_1", "OK", "SKIPPED: year: no compiler"), ci=True)[0], "1 1 0")

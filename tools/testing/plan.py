@@ -71,6 +71,8 @@ PARTS = {
     "simulation": Part(PLAIN, ("sim", "model"), steps={"gcc and clang": ["./dev", "compare-compilers"]}),
     "chaos": Part(PLAIN, ("chaos",)),
     "clients": Part(PLAIN, ("clients",), steps=releases(PLAIN)),
+    # Each test first installs and compiles, which would disturb the timers of the others.
+    "runtimes": Part(PLAIN, ("runtimes",), process_tests_per_core=1),
     # A browser keeps a core busy, and a console page that loads slowly also refreshes less often.
     "console": Part(PLAIN, ("console",), steps=releases(PLAIN), process_tests_per_core=1),
     "gateway": Part(PLAIN, ("gateway",), steps=releases(PLAIN)),
