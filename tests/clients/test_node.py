@@ -165,7 +165,7 @@ class Program(harness.TestCase):
 
     def test_released_example(self):
         """The example of release 71cdb36, unchanged, with today's package."""
-        example = released.find(released.SECOND).sources / "client" / "node" / "examples" / "orders.mjs"
+        example = released.sources_of(released.SECOND) / "client" / "node" / "examples" / "orders.mjs"
         programs.sell_orders(self, "node", program("released", example) / "orders.mjs")
 
 
