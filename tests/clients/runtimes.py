@@ -47,6 +47,13 @@ def node(place, package="nodejs"):
     return [programs / "node", shutil.copy(prepare.HERE / "drivers" / "node.mjs", place)]
 
 
+def bun(place):
+    """Uses the package as the gate has installed it."""
+    programs, _ = install_runtime(place, "bun")
+    report(f"Bun {run(programs / 'bun', '--version', directory=place)}")
+    return [programs / "bun", "--no-install", prepare.node_client() / "node.mjs"]
+
+
 def python(place):
     programs, _ = install_runtime(place, "python")
     interpreter = programs / "python"

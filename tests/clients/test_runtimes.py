@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """The shared client cases on current runtimes, with TLS to an IP address: the part `runtimes` of the full suite.
 
-usage: test_runtimes.py [Node | OldestNode | Python | Java | Go]...
+usage: test_runtimes.py [Node | OldestNode | Bun | Python | Java | Go]...
 """
 
 import os
@@ -63,6 +63,12 @@ class OldestNode(Node):
     @staticmethod
     def install(place):
         return runtimes.node(place, f"nodejs={runtimes.OLDEST_NODE}")
+
+
+class Bun(harness.TestCase):
+    def test_tls(self):
+        """Bun runs the Node.js package, but has its own implementation of node:tls."""
+        programs.hold_to_cases(self, "--only", "Tls", *runtimes.bun(harness.WORK.new("runtime")))
 
 
 class Python(Runtime, harness.TestCase):

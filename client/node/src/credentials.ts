@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { checkServerIdentity } from "node:tls";
+import { checkServerIdentity, type TLSSocket } from "node:tls";
 import { credentials, type ChannelCredentials } from "@grpc/grpc-js";
 import { HoldfastError, wordsOf } from "./errors";
 
@@ -80,7 +80,22 @@ export type Security = (address: string) => ChannelCredentials;
 function credentialsForIp(ip: string, [ca, key, certificate]: (Buffer | null)[]): ChannelCredentials {
   const secure = credentials.createSsl(ca, key, certificate, { checkServerIdentity: (_, peer) => checkServerIdentity(ip, peer) });
   const createConnector = secure._createSecureConnector.bind(secure);
-  secure._createSecureConnector = (target, ...rest) => createConnector({ ...target, path: "" }, ...rest);
+  secure._createSecureConnector = (target, ...rest) => {
+    const connector = createConnector({ ...target, path: "" }, ...rest);
+    const connect = connector.connect.bind(connector);
+    // Without a server name, Bun skips the callback above. So the check is repeated before the connection is used.
+    connector.connect = async (socket) => {
+      const connected = await connect(socket);
+      const secured = connected.socket as unknown as Pick<TLSSocket, "getPeerCertificate">;
+      const mismatch = checkServerIdentity(ip, secured.getPeerCertificate());
+      if (mismatch !== undefined) {
+        connected.socket.destroy();
+        throw mismatch;
+      }
+      return connected;
+    };
+    return connector;
+  };
   return secure;
 }
 
