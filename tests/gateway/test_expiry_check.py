@@ -220,6 +220,19 @@ class ExpiryCheck(Checks, harness.TestCase):
         sent = [headers["Authorization"] for _, headers, _ in service.requests]
         self.assertEqual(sent, ["Bearer first", "Bearer second"])
 
+    def test_ssl_cert_file_applies_unless_the_option_names_a_ca(self):
+        certificates = Certificates()
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        tls.load_cert_chain(certificates.path("localhost.crt"), certificates.path("localhost.key"))
+        service = self.open_service(lambda request: request.act("confirm"), tls)
+        self.hold("1")
+        environment = {"SSL_CERT_FILE": certificates.path("ca.crt")}
+        other_ca = ("--expiry-check-ca", Certificates().path("ca.crt"))
+        untrusting = self.open_checker(service.url, *other_ca, *NO_EXTENSIONS, environment=environment)
+        self.expect(untrusting, given_up=1)
+        untrusting.stop()
+        self.expect(self.open_checker(service.url, *NO_EXTENSIONS, environment=environment), confirmed=1)
+
     def test_invalid_options(self):
         address = cluster.new_address()
         http, https = (("--expiry-check-url", f"{scheme}://{address}/") for scheme in ("http", "https"))
