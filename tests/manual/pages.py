@@ -47,7 +47,7 @@ def find_pages():
             name
             for name in folders
             if not name.startswith((".", "build"))
-            and name not in ("node_modules", "target", "dist")
+            and name not in ("node_modules", "target", "dist", "subprojects")
             and not os.path.exists(os.path.join(directory, name, "build.ninja"))
         ]
         found += [pathlib.Path(directory, name) for name in files if name.endswith(".md")]
