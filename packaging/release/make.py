@@ -17,9 +17,10 @@ from typing import Any
 import bundle
 import client_packages
 import library_sources
-import notices
 import server_packages
 from common import IS_CLONE, SOURCES, ReleaseError, copy_sources, run, version, write_tarball
+from conda_libraries import CondaLibraries
+from debian_libraries import DebianLibraries
 
 CHECKSUMS = "SHA256SUMS"
 TARBALL_README = """\
@@ -53,8 +54,11 @@ class Build:
                 f"{self.directory} is unoptimized or instrumented. Set HOLDFAST_BUILD to another directory."
             )
 
-    def compiled_in(self) -> list[notices.Notice]:
-        return notices.of_compiled_in_libraries(self.options["raft_prefix"])
+    @functools.cached_property
+    def provider(self) -> bundle.Provider:
+        if self.options["wraps"]:
+            return CondaLibraries(Path(self.options["python"]).parents[1])
+        return DebianLibraries(self.options["raft_prefix"])
 
     def install(self, work: Path, prefix: str) -> Path:
         """Returns a directory with the installed files, as they would be under `prefix`."""
@@ -79,7 +83,7 @@ def tarball(build: Build, output: Path, work: Path) -> None:
     text = re.sub(r"(?m)^libdir=.*", "libdir=${prefix}/lib", text)
     description.write_text(text.replace("Libs: ", "Libs: -Wl,-rpath,${libdir} "))
 
-    glibc = bundle.add_libraries(tree, build.directory, build.compiled_in())
+    glibc = bundle.add_libraries(tree, build.directory, build.provider)
     name = f"holdfast-{version()}-linux-{platform.machine()}"
     readme = TARBALL_README.format(version=version(), machine=platform.machine(), glibc=glibc, name=name)
     (tree / "share/doc/holdfast/README").write_text(readme)
@@ -94,20 +98,20 @@ def server(build: Build, output: Path, work: Path) -> None:
     (tree / "bin").mkdir(parents=True)
     for program in server_packages.PROGRAMS:
         shutil.copy(installed / "bin" / program, tree / "bin")
-    glibc = bundle.add_libraries(tree, build.directory, build.compiled_in())
+    glibc = bundle.add_libraries(tree, build.directory, build.provider)
     server_packages.write_wheel(output, tree, glibc)
     server_packages.write_npm_package(output, tree)
 
 
 def sources(build: Build, output: Path, work: Path) -> None:
-    libraries = bundle.libraries_for(build.install(work, "/usr/local"))
-    packages = {notices.of_package(notices.package_of(path)).source for path in libraries.values()}
+    libraries = bundle.libraries_for(build.install(work, "/usr/local"), build.provider)
+    packages = {build.provider.notice_of(path).source for path in libraries.values()}
     library_sources.write(output / f"holdfast-library-sources-{version()}.tar", packages, work)
 
 
 def debian(build: Build, output: Path, work: Path) -> None:
     tree = build.install(work, "/usr")
-    run(SOURCES / "packaging/debs", output, "--prebuilt", tree, notices.write(work, build.compiled_in()))
+    run(SOURCES / "packaging/debs", output, "--prebuilt", tree, build.provider.write_notices(work, []))
 
 
 def containers(output: Path, work: Path) -> None:
@@ -143,7 +147,7 @@ def make(build: Build, output: Path, parts: list[str]) -> None:
     if output.exists() and not (output / CHECKSUMS).exists():
         raise ReleaseError(f"{output} exists and is not a release. Move it away first.")
     if IS_CLONE:  # the check needs Git, and the programs take their version from meson.build alone
-        run(SOURCES / "tools/version.py", "--check")
+        run(sys.executable, SOURCES / "tools/version.py", "--check")
     with tempfile.TemporaryDirectory() as temporary:
         files = Path(temporary, "release")
         files.mkdir()

@@ -1,0 +1,80 @@
+"""The libraries of a build with Debian's packages, and their notices."""
+
+import functools
+import re
+import shutil
+from collections.abc import Iterable
+from pathlib import Path
+
+import notices
+from common import ReleaseError, run
+from notices import Notice
+
+COMMON_LICENSES = Path("/usr/share/common-licenses")
+INTRODUCTION = """\
+These programs contain, or are distributed with, the libraries listed below. The libraries are unmodified builds from
+Debian. The source code of each is the Debian source package of the given name and version. For the shared libraries in
+lib/holdfast, these packages are in the file holdfast-library-sources-*.tar of the same release. You can replace such a
+library with a compatible build of your own.
+
+This file does not state the license of Holdfast itself.
+"""
+
+
+@functools.cache
+def library_packages() -> dict[str, str]:
+    """Returns the package of each installed library, by its path without /usr: packages list either form."""
+    listed = re.findall(r"^([\w.+-]+)(?::\w+)?: (?:/usr)?(/.*)$", run("dpkg-query", "--search", "*.so.*"), re.MULTILINE)
+    return {path: package for package, path in listed}
+
+
+def package_of(library: Path) -> str:
+    package = library_packages().get(str(library.resolve()).removeprefix("/usr"))
+    if package is None:
+        raise ReleaseError(f"{library} is not from a Debian package, so its license is unknown.")
+    return package
+
+
+@functools.cache
+def of_package(package: str) -> Notice:
+    source = run("dpkg-query", "--show", "--showformat=${source:Package} ${source:Version}\n", package).splitlines()[0]
+    return Notice(source, Path("/usr/share/doc", package, "copyright").read_text())
+
+
+class DebianLibraries:
+    def __init__(self, raft_prefix: str) -> None:
+        self.raft_prefix = raft_prefix
+
+    def find(self, name: str) -> Path | None:
+        path = Path(run("cc", f"-print-file-name={name}").strip())
+        return path if path.is_absolute() else None
+
+    def is_glibc(self, library: Path) -> bool:
+        return package_of(library) == "libc6"
+
+    def copy(self, library: Path, target: Path) -> None:
+        shutil.copyfile(library, target)
+
+    def notice_of(self, library: Path) -> Notice:
+        return of_package(package_of(library))
+
+    def compiled_in(self) -> list[Notice]:
+        """These are linked statically or compiled from headers, so ldd does not list them."""
+        llhttp = "node-llhttp" if Path("/usr/share/llhttp/llhttp.c").exists() else "libllhttp-dev"
+        if self.raft_prefix:
+            version = Path(self.raft_prefix, "version").read_text().strip()
+            raft = Notice(f"raft {version}", Path(self.raft_prefix, "copyright").read_text())
+        else:
+            raft = of_package("libraft-dev")
+        return [raft, of_package(llhttp), of_package("libxxhash-dev")]
+
+    def write_notices(self, directory: Path, bundled: Iterable[Path]) -> Path:
+        """Debian's notices refer to the common licenses by path, so their texts are appended."""
+        found = sorted([*self.compiled_in(), *map(self.notice_of, bundled)])
+        sections = list({notice.source: notice for notice in found}.values())
+        referred = set(re.findall(rf"{COMMON_LICENSES}/([\w.-]*\w)", "".join(notice.text for notice in sections)))
+        for path in sorted(COMMON_LICENSES.iterdir()):
+            # The LGPL 3 is a set of additions to the GPL 3.
+            if path.name in referred or path.name == "GPL-3":
+                sections.append(Notice(str(path), path.read_text()))
+        return notices.write(directory, INTRODUCTION, sections)
