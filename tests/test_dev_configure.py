@@ -21,6 +21,7 @@ class Configure(unittest.TestCase):
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="holdfast-dev-"))
         self.addCleanup(shutil.rmtree, self.directory)
         shutil.copy(DEV, self.directory / "dev")
+        shutil.copytree(DEV.parent / "tools/packages", self.directory / "tools/packages")
         (self.directory / "meson.build").write_text("project('small', 'c')\nexecutable('small', 'small.c')\n")
         (self.directory / "meson_options.txt").write_text("option('raft_prefix', type: 'string')\n")
         (self.directory / "small.c").write_text("int main(void)\n{\n    return 0;\n}\n")

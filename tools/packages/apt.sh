@@ -1,0 +1,280 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034 # ./dev uses the lists too
+# Debian's packages as the source of tools and libraries. A part of ./dev.
+
+readonly LIBRAFT=$PWD/build/deps/libraft
+
+# What building the programs needs:
+readonly BUILDERS=(
+    ca-certificates
+    debian-archive-keyring
+    gcc
+    libc6-dev
+    libcurl4-openssl-dev
+    libexpat1-dev
+    libisal-dev
+    libjansson-dev
+    liblz4-dev
+    libnghttp2-dev
+    libprotobuf-c-dev
+    libprotobuf-dev
+    librabbitmq-dev
+    librdkafka-dev
+    librocksdb-dev
+    libssl-dev
+    libuv1-dev
+    libxxhash-dev
+    libzip-dev
+    meson
+    ninja-build
+    pkg-config
+    protobuf-c-compiler
+    protobuf-compiler
+    python3-protobuf
+    zlib1g-dev
+)
+# What Meson requires to configure any target of the tests, such as the simulator:
+readonly TEST_LIBRARIES=(
+    libcmocka-dev
+    libmicrohttpd-dev
+)
+# What the quick suite (./dev test) needs in addition. It includes all that Meson probes for the gate, so that one
+# configuration serves both.
+readonly QUICK_PACKAGES=(
+    "${TEST_LIBRARIES[@]}"
+    e2fsprogs
+    g++
+    mold
+    mount
+    openssl
+    protobuf-compiler-grpc
+    python3-cryptography
+    python3-grpcio
+    xz-utils
+)
+# What the gate (./dev test --gate) needs in addition to the quick suite:
+readonly GATE_PACKAGES=(
+    chromium
+    clang-format-19
+    clang-tidy-19
+    curl
+    faketime
+    git
+    iproute2
+    jq
+    maven
+    procps
+    python3-jsonschema
+    python3-venv
+    python3-yaml
+    shellcheck
+    shfmt
+    valgrind
+    zsh
+)
+# What the full suite needs in addition to the gate:
+readonly FULL_PACKAGES=(
+    clang
+    debhelper
+    fakeroot
+    libclang-rt-dev
+    mariadb-client-core
+    mariadb-server-core
+    nginx
+    patchelf
+    php-cli
+    php-curl
+    php-guzzlehttp-guzzle
+    php-mbstring
+    postgresql
+    python3-confluent-kafka
+    python3-pika
+    redis-tools
+    sqlite3
+)
+# The toolchains of the client packages, by command. One that is already on PATH is used, whatever installed it.
+declare -rA TOOLCHAINS=(
+    [go]=golang-go
+    [javac]=default-jdk-headless
+    [node]=nodejs
+    [npm]=npm
+)
+# What building Debian packages needs in addition to BUILDERS:
+readonly PACKAGERS=(
+    debhelper
+    dpkg-dev
+    fakeroot
+    git
+)
+
+as_root() {
+    if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+# Tries sudo only once, because it may ask for a password.
+root_status=
+can_be_root() {
+    [ -n "$root_status" ] || if as_root true 2>/dev/null; then root_status=0; else root_status=1; fi
+    return "$root_status"
+}
+
+# refuse_to_install PACKAGE...: stops, and names those that are missing.
+refuse_to_install() {
+    die "packages are missing, and installing them requires root or sudo. To take them from conda-forge without root," \
+        "set HOLDFAST_PACKAGES=conda (x86-64 only). Otherwise run the following as root, and then try again:" \
+        $'\n   ' "apt-get update && apt-get install --no-install-recommends $(missing_packages "$@" | paste -s -d ' ')"
+}
+
+# Debian 13 has llhttp as a library, Debian 12 its sources.
+llhttp_package() {
+    if [ -n "$(available_versions libllhttp-dev)" ]; then echo libllhttp-dev; else echo node-llhttp; fi
+}
+
+# available_versions PACKAGE...: prints "PACKAGE VERSION" for each binary package in apt's lists.
+available_versions() {
+    apt-cache madison "$@" | awk '$NF == "Packages" { print $1, $3 }'
+}
+
+missing_packages() {
+    local package states
+    states=$(dpkg-query -W -f '<${Package} ${db:Status-Status}>' "$@" 2>/dev/null) || true # fails if one is unknown
+    for package in "$@"; do
+        [[ $states == *"<$package installed>"* ]] || printf '%s\n' "$package"
+    done
+}
+
+# missing_toolchains COMMAND...: prints the package of each command that is not on PATH.
+missing_toolchains() {
+    local command
+    for command in "$@"; do
+        command -v "$command" >/dev/null || echo "${TOOLCHAINS[$command]}"
+    done
+}
+
+# need_gate [PACKAGE...]: installs what the gate needs, and these packages.
+need_gate() {
+    local toolchains
+    mapfile -t toolchains < <(missing_toolchains "${!TOOLCHAINS[@]}")
+    need "${BUILDERS[@]}" "${QUICK_PACKAGES[@]}" "${GATE_PACKAGES[@]}" "${toolchains[@]}" "$@"
+}
+
+has_apt() {
+    command -v apt-get >/dev/null
+}
+
+need_apt() {
+    has_apt || unsupported "apt-get was not found."
+}
+
+# update_lists PACKAGE...: updates apt's lists before these packages are installed. Without root, the existing lists
+# still show which packages to ask for.
+lists_are_current=false
+update_lists() {
+    ! "$lists_are_current" || return 0
+    if can_be_root; then
+        as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq update ||
+            die "apt-get update failed. Check that the package mirror is reachable, or set HOLDFAST_PACKAGES=conda."
+    elif [ -z "$(available_versions gcc)" ]; then
+        refuse_to_install "$@"
+    fi
+    lists_are_current=true
+}
+
+# unavailable_packages PACKAGE...: prints those that are neither installed nor in apt's lists.
+unavailable_packages() {
+    local missing available package
+    mapfile -t missing < <(missing_packages "$@")
+    [ ${#missing[@]} -gt 0 ] || return 0
+    available=$'\n'$(available_versions "${missing[@]}")
+    for package in "${missing[@]}"; do
+        [[ $available == *$'\n'"$package "* ]] || printf '%s\n' "$package"
+    done
+}
+
+# install_packages PACKAGE...: installs those that are missing, or none of them if one is not available.
+install_packages() {
+    need_apt
+    local missing unavailable
+    mapfile -t missing < <(missing_packages "$@")
+    [ ${#missing[@]} -gt 0 ] || return 0
+    update_lists "$@"
+    mapfile -t unavailable < <(unavailable_packages "${missing[@]}")
+    [ ${#unavailable[@]} -eq 0 ] || unsupported "this system's package sources lack ${unavailable[*]}."
+    can_be_root || refuse_to_install "$@"
+    say "installing ${missing[*]}"
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install "${missing[@]}" ||
+        die "apt-get install failed (see above)"
+}
+
+has_system_libraft() {
+    command -v pkg-config >/dev/null && pkg-config --exact-version=0.22.1 raft
+}
+
+lists_have_libraft() {
+    [[ $(available_versions libraft-dev) == *" 0.22.1-"* ]]
+}
+
+lists_have_builders() {
+    [ -z "$(unavailable_packages "${BUILDERS[@]}")" ] && [ "$(unavailable_packages libllhttp-dev node-llhttp | wc -l)" -lt 2 ]
+}
+
+# apt_can_build: tests whether apt can provide what the programs need. It changes nothing, and never calls sudo.
+apt_can_build() (
+    has_apt || exit 1
+    if ! lists_have_builders; then
+        # The system's lists may be missing or outdated, and only root can update them.
+        state=$(mktemp -d) || exit 0
+        trap 'rm -rf "$state"' EXIT
+        mkdir -p "$state/lists/partial"
+        printf 'Dir::State::lists "%s/lists"; Dir::Cache "%s"; APT::Sandbox::User "root";\n' "$state" "$state" >"$state/apt.conf"
+        export APT_CONFIG=$state/apt.conf
+        apt-get -qq -o Acquire::Languages=none update >/dev/null 2>&1 || true # one broken source does not spoil the others
+        [ -n "$(available_versions gcc)" ] || exit 0                          # no archive answers, which the installation reports
+        lists_have_builders || exit 1
+    fi
+    has_system_libraft || [ -e "$LIBRAFT" ] || lists_have_libraft || packaging/libraft --archives >/dev/null 2>&1
+)
+
+# need PACKAGE...: installs these packages, llhttp and libraft. It finds a source for each before it installs any.
+need() {
+    need_apt
+    local packages=("$@")
+    if [ "$(missing_packages libllhttp-dev node-llhttp | wc -l)" -eq 2 ]; then
+        update_lists "$@"
+        packages+=("$(llhttp_package)")
+    fi
+    if ! has_system_libraft && [ ! -e "$LIBRAFT" ]; then
+        # Fetching libraft needs no root, so the lists are updated only if a package must be installed anyway.
+        [ -z "$(missing_packages "$@")" ] || update_lists "$@"
+        if lists_have_libraft; then
+            packages+=(libraft-dev)
+        elif ! packaging/libraft --archives >/dev/null; then
+            unsupported "this system's package sources lack libraft-dev 0.22.1."
+        fi
+    fi
+    install_packages "${packages[@]}"
+    if ! has_system_libraft; then
+        [ -e "$LIBRAFT" ] || say "fetching libraft (takes a minute or two)"
+        packaging/libraft "$LIBRAFT"
+    fi
+}
+
+raft_option() {
+    if has_system_libraft; then
+        printf -- '-Draft_prefix='
+    else
+        printf -- '-Draft_prefix=%s' "$LIBRAFT"
+    fi
+}
+
+# apt_install PURPOSE: see install_for in ./dev.
+apt_install() {
+    case $1 in
+    programs) need "${BUILDERS[@]}" ;;
+    tools) need "${BUILDERS[@]}" "${TEST_LIBRARIES[@]}" ;;
+    chaos) need "${BUILDERS[@]}" "${TEST_LIBRARIES[@]}" e2fsprogs faketime ;;
+    quick) need "${BUILDERS[@]}" "${QUICK_PACKAGES[@]}" ;;
+    gate) need_gate ;;
+    full) need_gate "${FULL_PACKAGES[@]}" ;;
+    esac
+}

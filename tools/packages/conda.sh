@@ -1,0 +1,154 @@
+# shellcheck shell=bash
+# shellcheck disable=SC2034 # ./dev uses the variables
+# conda-forge as the source of tools and libraries, with Meson wraps for the three that it lacks. A part of ./dev.
+
+# It is outside the build directory, because Meson refuses source files there, such as protobuf's own .proto files.
+readonly CONDA_HOME=$PWD/.conda-forge
+readonly CONDA_ENV=$CONDA_HOME/env
+readonly CONDA_STAMP=$CONDA_ENV/installed
+# This file marks a build directory that uses the environment, and gives its path to conda.ini.
+readonly CONDA_MARK=conda-forge.ini
+
+# What the programs and the quick suite need. The pins fix stored formats, interfaces and the compiler's warnings.
+readonly CONDA_PACKAGES=(
+    binutils
+    cmocka=2
+    cryptography
+    expat=2
+    gcc=14
+    grpcio
+    gxx=14
+    isa-l=2
+    jansson=2
+    libcurl=8
+    libfaketime
+    libmicrohttpd
+    libnghttp2=1
+    librdkafka=2
+    libuv=1
+    libzip=1
+    lz4-c=1.10
+    meson=1.12
+    mold
+    ninja
+    openssl=3
+    patchelf
+    pkg-config
+    protobuf=6
+    protobuf-c=1.5
+    python=3.13
+    'rocksdb=9.10.0=*_default' # the other builds replace malloc with jemalloc
+    sysroot_linux-64=2.34      # the oldest glibc that runs the programs
+    xxhash=0.8
+    xz
+    zlib=1
+)
+
+# The hardening that Debian's release has.
+readonly CONDA_RELEASE_OPTIONS=(
+    -Ddebug=false
+    -Db_pie=true
+    "-Dc_args=-D_FORTIFY_SOURCE=2 -fstack-protector-strong -fstack-clash-protection -fcf-protection"
+    "-Dc_link_args=-Wl,-z,relro -Wl,-z,now"
+)
+
+conda_has_platform() {
+    [ "$(uname -sm)" = "Linux x86_64" ]
+}
+
+# need_util_linux COMMAND: every system has this package, except some container images.
+need_util_linux() {
+    command -v "$1" >/dev/null || die "$1 was not found. Install your system's package util-linux."
+}
+
+conda_check_system() {
+    conda_has_platform || unsupported "the packages from conda-forge need Linux on x86-64, but this is $(uname -sm)."
+    local libc
+    libc=$(getconf GNU_LIBC_VERSION 2>/dev/null) || libc="another C library"
+    [[ $libc =~ ^glibc\ 2\.([0-9]+) && ${BASH_REMATCH[1]} -ge 34 ]] ||
+        unsupported "glibc 2.34 or later is required, but this system has $libc."
+    [[ $PWD != *[[:space:]:]* ]] ||
+        die "conda-forge's compiler cannot work in '$PWD'. Move the clone to a path without spaces and colons."
+    need_util_linux flock
+}
+
+# The environment contains its own path in many files, so it is created again after the clone has moved.
+conda_create() {
+    local wanted="$CONDA_ENV ${CONDA_PACKAGES[*]}" tool
+    [ ! -f "$CONDA_STAMP" ] || [ "$(<"$CONDA_STAMP")" != "$wanted" ] || return 0
+    tool=$(type -P micromamba || type -P mamba || type -P "${CONDA_EXE:-conda}" || type -P "${MAMBA_EXE:-micromamba}") ||
+        die "the compiler and the libraries for this build come from conda-forge, but micromamba, mamba and conda were not" \
+            "found. Put one of them on PATH, and try again. micromamba is a single file and needs no root:" \
+            $'\n   ' "https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html"
+    say "installing the compiler and the libraries from conda-forge into $CONDA_HOME (about 300 MB to download)"
+    rm -f "$CONDA_STAMP"
+    rm -rf "$CONDA_ENV"
+    # The package cache stays in the clone too, because the tarball's notices come from it.
+    CONDA_PKGS_DIRS=${CONDA_PKGS_DIRS:-$CONDA_HOME/packages} "$tool" create --quiet --yes --prefix "$CONDA_ENV" \
+        --override-channels --channel conda-forge "${CONDA_PACKAGES[@]}" >&2 ||
+        die "$tool failed (see above). Check that conda-forge is reachable, and try again."
+    rm -f "$CONDA_ENV/include/iconv.h" # GNU libiconv's, which would hide that of glibc
+    printf '%s\n' "$wanted" >"$CONDA_STAMP"
+}
+
+# Hides the system's compilers, libraries and Python modules, and those of an active conda environment.
+conda_activate() {
+    unset CC CXX CC_LD CFLAGS CXXFLAGS CPPFLAGS LDFLAGS CPATH C_INCLUDE_PATH CPLUS_INCLUDE_PATH LIBRARY_PATH \
+        LD_LIBRARY_PATH PKG_CONFIG PKG_CONFIG_PATH PKG_CONFIG_SYSROOT_DIR PYTHONHOME PYTHONPATH
+    export PATH=$CONDA_ENV/bin:$PATH PYTHONNOUSERSITE=1
+    python=$CONDA_ENV/bin/python3
+}
+
+# wrap_value FILE KEY
+wrap_value() {
+    sed -n "s/^$2 = //p" "$1"
+}
+
+# Meson adds our meson.build after it has unpacked an archive, so a directory without that file is incomplete.
+download_wraps() {
+    local wrap name directory
+    for wrap in subprojects/*.wrap; do
+        name=$(basename "$wrap" .wrap)
+        directory=$(wrap_value "$wrap" directory)
+        directory=subprojects/${directory:?}
+        if [ ! -f "$directory/meson.build" ]; then
+            say "downloading $name"
+            rm -rf "$directory"
+            if ! meson subprojects download "$name" >&2 || [ ! -f "$directory/meson.build" ]; then
+                die "cannot get the sources of $name (see above). Try again, or download" \
+                    "$(wrap_value "$wrap" source_url) yourself, and save it as $(wrap_value "$wrap" source_filename)" \
+                    "in the directory $PWD/subprojects/packagecache."
+            fi
+        fi
+        cp -Ru "subprojects/packagefiles/$name/." "$directory" # Meson does not notice that our files have changed
+    done
+}
+
+conda_installed=false
+conda_install() {
+    ! "$conda_installed" || return 0
+    conda_check_system
+    mkdir -p "$CONDA_HOME"
+    local lock
+    exec {lock}<"$CONDA_HOME"
+    flock --nonblock "$lock" || die "another process is installing into $CONDA_HOME. Try again when it has finished."
+    conda_create
+    conda_activate
+    download_wraps
+    exec {lock}<&-
+    conda_installed=true
+}
+
+# conda_configure DIR OPTION...: a new environment may have another path or other versions, so everything is built again.
+conda_configure() {
+    local dir=$1
+    shift
+    if ! is_configured "$dir" || [ "$CONDA_STAMP" -nt "$dir/$CONDA_MARK" ]; then
+        forget_half "$dir"
+        say "configuring $dir"
+        rm -rf "$dir/meson-private" "$dir/.ninja_log" "$dir/.ninja_deps"
+        mkdir -p "$dir"
+        printf "[constants]\nenv = '%s'\n" "$CONDA_ENV" >"$dir/$CONDA_MARK"
+        meson_setup "$dir" --native-file "$dir/$CONDA_MARK" --native-file tools/packages/conda.ini "$@"
+    fi
+}
