@@ -42,6 +42,23 @@ jobs:
           scope: gate-debian-${{ matrix.debian }}
       - run: .ci/run
 
+  # The README's two commands, as a user runs them. This job has not run yet.
+  ubuntu:
+    if: github.event_name == 'push' || github.event_name == 'pull_request'
+    runs-on: ubuntu-${{ matrix.ubuntu }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        ubuntu: ["22.04", "24.04"]
+    steps:
+      - uses: actions/checkout@v7
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: ./dev demo
+      - run: env -u CI ./dev test # with CI set, the tests that need root would fail instead of being skipped
+
   full:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
