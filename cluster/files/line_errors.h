@@ -5,6 +5,7 @@
 #ifndef CLUSTER_LINE_ERRORS_H
 #define CLUSTER_LINE_ERRORS_H
 
+#include "base/bytes.h"
 #include "base/error.h"
 #include "cli/cli.h"
 #include "remedies.h"
@@ -16,11 +17,13 @@ struct line_errors {
     size_t count;
     const struct cli *printer; /* if set, the first messages are printed as they are added */
     bool is_partial;           /* true if the file was not read to its end */
+    bool prints_all;           /* if true, line_errors_print omits no message */
     struct line_error {
         uint64_t line;
         char *text;
         struct remedies remedies;
     } first[LINE_ERRORS_SHOWN]; /* sorted by line */
+    struct buffer further;      /* with prints_all, each struct line_error that is not in `first` */
 };
 
 /* Adds an error. `text` must already name the file and the line, as the errors of table_file.h

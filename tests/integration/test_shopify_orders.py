@@ -4,6 +4,7 @@
 import csv
 import io
 import json
+import re
 
 import harness
 import workbooks
@@ -127,6 +128,19 @@ class Confirming(ExportCase):
         self.load("sku,on_hand\nA,5\nB,5\n", "--warehouse", "2")
         self.confirm(text_of(TWO_LINES), "--warehouse", "2")
         self.assertEqual(self.levels("confirmed"), {"A": 0, "B": 0, "A@2": 1, "B@2": 2})
+
+    def test_every_refused_order_is_listed(self):
+        """The two causes are found at different steps, but are listed in the order of the file."""
+        names = [f"#{number}" for number in range(50)]
+        rows = [
+            row
+            for number, name in enumerate(names)
+            for row in order(name, "paid" if number % 2 else "partially_refunded", ("A", 101))
+        ]
+        for options in (("--dry-run",), ()):
+            messages = self.load(text_of(rows), "--confirm", *options, status=REFUSED)
+            self.assertEqual(re.findall(r"order (#\d+):", messages), names)
+            self.assertNotIn("more lines", messages)
 
     def test_a_refused_order_is_settled_by_entering_its_remainder(self):
         content = text_of(order("#1", "partially_refunded", ("A", 3)))

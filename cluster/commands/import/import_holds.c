@@ -442,7 +442,8 @@ static void print_summary(const struct holds_import *run, double seconds)
 
 void import_holds(const struct import *import, struct table_file *file)
 {
-    struct holds_import run = {.import = import};
+    /* The units of a refused paid order stay on sale, so the user needs to see each one. */
+    struct holds_import run = {.import = import, .refused.prints_all = import->confirm};
     struct line_errors bad = {0};
     if (!hold_list_read(&run.list, import, file, &bad)) {
         import_refuse_file(import, &bad);
