@@ -151,6 +151,16 @@ class Confirming(ExportCase):
         self.assertEqual(self.confirm(content)["unchanged"], 1)
         self.assertEqual(self.levels("confirmed"), {"A": 2, "B": 0})
 
+    def test_a_newer_export_after_a_line_has_shipped(self):
+        self.confirm(text_of(TWO_LINES))
+        newer = text_of(order("#1", "paid", ("A", 1, "fulfilled"), ("B", 2), fulfillment="partial"))
+        self.confirm(newer, status=REFUSED)
+        self.holdfast("order", "deduct", "#1", "A=1")
+        self.assertEqual(self.confirm(newer)["unchanged_units"], 2)
+        for lines in ([("B", 3)], [("A", 2)], [("B", 2), ("C", 1)]):
+            self.confirm(text_of(order("#1", "paid", *lines)), status=REFUSED)
+        self.assertEqual(self.levels("confirmed"), {"A": 0, "B": 2})
+
     def test_an_imported_order_that_was_partly_refunded_since(self):
         self.confirm(text_of(order("#1", "paid", ("A", 3))))
         messages = self.load(text_of(order("#1", "partially_refunded", ("A", 3))), "--confirm", status=REFUSED)

@@ -64,6 +64,26 @@ static bool has_same_lines(const struct holds_import *run, size_t item, const hf
     return same;
 }
 
+/* Returns true if the units that the order still holds are exactly the file's lines. */
+static bool has_same_open_lines(const struct holds_import *run, size_t item, const hf_order *order)
+{
+    const struct held_order *held = live_order(run, item);
+    const hf_line *lines = run->list.lines + held->first_line;
+    size_t found = 0;
+    for (size_t i = 0; i < order->line_count; i++) {
+        const hf_order_line *line = &order->lines[i];
+        if (line->open == 0) {
+            continue;
+        }
+        if (found == held->line_count || strcmp(line->sku, lines[found].sku) != 0 ||
+            line->warehouse != lines[found].warehouse || line->open != lines[found].quantity) {
+            return false;
+        }
+        found++;
+    }
+    return found == held->line_count;
+}
+
 /* Returns true if the file would extend the order's hold. That happens if the file confirms the
  * order, or gives a later expiry time that the ledger allows. A duration that is counted from
  * the time of the import, such as --ttl, never extends a hold. */
@@ -128,6 +148,9 @@ static enum comparison compare_paid_order(const struct holds_import *run, size_t
     if (live_order(run, item)->unknown_remainder != NULL) {
         /* The refusal asks the user to enter the remainder. An imported order predates it. */
         return is_confirmed && !is_imported ? EXISTING_SAME : EXISTING_UNKNOWN_REMAINDER;
+    }
+    if (is_confirmed && has_same_open_lines(run, item, order)) {
+        return EXISTING_SAME; /* a newer file omits the units that have shipped */
     }
     bool is_active = order->state == HF_STATE_ACTIVE;
     if (!is_active && !is_confirmed && (has_freed_units || !is_imported)) {
