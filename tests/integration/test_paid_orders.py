@@ -239,6 +239,21 @@ class Confirm(ImportCase):
                 self.assert_stops(content, f'the column "{column}" is not read', "--confirm")
                 self.assertEqual(self.confirm(content, "--ignore", column)["confirmed"], 1)
 
+    def test_an_open_order_with_a_payment(self):
+        content = "order,sku,quantity,status,paid_at\na,MUG,1,paid,2020-01-01 10:00\nb,MUG,1,open,{}\n"
+        self.assert_stops(content.format("2020-01-01 10:00"), "although its status is open", "--confirm")
+        summary = self.confirm(content.format(""))
+        self.assertEqual((summary["confirmed"], summary["held"]), (1, 1))
+
+    def test_an_order_without_a_payment_time(self):
+        content = "order,sku,quantity,pay_time\na,MUG,1,{}\n"
+        self.assert_stops(content.format("NULL"), "indicates an order that is not paid", "--confirm")
+        self.assertEqual(self.confirm(content.format("2020-01-01 10:00"))["confirmed"], 1)
+
+    def test_the_advice_keeps_a_partly_shipped_row(self):
+        content = "order,sku,quantity,qty_shipped\na,MUG,3,1\n"
+        self.assertNotIn("remove", self.assert_stops(content, "only unshipped units", "--confirm"))
+
     def test_harmless_unread_columns(self):
         content = "order,sku,quantity,is_paid,qty_shipped,deadline,position\na,MUG,1,yes,0,2020-01-01,1\n"
         self.assertEqual(self.confirm(content)["confirmed"], 1)

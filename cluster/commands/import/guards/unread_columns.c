@@ -25,6 +25,7 @@ enum trigger {
     IF_PRESENT,
     IF_SET,            /* cell_is_set is true for the value */
     IF_UNSET,          /* the opposite, even for an empty value, if the file has no status column */
+    IF_SET_WHILE_OPEN, /* cell_is_set is true for the value, but the row's status is open */
     IF_UNPAID_STATUS,  /* the value is a word such as "open", and the file has no status column */
     IF_CLOSED_STATUS,  /* the value is a word such as "cancelled" */
     IF_VARYING,        /* the value differs from an earlier row's, and the file lacks the target */
@@ -37,6 +38,10 @@ enum trigger {
     IF_LOT_DATE,
     IF_LOT_BLOCKED,
 };
+
+#define PAID_NAMES                                                                                 \
+    "paid", "ispaid", "paid[ao][tn]", "paytime", "paymenttime", "是否付款", "是否支付",            \
+        "付款时间", "支付时间"
 
 static const struct rule {
     const char *const *patterns; /* fnmatch patterns for the column's key (column_key) */
@@ -74,9 +79,11 @@ static const struct rule {
     {COLUMN_NAMES("*status*", "state", "orderstate", "paymentstate", "*状态", "*狀態"),
      IN_CONFIRMED, ALWAYS, "may be the order's status, which decides whether it is confirmed",
      "status", false},
-    {COLUMN_NAMES("paid", "ispaid", "paid[ao][tn]", "confirmed", "isconfirmed", "confirmedat",
-                  "是否付款", "是否支付"),
-     IN_CONFIRMED, IF_UNSET, "indicates an order that is not paid", NULL, false},
+    {COLUMN_NAMES(PAID_NAMES, "confirmed", "isconfirmed", "confirmedat"), IN_CONFIRMED, IF_UNSET,
+     "indicates an order that is not paid", NULL, false},
+    /* In many systems, "open" means unshipped. Such a paid order would become a hold and expire. */
+    {COLUMN_NAMES(PAID_NAMES), IN_CONFIRMED, IF_SET_WHILE_OPEN,
+     "indicates a paid order, although its status is open", NULL, false},
     {COLUMN_NAMES("*"), IN_CONFIRMED, IF_UNPAID_STATUS, "may be the order's status", "status",
      false},
     {COLUMN_NAMES("shipped*", "isshipped", "q*shipped", "fulfilled*", "q*fulfilled", "refunded*",
@@ -263,6 +270,12 @@ static bool is_open_status(struct bytes value)
                                               "held", "待付款", "待支付", "已锁定"));
 }
 
+static bool is_open_row(const struct table_file *file)
+{
+    struct bytes status = table_file_text(file, layout_column(table_file_layout(file), "status"));
+    return is_open_status(status) || column_matches(status, COLUMN_NAMES("active", "1"));
+}
+
 static bool is_currency(struct bytes value)
 {
     return column_matches(
@@ -291,6 +304,8 @@ static bool changes_result(struct unread_columns *unread, const struct table_fil
         return true;
     case IF_UNPAID_STATUS:
         return is_open_status(value) || is_closed_status(file, value);
+    case IF_SET_WHILE_OPEN:
+        return cell_is_set(value) && is_open_row(file);
     case IF_UNSET:
         return !cell_is_set(value);
     case IF_SET:
@@ -344,6 +359,10 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     if (suspect->column != TABLE_NO_CELL || (rule->column != NULL && rule->kinds == IN_STOCK)) {
         buffer_printf(&text, "; read it with --map %s=%s,", rule->column, remedy_word(name).text);
         remedies_add_item(remedies, "map", rule->column, name);
+    } else if (rule->kinds == IN_CONFIRMED) {
+        /* Removing such a row could leave paid units on sale. */
+        buffer_printf(&text, "; replace the column by listing only unshipped units, each with the "
+                             "status paid or open,");
     } else {
         buffer_printf(&text, "; remove such rows,");
     }
