@@ -70,6 +70,7 @@ static const struct {
 } option_keys[] = {
     {"least-operations", offsetof(struct check_options, min_operations)},
     {"least-answered-permille", offsetof(struct check_options, min_answered_permille)},
+    {"least-commands", offsetof(struct check_options, min_commands)},
     {"least-faults", offsetof(struct check_options, min_faults)},
     {"least-buyers", offsetof(struct check_options, min_buyers)},
     {"search-limit-ms", offsetof(struct check_options, search_limit_ms)},

@@ -85,6 +85,9 @@ struct check_options {
     uint64_t min_operations;       /* minimum number of operations with a response */
     int64_t min_answered_permille; /* minimum share of operations with a response */
     uint64_t min_faults;           /* minimum number of faults */
+    /* The minimum number of commands with a response. Unless it is 0, min_answered_permille also
+     * applies to the commands alone. Clients that only read could otherwise meet both minimums. */
+    uint64_t min_commands;
     /* The minimum number of buyers among the orders with a response. A buyer is a distinct purchase
      * limit key. */
     uint64_t min_buyers;
@@ -96,8 +99,9 @@ struct check_options {
     uint64_t skip;             /* bit i disables checkers[i] */
 };
 struct check_options check_options_default(void);
-/* Returns whether the share of answered operations is high enough for a verdict. */
-bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options);
+/* Returns whether the shares of answered operations and commands are high enough for a verdict.
+ * `enough` is the result of the checker with that name. */
+bool check_shares_suffice(const struct check *enough, const struct check_options *options);
 
 /* ---- the checkers, each in its own file ---- */
 

@@ -78,34 +78,59 @@ static int64_t count_buyers(const struct history *history)
     return buyers;
 }
 
-bool check_share_suffices(int64_t answered, int64_t all, const struct check_options *options)
+static bool share_suffices(int64_t answered, int64_t all, const struct check_options *options)
 {
     return answered * 1000 >= all * options->min_answered_permille;
+}
+
+bool check_shares_suffice(const struct check *enough, const struct check_options *options)
+{
+    return share_suffices(check_fact(enough, "ok") + check_fact(enough, "refused"),
+                          check_fact(enough, "operations"), options) &&
+           (options->min_commands == 0 || share_suffices(check_fact(enough, "answered-commands"),
+                                                         check_fact(enough, "commands"), options));
+}
+
+/* Returns false, and makes the verdict unknown, if too few of `all` were answered. */
+static bool require_answers(struct check *check, const char *noun, int64_t answered, int64_t all,
+                            uint64_t minimum, const struct check_options *options)
+{
+    if ((uint64_t)answered < minimum) {
+        check_unknown(check, CHECK_NAMES_NONE,
+                      "%" PRId64 " %s were answered, of %" PRIu64 " that a run needs", answered,
+                      noun, minimum);
+        return false;
+    }
+    if (!share_suffices(answered, all, options)) {
+        check_unknown(check, CHECK_NAMES_NONE,
+                      "%" PRId64 " of %" PRId64 " %s were answered, less than %" PRId64
+                      " in a thousand",
+                      answered, all, noun, options->min_answered_permille);
+        return false;
+    }
+    return true;
 }
 
 void check_enough(struct check *check, const struct history *history,
                   const struct check_options *options)
 {
     int64_t outcomes[4] = {0}; /* indexed by enum operation_outcome */
-    uint64_t commands = 0;
+    int64_t commands = 0;
+    int64_t answered_commands = 0;
     for (uint32_t i = 0; i < history->operations.count; i++) {
         outcomes[history->operations.items[i].outcome]++;
         if (operation_is_command(&history->operations.items[i])) {
             commands++;
+            answered_commands += operation_answered(&history->operations.items[i]) ? 1 : 0;
         }
     }
     int64_t answered = outcomes[OUTCOME_OK] + outcomes[OUTCOME_REFUSED];
     int64_t all = history->operations.count;
     check_mark_examined(check);
-    if ((uint64_t)answered < options->min_operations) {
-        check_unknown(check, CHECK_NAMES_NONE,
-                      "%" PRId64 " operations were answered, of %" PRIu64 " that a run needs",
-                      answered, options->min_operations);
-    } else if (!check_share_suffices(answered, all, options)) {
-        check_unknown(check, CHECK_NAMES_NONE,
-                      "%" PRId64 " of %" PRId64 " operations were answered, less than %" PRId64
-                      " in a thousand",
-                      answered, all, options->min_answered_permille);
+    if (require_answers(check, "operations", answered, all, options->min_operations, options) &&
+        options->min_commands > 0) {
+        (void)require_answers(check, "commands", answered_commands, commands, options->min_commands,
+                              options);
     }
     struct cuts cuts = count_cuts(history);
     int64_t faults = count_faults(history, cuts.ineffective);
@@ -125,7 +150,10 @@ void check_enough(struct check *check, const struct history *history,
                       "the last line of the history is truncated: the run ended prematurely");
     }
     check_add_fact(check, "operations", all);
-    check_add_fact(check, "commands", (int64_t)commands);
+    check_add_fact(check, "commands", commands);
+    if (options->min_commands > 0) {
+        check_add_fact(check, "answered-commands", answered_commands);
+    }
     check_add_fact(check, "ok", outcomes[OUTCOME_OK]);
     check_add_fact(check, "refused", outcomes[OUTCOME_REFUSED]);
     check_add_fact(check, "failed", outcomes[OUTCOME_FAILED]);

@@ -125,6 +125,9 @@ static void set_check_options(struct run *run)
 {
     run->check = check_options_default();
     run->check.min_operations = (uint64_t)(run->chaos.time_ms / 1000) * run->chaos.rate / 5 + 100;
+    if (run->options->workload->read != NULL) { /* some clients only read */
+        run->check.min_commands = run->check.min_operations / 2;
+    }
     run->check.min_faults = run->chaos.nemesis_count > 0 ? 1 : 0;
     if (run->options->workload->configure_checks != NULL) {
         run->options->workload->configure_checks(&run->check);

@@ -23,11 +23,10 @@ bool shortfall_find(struct shortfall *shortfall, const char *path,
 
     /* Verdicts are ordered by severity: skipped, valid, unknown, invalid. */
     const struct check *worst = recovery.verdict > enough.verdict ? &recovery : &enough;
-    int64_t answered = check_fact(&enough, "ok") + check_fact(&enough, "refused");
     *shortfall = (struct shortfall){
         .found = worst->verdict == CHECK_UNKNOWN,
         /* If too small a share was answered, the run needs a period without faults. */
-        .needs_quiet = !check_share_suffices(answered, check_fact(&enough, "operations"), options),
+        .needs_quiet = !check_shares_suffice(&enough, options),
     };
     if (shortfall->found) {
         error_set(&shortfall->reason, "%s", worst->reasons[0].text);

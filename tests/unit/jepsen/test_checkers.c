@@ -388,6 +388,19 @@ static void test_enough(void **state)
     options.min_operations = 1;
     options.min_answered_permille = 600;
     expect_with(check_enough, &options, CHECK_UNKNOWN, "less than 600", ANSWERED(1, 2) ASKED(2, 3));
+#define READ(at)                                                                                   \
+    "{:type :invoke, :process 3, :f :read-order, :value {:order 'o'}, :time " #at "000000000}\n"   \
+    "{:type :ok, :process 3, :f :read-order, :value {:verdict :order-not-found, :log-index 1}, "   \
+    ":time " #at "000000000}\n"
+    const char *mostly_reads = ANSWERED(1, 2) READ(3) READ(4) ASKED(2, 5);
+    expect_with(check_enough, &options, CHECK_VALID, NULL, mostly_reads);
+    options.min_commands = 2;
+    expect_with(check_enough, &options, CHECK_UNKNOWN, "1 commands were answered, of 2",
+                mostly_reads);
+    options.min_commands = 1;
+    expect_with(check_enough, &options, CHECK_UNKNOWN, "1 of 2 commands were answered",
+                mostly_reads);
+    expect_with(check_enough, &options, CHECK_VALID, NULL, ANSWERED(1, 2) READ(3));
     options = (struct check_options){.min_operations = 1, .min_faults = 1};
     expect_with(check_enough, &options, CHECK_VALID, NULL,
                 FAULT("start-kill", 1) FAULT("stop-kill", 2) ANSWERED(3, 4));
