@@ -90,6 +90,16 @@ class Choice(CondaCase):
         self.assertEqual(self.provider(), "apt")
         self.assertEqual(self.provider(**UBUNTU), "conda")
 
+    def test_the_systems_lists_decide_if_no_archive_answers(self):
+        listed = (self.directory / "bin/apt-cache").read_text()
+        self.write_script("bin/apt-cache", f'[ -z "$APT_CONFIG" ] || exit 0\n{listed}')
+        self.assertEqual(self.provider(**UBUNTU), "conda")
+
+    def test_help_installs_nothing(self):
+        output, installed = self.dev("test --help", **CONDA)
+        self.assertIn("Usage: ./dev", output)
+        self.assertNotIn("conda-forge", installed)
+
     def test_mamba_and_conda_serve_too(self):
         path = self.path_without("micromamba")
         output, _ = self.dev("demo", 1, PATH=path, **CONDA)

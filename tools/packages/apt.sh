@@ -120,8 +120,8 @@ can_be_root() {
 
 # refuse_to_install PACKAGE...: stops, and names those that are missing.
 refuse_to_install() {
-    die "packages are missing, and installing them requires root or sudo. To take them from conda-forge without root," \
-        "set HOLDFAST_PACKAGES=conda (x86-64 only). Otherwise run the following as root, and then try again:" \
+    die "packages are missing, and installing them requires root or sudo. For demo, test, build and sim, you can take them" \
+        "from conda-forge without root: set HOLDFAST_PACKAGES=conda (x86-64 only). Otherwise run the following as root, and then try again:" \
         $'\n   ' "apt-get update && apt-get install --no-install-recommends $(missing_packages "$@" | paste -s -d ' ')"
 }
 
@@ -223,13 +223,19 @@ apt_can_build() (
     has_apt || exit 1
     if ! lists_have_builders; then
         # The system's lists may be missing or outdated, and only root can update them.
+        say "checking whether apt can provide the packages"
+        system_gcc=$(available_versions gcc)
         state=$(mktemp -d) || exit 0
         trap 'rm -rf "$state"' EXIT
         mkdir -p "$state/lists/partial"
         printf 'Dir::State::lists "%s/lists"; Dir::Cache "%s"; APT::Sandbox::User "root";\n' "$state" "$state" >"$state/apt.conf"
         export APT_CONFIG=$state/apt.conf
         apt-get -qq -o Acquire::Languages=none update >/dev/null 2>&1 || true # one broken source does not spoil the others
-        [ -n "$(available_versions gcc)" ] || exit 0                          # no archive answers, which the installation reports
+        if [ -z "$(available_versions gcc)" ]; then
+            # No archive answers. Any lists that the system has decide; otherwise the installation reports the failure.
+            [ -z "$system_gcc" ]
+            exit
+        fi
         lists_have_builders || exit 1
     fi
     has_system_libraft || [ -e "$LIBRAFT" ] || lists_have_libraft || packaging/libraft --archives >/dev/null 2>&1
