@@ -79,6 +79,9 @@ export type Security = (address: string) => ChannelCredentials;
  */
 function credentialsForIp(ip: string, [ca, key, certificate]: (Buffer | null)[]): ChannelCredentials {
   const secure = credentials.createSsl(ca, key, certificate, { checkServerIdentity: (_, peer) => checkServerIdentity(ip, peer) });
+  if (typeof secure._createSecureConnector !== "function") {
+    return secure; // the method is undocumented; without it, runtimes that accept such a server name still work
+  }
   const createConnector = secure._createSecureConnector.bind(secure);
   secure._createSecureConnector = (target, ...rest) => {
     const connector = createConnector({ ...target, path: "" }, ...rest);
