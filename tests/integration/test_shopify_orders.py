@@ -142,6 +142,20 @@ class Confirming(ExportCase):
             self.assertEqual(re.findall(r"order (#\d+):", messages), names)
             self.assertNotIn("more lines", messages)
 
+    def test_a_remainder_that_lacks_a_line_is_still_refused(self):
+        content = text_of(order("#1", "paid", ("A", 3, "partial"), ("B", 1), fulfillment="partial"))
+        self.assertIn("none of its lines is held", self.load(content, "--confirm", status=REFUSED))
+        self.holdfast("order", "reserve", "#1", "A=1", "--confirm")
+        self.assertIn("has all its unshipped lines", self.load(content, "--confirm", status=REFUSED))
+        self.holdfast("order", "reserve", "#1", "A=1", "B=1", "--set-lines", "--confirm")
+        self.assertEqual(self.confirm(content)["unchanged"], 1)
+
+    def test_the_advice_for_a_paid_order_without_stock(self):
+        content = text_of([*order("#1", "paid", ("A", 101)), *order("#2", "paid", ("GIFT", 1), ("B", 1))])
+        messages = self.load(content, "--confirm", status=REFUSED)
+        self.assertIn("order reserve --confirm --force", messages)
+        self.assertIn("--skip-rows", messages)
+
     def test_a_refused_order_is_settled_by_entering_its_remainder(self):
         content = text_of(order("#1", "partially_refunded", ("A", 3)))
         self.assertIn("order reserve --confirm", self.load(content, "--confirm", status=REFUSED))

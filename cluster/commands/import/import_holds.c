@@ -75,14 +75,17 @@ void refuse_hold_line(struct holds_import *run, size_t item, const hf_line *line
         buffer_printf(&name, " in warehouse %" PRIu32, line->warehouse);
     }
     buffer_append(&name, "", 1);
+    bool is_paid = run->import->confirm && live_order(run, item)->is_confirmed;
     if (has_stock) {
-        refuse_hold(run, item,
-                    "%" PRId64 " of %s requested, but %" PRId64
-                    " available; add stock or release other orders",
-                    line->quantity, (const char *)name.data, available);
+        refuse_hold(run, item, "%" PRId64 " of %s requested, but %" PRId64 " available; %s",
+                    line->quantity, (const char *)name.data, available,
+                    is_paid ? "if the order is oversold, hold all its lines with holdfast order "
+                              "reserve --confirm --force"
+                            : "add stock or release other orders");
     } else {
-        refuse_hold(run, item, "%s has no stock level or is retired; import the stock list first",
-                    (const char *)name.data);
+        refuse_hold(run, item, "%s has no stock level or is retired; import the stock list first%s",
+                    (const char *)name.data,
+                    is_paid ? ", or leave the SKU out with --skip-rows if it has no stock" : "");
     }
     buffer_free(&name);
 }

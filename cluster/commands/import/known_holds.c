@@ -84,6 +84,21 @@ static bool has_same_open_lines(const struct holds_import *run, size_t item, con
     return found == held->line_count;
 }
 
+/* Returns true if the order has a line, of any quantity, for each of the file's lines. */
+static bool has_every_line(const struct holds_import *run, size_t item, const hf_order *order)
+{
+    const struct held_order *held = live_order(run, item);
+    const hf_line *lines = run->list.lines + held->first_line;
+    size_t found = 0;
+    for (size_t i = 0; i < order->line_count && found < held->line_count; i++) {
+        if (strcmp(order->lines[i].sku, lines[found].sku) == 0 &&
+            order->lines[i].warehouse == lines[found].warehouse) {
+            found++; /* both lists are sorted */
+        }
+    }
+    return found == held->line_count;
+}
+
 /* Returns true if the file would extend the order's hold. That happens if the file confirms the
  * order, or gives a later expiry time that the ledger allows. A duration that is counted from
  * the time of the import, such as --ttl, never extends a hold. */
@@ -147,7 +162,8 @@ static enum comparison compare_paid_order(const struct holds_import *run, size_t
     }
     if (live_order(run, item)->unknown_remainder != NULL) {
         /* The refusal asks the user to enter the remainder. An imported order predates it. */
-        return is_confirmed && !is_imported ? EXISTING_SAME : EXISTING_UNKNOWN_REMAINDER;
+        bool is_entered = is_confirmed && !is_imported && has_every_line(run, item, order);
+        return is_entered ? EXISTING_SAME : EXISTING_UNKNOWN_REMAINDER;
     }
     if (is_confirmed && has_same_open_lines(run, item, order)) {
         return EXISTING_SAME; /* a newer file omits the units that have shipped */
@@ -212,12 +228,13 @@ static void refuse_unknown_remainder(struct holds_import *run, size_t item, bool
     const char *reason = live_order(run, item)->unknown_remainder;
     if (exists) {
         refuse_hold(run, item,
-                    "%s, and the order already exists; check its units with holdfast order get",
+                    "%s, and the order already exists; check with holdfast order get that it is "
+                    "confirmed and has all its unshipped lines",
                     reason);
     } else {
         refuse_hold(run, item,
-                    "%s, and the file does not say which units remain; hold them with holdfast "
-                    "order reserve --confirm",
+                    "%s, and the file does not say which units remain, so none of its lines is "
+                    "held; hold all its unshipped lines with holdfast order reserve --confirm",
                     reason);
     }
 }

@@ -135,6 +135,9 @@ void stock_header_report(const struct stock_reader *reader)
     struct buffer text = {0};
     if (reader->held != NULL) {
         buffer_printf(&text, "on_hand is %s plus the units held in %s", name, reader->held->name);
+        if (reader->import->confirm) {
+            buffer_printf(&text, "; they are for sale until you import that file with --confirm");
+        }
     } else if (reader->adds_held) {
         buffer_printf(&text, "on_hand is %s plus %s", name,
                       table_file_column_name(reader->file, STOCK_HELD));
