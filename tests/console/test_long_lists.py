@@ -124,7 +124,7 @@ class Orders(LongCase):
     def test_an_older_node_gets_the_list_by_id(self):
         old = Cluster(1)
         self.addCleanup(old.stop)
-        old.nodes[0].program = released.find(released.PREVIOUS).holdfastd
+        old.nodes[0].program = released.find(released.EIGHTH).holdfastd  # the last without recently_closed
         old.start()
         user = self.open_console()
         self.sell(*(f"m{i:05}" for i in range(CAP + 1)))

@@ -245,7 +245,7 @@ def prepare(gate: bool) -> None:
         print(find(commit).directory)
         if commit != FIRST:  # released_digests takes ledger version 1 from the second release
             transcript_of(commit)
-        if commit in (SECOND, THIRD, FIFTH, PREVIOUS) and not gate:
+        if commit in (SECOND, THIRD, FIFTH, EIGHTH, PREVIOUS) and not gate:
             gateway_of(find(commit))
 
 

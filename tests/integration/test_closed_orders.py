@@ -174,7 +174,7 @@ class FewOrders(harness.TestCase):
             self.skipTest("a plain program cannot load the sanitized library")
         directory, library = harness.WORK.new("padding"), harness.BUILD / "client"
         (directory / "list.c").write_text(RELEASED_PROGRAM)
-        include = released.find(released.PREVIOUS).include
+        include = released.sources_of(released.EIGHTH) / "client/include"  # the last without recently_closed
         flags = ["-I", include, "-L", library, "-lholdfast", f"-Wl,-rpath,{library}"]
         subprocess.run(["cc", "list.c", "-o", "list", *flags], cwd=directory, check=True)
         run = subprocess.run([directory / "list", self.node.client_address], capture_output=True, text=True, check=True)

@@ -135,14 +135,13 @@ class MutedCase(harness.TestCase):
         self.assertIs(self.cluster.leader(), self.leader)
         self.follower.stubs.ledger.SetStock(set_stock("tea", 100_000))
         self.buyers = Buyers(self, self.follower, 10_000)
-        self.sent = SHARE if self.follower.program == harness.HOLDFASTD else STREAMS
         stock = self.leader.stubs.ledger.GetStock
-        harness.wait_until(lambda: stock(get_stock("tea")).stock.reserved == self.sent, "the leader gets the calls", 30)
+        harness.wait_until(lambda: stock(get_stock("tea")).stock.reserved == SHARE, "the leader gets the calls", 30)
         wait_for(self.follower, "holdfast_calls", lambda calls: calls >= 10_000)
 
     def check_outcomes(self):
         statuses = self.buyers.statuses()
-        self.assertEqual(collections.Counter(statuses.values()), {UNKNOWN: self.sent, UNAVAILABLE: 10_000 - self.sent})
+        self.assertEqual(collections.Counter(statuses.values()), {UNKNOWN: SHARE, UNAVAILABLE: 10_000 - SHARE})
         wait_for(self.follower, "holdfast_calls", lambda calls: calls <= 1)
         self.link.open()
         self.cluster.wait_ready()
