@@ -252,6 +252,8 @@ class Init(JoinCase):
         (node.data / "letters").touch()
         refused(valid, 1, "not a data directory")
         (node.data / "log").mkdir()
+        refused(valid, 1, "log is empty, and there is no manifest")
+        (node.data / "log" / "segment").touch()
         refused(valid, 1, "manifest is missing")
 
 
