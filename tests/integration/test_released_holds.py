@@ -62,6 +62,10 @@ class Release070(ImportCase):
 
 
 class Interrupted(ImportCase):
+    def levels_beside_import(self):
+        """A read waits for the import's batches in flight, which takes seconds in a sanitized node on a busy machine."""
+        return self.json_lines("stock", "list", "--timeout", f"{harness.seconds(10):.0f}s")
+
     def test_a_killed_import_leaves_only_whole_confirmed_orders_and_resumes(self):
         count = 20_000
         self.load(f"sku,on_hand\nA,{count}\nB,{2 * count}\n")
@@ -69,10 +73,10 @@ class Interrupted(ImportCase):
         command = [harness.HOLDFAST, "import", path, "--confirm", "--endpoints", self.endpoints]
         with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
             try:
-                harness.wait_until(lambda: self.levels("reserved")["A"] > 0, "the import begins", 60)
+                harness.wait_until(lambda: self.levels_beside_import()[0]["reserved"] > 0, "the import begins", 60)
             finally:
                 process.kill()
-        a, b = self.json_lines("stock", "list")
+        a, b = self.levels_beside_import()
         self.assertEqual((a["confirmed"], b["confirmed"]), (a["reserved"], b["reserved"]))
         (summary,) = self.json_lines("import", path, "--confirm")
         self.assertGreater(summary["unchanged"], 0)
