@@ -59,7 +59,8 @@ def reserve_over_http(node):
 
 class FrozenLeader(Case):
     def test_forwarded_commands_end_soon_after_the_election(self):
-        self.start(1000)
+        # The harness lengthens this timeout, but the election and the grace period must end before the keepalive.
+        self.start(min(1000, 2500 / harness.ELECTION_FACTOR / harness.crowding()))
         followers = (self.follower, self.third)
         self.leader.pause()
         self.addCleanup(self.leader.resume)
