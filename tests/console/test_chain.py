@@ -181,7 +181,7 @@ class Chain(ShopCase):
         watches(2, STORE)
         other.close()
         watches(STORE)
-        user.visit(f"#/orders?warehouse={STORE}", "No orders")
+        user.visit(f"#/orders?warehouse={STORE}", "No open orders")
         watches(STORE)
         user.visit("#/changes", "A00")
         watches(1, 2, STORE)
