@@ -20,6 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -116,6 +117,17 @@ static bool fails_on(const char *kind, int fd)
 {
     char path[PATH_MAX];
     return fails(kind, path_of(fd, path));
+}
+
+static bool fails_in(const char *kind, int directory, const char *name)
+{
+    if (directory == AT_FDCWD || name[0] == '/') {
+        return fails(kind, name);
+    }
+    char path[PATH_MAX];
+    size_t len = strlen(path_of(directory, path));
+    snprintf(path + len, sizeof path - len, "/%s", name);
+    return fails(kind, path);
 }
 
 /* ---- reads ---- */
@@ -241,6 +253,17 @@ int open(const char *path, int flags, ...)
     return fails("open", path) ? -1 : (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
 }
 
+int openat(int directory, const char *name, int flags, ...)
+{
+    va_list arguments;
+    va_start(arguments, flags);
+    mode_t mode = (flags & (O_CREAT | O_TMPFILE)) != 0 ? va_arg(arguments, mode_t) : 0;
+    va_end(arguments);
+    return fails_in("open", directory, name)
+               ? -1
+               : (int)syscall(SYS_openat, directory, name, flags, mode);
+}
+
 DIR *opendir(const char *path)
 {
     int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -257,9 +280,31 @@ int link(const char *from, const char *to)
     return fails("link", to) ? -1 : linkat(AT_FDCWD, from, AT_FDCWD, to, 0);
 }
 
+int unlinkat(int directory, const char *name, int flags)
+{
+    return fails_in("unlink", directory, name) ? -1
+                                               : (int)syscall(SYS_unlinkat, directory, name, flags);
+}
+
 int unlink(const char *path)
 {
-    return fails("unlink", path) ? -1 : unlinkat(AT_FDCWD, path, 0);
+    return unlinkat(AT_FDCWD, path, 0);
+}
+
+int rmdir(const char *path)
+{
+    return unlinkat(AT_FDCWD, path, AT_REMOVEDIR);
+}
+
+int mkdirat(int directory, const char *name, mode_t mode)
+{
+    return fails_in("mkdir", directory, name) ? -1
+                                              : (int)syscall(SYS_mkdirat, directory, name, mode);
+}
+
+int mkdir(const char *path, mode_t mode)
+{
+    return mkdirat(AT_FDCWD, path, mode);
 }
 
 /* NOLINTEND(readability-inconsistent-declaration-parameter-name) */
@@ -269,3 +314,4 @@ __typeof__(pwrite) pwrite64 __attribute__((alias("pwrite")));
 __typeof__(fallocate) fallocate64 __attribute__((alias("fallocate")));
 __typeof__(ftruncate) ftruncate64 __attribute__((alias("ftruncate")));
 __typeof__(open) open64 __attribute__((alias("open")));
+__typeof__(openat) openat64 __attribute__((alias("openat")));
