@@ -43,10 +43,10 @@ class Fault(typing.NamedTuple):
         return f"{self.kind.name} at '{self.call}' (call {self.nth}, place {self.place})"
 
 
-def faults_of(calls, seed):
-    """Returns each fault that applies to each of the calls.
+def faults_of(calls, seed, sample):
+    """Returns each fault that applies to each of the calls, or `sample` of them and one false end before a last byte.
 
-    A hash gives each fault its place and its rank, so the first ones are a sample that other calls do not shift.
+    A hash gives each fault its place and its rank, so other calls do not shift the sample.
     """
     faults = [
         Fault(kind, call, nth, random.Random(f"{seed} {kind.name} {call} {nth}").getrandbits(32))
@@ -56,6 +56,8 @@ def faults_of(calls, seed):
     faults.sort(key=lambda fault: fault.place)
     # Tables know their sizes. In any other file, an end just before the true one is the hardest to notice.
     ends = [fault for fault in faults if fault.kind == Kind.FALSE_END and not fault.call.endswith(".sst")]
+    if sample:
+        faults, ends = faults[:sample], ends[:1]
     return faults + [fault._replace(place=LAST_BYTE) for fault in ends]
 
 

@@ -105,11 +105,11 @@ class Sweep(harness.TestCase):
     def sweep(self, name):
         operation = OPERATIONS[name]
         expected, calls = self.trace(operation)
-        self.assertTrue(calls and any(expected))
         self.assertNotRegex(str(expected), r'"violationCount": [1-9]|"isConsistent": false')
         if operation.beyond:
             calls -= self.trace(OPERATIONS[operation.beyond])[1]
-        faults = faults_of(calls, SEED)[: SAMPLE or None]
+        self.assertTrue(calls and any(expected))
+        faults = faults_of(calls, SEED, SAMPLE)
         outcomes = collections.Counter()
         failures = []
         for fault in [Fault(Kind.SHORT_READS), *faults]:
