@@ -388,6 +388,13 @@ class Recognition(ExportCase):
         self.load(content, "--map", f"{columns},status=Financial Status", "--ignore", "Lineitem sku")
         self.assertEqual(self.levels("reserved"), {"A": 1, "B": 0})
 
+    def test_an_export_without_statuses_and_with_an_ignored_sku_column_is_still_an_export(self):
+        header = "Name,Lineitem quantity,Lineitem name,Lineitem sku,Cancelled at"
+        content = f"{header}\n#1,1,A,,\n#2,3,A,,{CREATED}\n#2,4,B,,\n"
+        columns = "order=Name,sku=Lineitem name,quantity=Lineitem quantity,deleted_at=Cancelled at"
+        self.load(content, "--map", columns, "--ignore", "Lineitem sku")
+        self.assertEqual(self.levels("reserved"), {"A": 1, "B": 0})
+
     def test_a_stock_list_with_such_columns(self):
         self.assert_imports(f"sku,on_hand,{self.LINES}\nC,3,C,1\n", {"C": 3})
         content = "sku,on_hand,Lineitem sku,Lineitem quantity\nD,4,D,1\n"

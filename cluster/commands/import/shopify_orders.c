@@ -73,20 +73,19 @@ static bool has_shopify_spelling(struct bytes heading)
            strncasecmp((const char *)heading.data, prefix, strlen(prefix)) == 0;
 }
 
-/* Other systems have columns such as line_item_sku too, so those two names are not enough. With
- * Shopify's statuses, one of the two may be ignored: a shop can take its SKUs from another column.
- */
+/* Other systems have columns such as line_item_sku too, so those two names are not enough. One of
+ * the two may be ignored, because a shop can take its SKUs from another column. */
 static bool is_export_header(struct column_names names, const struct column_choices *choices)
 {
-    struct bytes sku = find_heading(names, choices, LINEITEM_SKU);
-    struct bytes quantity = find_heading(names, choices, LINEITEM_QUANTITY);
-    if (find_heading(names, choices, FINANCIAL_STATUS).len == 0 &&
-        find_heading(names, choices, LINEITEM_STATUS).len == 0) {
-        return has_shopify_spelling(sku) && has_shopify_spelling(quantity);
-    }
     const struct column_choices all = {0};
-    return sku.len + quantity.len > 0 && find_heading(names, &all, LINEITEM_SKU).len > 0 &&
-           find_heading(names, &all, LINEITEM_QUANTITY).len > 0;
+    struct bytes sku = find_heading(names, &all, LINEITEM_SKU);
+    struct bytes quantity = find_heading(names, &all, LINEITEM_QUANTITY);
+    bool are_ignored = find_heading(names, choices, LINEITEM_SKU).len == 0 &&
+                       find_heading(names, choices, LINEITEM_QUANTITY).len == 0;
+    return sku.len > 0 && quantity.len > 0 && !are_ignored &&
+           ((has_shopify_spelling(sku) && has_shopify_spelling(quantity)) ||
+            find_heading(names, choices, FINANCIAL_STATUS).len > 0 ||
+            find_heading(names, choices, LINEITEM_STATUS).len > 0);
 }
 
 bool shopify_orders_detect(const struct table_file *file, const struct column_choices *choices)
