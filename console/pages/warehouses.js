@@ -16,7 +16,8 @@ import { poolsSection } from './pools.js';
 /** @typedef {import('../messages.d.ts').Warehouse} Warehouse */
 
 /** What all stocks of a warehouse come to. @typedef {{stocks: number, onHand: number, reserved: number, available: number, low: number}} Sum */
-/** @typedef {Partial<Warehouse> & Partial<Sum> & {warehouse: number}} Row */
+/** A report's sums are text if they exceed 2^53-1. @typedef {Partial<Record<keyof Sum, import('../messages.d.ts').Int>>} Totals */
+/** @typedef {Partial<Warehouse> & Totals & {warehouse: number}} Row */
 
 /** Up to so many stock levels are totalled in the browser. */
 const MAX_LEVELS_READ = 10000;
@@ -63,7 +64,7 @@ function add(sums, stocks) {
 
 /** The node's totals. One report covers all warehouses, but a scoped user needs one for each. */
 async function reportedSums() {
-  /** @type {Map<number, Partial<Sum>>} */
+  /** @type {Map<number, Totals>} */
   const sums = new Map();
   let levels = 0;
   const since = new Date(ledgerNow() - 60000).toISOString(); // a short period reads little history
@@ -81,7 +82,7 @@ async function reportedSums() {
 /** @returns {import('../page.js').Page} */
 export function warehousesPage() {
   const table = new Table('Warehouses', columns, (row) => String(row.warehouse), 'No named warehouses. Select Calculate totals to list all warehouses with stock.');
-  /** @type {Map<number, Partial<Sum>>} */
+  /** @type {Map<number, Totals>} */
   let sums = new Map();
   const told = el('p', { role: 'status' });
   const pools = poolsSection();
