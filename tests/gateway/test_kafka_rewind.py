@@ -257,6 +257,7 @@ class Healthy(PartitionCase):
         self.send()
 
     def test_a_topic_is_recreated_while_the_gateway_runs(self):
+        """librdkafka 2.4 to 2.8 can crash here: its metadata cache keeps a freed entry under the topic's old id."""
         self.send(5, age_h=5)
         gateway = self.start_gateway()
         self.send(10)
