@@ -112,7 +112,9 @@ class MixedCluster(harness.TestCase):
         return result.log_index
 
     def test_interrupted_sweeps(self):
-        cluster = self.new_cluster(3, election_timeout_ms=5000)
+        # The harness may raise the election timeout tenfold. Heartbeats carry the commit index, so they must stay
+        # more frequent than the leader's idle entries, or the followers never reach its index.
+        cluster = self.new_cluster(3, election_timeout_ms=5000, flags=("--heartbeat-ms", 1250))
         cluster.nodes[0].program = released.find(released.SIXTH).holdfastd
         clock = Clock()
         for node in cluster.nodes:
