@@ -75,8 +75,10 @@ class Sources(unittest.TestCase):
 
     def test_a_modified_file_fails_the_release(self) -> None:
         (self.root / "debian/pool/gmp_6.2-1.tar.xz").write_text("gmp_6.2-1.tar.gz")
-        with self.assertRaisesRegex(ReleaseError, "Hash Sum mismatch"):
+        # apt 3 does not name the cause for a local file.
+        with self.assertRaisesRegex(ReleaseError, r"gmp_6.2-1.tar.xz +(Hash Sum mismatch|Undetermined Error)"):
             library_sources.write(self.target, ["gmp 2:6.2-1"], self.root / "work")
+        self.assertFalse(self.target.exists())
 
 
 if __name__ == "__main__":
