@@ -69,18 +69,26 @@ class Build:
         return tree
 
 
+def move_libraries(build: Build, tree: Path, libdir: str) -> None:
+    """Meson's default libdir depends on the system, and on whether dpkg-dev was installed at the first set-up."""
+    old, new = tree / build.options["libdir"], tree / libdir
+    if old != new:
+        new.mkdir(parents=True, exist_ok=True)
+        for file in [*old.glob("libholdfast.*"), old / "pkgconfig"]:
+            file.rename(new / file.name)
+        if old != tree / "lib":  # which also has the systemd units
+            old.rmdir()
+    description = new / "pkgconfig/holdfast.pc"
+    description.write_text(re.sub(r"(?m)^libdir=.*", f"libdir=${{prefix}}/{libdir}", description.read_text()))
+
+
 def tarball(build: Build, output: Path, work: Path) -> None:
     tree = build.install(work, "/usr/local")
-    libdir = tree / build.options["libdir"]
-    (libdir / "libholdfast.a").unlink()  # it needs the development files of the bundled libraries
-    if libdir != tree / "lib":
-        for file in libdir.iterdir():
-            file.rename(tree / "lib" / file.name)
-        libdir.rmdir()
+    move_libraries(build, tree, "lib")
+    (tree / "lib/libholdfast.a").unlink()  # it needs the development files of the bundled libraries
     description = tree / "lib/pkgconfig/holdfast.pc"
     text = re.sub(r"(?m)^\w+\.private:.*\n", "", description.read_text())
     text = re.sub(r"(?m)^prefix=.*", "prefix=${pcfiledir}/../..", text)
-    text = re.sub(r"(?m)^libdir=.*", "libdir=${prefix}/lib", text)
     description.write_text(text.replace("Libs: ", "Libs: -Wl,-rpath,${libdir} "))
 
     glibc = bundle.add_libraries(tree, build.directory, build.provider)
@@ -111,6 +119,7 @@ def sources(build: Build, output: Path, work: Path) -> None:
 
 def debian(build: Build, output: Path, work: Path) -> None:
     tree = build.install(work, "/usr")
+    move_libraries(build, tree, "lib/" + run("dpkg-architecture", "--query", "DEB_HOST_MULTIARCH").strip())
     run(SOURCES / "packaging/debs", output, "--prebuilt", tree, build.provider.write_notices(work, []))
 
 
