@@ -2,9 +2,10 @@
  * credentials.ts - who the nodes are and who calls: TLS files and tokens. Files are read again while the client is open, for certificates and tokens are
  * renewed; one that can't be read just then, or is only half there, leaves what was read before.
  */
+import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { checkServerIdentity, type TLSSocket } from "node:tls";
+import { checkServerIdentity, type PeerCertificate, type TLSSocket } from "node:tls";
 import { credentials, type ChannelCredentials } from "@grpc/grpc-js";
 import { HoldfastError, wordsOf } from "./errors";
 
@@ -72,13 +73,23 @@ function load<T>(option: string, paths: readonly (string | undefined)[], make: (
 /** Returns the credentials of a channel to "host:port". */
 export type Security = (address: string) => ChannelCredentials;
 
+/** Some versions of Node.js, such as Debian 13's, mistake an IPv6 address for a name and refuse every certificate. */
+function checkIp(ip: string, peer: PeerCertificate): Error | undefined {
+  const mismatch = checkServerIdentity(ip, peer);
+  if (mismatch === undefined || isIP(ip) !== 6 || !Buffer.isBuffer(peer.raw)) {
+    return mismatch;
+  }
+  const withoutZone = ip.replace(/%.*/, "");
+  return new X509Certificate(peer.raw).checkIP(withoutZone) === undefined ? mismatch : undefined;
+}
+
 /**
  * grpc-js sends the target's host as the TLS server name, and has no option to omit it. RFC 6066 forbids an IP address
  * there, and Node.js 26 and Bun refuse one. So the connector gets a target without a host, and the certificate is checked
  * against the address here.
  */
 function credentialsForIp(ip: string, [ca, key, certificate]: (Buffer | null)[]): ChannelCredentials {
-  const secure = credentials.createSsl(ca, key, certificate, { checkServerIdentity: (_, peer) => checkServerIdentity(ip, peer) });
+  const secure = credentials.createSsl(ca, key, certificate, { checkServerIdentity: (_, peer) => checkIp(ip, peer) });
   if (typeof secure._createSecureConnector !== "function") {
     return secure; // the method is undocumented; without it, runtimes that accept such a server name still work
   }
@@ -90,7 +101,7 @@ function credentialsForIp(ip: string, [ca, key, certificate]: (Buffer | null)[])
     connector.connect = async (socket) => {
       const connected = await connect(socket);
       const secured = connected.socket as unknown as Pick<TLSSocket, "getPeerCertificate">;
-      const mismatch = checkServerIdentity(ip, secured.getPeerCertificate());
+      const mismatch = checkIp(ip, secured.getPeerCertificate());
       if (mismatch !== undefined) {
         connected.socket.destroy();
         throw mismatch;
