@@ -94,6 +94,7 @@ static void test_one_part_waits_for_each_node(void **state)
     (void)state;
     struct fixture fixture;
     open_fixture(&fixture, MIN_SNAPSHOT_RATE_BYTES);
+    uint64_t begin = uv_hrtime(); /* the bucket refills while the parts are queued */
     size_t at_once = 0;
     while (fixture.sender.waiting_count == 0) { /* the burst */
         give(&fixture, 1, at_once++);
@@ -111,7 +112,6 @@ static void test_one_part_waits_for_each_node(void **state)
     bulk_sender_send(&fixture.sender, 1, &question);
     assert_int_equal(fixture.questions, 1);
     /* Three parts at 1 MiB a second: three quarters of a second, the newest of each. */
-    uint64_t begin = uv_hrtime();
     while (fixture.sender.waiting_count > 0) {
         uv_run(&fixture.loop, UV_RUN_ONCE);
     }
