@@ -11,8 +11,8 @@
  * least often so far.
  *
  * A run with all nemeses is too short to draw each of them. Unless some must come first, it
- * therefore begins with the opening: a fixed series of short faults, of which the first isolates
- * the leader. The others are left out if they would end after the first third of the run.
+ * therefore begins with the opening: a fixed series of short faults, of which the first leaves the
+ * leader in a minority. The others are left out if they would end after the first third of the run.
  *
  * schedule_make asserts these invariants:
  * - Acts are sorted by time, and none is after the end of the run.
