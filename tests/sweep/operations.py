@@ -50,8 +50,9 @@ class Site:
         self.node.wait_serving()
 
     def recover(self):
-        """Does what an operator would. A verification clears a report of damage that the files do not have."""
+        """Does what an operator would. A verification clears a report of damage that the state does not have."""
         self.restart()
+        self.node.wait_log_repaired()
         self.node.call("Cluster/Verify")
         self.node.skip_log()
 

@@ -159,5 +159,13 @@ class Node:
     def metric(self, name):
         return float(re.search(rf"^{name} (\S+)", self.request("GET", "/metrics").content.decode(), re.MULTILINE)[1])
 
+    def wait_log_repaired(self):
+        """A log segment that could not be read counts as damaged until the node has trimmed it."""
+
+        def is_repaired():
+            return all(damage["kind"] != "log" for damage in self.call("Cluster/Status").get("damage", []))
+
+        self.wait_until(is_repaired, "its log is repaired")
+
     def wait_compacted(self):
         self.wait_until(lambda: self.metric("holdfast_state_compaction_pending_bytes") == 0, "compaction has ended")
