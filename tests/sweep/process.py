@@ -159,6 +159,15 @@ class Node:
     def metric(self, name):
         return float(re.search(rf"^{name} (\S+)", self.request("GET", "/metrics").content.decode(), re.MULTILINE)[1])
 
+    def describe(self):
+        """Returns the end of the log and the status, which shows where a node that logs nothing is stuck."""
+        log = self.log.read_text(errors="replace")[-2500:]
+        try:
+            status = self.text("Cluster/Status")
+        except (ReportedError, TimeoutError) as error:
+            status = f"no answer: {error}"
+        return f"{log}status of node {self.id}: {status}\n"
+
     def wait_log_repaired(self):
         """A log segment that could not be read counts as damaged until the node has trimmed it."""
 

@@ -116,8 +116,8 @@ class Sweep(harness.TestCase):
             try:
                 outcomes[self.outcome(operation, fault, expected)] += 1
             except AssertionError as error:
-                logs = "".join(node.log.read_text(errors="replace")[-2500:] for node in self.site.nodes)
-                print(f"\n{name}: {fault}: {error}\n{logs}", file=sys.stderr)
+                nodes = "".join(node.describe() for node in self.site.nodes)
+                print(f"\n{name}: {fault}: {error}\n{nodes}", file=sys.stderr)
                 failures.append(str(fault))
                 if len(failures) == MAX_FAILURES:
                     break
