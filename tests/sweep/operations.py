@@ -87,7 +87,7 @@ def copy_backup(site):
 def run_node(site):
     copy_data(site)
     site.restart()
-    site.node.wait_compacted()
+    site.node.wait_idle()
 
 
 # ---- steps ----

@@ -178,3 +178,10 @@ class Node:
 
     def wait_compacted(self):
         self.wait_until(lambda: self.metric("holdfast_state_compaction_pending_bytes") == 0, "compaction has ended")
+
+    def wait_idle(self):
+        """The first scrape starts a count of the stock levels, whose reads would mix with those of an operation."""
+        self.wait_compacted()
+        self.wait_until(
+            lambda: b"\nholdfast_stock_levels{" in self.request("GET", "/metrics").content, "the count has ended"
+        )
