@@ -25,6 +25,7 @@ storage_sources = [storage_log_sources, files(
   'file_posix.c',
   'directory/empty_directory.c',
   'state/chunks.c',
+  'state/file_deletions.c',
   'state/flusher.c',
   'state/hot_index.c',
   'state/hot_records.c',
@@ -44,7 +45,10 @@ storage_sources = [storage_log_sources, files(
   'state/state_read.c',
   'state/state_view.c',
   'state/slowness.c')]
-storage_lib = static_library('storage', storage_sources,
+# RocksDB 9 removed this function's second parameter.
+has_forced_deletions = cc.compiles('#include <rocksdb/c.h>\nvoid f(void) { rocksdb_enable_file_deletions(0, 0, 0); }',
+  dependencies: rocksdb, name: 'rocksdb_enable_file_deletions with force')
+storage_lib = static_library('storage', storage_sources, c_args: has_forced_deletions ? '-DHAVE_FORCED_FILE_DELETIONS' : [],
   include_directories: 'include', dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])
 storage_dep = declare_dependency(link_with: storage_lib, include_directories: 'include',
   dependencies: [base_dep, ledger_store_dep, state_check_dep, rocksdb, lz4, threads])

@@ -22,6 +22,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "file_deletions.h"
 #include "large_pages.h"
 #include "ledger/store.h"
 #include "state_options.h"
@@ -260,7 +261,7 @@ static bool add_kind(struct id_filter *filter, rocksdb_readoptions_t *options, u
     }
     char *message = NULL;
     rocksdb_iter_get_error(iterator, &message);
-    rocksdb_iter_destroy(iterator);
+    file_deletions_destroy_iterator(iterator);
     bool ok = message == NULL;
     rocksdb_free(message);
     return ok;

@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "base/codec.h"
+#include "file_deletions.h"
 #include "ledger/store.h"
 #include "state_options.h"
 
@@ -132,7 +133,7 @@ static void fill(struct read_ahead_cursor *cursor)
     }
     window->is_last = !rocksdb_iter_valid(iterator);
     rocksdb_iter_get_error(iterator, &cursor->failure);
-    rocksdb_iter_destroy(iterator);
+    file_deletions_destroy_iterator(iterator);
     rocksdb_readoptions_set_iterate_upper_bound(ahead->options, NULL, 0);
     if (cursor->failure != NULL) {
         buffer_clear(&window->from);

@@ -29,6 +29,7 @@
 #include "base/codec.h"
 #include "base/limits.h"
 #include "compaction.h"
+#include "file_deletions.h"
 #include "flusher.h"
 #include "lost_tables.h"
 #include "prefetch.h"
@@ -81,7 +82,7 @@ static bool read_is_empty(const struct state_reader *reader, bool *empty, struct
     *empty = !rocksdb_iter_valid(iterator);
     char *message = NULL;
     rocksdb_iter_get_error(iterator, &message);
-    rocksdb_iter_destroy(iterator);
+    file_deletions_destroy_iterator(iterator);
     return message == NULL || state_fail(error, reader->path, "read", message);
 }
 
@@ -697,7 +698,7 @@ struct state_db_view *state_db_view_open(struct state_db *db)
 
 /* ---- checkpoints ---- */
 
-static bool make_checkpoint(struct state_db *db, const char *path, struct error *error)
+static bool create_checkpoint(struct state_db *db, const char *path, struct error *error)
 {
     char *message = NULL;
     rocksdb_checkpoint_t *checkpoint = rocksdb_checkpoint_object_create(db->db, &message);
@@ -708,6 +709,21 @@ static bool make_checkpoint(struct state_db *db, const char *path, struct error 
     rocksdb_checkpoint_create(checkpoint, path, 0, &message);
     rocksdb_checkpoint_object_destroy(checkpoint);
     return message == NULL || state_fail(error, path, "created", message);
+}
+
+static bool make_checkpoint(struct state_db *db, const char *path, struct error *error)
+{
+    char *message = file_deletions_suspend(db->db);
+    if (message != NULL) {
+        return state_fail(error, db->path, "copied", message);
+    }
+    bool created = create_checkpoint(db, path, error);
+    message = file_deletions_resume(db->db);
+    if (created && message != NULL) {
+        return state_fail(error, db->path, "copied", message);
+    }
+    rocksdb_free(message);
+    return created;
 }
 
 /* Reads the applied index from the checkpoint itself, because commits continued while it was

@@ -14,6 +14,7 @@
 #include <assert.h>
 #include <errno.h>
 
+#include "file_deletions.h"
 #include "state_options.h"
 
 /* Returns advice for the operator, and sets the error kind. Both are derived from RocksDB's
@@ -71,7 +72,7 @@ void state_reader_release(struct state_reader *reader)
 static void drop_history_iterator(struct state_reader *reader)
 {
     if (reader->history_iterator != NULL) {
-        rocksdb_iter_destroy(reader->history_iterator);
+        file_deletions_destroy_iterator(reader->history_iterator);
         reader->history_iterator = NULL;
     }
 }
@@ -496,7 +497,7 @@ static char *merge_with_iterator(struct state_reader *reader, struct walk *walk,
     if (is_shared && message == NULL && ++reader->history_scans % SCANS_PER_ITERATOR != 0) {
         reader->history_iterator = walk->iterator;
     } else {
-        rocksdb_iter_destroy(walk->iterator);
+        file_deletions_destroy_iterator(walk->iterator);
     }
     rocksdb_readoptions_set_iterate_lower_bound(options, NULL, 0);
     rocksdb_readoptions_set_iterate_upper_bound(options, NULL, 0);

@@ -24,6 +24,10 @@ class RocksdbCalls(unittest.TestCase):
     def test_only_lost_tables_are_deleted(self):
         self.assertEqual(callers(r"rocksdb_delete_file"), ["storage/state/lost_tables.c"])
 
+    def test_iterators_are_destroyed_in_one_place(self):
+        """Otherwise a checkpoint can hang."""
+        self.assertEqual(callers(r"rocksdb_iter_destroy\("), ["storage/state/file_deletions.c"])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -27,3 +27,8 @@ test('storage_state_db_faults',
   suite: 'storage', protocol: 'tap', timeout: 120, depends: disk_faults,
   env: {'CMOCKA_MESSAGE_OUTPUT': 'TAP', 'LD_PRELOAD': disk_faults.full_path(),
         'ASAN_OPTIONS': asan_options + ':verify_asan_link_order=0'})
+test('storage_file_deletions',
+  executable('test_storage_file_deletions', 'state/test_file_deletions.c',
+    include_directories: [test_support, storage_private], dependencies: [storage_dep, cmocka, threads],
+    link_args: '-Wl,--wrap=rocksdb_iter_destroy,--wrap=rocksdb_checkpoint_object_create,--wrap=pthread_rwlock_wrlock'),
+  suite: 'storage', protocol: 'tap', timeout: 120, env: ['CMOCKA_MESSAGE_OUTPUT=TAP'])
