@@ -3,8 +3,11 @@
  * hang.
  *
  * Destroying an iterator can make RocksDB search for obsolete files. A checkpoint waits for such a
- * search, but is not woken if the search finds nothing (RocksDB's pull request 14069). It then
- * sleeps until the next flush or compaction. No search may therefore be running when it begins.
+ * search, but before RocksDB 10.9 it is not woken if the search finds nothing. It then sleeps until
+ * the next flush or compaction. No iterator's search may therefore be running when it begins.
+ *
+ * Removing a lost table (lost_tables.h) searches in the same way. That is not covered, because it
+ * happens only at startup, or in a flush whose failure stops the node.
  *
  * Threads: any.
  */

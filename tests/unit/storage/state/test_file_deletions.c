@@ -1,4 +1,4 @@
-/* test_file_deletions.c - no search for obsolete files runs while a checkpoint is created. */
+/* test_file_deletions.c - no iterator searches for obsolete files during a checkpoint. */
 #include "state_fixture.h"
 
 #include <pthread.h>
