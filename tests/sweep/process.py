@@ -162,8 +162,9 @@ class Node:
     def describe(self):
         """Returns the end of the log and the status, which shows where a node that logs nothing is stuck."""
         log = self.log.read_text(errors="replace")[-2500:]
+        self._disconnect()  # a call that timed out still occupies the connection
         try:
-            status = self.text("Cluster/Status")
+            status = "stopped by the sweep" if self.process is None else self.text("Cluster/Status")
         except (ReportedError, TimeoutError) as error:
             status = f"no answer: {error}"
         return f"{log}status of node {self.id}: {status}\n"

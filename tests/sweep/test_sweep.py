@@ -7,6 +7,7 @@ import os
 import pathlib
 import re
 import signal
+import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integration"))
@@ -20,6 +21,7 @@ from process import ReportedError  # noqa: E402
 SAMPLE = int(os.environ.get("HOLDFAST_SWEEP_SAMPLE", "0"))  # faults for each operation; 0: all
 MAX_FAILURES = 5  # of one operation, after which its sweep ends
 SEED = test_mode.seed(1)
+RUN_FAILURES = (AssertionError, TimeoutError, subprocess.TimeoutExpired)  # the timeouts are hangs
 ROCKSDB_ASSERTION = re.compile(r"rocksdb::.*Assertion `")
 
 
@@ -88,8 +90,17 @@ class Sweep(harness.TestCase):
         cls.site = Site()
         cls.addClassCleanup(cls.site.reset, 0)
 
-    def trace(self, operation):
-        answers, _ = run(self.site, operation, Fault(Kind.TRACE))
+    def report(self, title, error):
+        nodes = "".join(node.describe() for node in self.site.nodes)
+        print(f"\n{title}: {error}\n{nodes}", file=sys.stderr)
+
+    def trace(self, name):
+        operation = OPERATIONS[name]
+        try:
+            answers, _ = run(self.site, operation, Fault(Kind.TRACE))
+        except RUN_FAILURES as error:
+            self.report(f"{name}: no fault", error)
+            raise
         calls = self.site.disk.traced_calls()
         return answers, {(call, nth) for call, nth in calls if re.search(operation.calls, call)}
 
@@ -104,10 +115,10 @@ class Sweep(harness.TestCase):
 
     def sweep(self, name):
         operation = OPERATIONS[name]
-        expected, calls = self.trace(operation)
+        expected, calls = self.trace(name)
         self.assertNotRegex(str(expected), r'"violationCount": [1-9]|"isConsistent": false')
         if operation.beyond:
-            calls -= self.trace(OPERATIONS[operation.beyond])[1]
+            calls -= self.trace(operation.beyond)[1]
         self.assertTrue(calls and any(expected))
         faults = faults_of(calls, SEED, SAMPLE)
         outcomes = collections.Counter()
@@ -115,9 +126,8 @@ class Sweep(harness.TestCase):
         for fault in [Fault(Kind.SHORT_READS), *faults]:
             try:
                 outcomes[self.outcome(operation, fault, expected)] += 1
-            except AssertionError as error:
-                nodes = "".join(node.describe() for node in self.site.nodes)
-                print(f"\n{name}: {fault}: {error}\n{nodes}", file=sys.stderr)
+            except RUN_FAILURES as error:
+                self.report(f"{name}: {fault}", error)
                 failures.append(str(fault))
                 if len(failures) == MAX_FAILURES:
                     break
