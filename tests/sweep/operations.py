@@ -50,7 +50,7 @@ class Site:
         self.node.wait_serving()
 
     def recover(self):
-        """Does what an operator would. A verification clears a report of damage that the state does not have."""
+        """Restarts the nodes, even during a log repair. A verification then clears any false report of damage."""
         self.restart()
         self.node.wait_log_repaired()
         self.node.call("Cluster/Verify")

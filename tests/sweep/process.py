@@ -181,7 +181,7 @@ class Node:
         self.wait_until(lambda: self.metric("holdfast_state_compaction_pending_bytes") == 0, "compaction has ended")
 
     def wait_idle(self):
-        """The first scrape starts a count of the stock levels, whose reads would mix with those of an operation."""
+        """Waits for compaction and for the first scrape's count of stock levels, whose reads would mix with a trace."""
         self.wait_compacted()
         self.wait_until(
             lambda: b"\nholdfast_stock_levels{" in self.request("GET", "/metrics").content, "the count has ended"
