@@ -10,8 +10,23 @@ import type { Field, Shape } from "./shape";
 
 type Fields = Record<string | symbol, unknown>;
 
-/** A Temporal.Duration has these besides `seconds`, which is then only a part of its length. */
-const OTHER_UNITS = "years months weeks days hours minutes milliseconds microseconds nanoseconds".split(" ");
+const DAY = 86_400;
+
+/** The units that a duration class may have besides `seconds`, each with its minimum length in seconds. */
+const OTHER_UNITS = Object.entries({
+  years: 365 * DAY,
+  months: 28 * DAY,
+  weeks: 7 * DAY,
+  days: DAY,
+  hours: 3600,
+  minutes: 60,
+  milliseconds: 1e-3,
+  microseconds: 1e-6,
+  nanoseconds: 1e-9,
+});
+
+/** Boolean and text fields that are safeguards, or that select stock. */
+const CRITICAL_FIELDS = new Set(["atomic", "channel", "dryRun", "lot", "pool", "requestId", "unlessConfirmed"]);
 
 /** Some proxies have properties that `in` does not report, and others throw if an absent property is read. */
 function property(value: Fields, name: string | symbol): unknown {
@@ -33,11 +48,19 @@ function checkEmpty(name: string, value: Fields): void {
   }
 }
 
-function checkDuration(name: string, value: Fields): void {
-  const isTemporal = property(value, Symbol.toStringTag) === "Temporal.Duration";
-  const unit = isTemporal ? OTHER_UNITS.find((each) => Boolean(value[each])) : undefined;
-  if (unit !== undefined) {
-    throw new TypeError(`${name} has ${unit}; give the whole duration in seconds, such as { seconds: 900 }`);
+/**
+ * Throws if `seconds` is only a part of the duration, as in a Temporal.Duration. Another class may offer its total in
+ * several units, but then none of them is longer than `seconds`, apart from rounding. A unit that is in `copy` is reported
+ * later, as an unknown field.
+ */
+function checkDuration(name: string, value: Fields, copy: Fields): void {
+  const seconds = Math.abs(Number(property(value, "seconds")));
+  const mayBeTotal = !Number.isNaN(seconds) && property(value, Symbol.toStringTag) !== "Temporal.Duration";
+  for (const [unit, length] of OTHER_UNITS) {
+    const count = unit in copy ? 0 : Math.abs(Number(property(value, unit)));
+    if (mayBeTotal ? count * length >= seconds + 1 : count > 0) {
+      throw new TypeError(`${name} has ${unit}; give the whole duration in seconds, such as { seconds: 900 }`);
+    }
   }
 }
 
@@ -59,8 +82,9 @@ function copyField(value: unknown, { name, isList, type }: Field): unknown {
  * Whether a class's method, such as `confirm()`, only happens to have the name of this field. A method such as
  * `lines()` or `warehouse()` probably returns the field, and without it the request would affect other stock.
  */
-function isUnrelatedMethod(value: unknown, { isList, type }: Field): boolean {
-  return typeof value === "function" && !isList && (type === "boolean" || type === "text");
+function isUnrelatedMethod(value: unknown, { name, isList, type }: Field): boolean {
+  const isBooleanOrText = !isList && (type === "boolean" || type === "text");
+  return typeof value === "function" && isBooleanOrText && !CRITICAL_FIELDS.has(name);
 }
 
 /** Copies an object's own enumerable properties, and its other properties that are fields of the message. */
@@ -77,8 +101,9 @@ export function toPlain(value: Fields, shape: Shape, name = "the request"): Fiel
   }
   if (isEmpty) {
     checkEmpty(name, value);
-  } else if ("seconds" in copy) {
-    checkDuration(name, value);
+  }
+  if (shape.some((field) => field.name === "nanos")) {
+    checkDuration(name, value, copy);
   }
   return copy;
 }

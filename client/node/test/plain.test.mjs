@@ -25,6 +25,7 @@ function duration(parts) {
   return globalThis.Temporal?.Duration.from(parts) ?? standIn;
 }
 
+const withMethod = (name, fields) => Object.assign(Object.create({ [name]() {} }), fields);
 const sent = (method, request) => LedgerDefinition.methods[method].requestType.decode(makeCall(method, request).bytes);
 const refused = (method, request, message) =>
   assert.throws(() => makeCall(method, request), { kind: "invalid", message });
@@ -142,7 +143,6 @@ test("a method that is named like a boolean or text field is ignored", () => {
 });
 
 test("a method that is named like any other field is refused", () => {
-  const withMethod = (name, fields) => Object.assign(Object.create({ [name]() {} }), fields);
   refused("release", withMethod("lines", { orderId: "o" }), /lines must be an array/);
   refused("execute", { commands: [{ release: withMethod("lines", { orderId: "o" }) }] }, /lines must be an array/);
   refused("reserve", { lines: [withMethod("warehouse", { sku: "A", quantity: 1 })] }, /lines\[0\]\.warehouse/);
@@ -152,6 +152,16 @@ test("a method that is named like any other field is refused", () => {
   refused("reserve", withMethod("ttl", { orderId: "o" }), /ttl must be an object/);
   refused("reserve", withMethod("mode", { orderId: "o" }), /mode has no value/);
   refused("sumStock", withMethod("skus", {}), /skus must be an array/);
+});
+
+test("a method that is named like a safeguard or a selector of stock is refused", () => {
+  refused("release", withMethod("unlessConfirmed", { orderId: "o" }), /unlessConfirmed must be a boolean/);
+  refused("undoImport", withMethod("dryRun", { importId: "i" }), /dryRun must be a boolean/);
+  refused("execute", withMethod("atomic", { commands: [{ release: { orderId: "o" } }] }), /atomic must be a boolean/);
+  refused("adjustStock", withMethod("requestId", { sku: "A" }), /requestId must be a string/);
+  refused("listLotStock", withMethod("lot", { sku: "A" }), /lot must be a string/);
+  refused("reserve", withMethod("pool", { orderId: "o" }), /pool must be a string/);
+  refused("reserve", withMethod("channel", { orderId: "o" }), /channel must be a string/);
 });
 
 test("a function that is given as a value is refused", () => {
@@ -196,8 +206,25 @@ test("a caught error may be given as free text", () => {
 });
 
 test("a program's own duration may offer its length in other units too", () => {
-  const ttl = instance({ seconds: 900, minutes: 15, milliseconds: 900_000 });
-  assert.deepEqual(sent("reserve", { orderId: "o", ttl }).ttl, { seconds: 900n, nanos: 0 });
+  for (const totals of [
+    { minutes: 15, milliseconds: 900_000 },
+    { hours: 0.25, days: 900 / 86_400, months: 900 / (30 * 86_400), years: 900 / (365.25 * 86_400) },
+    { hours: 0, milliseconds: 900_999 },
+    { minutes: () => 15 },
+  ]) {
+    for (const seconds of [900, 900n]) {
+      const ttl = instance({ seconds, ...totals });
+      assert.deepEqual(sent("reserve", { orderId: "o", ttl }).ttl, { seconds: 900n, nanos: 0 });
+    }
+  }
+});
+
+test("a program's own duration is refused if another unit shows that it is longer than its seconds", () => {
+  refused("reserve", { orderId: "o", ttl: instance({ minutes: 1, seconds: 59 }) }, /ttl has minutes/);
+  refused("setPolicy", { sku: "A", minShelfLife: instance({ days: 30, seconds: 0 }) }, /minShelfLife has days/);
+  for (const unit of UNITS) {
+    refused("reserve", { orderId: "o", ttl: instance({ [unit]: 1 }) }, new RegExp(`ttl has ${unit};`));
+  }
 });
 
 test("a getter that fails does not count as a missing field", () => {
