@@ -268,7 +268,8 @@ class Procedure(LostTableCase):
         self.restart(node)
         self.assert_sold_out("rare")  # the damaged follower sells the unit, which changes its digest
         self.cluster.wait_caught_up(node)
-        archiver = Archiver(self.cluster.endpoints, self.archive, "--interval", "50ms")
+        # The archiver keeps reading the log from the first node that answers, so it is given only the damaged one.
+        archiver = Archiver(node.client_address, self.archive, "--interval", "50ms")
         self.addCleanup(archiver.stop)
         archiver.start()
         archiver.wait_durable(self.cluster.leader().status().commit_index)
