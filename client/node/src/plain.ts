@@ -25,8 +25,11 @@ const OTHER_UNITS = Object.entries({
   nanoseconds: 1e-9,
 });
 
-/** Boolean and text fields that are safeguards, or that select stock. */
-const CRITICAL_FIELDS = new Set(["atomic", "channel", "dryRun", "lot", "pool", "requestId", "unlessConfirmed"]);
+/** Fields that are named like an action, or that only describe something. */
+const COMMON_METHOD_NAMES = new Set([
+  ..."add borrow cap confirm discard force reacquire split".split(" "),
+  ..."actor address contact enabled kind metadata name reason remark traceId".split(" "),
+]);
 
 /** Some proxies have properties that `in` does not report, and others throw if an absent property is read. */
 function property(value: Fields, name: string | symbol): unknown {
@@ -50,15 +53,15 @@ function checkEmpty(name: string, value: Fields): void {
 
 /**
  * Throws if `seconds` is only a part of the duration, as in a Temporal.Duration. Another class may offer its total in
- * several units, but then none of them is longer than `seconds`, apart from rounding. A unit that is in `copy` is reported
- * later, as an unknown field.
+ * several units, but then none of them is longer than `seconds`, apart from rounding. A unit that is in `copy` is
+ * reported later, as an unknown field.
  */
 function checkDuration(name: string, value: Fields, copy: Fields): void {
   const seconds = Math.abs(Number(property(value, "seconds")));
-  const mayBeTotal = !Number.isNaN(seconds) && property(value, Symbol.toStringTag) !== "Temporal.Duration";
+  const mayBeTotal = seconds > 0 && property(value, Symbol.toStringTag) !== "Temporal.Duration";
   for (const [unit, length] of OTHER_UNITS) {
-    const count = unit in copy ? 0 : Math.abs(Number(property(value, unit)));
-    if (mayBeTotal ? count * length >= seconds + 1 : count > 0) {
+    const count = unit in copy ? 0 : property(value, unit);
+    if (Boolean(count) && !(mayBeTotal && Math.abs(Number(count)) * length < seconds + 1)) {
       throw new TypeError(`${name} has ${unit}; give the whole duration in seconds, such as { seconds: 900 }`);
     }
   }
@@ -80,11 +83,11 @@ function copyField(value: unknown, { name, isList, type }: Field): unknown {
 
 /**
  * Whether a class's method, such as `confirm()`, only happens to have the name of this field. A method such as
- * `lines()` or `warehouse()` probably returns the field, and without it the request would affect other stock.
+ * `lines()` or `requestId()` probably returns the field, and without it the request would have another effect.
  */
 function isUnrelatedMethod(value: unknown, { name, isList, type }: Field): boolean {
   const isBooleanOrText = !isList && (type === "boolean" || type === "text");
-  return typeof value === "function" && isBooleanOrText && !CRITICAL_FIELDS.has(name);
+  return typeof value === "function" && isBooleanOrText && COMMON_METHOD_NAMES.has(name);
 }
 
 /** Copies an object's own enumerable properties, and its other properties that are fields of the message. */

@@ -119,7 +119,7 @@ test("later pages and a resumed watch keep the fields behind getters", async (co
   assert.deepEqual(requests, ["TEA", "TEA", ["MUG"], ["MUG"]]);
 });
 
-test("a method that is named like a boolean or text field is ignored", () => {
+test("a method that is named like an action or a description is ignored", () => {
   class Order {
     orderId = "o";
     lines = [{ sku: "A", quantity: 2 }];
@@ -162,6 +162,8 @@ test("a method that is named like a safeguard or a selector of stock is refused"
   refused("listLotStock", withMethod("lot", { sku: "A" }), /lot must be a string/);
   refused("reserve", withMethod("pool", { orderId: "o" }), /pool must be a string/);
   refused("reserve", withMethod("channel", { orderId: "o" }), /channel must be a string/);
+  refused("completeImport", withMethod("skuPrefix", { importId: "i" }), /skuPrefix must be a string/);
+  refused("setStock", withMethod("netOfConfirmed", { sku: "A", onHand: 1 }), /netOfConfirmed must be a boolean/);
 });
 
 test("a function that is given as a value is refused", () => {
@@ -210,7 +212,6 @@ test("a program's own duration may offer its length in other units too", () => {
     { minutes: 15, milliseconds: 900_000 },
     { hours: 0.25, days: 900 / 86_400, months: 900 / (30 * 86_400), years: 900 / (365.25 * 86_400) },
     { hours: 0, milliseconds: 900_999 },
-    { minutes: () => 15 },
   ]) {
     for (const seconds of [900, 900n]) {
       const ttl = instance({ seconds, ...totals });
@@ -222,6 +223,8 @@ test("a program's own duration may offer its length in other units too", () => {
 test("a program's own duration is refused if another unit shows that it is longer than its seconds", () => {
   refused("reserve", { orderId: "o", ttl: instance({ minutes: 1, seconds: 59 }) }, /ttl has minutes/);
   refused("setPolicy", { sku: "A", minShelfLife: instance({ days: 30, seconds: 0 }) }, /minShelfLife has days/);
+  refused("reserve", { orderId: "o", ttl: instance({ minutes: () => 15, seconds: 30 }) }, /ttl has minutes/);
+  refused("reserve", { orderId: "o", ttl: instance({ milliseconds: 500, seconds: 0 }) }, /ttl has milliseconds/);
   for (const unit of UNITS) {
     refused("reserve", { orderId: "o", ttl: instance({ [unit]: 1 }) }, new RegExp(`ttl has ${unit};`));
   }
