@@ -27,8 +27,8 @@ const OTHER_UNITS = Object.entries({
 
 /** Fields that are named like an action, or that only describe something. */
 const COMMON_METHOD_NAMES = new Set([
-  ..."add borrow cap confirm discard force reacquire split".split(" "),
-  ..."actor address contact enabled kind metadata name reason remark traceId".split(" "),
+  ..."add borrow confirm force reacquire split".split(" "),
+  ..."actor address contact kind metadata name reason remark traceId".split(" "),
 ]);
 
 /** Some proxies have properties that `in` does not report, and others throw if an absent property is read. */

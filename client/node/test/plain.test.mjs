@@ -138,8 +138,8 @@ test("a method that is named like an action or a description is ignored", () => 
     sent("execute", { commands: [{ reserve: { ...order } }] }),
   );
   // These fields are optional, so their types do not show in an empty message.
-  const { name, enabled } = sent("putWarehouse", instance({ warehouse: 2, name() {}, enabled() {} }));
-  assert.deepEqual([name, enabled], [undefined, undefined]);
+  const { name, address } = sent("putWarehouse", instance({ warehouse: 2, name() {}, address() {} }));
+  assert.deepEqual([name, address], [undefined, undefined]);
 });
 
 test("a method that is named like any other field is refused", () => {
@@ -164,6 +164,9 @@ test("a method that is named like a safeguard or a selector of stock is refused"
   refused("reserve", withMethod("channel", { orderId: "o" }), /channel must be a string/);
   refused("completeImport", withMethod("skuPrefix", { importId: "i" }), /skuPrefix must be a string/);
   refused("setStock", withMethod("netOfConfirmed", { sku: "A", onHand: 1 }), /netOfConfirmed must be a boolean/);
+  refused("putWarehouse", withMethod("enabled", { warehouse: 2 }), /enabled must be a boolean/);
+  refused("putQuota", withMethod("cap", { sku: "A", quantity: 1 }), /cap must be a boolean/);
+  refused("returnOrder", withMethod("discard", { orderId: "o" }), /discard must be a boolean/);
 });
 
 test("a function that is given as a value is refused", () => {
