@@ -33,6 +33,15 @@ class History(harness.TestCase):
         self.assertEqual(answers[1:], answers[:-1])
         return answers[0]
 
+    def advance_past(self, moment):
+        """Waits until ledger time is later than `moment`. Consecutive commands can have the same millisecond."""
+
+        def is_later():
+            stock = self.ledger.SetStock(set_stock(f"clock-{uuid.uuid4()}", 1)).stock
+            return stock.created_at.ToMilliseconds() > moment.ToMilliseconds()
+
+        wait_until(is_later, "ledger time does not advance")
+
     def assertRefused(self, code, words, call, request):
         with self.assertRaises(grpc.RpcError) as caught:
             call(request, timeout=seconds(30))
@@ -43,9 +52,7 @@ class History(harness.TestCase):
         self.ledger.SetStock(set_stock("find-a", 10, actor="ann"))
         self.ledger.SetStock(set_stock("find-b", 10, warehouse=2))
         self.ledger.Reserve(reserve("find-o", ("find-a", 2), ("find-b", 1, 2)))
-        reserved_ms = self.ledger.GetStock(get_stock("find-a")).stock.updated_at.ToMilliseconds()
-        wait_until(lambda: self.ledger.AdjustStock(adjust_stock("find-b", 1, f"find-{uuid.uuid4()}", warehouse=2)).stock.updated_at.ToMilliseconds() > reserved_ms,
-                   "ledger time stands still")  # fmt: skip
+        self.advance_past(self.ledger.GetStock(get_stock("find-a")).stock.updated_at)
         self.ledger.Deduct(deduct("find-o", ("find-a", 1), request_id="find-d"))
         self.ledger.SetStock(set_stock("find-a", 20, actor="find-bob"))
         self.ledger.Deduct(deduct("find-o"))
@@ -121,7 +128,8 @@ class History(harness.TestCase):
         self.ledger.SetStock(set_stock("past-a", 10))
         self.ledger.Reserve(reserve("past-o", ("past-a", 4)))
         then = self.ledger.GetStock(get_stock("past-a")).stock
-        wait_until(lambda: self.ledger.SetStock(set_stock("past-later", 1)).stock.created_at.ToMilliseconds() > then.updated_at.ToMilliseconds(), "time stands still")
+        self.advance_past(then.updated_at)
+        self.ledger.SetStock(set_stock("past-later", 1))
         self.ledger.Deduct(deduct("past-o"))
         keys = [StockKey(sku="past-a"), StockKey(sku="past-later"), StockKey(sku="past-none")]
         for node in self.cluster.nodes:
