@@ -156,7 +156,9 @@ class Snapshots(harness.TestCase):
             self.all_is_well(cluster)
             write_entries(cluster, 700)
         wait_tidy(cluster.nodes)
-        self.assertEqual(names_in(cluster.nodes[0]), names_in(cluster.nodes[1]))
+        # A running node briefly has NAME.new while it replaces a file. A persistent difference fails the test.
+        first, second = cluster.nodes[:2]
+        wait_until(lambda: names_in(first) == names_in(second), lambda: f"{names_in(first)} != {names_in(second)}")
 
     @unittest.skipIf(harness.SANITIZED, "it is about a size, and test_the_log_goes takes the same way")
     def test_the_disk_is_bounded(self):
