@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """The holdfast command and who may do what: users, what is granted to them, and tokens, which nobody but the user ever sees."""
 
+import contextlib
 import hashlib
 import re
 from pathlib import Path
@@ -55,10 +56,13 @@ class Users(ClusterCase):
         other = self.json_line("user", "token", "add", "till")
         self.assertEqual((other["verdict"], other["id"]), ("OK", hashlib.sha256(other["token"].encode()).hexdigest()[:8]))
         # What is on the nodes' disks and in their logs names neither.
-        files = [each for each in Path(self.cluster.directory).rglob("*") if each.is_file()]
-        self.assertTrue(any(token_id.encode() in each.read_bytes() for each in files))
-        for path in files:
-            self.assertIsNone(re.search(rb"hf_[A-Za-z0-9_-]{43}", path.read_bytes()), path)
+        files = {}
+        for path in filter(Path.is_file, Path(self.cluster.directory).rglob("*")):
+            with contextlib.suppress(FileNotFoundError):  # a running node has renamed its temporary file
+                files[path] = path.read_bytes()
+        self.assertTrue(any(token_id.encode() in content for content in files.values()))
+        for path, content in files.items():
+            self.assertIsNone(re.search(rb"hf_[A-Za-z0-9_-]{43}", content), path)
         self.holdfast("user", "token", "add", "till", "--request-id", "x", status=USAGE)
         self.assertResult(self.json_line("user", "token", "remove", "till", token_id), "OK")
         self.assertResult(self.json_line("user", "token", "remove", "till", token_id, status=REFUSED), "USER_NOT_FOUND")
