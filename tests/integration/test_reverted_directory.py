@@ -3,7 +3,6 @@
 
 import re
 import shutil
-import signal
 import struct
 
 import harness  # first: it finds grpcio and the stubs
@@ -40,9 +39,8 @@ class Reverted(LogLossCase):
         cluster.wait_settled(60)
         copy = victim.data.with_name("older-copy")
         if while_running:
-            victim.process.send_signal(signal.SIGSTOP)
-            shutil.copytree(victim.data, copy)
-            victim.process.send_signal(signal.SIGCONT)
+            victim.pause_and_copy(copy)
+            victim.resume()
             self.sell(cluster, "coffee", 1)
         else:
             self.assertEqual(victim.terminate(), 0)
