@@ -64,6 +64,14 @@ def segments_of(node):
     return sorted(path for path in (node.data / "log").iterdir() if path.suffix == ".log")
 
 
+def size_of_segments(node):
+    """Returns None if the node has trimmed its log during the measurement."""
+    try:
+        return sum(path.stat().st_size for path in segments_of(node))
+    except FileNotFoundError:
+        return None
+
+
 def is_tidy(node):
     """One state, and nothing of a snapshot that was taken, sent or fetched."""
     names = names_in(node)
@@ -143,7 +151,7 @@ class Snapshots(harness.TestCase):
         cluster.wait_equal_digests()
         for node in cluster.nodes:  # nothing is written any more
             wait_until(
-                lambda node=node: node.status(5).log_bytes == sum(path.stat().st_size for path in segments_of(node)),
+                lambda node=node: node.status(5).log_bytes == size_of_segments(node),
                 lambda: "log_bytes is not what the files have",
             )
         # The state is there again, whoever dies how often.
