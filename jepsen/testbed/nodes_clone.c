@@ -16,6 +16,19 @@ static void change_port(char *address)
     strrchr(address, ':')[1]++;
 }
 
+/* SIGSTOP is asynchronous: until all threads have stopped, one can still rename a file. WNOWAIT
+ * leaves an exit for nodes.c to record. */
+static bool wait_stopped(pid_t pid, struct error *error)
+{
+    siginfo_t info;
+    while (waitid(P_PID, (id_t)pid, &info, WSTOPPED | WEXITED | WNOWAIT) != 0) {
+        if (errno != EINTR) {
+            return error_set(error, "cannot wait for the node to stop: %s", strerror(errno));
+        }
+    }
+    return true;
+}
+
 bool nodes_start_clone(struct nodes *nodes, uint32_t id, struct error *error)
 {
     struct node clone = *nodes_of(nodes, id);
@@ -25,8 +38,8 @@ bool nodes_start_clone(struct nodes *nodes, uint32_t id, struct error *error)
     change_port(clone.endpoint);
     change_port(clone.peer_address);
     const char *const copy[] = {"cp", "-a", nodes_data(nodes, id), clone.data, NULL};
-    if (nodes_pause(nodes, id, error) && disk_run_program(copy, error) &&
-        nodes_resume(nodes, id, error)) {
+    if (nodes_pause(nodes, id, error) && wait_stopped(clone.pid, error) &&
+        disk_run_program(copy, error) && nodes_resume(nodes, id, error)) {
         nodes->clone_pid = nodes_spawn(nodes, id, &clone, error);
     }
     free(clone.data);
