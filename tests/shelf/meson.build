@@ -43,7 +43,7 @@ foreach property, each : {
   name = 'shelf_' + property
   test(name, shelf_model, args: [property, '--actions', sanitized ? '10000' : '30000'], suite: 'model', timeout: 120)
   test(name + '_planted', shelf_model_planted, args: [property, '--plant', each['bug'], '--expect-violation'],
-    suite: 'model', timeout: 120)
+    suite: ['model', 'shelf-self', 'full'], timeout: 120)
   foreach version : each['fails_at']
     test(name + '_fails_at_version_' + version, shelf_model,
       args: [property, '--ledger-version', version, '--expect-violation'], suite: 'model', timeout: 120)
@@ -54,7 +54,7 @@ foreach property, each : {
 endforeach
 
 test('shelf_purchase_limits_planted', shelf_model_planted,
-  args: ['allocation', '--plant', 'purchase-not-counted', '--expect-violation'], suite: 'model', timeout: 120)
+  args: ['allocation', '--plant', 'purchase-not-counted', '--expect-violation'], suite: ['model', 'shelf-self', 'full'], timeout: 120)
 
 # The earlier versions fail because of late reports, and not because the model misuses them.
 foreach version : ['3', '4']
