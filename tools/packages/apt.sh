@@ -39,9 +39,10 @@ readonly TEST_LIBRARIES=(
     libmicrohttpd-dev
 )
 # What the quick suite (./dev test) needs in addition. It includes all that Meson probes for the gate, so that one
-# configuration serves both.
+# configuration serves both. That includes ccache, which Meson uses only if it finds it when it creates a build directory.
 readonly QUICK_PACKAGES=(
     "${TEST_LIBRARIES[@]}"
+    ccache
     e2fsprogs
     g++
     mold
