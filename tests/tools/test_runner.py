@@ -53,6 +53,11 @@ class Plan(unittest.TestCase):
         with self.assertRaisesRegex(plan.PlanError, f"not in the gate: {listed[0].name}$"):
             plan.quick([sample(listed[0].name, "full"), *listed[1:]])
 
+    def test_the_gate_can_leave_out_exactly_the_quick_suite(self):
+        lines = (SOURCES / plan.QUICK_TESTS).read_text().splitlines()
+        tests = [sample("not listed"), *(sample(line) for line in lines if not line.startswith("#"))]
+        self.assertEqual(plan.without_quick(tests[:-1], tests), tests[:1])
+
     def test_the_nightly_workflow_and_the_manual_list_every_part(self):
         workflow = (SOURCES / ".github/workflows/tests.yml").read_text()
         self.assertCountEqual(re.findall(r"^ +- ([a-z-]+)$", workflow, re.MULTILINE), plan.PARTS)
@@ -102,8 +107,11 @@ class Results(unittest.TestCase):
         subprocess.run(["meson", "setup", build, self.directory], stdout=subprocess.DEVNULL, check=True)
         for arguments, last_line in (([], "1 passed, 1 failed"), (["--suite", "none"], "0 passed, 1 failed")):
             steps = Steps(PATIENT_SECONDS)
-            steps.run_meson_tests("sample", build, arguments)
+            steps.run_meson_tests(build, {"sample": arguments})
             self.assert_summary(steps, 1, last_line)
+        steps = Steps(PATIENT_SECONDS)
+        steps.run_meson_tests(build, {"one": ["true"], "both": [], "neither": ["--suite", "none"]})
+        self.assert_summary(steps, 1, "2 passed, 2 failed")
 
 
 if __name__ == "__main__":

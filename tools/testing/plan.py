@@ -110,6 +110,12 @@ def quick(plain: Sequence[Test]) -> list[Test]:
     return tests
 
 
+def without_quick(tests: Sequence[Test], plain: Sequence[Test]) -> list[Test]:
+    """Returns the given tests that are not in the quick suite."""
+    done = set(quick(plain))
+    return [test for test in tests if test not in done]
+
+
 def part(name: str, tests: Sequence[Test]) -> list[Test]:
     """Returns the tests of one part, given all tests of its build."""
     build = PARTS[name].build

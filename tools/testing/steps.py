@@ -80,13 +80,20 @@ class Steps:
         self.rows.append(f"{' and '.join(commands):<36}{'FAILED' if any(statuses) else 'passed':<34}{cost}")
         return not any(statuses)
 
-    def run_meson_tests(self, title: str, build: Path, arguments: Sequence[str], launcher: Sequence[str] = ()) -> None:
-        """Runs tests that are already built, and counts each of them."""
-        base = "testlog-" + re.sub(r"\W+", "-", title)
-        log = build / "meson-logs" / f"{base}.json"
-        log.unlink(missing_ok=True)
-        command = [*launcher, "meson", "test", "-C", str(build), "--no-rebuild", "--logbase", base, *arguments]
-        (status,), cost = self._execute({title: command})
+    def run_meson_tests(self, build: Path, groups: Mapping[str, Sequence[str]], launcher: Sequence[str] = ()) -> None:
+        """Runs groups of built tests at the same time, and counts each test. A group is a title and Meson's arguments."""
+        logs = {title: build / "meson-logs" / ("testlog-" + re.sub(r"\W+", "-", title) + ".json") for title in groups}
+        for log in logs.values():
+            log.unlink(missing_ok=True)
+        meson = [*launcher, "meson", "test", "-C", str(build), "--no-rebuild"]
+        statuses, cost = self._execute(
+            {title: [*meson, "--logbase", logs[title].stem, *arguments] for title, arguments in groups.items()}
+        )
+        for title, status in zip(groups, statuses, strict=True):
+            self._count(title, logs[title], status, cost)
+            cost = "  at the same time"
+
+    def _count(self, title: str, log: Path, status: int, cost: str) -> None:
         passed, failed, skipped = self._read_results(log) if log.exists() else (0, 0, 0)
         self.passed += passed
         self.failed += failed
