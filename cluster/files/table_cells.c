@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "cell_time.h"
+#include "encoding_hint.h"
 #include "table_state.h"
 #include "xlsx_format.h"
 
@@ -107,7 +108,7 @@ bool table_file_check_encoding(const struct table_file *file, size_t column, str
 {
     struct bytes cell = raw_cell(file, column);
     return bytes_is_utf8(cell) || table_file_refuse(file, column, error, "is not valid UTF-8; %s",
-                                                    table_advise_encoding(file, cell));
+                                                    encoding_advice(file->form->offered));
 }
 
 struct bytes table_file_free_text(const struct table_file *file, size_t column)

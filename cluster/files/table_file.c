@@ -2,7 +2,6 @@
 #include <assert.h>
 #include <inttypes.h>
 
-#include "encoding_hint.h"
 #include "table_state.h"
 
 /* The maximum lengths of a path and a row in an error message. A long path is shortened at
@@ -59,12 +58,6 @@ struct bytes table_complete_lines(const struct table_file *file)
         head.len--;
     }
     return head;
-}
-
-const char *table_advise_encoding(const struct table_file *file, struct bytes text)
-{
-    bool fits_gbk = encoding_fits_gbk(text) && encoding_fits_gbk(table_complete_lines(file));
-    return encoding_advice(fits_gbk, file->form->offered);
 }
 
 void table_store_names(struct table_file *file, const struct bytes *names, size_t count)

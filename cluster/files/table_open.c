@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "encoding_hint.h"
 #include "table_state.h"
 
 /* ---- the header ---- */
@@ -57,7 +58,7 @@ static bool refuse_header(const struct table_file *file, struct error *error)
     for (size_t i = 0; i < file->name_count; i++) {
         if (!bytes_is_utf8(file->names[i])) {
             return error_set(error, "line %" PRIu64 ": the header is not valid UTF-8; %s",
-                             file->header.line, table_advise_encoding(file, file->names[i]));
+                             file->header.line, encoding_advice(file->form->offered));
         }
     }
     if (file->name_count > 0) {

@@ -79,9 +79,6 @@ struct bytes table_row_text(const struct table_file *file, struct buffer *row);
 struct bytes table_head(const struct table_file *file);
 /* Returns the first block. If the block is full, its last line may be cut off, and is left out. */
 struct bytes table_complete_lines(const struct table_file *file);
-/* Returns advice on the encoding, given `text`, a piece of the file that is not UTF-8. Also adds
- * the suggested options to form->offered. */
-const char *table_advise_encoding(const struct table_file *file, struct bytes text);
 /* Copies the column names into the file. */
 void table_store_names(struct table_file *file, const struct bytes *names, size_t count);
 

@@ -611,7 +611,7 @@ FORMS = [
         "cp1252-sku",
         text("sku,on_hand", "crème,12", encoding="cp1252"),
         {"crème": 12},
-        stop="such as --encoding cp1252",
+        stop="--encoding cp1252",
         remedy=("--encoding", "cp1252"),
     ),
     Case(

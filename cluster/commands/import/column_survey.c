@@ -148,7 +148,7 @@ static bool refuse(const struct column_survey *survey, const struct surveyed *co
     const char *text = (const char *)name.data;
     if (!bytes_is_utf8(name)) {
         return error_set(error, "a column that is not read %s, but its name is not valid UTF-8; %s",
-                         meaning, encoding_advice(encoding_fits_gbk(name), remedies));
+                         meaning, encoding_advice(remedies));
     }
     remedies_add_item(remedies, "map", target, name);
     remedies_add_item(remedies, "ignore", NULL, name);

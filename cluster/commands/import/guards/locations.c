@@ -266,8 +266,7 @@ bool locations_find(struct locations *locations, const struct table_file *file, 
     }
     if (!resolve(locations, file, text, warehouse, &why)) {
         if (!bytes_is_utf8(name)) {
-            error_set(&why, "the name is not valid UTF-8; %s",
-                      encoding_advice(encoding_fits_gbk(name), NULL));
+            error_set(&why, "the name is not valid UTF-8; %s", encoding_advice(NULL));
         }
         *warehouse = add_unknown(locations, file, text, why.text);
     }
@@ -368,7 +367,7 @@ static void report_unknown(const struct locations *locations, struct remedies *r
         if (bytes_is_utf8(name)) {
             remedies_add_blank(remedies, "location", name, REMEDY_NEEDS_WAREHOUSE);
         } else {
-            encoding_advice(encoding_fits_gbk(name), remedies);
+            encoding_advice(remedies);
         }
         if (list.len < LISTED_NAMES_BYTES) {
             buffer_printf(&list, "%s%.*s=NUMBER", listed > 0 ? "," : "",

@@ -343,7 +343,7 @@ static bool refuse(const struct table_file *file, const struct suspect *suspect,
     struct buffer text = {0};
     if (!bytes_is_utf8(name)) {
         error_set(error, "a column that is not read %s, but its name is not valid UTF-8; %s",
-                  rule->meaning, encoding_advice(encoding_fits_gbk(name), remedies));
+                  rule->meaning, encoding_advice(remedies));
         return table_file_add_location(file, error);
     }
     buffer_printf(&text, "the column \"%.*s\" is not read, but its value \"%.*s\" %s", len,
