@@ -155,7 +155,7 @@ static bool may_read_names(struct cli *cli)
     hf_warehouse_list *page;
     hf_verdict verdict =
         CLI_CALL(cli, hf_list_warehouses(cli->client, 1, "", &cli->reading.options, &page));
-    is_refused = verdict == HF_DENIED || verdict == HF_UNSUPPORTED;
+    is_refused = verdict == HF_DENIED;
     if (verdict < 0 && !is_refused) {
         cli_fail_call(cli, verdict, page->message, NULL);
     }

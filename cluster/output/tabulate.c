@@ -82,11 +82,6 @@ static const char *subcommand_of(const hf_v1_waiting_adjustment *adjustment)
         {"unblock_lot", "lot unblock"},
         {"set_policy", "stock policy"},
     };
-    /* An older node does not name the command. On such a node, only SetStock and AdjustStock can be
-     * pending. */
-    if (adjustment->command[0] == '\0') {
-        return adjustment->set ? "stock set" : "stock adjust";
-    }
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         if (strcmp(adjustment->command, names[i][0]) == 0) {
             return names[i][1];

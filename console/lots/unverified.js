@@ -20,7 +20,7 @@ export async function readUnverified({ sku, warehouse }, signal) {
 export const CANNOT_TELL = "Cannot tell which stock levels are unverified.";
 
 /**
- * Gives undefined if the read fails, as it does on a node of an earlier release.
+ * Gives undefined if the read fails.
  * @template Reply @param {Promise<Reply>} reply @returns {Promise<Reply | undefined>}
  */
 export async function unlessFailed(reply) {

@@ -1,6 +1,6 @@
 // Counts: the list, and one count with its entry form and its differences.
 import { href } from "../address.js";
-import { newId, read } from "../calls.js";
+import { read } from "../calls.js";
 import { actorColumn, itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
 import { choice, filterForm } from "../filter.js";
@@ -73,17 +73,9 @@ export function countsPage(address, again) {
   };
 }
 
-/** Also takes over the list that release 0.2 stored. @param {Count} count */
+/** @param {Count} count */
 function draftOf({ countId, openedAt }) {
-  const draft = new Draft(`count ${openedAt} ${countId}`, `Count ${nameText(countId)}`, href(["count", countId]));
-  const oldKey = `holdfast.count ${openedAt} ${countId}`;
-  /** @type {{sku: string, quantity: string, at: number}[]} */
-  const old = JSON.parse(localStorage.getItem(oldKey) ?? "[]");
-  if (old.length > 0 && !draft.hasUnsent) {
-    draft.update((content) => (content.entries = old.map((line) => ({ ...line, id: newId(), key: line.sku }))));
-    localStorage.removeItem(oldKey);
-  }
-  return draft;
+  return new Draft(`count ${openedAt} ${countId}`, `Count ${nameText(countId)}`, href(["count", countId]));
 }
 
 /** The entry form of an open count. Its lines are stored in the browser until they are submitted. @param {Count} count */

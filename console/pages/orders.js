@@ -1,9 +1,8 @@
 // Orders by state, the latest first. Confirmed ones are a queue of work, so the oldest comes first.
 import { href } from '../address.js';
-import { CallError } from '../calls.js';
 import { actorColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
-import { ask, choice, filterForm, warehouseChoice } from '../filter.js';
+import { choice, filterForm, warehouseChoice } from '../filter.js';
 import { itemLabel, itemName } from '../items.js';
 import { List } from '../list.js';
 import { heading, panel, primaryAction, resumable } from '../page.js';
@@ -112,7 +111,6 @@ export function ordersPage(address, again) {
   table.finder.value = address.query.get('find') ?? '';
   /** @type {string | undefined} */
   let shownState;
-  let isRecent = false;
   const filter = filterForm(address, again, [
     choice(address, 'state', 'Filter orders', [
       ['', 'Open'],
@@ -130,26 +128,15 @@ export function ordersPage(address, again) {
 
   /** @param {string} state @param {AbortSignal} signal */
   async function show(state, signal) {
+    const isRecent = RECENT_STATES.includes(state);
     if (state !== shownState) {
       shownState = state;
       fill(table.empty, state === 'ACTIVE' ? 'No open orders. Choose All to see closed ones.' : 'No orders found.');
-      isRecent = RECENT_STATES.includes(state);
       table.sortBy(isRecent || state === 'confirmed' ? '' : 'Created', -1);
     }
     const byState = { state: state === 'any' ? 'STATE_UNSPECIFIED' : state, ...key };
     list.reader = isRecent ? recentOrders(byState) : undefined;
-    try {
-      await list.show('ListOrders', 'orders', state === 'confirmed' ? { confirmedOnly: true, ...key } : byState, signal);
-    } catch (error) {
-      if (!isRecent || !(error instanceof CallError && error.code === 'invalid_argument')) {
-        throw error;
-      }
-      // During an upgrade, a load balancer can lead to a node that does not know recently_closed.
-      isRecent = false;
-      ask(address, 'from', '');
-      table.sortBy('Created', -1);
-      await show(state, signal);
-    }
+    await list.show('ListOrders', 'orders', state === 'confirmed' ? { confirmedOnly: true, ...key } : byState, signal);
   }
 
   return {

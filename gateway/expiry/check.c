@@ -249,10 +249,9 @@ static enum expiry_outcome apply(struct check *check, const struct expiry_answer
     if (verdict == HF_OK) {
         return actions[answer->action].outcome;
     }
-    /* The cluster may not support unless_confirmed. The flag needs ledger version 5, and a node of
-     * an earlier release rejects it as unknown. Let the hold expire instead: an expiry also ends a
-     * hold only if the order is unconfirmed. */
-    if ((verdict == HF_REFUSED || verdict == HF_INVALID_ARGUMENT) && request.unless_confirmed) {
+    /* unless_confirmed needs ledger version 5. Below it, let the hold expire instead: an expiry
+     * also ends a hold only if the order is unconfirmed. */
+    if (verdict == HF_REFUSED && request.unless_confirmed) {
         return leave_to_expire(check);
     }
     return is_temporary(verdict) ? OUTCOME_INTERRUPTED : extend_automatically(check);

@@ -50,9 +50,6 @@ static const char *const crash_messages[] = {
 static const char *const divergence_messages[] = {
     "but a majority of the voters have",
     "and no majority of the voters agrees",
-    /* The next two are the wordings of earlier releases. */
-    "that of a majority of the voters is",
-    "and none has a majority of the voters",
 };
 
 struct scan {

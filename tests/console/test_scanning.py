@@ -457,14 +457,6 @@ class Failures(ScanCase):
         self.page.tab.unroute("**/*.Ledger/GetCount")
         self.user.quantity(f"Quantity of {self.pot}", 2)
 
-    def test_the_list_of_an_earlier_release_is_taken_over(self) -> None:
-        command("OpenCount", countId=self.tag, lines=[{"sku": self.pot}])
-        key = f"holdfast.count {call('GetCount', countId=self.tag)['count']['openedAt']} {self.tag}"
-        old = json.dumps([{"sku": self.pot, "quantity": "7", "at": 0}])
-        self.page.run(f"localStorage.setItem({json.dumps(key)}, {json.dumps(old)})")
-        self.user.visit(f"#/count/{self.tag}", "Submit 1 SKU")
-        self.user.quantity(f"Quantity of {self.pot}", 7)
-
 
 class Clock(harness.TestCase):
     def test_the_time_of_scans_advances_while_the_cluster_is_idle(self) -> None:

@@ -218,7 +218,7 @@ static enum copy_result check_copy(struct backup_run *run, const struct node_ans
     bool good = backup_check(run->program, run->directory.part, &run->summary, &error);
     ticker_end(&ticker);
     if (good) {
-        /* Only the node's metric depends on this call, and earlier releases may refuse it. */
+        /* Only the node's metric depends on this call. */
         const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
         (void)hf_confirm_backup(run->cli->client, node->endpoint, run->backup->backup_id, &options);
         return COPY_DONE;

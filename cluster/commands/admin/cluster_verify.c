@@ -61,7 +61,6 @@ struct verified_node {
     hf_verification *answer; /* NULL if the node was not asked */
     bool is_checked;         /* the node answered, and its digest could be compared */
     bool is_wrong;           /* the node failed verification, or differs from other nodes */
-    bool was_resumed;        /* a call ended without a result, and the node was asked again */
     _Atomic bool is_verifying;
 };
 
@@ -168,8 +167,7 @@ static void choose_index(struct verify_run *run, unsigned attempt)
 
 /* ---- progress ---- */
 
-/* Updates the progress line with the node that has checked the fewest records. Nodes of earlier
- * releases report no progress. */
+/* Updates the progress line with the node that has checked the fewest records. */
 static void read_progress(void *user)
 {
     struct verify_run *run = user;
@@ -233,7 +231,6 @@ static void verify_node(void *item)
     const struct timespec slack = {.tv_sec = DEADLINE_SLACK_MS / 1000};
     struct verified_node *node = item;
     int64_t left_ms = node->run->cli->timeout_ms;
-    node->was_resumed = false;
     node->is_verifying = node->endpoint[0] != '\0';
     while (node->is_verifying) {
         int64_t call_ms = left_ms < LIMIT_DEADLINE_MS ? left_ms : LIMIT_DEADLINE_MS;
@@ -244,7 +241,6 @@ static void verify_node(void *item)
         if (node->verdict == HF_UNREACHABLE && left_ms > 0 &&
             can_ask_again(node, used_ms >= call_ms)) {
             nanosleep(&slack, NULL); /* gives the node time to drop the previous call */
-            node->was_resumed = true;
         } else {
             node->is_verifying = false;
         }
@@ -253,17 +249,12 @@ static void verify_node(void *item)
 }
 
 /* Returns true if some node had already passed the target index, so that a later index is worth
- * trying. Such a node replies INVALID_ARGUMENT. That reply normally has no other cause, because the
- * index is the request's only argument.
- *
- * The exception is a node that was asked again (was_resumed). An older release cannot resume a
- * verification, and answers the repeated call with INVALID_ARGUMENT. A later index would not help,
- * so nodes that were asked again are ignored. */
+ * trying. Such a node replies INVALID_ARGUMENT. That reply has no other cause, because the
+ * index is the request's only argument. */
 static bool any_is_past_target(const struct verify_run *run)
 {
     for (size_t i = 0; i < run->count; i++) {
-        if (run->nodes[i].answer != NULL && run->nodes[i].verdict == HF_INVALID_ARGUMENT &&
-            !run->nodes[i].was_resumed) {
+        if (run->nodes[i].answer != NULL && run->nodes[i].verdict == HF_INVALID_ARGUMENT) {
             return run->at_index != 0;
         }
     }

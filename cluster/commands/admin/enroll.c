@@ -52,8 +52,7 @@ void survey_free(struct survey *survey)
 
 bool enroll_fail(struct cli *cli, const char *endpoint, const hf_enrollment *answer)
 {
-    cli_fail_node(cli, endpoint, answer->verdict, answer->message,
-                  answer->verdict == HF_UNSUPPORTED ? "; upgrade this node first" : "");
+    cli_fail_node(cli, endpoint, answer->verdict, answer->message, "");
     return false;
 }
 

@@ -121,8 +121,8 @@ static const hf_log *choose_node(const struct archiver *archiver,
 }
 
 /* Stores the fork object of a new timeline. The object needs the time at which each ancestor was
- * replaced by its successor (left_at_ms). Nodes of earlier releases do not report these times. In
- * that case, the node's current ledger time is used as an upper bound. */
+ * replaced by its successor (left_at_ms). A recovery by an earlier release did not store that time.
+ * The node's current ledger time is then used as an upper bound. */
 static bool store_fork(struct archiver *archiver, const struct archive_catalog *catalog,
                        const hf_log *log, struct error *error)
 {

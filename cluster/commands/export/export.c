@@ -39,9 +39,6 @@ bool export_can_write(const struct export *export)
 
 hf_stock_filter export_filter = HF_STOCK_FILTER;
 
-/* Reads one page of stock levels. A node of an older release rejects hf_list_all_stock with
- * HF_INVALID_ARGUMENT. The function then falls back to hf_list_stock, which omits retired stock
- * levels. Nothing is lost, because that release cannot retire stock levels. */
 static hf_verdict list_stocks(struct export *export, const char *page_token, hf_stock_list **page)
 {
     hf_client *client = export->cli->client;
@@ -51,11 +48,7 @@ static hf_verdict list_stocks(struct export *export, const char *page_token, hf_
         return hf_find_stock(client, &export_filter, LIMIT_PAGE_ROWS, page_token, options, page);
     }
     if (export->with_retired) {
-        hf_verdict verdict = hf_list_all_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
-        if (verdict != HF_INVALID_ARGUMENT) {
-            return verdict;
-        }
-        hf_free(*page);
+        return hf_list_all_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
     }
     return hf_list_stock(client, LIMIT_PAGE_ROWS, page_token, options, page);
 }
@@ -97,10 +90,9 @@ bool export_detect_lots(struct cli *cli, bool *has_lots)
         if (pages_accept(&pages, verdict, page)) {
             *has_lots = page->count > 0;
             pages.more = pages.more && !*has_lots;
-        } else if (verdict != HF_UNSUPPORTED && verdict != HF_REFUSED && verdict != HF_DENIED) {
-            /* The three verdicts above are not failures here. HF_UNSUPPORTED and HF_REFUSED come
-             * from a node or ledger version that has no lots. Missing permission (HF_DENIED) is
-             * reported later, when the export reads its rows. */
+        } else if (verdict != HF_REFUSED && verdict != HF_DENIED) {
+            /* HF_REFUSED means that the ledger version has no lots. HF_DENIED is reported later,
+             * when the export reads its rows. */
             cli_fail_call(cli, verdict, page->message, NULL);
         }
     }

@@ -48,12 +48,6 @@ static void read_overcommitted(struct cli *cli)
         hf_verdict verdict =
             CLI_CALL(cli, hf_list_overcommitted(cli->client, LIMIT_PAGE_ROWS, pages.token,
                                                 &cli->reading.options, &page));
-        /* A node of the first release rejects this call. It has no overcommitted stock levels. */
-        if (verdict == HF_INVALID_ARGUMENT) {
-            hf_free(page);
-            pages.more = false;
-            continue;
-        }
         bool is_read = pages_accept(&pages, verdict, page);
         for (size_t i = 0; is_read && i < page->count; i++) {
             const hf_v1_stock *stock = hf_stock_message_at(page, i);

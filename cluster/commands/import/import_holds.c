@@ -307,9 +307,6 @@ static bool read_limits(struct holds_import *run, uint64_t *log_index)
 {
     struct cli *cli = run->import->cli;
     hf_settings *settings;
-    /* Older nodes do not report these settings, so start with the defaults. */
-    run->longest_ttl_ms = DEFAULT_LONGEST_TTL_DAYS * INT64_C(86400000);
-    run->longest_hold_ms = DEFAULT_LONGEST_HOLD_DAYS * INT64_C(86400000);
     cli_call_begin(cli);
     hf_verdict verdict = cli_call_end(cli, hf_get_settings(cli->client, NULL, &settings));
     for (size_t i = 0; verdict == HF_OK && i < settings->count; i++) {
@@ -320,7 +317,7 @@ static bool read_limits(struct holds_import *run, uint64_t *log_index)
         }
     }
     *log_index = settings->log_index;
-    bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED;
+    bool is_answered = verdict >= 0;
     if (!is_answered) {
         cli_fail_call(cli, verdict, settings->message, NULL);
     }

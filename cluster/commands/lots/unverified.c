@@ -29,9 +29,8 @@ hf_verdict visit_unverified(struct cli *cli, hf_v1_list_unverified_stock_request
     if (verdict != HF_OK) {
         cli_note(cli, "warning: cannot tell which stock levels are unverified (%s); %s",
                  hf_verdict_name(verdict),
-                 verdict == HF_UNSUPPORTED ? "upgrade the nodes, or count all of them by lot"
-                 : query.date_check        ? "run holdfast report expiring --date-check later"
-                                           : "run holdfast lot list --unverified later");
+                 query.date_check ? "run holdfast report expiring --date-check later"
+                                  : "run holdfast lot list --unverified later");
     }
     return verdict;
 }

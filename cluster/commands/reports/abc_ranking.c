@@ -102,7 +102,7 @@ static bool fetch_rows(struct abc_ranking *ranking, struct cli *cli, hf_v1_get_r
         query.page_token = pages.token;
         hf_verdict verdict =
             CLI_CALL(cli, hf_v1_get_report(cli->client, &query, &cli->reading.options, &page));
-        if (!pages_accept(&pages, verdict, page) || !report_check_basis(cli, page)) {
+        if (!pages_accept(&pages, verdict, page)) {
             pages.more = false;
             continue;
         }

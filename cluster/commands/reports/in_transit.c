@@ -27,12 +27,12 @@ static bool can_continue(const struct transit_search *search)
     return search->transit->is_known && search->cli->exit_code == EXIT_CODE_DONE;
 }
 
-/* Handles the verdict of a call. If the caller may not read transfers, or the cluster does not
- * support the query, the units in transit become unknown. That is not an error, because the report
- * can still value the stock on hand. Any other failed call is reported. */
+/* Handles the verdict of a call. If the caller may not read transfers, or the ledger version does
+ * not support the query, the units in transit become unknown. That is not an error, because the
+ * report can still value the stock on hand. Any other failed call is reported. */
 static void check_call(struct transit_search *search, hf_verdict verdict, const char *message)
 {
-    if (verdict == HF_DENIED || verdict == HF_UNSUPPORTED || verdict == HF_REFUSED) {
+    if (verdict == HF_DENIED || verdict == HF_REFUSED) {
         search->transit->is_known = false;
         cli_note(search->cli, "units in transit are left out: %s", message);
     } else if (verdict < 0) {

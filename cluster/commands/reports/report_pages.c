@@ -26,13 +26,6 @@ bool report_check_period(struct cli *cli)
     return parse_period_options(cli, &report_options.period, &query->since_ms, &query->until_ms);
 }
 
-bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page)
-{
-    return report_options.time_basis != REPORT_BY_OCCURRED || page->by_occurred ||
-           cli_fail(cli, EXIT_CODE_REFUSED,
-                    "the node is too old for --by occurred; upgrade it, or omit the option");
-}
-
 uint64_t report_wanted_rows(const struct report_output *output, bool needs_all_rows)
 {
     if (report_options.totals_only) {
@@ -112,7 +105,7 @@ static void write_pages(struct report_output *output, void *context)
         query->page_token = pages.token;
         hf_verdict verdict =
             CLI_CALL(cli, hf_v1_get_report(cli->client, query, &cli->reading.options, &page));
-        if (!pages_accept(&pages, verdict, page) || !report_check_basis(cli, page)) {
+        if (!pages_accept(&pages, verdict, page)) {
             pages.more = false;
             continue;
         }

@@ -60,9 +60,6 @@ struct report_view {
 /* Copies --since, --until and --by into report_options.request. Returns false after reporting a
  * usage error. */
 bool report_check_period(struct cli *cli);
-/* Checks that the node used the requested time basis. An older node ignores `--by occurred`.
- * Returns false after reporting an error. */
-bool report_check_basis(struct cli *cli, const hf_v1_get_report_response *page);
 /* Returns the maximum number of rows to write, or UINT64_MAX for all rows. See report_view for
  * `needs_all_rows`. */
 uint64_t report_wanted_rows(const struct report_output *output, bool needs_all_rows);

@@ -59,12 +59,7 @@ static void run_available(struct cli *cli)
     hf_v1_get_availability_response *reply;
     hf_verdict verdict =
         CLI_CALL(cli, hf_v1_get_availability(cli->client, &query, &cli->reading.options, &reply));
-    if (verdict == HF_OK && query.allow_backorder &&
-        reply->backorderable_count != query.skus_count) {
-        cli_fail(cli, EXIT_CODE_REFUSED,
-                 "the node that answered does not report backorderable units; upgrade all nodes to "
-                 "0.4.0, or omit --allow-backorder");
-    } else if (reply_accept(cli, verdict, reply)) {
+    if (reply_accept(cli, verdict, reply)) {
         cli->exit_code = reply->unknown_skus_count == 0 ? EXIT_CODE_DONE : EXIT_CODE_REFUSED;
         if (cli->output == OUTPUT_JSON) {
             PRINT_JSON(render_get_availability_response, reply);

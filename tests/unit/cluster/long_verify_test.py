@@ -47,10 +47,6 @@ class LongVerify(unittest.TestCase):
         result = verify([SOUND, ALSO_SOUND, 2], STAND_IN_LONG_VERIFY="1")
         self.assertEqual((result["verdict"], result["unchecked"]), ("INCOMPLETE", [3]))
 
-    def test_an_earlier_release_is_not_made_to_start_again(self):
-        result = verify([SOUND, ALSO_SOUND], STAND_IN_LONG_VERIFY="1", STAND_IN_NO_RESUME="1")
-        self.assertEqual((result["verdict"], result["log_index"]), ("INCOMPLETE", FIRST_INDEX))
-
     def test_findings_are_not_replaced_by_a_retry(self):
         for port in (VIOLATES, DIFFERS):
             with self.subTest(port=port):

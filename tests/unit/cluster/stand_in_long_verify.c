@@ -2,8 +2,7 @@
  * stand_in_long_verify.c - makes the scripted nodes of stand_in_cluster.c slow to verify.
  *
  * With STAND_IN_LONG_VERIFY=N, each node's first N calls reach their deadline. No real time passes:
- * the calling thread's clock is moved forward instead. With STAND_IN_NO_RESUME, the node then says
- * that it has passed the index, as an earlier release does.
+ * the calling thread's clock is moved forward instead.
  *
  * With STAND_IN_RESET=N, each node's first call fails at once, and the node then reports that it is
  * verifying N files.
@@ -61,9 +60,6 @@ hf_verdict __wrap_hf_verify_at(hf_client *client, const char *endpoint, uint64_t
     if (count != NULL && timeouts < strtol(count, NULL, 10)) {
         timeouts++;
         return fail(HF_UNREACHABLE, "deadline exceeded", out);
-    }
-    if (timeouts > 0 && getenv("STAND_IN_NO_RESUME") != NULL) {
-        return fail(HF_INVALID_ARGUMENT, "it is passed", out);
     }
     return __real_hf_verify_at(client, endpoint, at_index, options, out);
 }

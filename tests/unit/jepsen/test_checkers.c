@@ -449,8 +449,6 @@ static void test_logs(void **state)
         "Segmentation fault (core dumped)\n",
         "(the node was ended by a signal: SIGBUS)\n",
         "(the node had not ended 60000 ms after SIGTERM: SIGABRT)\n",
-        "its digest is 00, that of a majority of the voters is 11; it stops, the others go on\n",
-        "the states differ at log index 9 and none has a majority of the voters, nobody knows\n",
         "its digest is 00, but a majority of the voters have 11. This node is stopping.\n",
         "the states differ at log index 9 and no majority of the voters agrees, so no node\n",
     };

@@ -542,54 +542,6 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
     return good;
 }
 
-static struct hash128 make_legacy_probe(void *user, struct attempt attempt, hf_request *request)
-{
-    const struct probe *probe = user;
-    struct hash128 hash = make_probe(user, attempt, request);
-    request->command.quantity +=
-        stock_list_row(&probe->run->list, probe->rows[attempt.item])->clamped_units;
-    return hash;
-}
-
-static bool handle_legacy_result(void *user, struct attempt attempt, const hf_result *result)
-{
-    const struct probe *probe = user;
-    if (result->verdict == HF_OK || result->verdict == HF_AWAITS_APPROVAL) {
-        refuse_used_id(probe->run, probe->rows[attempt.item]);
-        return true;
-    }
-    return !is_replayed_refusal(attempt, result);
-}
-
-/* Releases up to 0.5.0 read each negative row as 0. This refuses the stock levels that such a
- * release has set from the same file. The ledger refuses their new totals only from the same user,
- * so another user would overwrite the sales made since. */
-static bool refuse_legacy_totals(struct stocks_import *run)
-{
-    if (run->was_empty || run->list.lots.columns.is_by_lot) {
-        return true;
-    }
-    struct buffer rows = {0};
-    for (size_t i = 0; i < stock_list_count(&run->list); i++) {
-        if (overwrites(run, i) && stock_list_row(&run->list, i)->clamped_units > 0) {
-            buffer_append(&rows, &i, sizeof i);
-        }
-    }
-    struct probe probe = {run, (size_t *)(void *)rows.data};
-    const struct sending sending = {.cli = run->import->cli,
-                                    .count = rows.len / sizeof(size_t),
-                                    .what = "stock levels to check",
-                                    .import_id = run->id,
-                                    .is_probe = true,
-                                    .is_optional = run->import->dry_run,
-                                    .user = &probe,
-                                    .make = make_legacy_probe,
-                                    .handle_result = handle_legacy_result};
-    bool good = sending.count == 0 || sending_run(&sending);
-    buffer_free(&rows);
-    return good;
-}
-
 /* Compares the lots of each row with those in the ledger, and flags the rows whose lots differ or
  * seem misspelled. Returns an array with one prediction per row, which the caller frees. Returns
  * NULL after reporting a failed call. */
@@ -688,7 +640,7 @@ static bool detect_empty_ledger(struct stocks_import *run)
 static bool inspect_ledger(struct stocks_import *run)
 {
     return stock_list_count(&run->list) == 0 ||
-           (detect_empty_ledger(run) && check_ledger_version(run) && refuse_legacy_totals(run) &&
+           (detect_empty_ledger(run) && check_ledger_version(run) &&
             (!run->import->dry_run || ledger_rules_read_settings(&run->rules, run->import->cli)));
 }
 

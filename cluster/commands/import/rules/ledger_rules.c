@@ -8,11 +8,10 @@
 
 #include "import_policy.h"
 
-/* Returns false after reporting a failed read. A read that is denied, or that an older ledger
- * does not support, does not count as failed. */
+/* Returns false after reporting a failed read. A denied read does not count as failed. */
 static bool check_answered(struct cli *cli, hf_verdict verdict, const char *message)
 {
-    bool is_answered = verdict >= 0 || verdict == HF_UNSUPPORTED || verdict == HF_DENIED;
+    bool is_answered = verdict >= 0 || verdict == HF_DENIED;
     if (!is_answered) {
         cli_fail_call(cli, verdict, message, NULL);
     }

@@ -5,8 +5,8 @@ import { linesOf } from "./holds";
 import type { Place } from "./links";
 import { ACTOR, type Shop } from "./shop";
 
-/** An earlier release, an earlier ledger version and a missing role each have their own kind of error. */
-const REJECTIONS = ["invalid", "unsupported", "refused", "denied"];
+/** A malformed request, an earlier ledger version and a missing role each have their own kind of error. */
+const REJECTIONS = ["invalid", "refused", "denied"];
 
 /** Whether Holdfast has rejected a request without executing it, and would reject it again. */
 export function isRejection(error: unknown): error is HoldfastError {
