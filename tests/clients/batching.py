@@ -1,5 +1,6 @@
-"""Checks a client that batches concurrent calls against real nodes: today's, and those of each release."""
+"""Checks a client that batches concurrent calls against real nodes: today's, and the previous release's."""
 
+import pathlib
 import urllib.request
 
 import harness
@@ -22,10 +23,9 @@ def has_served(node: Node, method: str) -> bool:
 class Shop:
     """A client and a node. SKU-n starts with STOCK + n units, so that a misplaced reply is noticed."""
 
-    def __init__(self, test: harness.TestCase, command: tuple[object, ...], release: released.Release | None) -> None:
+    def __init__(self, test: harness.TestCase, command: tuple[object, ...], program: pathlib.Path) -> None:
         self.test = test
-        self.is_first_release = release is not None and release.commit == released.FIRST
-        cluster = test.open_cluster(1, program=release.holdfastd if release else harness.HOLDFASTD)
+        cluster = test.open_cluster(1, program=program)
         (self.node,) = cluster.nodes
         self.driver = Driver(command)
         test.addCleanup(self.driver.close)
@@ -53,13 +53,13 @@ class Shop:
             short = self.reserve("short", "SKU-0", 2 * STOCK)
             if with_faults:
                 invalid = self.reserve("invalid", "SKU-0", -1)
-                newer = self.begin("DeductNow", orderId="newer", lines=[{"sku": "UNKNOWN", "quantity": "1"}])
+                unknown_sku = self.begin("DeductNow", orderId="unknown", lines=[{"sku": "UNKNOWN", "quantity": "1"}])
         for each in orders:
             self.expect(each, "OK")
         self.expect(short, "INSUFFICIENT_STOCK")
         if with_faults:
             self.test.assertEqual(invalid.outcome().outcome, "invalid")
-            self.test.assertEqual(newer.outcome().outcome, "unsupported" if self.is_first_release else "answer")
+            self.test.assertEqual(unknown_sku.outcome().outcome, "answer")
 
         with self.driver.stopped():
             reads = [self.begin("GetStock", sku=f"SKU-{n}") for n in range(BURST)]
@@ -71,12 +71,11 @@ class Shop:
 
     def burst_is_batched(self) -> bool:
         self.burst(with_faults=False)
-        # The first release has no metrics to ask.
-        return self.is_first_release or all(has_served(self.node, each) for each in ("Execute", "BatchGetStock"))
+        return all(has_served(self.node, each) for each in ("Execute", "BatchGetStock"))
 
 
 def run(test: harness.TestCase, *command: object) -> None:
-    for release in (None, *map(released.find, released.COMMITS)):
-        shop = Shop(test, command, release)
+    for program in (harness.HOLDFASTD, released.holdfastd()):
+        shop = Shop(test, command, program)
         wait_until(shop.burst_is_batched, "the node has served batches", 30)
         shop.burst(with_faults=True)

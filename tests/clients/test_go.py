@@ -144,11 +144,11 @@ class Program(harness.TestCase):
         programs.run_checkout(self, self.build(("main.go", (PACKAGE / "examples" / "checkout" / "main.go").read_text())))
 
     def test_released_programs(self):
-        """The example and the README's program of release 71cdb36, unchanged, with today's package."""
-        package = released.find(released.SECOND).sources / "client" / "go"
+        """The example and the README's program of the previous release, unchanged, with today's package."""
+        package = released.sources() / "client" / "go"
         (code,) = re.findall(r"^```go\n(package main\n.*?)^```", (package / "README.md").read_text(), re.DOTALL | re.MULTILINE)
         self.assertTrue(self.build(("main.go", code)).exists())
-        programs.sell_orders(self, self.build(*((each.name, each.read_text()) for each in package.glob("examples/orders/*.go"))))
+        programs.run_checkout(self, self.build(("main.go", (package / "examples" / "checkout" / "main.go").read_text())))
 
 
 def publish(directory):

@@ -128,15 +128,15 @@ class Program(harness.TestCase):
         programs.run_checkout(self, *self.java, "Checkout")
 
     def test_released_programs(self):
-        """The example and the README's program of release 71cdb36, unchanged, with today's package."""
-        old = released.find(released.SECOND).sources / "client" / "java"
+        """The example and the README's program of the previous release, unchanged, with today's package."""
+        old = released.sources() / "client" / "java"
         classes = WORK.new("released")
         (code,) = re.findall(r"^```java\n(import .*?)^```", (old / "README.md").read_text(), re.DOTALL | re.MULTILINE)
         (classes / "First.java").write_text(code)
-        sources = [classes / "First.java", *old.glob("examples/orders/src/main/java/*.java")]
+        sources = [classes / "First.java", *old.glob("examples/checkout/src/main/java/*.java")]
         classpath = (self.project / "target" / "classpath").read_text()
         subprocess.run(["javac", *(f"-J{each}" for each in JAVA[1:]), "-proc:none", "-cp", classpath, "-d", classes, *sources], check=True)
-        programs.sell_orders(self, *JAVA, "-cp", f"{classes}:{classpath}", "Orders")
+        programs.run_checkout(self, *JAVA, "-cp", f"{classes}:{classpath}", "Checkout")
 
 
 if __name__ == "__main__":

@@ -164,9 +164,9 @@ class Program(harness.TestCase):
         self.assertRegex(run("node", "shop.test.mjs", directory=directory, timeout=seconds(60), env=environment), r"pass 1\b")
 
     def test_released_example(self):
-        """The example of release 71cdb36, unchanged, with today's package."""
-        example = released.sources_of(released.SECOND) / "client" / "node" / "examples" / "orders.mjs"
-        programs.sell_orders(self, "node", program("released", example) / "orders.mjs")
+        """The example of the previous release, unchanged, with today's package."""
+        example = released.sources() / "client" / "node" / "examples" / "checkout.mjs"
+        programs.run_checkout(self, "node", with_others(program("released", example)) / "checkout.mjs")
 
 
 if __name__ == "__main__":

@@ -108,7 +108,7 @@ class PythonPackage(harness.TestCase):
         wrong.write_text(wrong.read_text() + "holdfast.Client().deduct_all(lines=[])\nnext(holdfast.Client().list_stock_iter()).order_id\n")
         # mypy says nothing about an installed package unless it is named.
         mypy = [self.python, "-m", "mypy", "--config-file", PACKAGE / "pyproject.toml", "--cache-dir", os.devnull]
-        released_example = released.sources_of(released.SECOND) / "client/python/examples/order_service.py"
+        released_example = shutil.copy(released.sources() / "client/python/examples/checkout.py", place / "released_checkout.py")
         told = run(*mypy, place / "holdfast", self.example, released_example, wrong, status=1, cwd=place)
         self.assertEqual(re.findall(r"^(\S+): error", told, re.MULTILINE), [f"wrong.py:{line}" for line in (2, 3, 4, 5)], told)
         run(self.python, "-m", "ruff", "check", "--no-cache", PACKAGE)
@@ -140,9 +140,9 @@ class PythonPackage(harness.TestCase):
         programs.run_checkout(self, *self.with_package, self.example)
 
     def test_released_programs(self):
-        """The example of release 71cdb36, unchanged, with today's package."""
-        package = released.sources_of(released.SECOND) / "client" / "python"
-        programs.sell_orders(self, *self.with_package, package / "examples" / "order_service.py")
+        """The example of the previous release, unchanged, with today's package."""
+        package = released.sources() / "client" / "python"
+        programs.run_checkout(self, *self.with_package, package / "examples" / "checkout.py")
 
     def test_first_order(self):
         """The README's first program, as it stands there but for the addresses."""

@@ -79,7 +79,7 @@ if 'console' not in not_sanitized
     args: files('test_old_ledger.py'),
     suite: ['console', 'integration', 'full'],
     env: integration_environment,
-    depends: [holdfastd, holdfast, integration_stubs],
+    depends: [holdfastd, holdfastd_next, holdfast, integration_stubs],
     timeout: 600)
 endif
 test('console-types', python,

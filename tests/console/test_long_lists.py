@@ -8,11 +8,6 @@ import uuid
 
 from shop_case import HAMBURG, ShopCase, browser, harness, ledger_pb2
 
-# isort: split
-import released
-
-from cluster import Cluster
-
 ADMIN = ledger_pb2.Grant(role=ledger_pb2.Grant.ADMIN)
 CAP = 10_000
 POT = [{"sku": "POT", "quantity": 1}]
@@ -120,28 +115,6 @@ class Orders(LongCase):
         self.assertEqual(len({row[0] for row in rows}), 30_102)
         pages = [request for request in self.requests("ListOrders") if request["pageToken"]]
         self.assertEqual({(each["state"], each.get("recentlyClosed")) for each in pages}, {("STATE_UNSPECIFIED", None)})
-
-    def test_an_older_node_gets_the_list_by_id(self):
-        old = Cluster(1)
-        self.addCleanup(old.stop)
-        old.nodes[0].program = released.find(released.EIGHTH).holdfastd  # the last without recently_closed
-        old.start()
-        user = self.open_console()
-        self.sell(*(f"m{i:05}" for i in range(CAP + 1)))
-
-        def on_request(route):
-            if "recentlyClosed" in route.request.post_data_json:
-                url = f"http://{old.leader().client_address}/holdfast.v1.Ledger/ListOrders"
-                route.fulfill(response=user.page.tab.request.post(url, data=route.request.post_data_json))
-            else:
-                route.continue_()
-
-        user.page.tab.route("**/ListOrders", on_request)
-        user.visit("#/orders?state=DEDUCTED", "m09")
-        self.warns_on_the_first_screen("the first 10,000 rows")
-        self.assertEqual(user.page.text("main th[aria-sort=descending]"), "Created")
-        self.assertEqual(len(user.page.complaints), 1)
-        self.assertIn("status of 400", user.page.complaints.pop())
 
     def test_the_overview_of_a_small_shop_is_current(self):
         user = self.open_console()

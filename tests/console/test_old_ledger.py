@@ -8,7 +8,6 @@ sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "integratio
 
 import browser
 import harness
-import released
 from user import User
 
 from cluster import get_stock, reserve, set_stock
@@ -36,14 +35,10 @@ PAGES = {
 
 class OldLedger(harness.TestCase):
     def test_pages_and_an_import_work_at_ledger_version_3(self) -> None:
-        cluster = self.open_cluster(1, program=released.find(released.SECOND).holdfastd)
+        cluster = self.open_cluster(1, ledger_version=3)
         node, limit = cluster.nodes[0], harness.seconds(10)
         node.stubs.ledger.SetStock(set_stock("TEAPOT", 20), timeout=limit)
         node.stubs.ledger.Reserve(reserve("order-1", ("TEAPOT", 2)), timeout=limit)
-        self.assertEqual(node.terminate(), 0)
-        node.program = harness.HOLDFASTD
-        node.start()
-        cluster.wait_ready()
         self.assertEqual(cluster.statuses()[0].ledger_version, 3)
 
         chromium = browser.Browser()

@@ -214,7 +214,7 @@ class MixedCluster(harness.TestCase):
         cluster = self.new_cluster(3, election_timeout_ms=3000)
         secure(cluster)
         old, cold, _ = cluster.nodes
-        old.program = released.find(released.PREVIOUS).holdfastd
+        old.program = released.holdfastd()
         cluster.start()
         cluster.wait_newest_version()
         shop = CloudShop(levels=10_000, orders=3000, id_bytes=40)

@@ -275,7 +275,7 @@ class Healthy(PartitionCase):
 class HealthyInThePreviousRelease(Healthy):
     @classmethod
     def setUpClass(cls):
-        cls.program = released.gateway_of(released.find(released.PREVIOUS))
+        cls.program = released.gateway()
         super().setUpClass()
 
 

@@ -18,11 +18,11 @@ class OlderCluster(harness.TestCase):
         self.assertEqual((shop.results(order, 2), shop.stock(product)), (["StockReserved", "StockReleased"], (5, 0)))
 
     def test_before_and_after_the_nodes_are_upgraded(self):
-        self.cluster = self.open_cluster(3, program=released.find(released.THIRD).holdfastd)
+        self.cluster = self.open_cluster(3, program=released.holdfastd(), ledger_version=4)
         self.time_out("old node")
         for node in self.cluster.nodes:
             node.kill()
-        for node in self.cluster.nodes[:2]:  # the third keeps the ledger version from being raised
+        for node in self.cluster.nodes:
             node.program = harness.HOLDFASTD
             node.start()
         self.cluster.wait_ready()

@@ -213,7 +213,8 @@ class Node:
 
 
 class Cluster:
-    def __init__(self, size=3, election_timeout_ms=300, flags=(), name="cluster", program=harness.HOLDFASTD):
+    def __init__(self, size=3, election_timeout_ms=300, flags=(), name="cluster", program=harness.HOLDFASTD, ledger_version=None):
+        self.ledger_version = ledger_version  # at which it starts, and stays until an operator raises it; None: the newest
         self.directory = WORK.new(name)
         self.election_timeout_ms = int(election_timeout_ms * harness.ELECTION_FACTOR * harness.crowding())
         self.flags = tuple(flags)
@@ -256,18 +257,34 @@ class Cluster:
         return self.election_timeout_ms / 1000
 
     def start(self):
+        if self.ledger_version is not None:
+            self._bootstrap_at(self.ledger_version)
         for node in self.nodes:
             node.start()
         self.wait_ready()
-        if len({node.program for node in self.nodes}) == 1:
+        if self.ledger_version is None and len({node.program for node in self.nodes}) == 1:
             self.wait_newest_version()
+
+    def _bootstrap_at(self, version):
+        """Creates the data directories with nodes that know no later ledger version, and stops those."""
+        own = [(node.program, node.environment) for node in self.nodes]
+        for node in self.nodes:
+            node.program = harness.HOLDFASTD_NEXT
+            node.environment = {**node.environment, "HOLDFAST_TEST_LEDGER_VERSION": str(version)}
+            node.start()
+        self.wait_ready()
+        self.wait_newest_version()
+        self.wait_equal_digests()
+        self.stop()
+        for node, (program, environment) in zip(self.nodes, own):
+            node.program, node.environment = program, environment
 
     def wait_newest_version(self):
         """Waits until the leader of a new cluster has raised the ledger to what all nodes know: from then on every command is taken."""
 
         def raised():
-            status = self.leader().status()
-            return status is not None and status.ledger_version == status.ledger_version_known
+            statuses = [node.status() for node in (self.leader(), *self.nodes) if node.responsive]
+            return None not in statuses and statuses[0].ledger_version >= min(each.ledger_version_known for each in statuses)
 
         wait_until(raised, lambda: f"a new cluster's ledger is not raised: {self.describe()}", 20)
 

@@ -2,7 +2,8 @@
  * next_build.c - in place of node/build.c: a release that knows one ledger version more than this
  * one, with the same rules, on a machine whose wall clock is wrong by HOLDFAST_TEST_CLOCK_FILE's
  * number of milliseconds, read each time: the test sets it while the node runs. With
- * HOLDFAST_TEST_SAME_VERSION, only the clock differs.
+ * HOLDFAST_TEST_SAME_VERSION, only the clock differs. With HOLDFAST_TEST_LEDGER_VERSION, it knows
+ * no version above that one.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,6 +14,10 @@
 
 uint16_t build_ledger_version_known(void)
 {
+    const char *version = getenv("HOLDFAST_TEST_LEDGER_VERSION");
+    if (version != NULL) {
+        return (uint16_t)strtoul(version, NULL, 10);
+    }
     return getenv("HOLDFAST_TEST_SAME_VERSION") != NULL ? LEDGER_VERSION : LEDGER_VERSION + 1;
 }
 

@@ -1,4 +1,4 @@
-"""The clients of a release, unchanged, at work on a cluster that is being upgraded.
+"""The clients of the previous release, unchanged, at work on a cluster that is being upgraded.
 
 Its command line, its Python package and its gateway follow the change feed from start to end. Its command line, its C
 library and its Python package sell orders when `sell` is called.
@@ -46,25 +46,27 @@ def change_of(data: dict[str, int]) -> Change:
 
 
 class ReleasedClients:
-    def __init__(self, case: harness.TestCase, cluster: Cluster, commit: str) -> None:
+    def __init__(self, case: harness.TestCase, cluster: Cluster) -> None:
         self.case = case
         self.cluster = cluster
-        self.release = released.find(commit)
+        self.example = released.built("client/order")
         self.directory = WORK.new("released-clients")
         self.orders: list[str] = []
         self.consumers: dict[str, subprocess.Popen[bytes]] = {}
         # The Python package as its setup.py assembles it: its sources and the messages of its ledger.proto.
-        package = shutil.copytree(self.release.sources / "client/python/src/holdfast", self.directory / "holdfast")
-        shutil.copytree(self.release.stubs / "holdfast" / "v1", package / "v1")
+        package = shutil.copytree(released.sources() / "client/python/src/holdfast", self.directory / "holdfast")
+        shutil.copytree(
+            released.built("tests/integration/stubs.stamp").with_name("stubs") / "holdfast" / "v1", package / "v1"
+        )
         self.python = ["env", f"PYTHONPATH={self.directory}", sys.executable, "-c"]
-        watch = [self.release.holdfast, "watch", "--from-oldest", "--endpoints", cluster.endpoints]
+        watch = [released.holdfast(), "watch", "--from-oldest", "--endpoints", cluster.endpoints]
         self.follow("json", *watch, "-o", "json")
         self.follow("table", *watch)
         self.follow("python", *self.python, PYTHON_CONSUMER, cluster.endpoints)
         self.broker = rocketmq_stand_in.Names(1)
         case.addCleanup(self.broker.stop)
         self.gateway = gateways.Gateway(cluster.endpoints)
-        self.gateway.command[0] = released.gateway_of(self.release)
+        self.gateway.command[0] = released.gateway()
         self.gateway.command[:0] = ["env", f"HOLDFAST_GATEWAY_BROKER_URL=rocketmq://{self.broker.address}"]
         self.gateway.start()
         case.addCleanup(self.gateway.stop)
@@ -83,13 +85,13 @@ class ReleasedClients:
         return done.stdout
 
     def holdfast(self, *arguments: object) -> str:
-        return self.run(self.release.holdfast, *arguments, "--endpoints", self.cluster.endpoints, "--timeout", "2m")
+        return self.run(released.holdfast(), *arguments, "--endpoints", self.cluster.endpoints, "--timeout", "2m")
 
     def sell(self) -> None:
         """Sells one order with each client: four mugs and a plate in all."""
         by_c, by_command, by_python = (f"released-{len(self.orders) + each}" for each in range(3))
         # The released example has no sanitizer, but it loads this build's libholdfast, which may have one.
-        self.run("env", "ASAN_OPTIONS=verify_asan_link_order=0", self.release.example, self.cluster.endpoints, by_c)
+        self.run("env", "ASAN_OPTIONS=verify_asan_link_order=0", self.example, self.cluster.endpoints, by_c)
         self.holdfast("order", "sell", by_command, "mug=1")
         self.run(*self.python, PYTHON_SALE, self.cluster.endpoints, by_python)
         self.orders += [by_c, by_command, by_python]

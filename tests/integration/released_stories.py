@@ -1,4 +1,4 @@
-"""Work that is begun at ledger version 4 and finished at version 5, with the command line of release 5a1dc35.
+"""Work that is begun at ledger version 4 and finished at the newest, with the previous release's command line.
 
 A story has two scripts. In both, `$` stands for a name that is unique to the story. A line is one of:
 

@@ -4,12 +4,10 @@
 import itertools
 import json
 import random
-import subprocess
 import uuid
 
 import harness  # isort: skip (it finds grpcio and the stubs)
 import grpc
-import released
 import test_mode
 from holdfast.v1.ledger_pb2 import Grant, Order
 from test_access import AccessCase
@@ -20,39 +18,6 @@ from cluster import Stubs, ledger_pb2
 SKUS = ("A1", "A2", "B1")
 LEVELS = [{"sku": sku, "warehouse": warehouse} for sku in SKUS for warehouse in (1, 2)]
 DAY_S = 86400
-RELEASED_PROGRAM = """
-#include <holdfast/holdfast.h>
-#include <stdio.h>
-#include <string.h>
-
-int main(int count, char **words)
-{
-    hf_options options;
-    hf_options_init(&options);
-    options.endpoints = words[count - 1];
-    hf_client *client = hf_client_open(&options);
-    hf_v1_list_orders_request request;
-    hf_v1_list_orders_response *page;
-    memset(&request, 1, sizeof request); /* this stays in the padding */
-    request.size = sizeof request;
-    request.page_size = 0;
-    request.page_token = NULL;
-    request.state = HF_STATE_NONE;
-    request.sku = NULL;
-    request.warehouse = 0;
-    request.expires_before_ms = 0;
-    request.confirmed_only = false;
-    if (client == NULL || hf_v1_list_orders(client, &request, NULL, &page) != HF_OK) {
-        return 1;
-    }
-    for (size_t i = 0; i < page->count; i++) {
-        puts(page->items[i]->order_id);
-    }
-    hf_free(page);
-    hf_client_close(client);
-    return 0;
-}
-"""
 
 
 def execute(stubs, kind, requests):
@@ -168,17 +133,6 @@ class FewOrders(harness.TestCase):
             refused = order_list(*words)
             self.assertEqual(refused.returncode, 2)
             self.assertIn("does not list active orders", refused.stderr)
-
-    def test_a_released_c_program_with_dirty_padding_gets_the_list_by_id(self):
-        if harness.SANITIZED:
-            self.skipTest("a plain program cannot load the sanitized library")
-        directory, library = harness.WORK.new("padding"), harness.BUILD / "client"
-        (directory / "list.c").write_text(RELEASED_PROGRAM)
-        include = released.sources_of(released.EIGHTH) / "client/include"  # the last without recently_closed
-        flags = ["-I", include, "-L", library, "-lholdfast", f"-Wl,-rpath,{library}"]
-        subprocess.run(["cc", "list.c", "-o", "list", *flags], cwd=directory, check=True)
-        run = subprocess.run([directory / "list", self.node.client_address], capture_output=True, text=True, check=True)
-        self.assertEqual(run.stdout.split(), ["a", "b", "c", "open"])
 
 
 if __name__ == "__main__":

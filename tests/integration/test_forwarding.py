@@ -178,13 +178,13 @@ class Replacement(MutedCase):
 
 class FailuresWithReleasedLeader(Failures):
     def programs(self):
-        previous = released.find(released.PREVIOUS).holdfastd
+        previous = released.holdfastd()
         return [previous, harness.HOLDFASTD, previous]
 
 
 class FailuresWithReleasedFollower(Failures):
     def programs(self):
-        return [harness.HOLDFASTD, released.find(released.PREVIOUS).holdfastd, harness.HOLDFASTD]
+        return [harness.HOLDFASTD, released.holdfastd(), harness.HOLDFASTD]
 
 
 if __name__ == "__main__":

@@ -17,7 +17,6 @@ from cluster import history_of, set_stock
 class Exchange(RecoveryCase):
     @classmethod
     def setUpClass(cls) -> None:
-        cls.release = released.find(released.PREVIOUS)
         cls.server = S3Server(WORK.new("s3"))
         cls.addClassCleanup(cls.server.kill)
         cls.server.start()
@@ -25,7 +24,7 @@ class Exchange(RecoveryCase):
     def exchange(self, prefix: str, archivers: list[pathlib.Path], restorer: pathlib.Path) -> None:
         """The archivers run one after another, beside a node of the previous release."""
         destination = self.server.url(prefix)
-        cluster = self.open_cluster(1, program=self.release.holdfastd)
+        cluster = self.open_cluster(1, program=released.holdfastd())
         ledger = cluster.leader().stubs.ledger
         for number, program in enumerate(archivers):
             archiver = Archiver(cluster.endpoints, destination, "--interval", "20ms", env=self.server.env)
@@ -42,13 +41,13 @@ class Exchange(RecoveryCase):
         self.assertEqual(history, history_of(cluster.leader().stubs, "MUG"))
 
     def test_this_build_restores_an_archive_of_the_release(self) -> None:
-        self.exchange("old", [self.release.holdfast], HOLDFASTD)
+        self.exchange("old", [released.holdfast()], HOLDFASTD)
 
     def test_the_release_restores_an_archive_of_this_build(self) -> None:
-        self.exchange("new", [HOLDFAST], self.release.holdfastd)
+        self.exchange("new", [HOLDFAST], released.holdfastd())
 
     def test_they_continue_each_others_archive(self) -> None:
-        self.exchange("mixed", [self.release.holdfast, HOLDFAST, self.release.holdfast], HOLDFASTD)
+        self.exchange("mixed", [released.holdfast(), HOLDFAST, released.holdfast()], HOLDFASTD)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A follower of release 0.5.0 catches up over a narrow link within the same bounds as a new one."""
+"""A follower of the previous release catches up over a narrow link within the same bounds as a new one."""
 
 import harness  # first: it finds grpcio and the stubs
 
@@ -10,7 +10,7 @@ from catch_up import CatchUpCase
 
 class Followers(CatchUpCase):
     def test_a_feed_at_20_mbit(self):
-        old = released.find(released.SEVENTH).holdfastd
+        old = released.holdfastd()
         cluster = self.open_cluster(1, program=old)  # keeps a ledger version that both releases support
         leader = cluster.leader()
         self.stop(leader)

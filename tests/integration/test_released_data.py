@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What a release stored opens whole: each stock, order, line of history and kept request is as that release answered it."""
+"""What the previous release stored opens whole: each stock, order, line of history and kept request is as that release answered it."""
 
 import subprocess
 
@@ -66,16 +66,15 @@ def ask(program, endpoints):
 
 
 class ReleasedData(harness.TestCase):
-    commit = released.FIRST
+    ledger_version = None  # the newest that it knows
 
     def assertSameAnswers(self, was, now):
         self.assertIsNone(released.difference(was, now, released.STORED_VARIES))
 
     def test_after_a_kill(self):
-        old = released.find(self.commit)
-        cluster = self.open_cluster(3, election_timeout_ms=1000, program=old.holdfastd)
+        cluster = self.open_cluster(3, election_timeout_ms=1000, program=released.holdfastd(), ledger_version=self.ledger_version)
         fill(cluster)
-        answers = ask(old.holdfast, cluster.endpoints)
+        answers = ask(released.holdfast(), cluster.endpoints)
         self.assertTrue(all(answers))
         for node in cluster.nodes:
             node.kill()
@@ -83,7 +82,7 @@ class ReleasedData(harness.TestCase):
             node.program = HOLDFASTD
             node.start()
         cluster.wait_ready(60)
-        self.assertSameAnswers(answers, ask(old.holdfast, cluster.endpoints))
+        self.assertSameAnswers(answers, ask(released.holdfast(), cluster.endpoints))
         self.assertSameAnswers(answers, ask(HOLDFAST, cluster.endpoints))
         cluster.check_sound()
 
@@ -95,12 +94,12 @@ class ReleasedData(harness.TestCase):
         cluster.check_sound()
 
 
-class ReleasedDataOfSecond(ReleasedData):
-    commit = released.SECOND
+class AtVersion1(ReleasedData):
+    ledger_version = 1
 
 
-class ReleasedDataOfPrevious(ReleasedData):
-    commit = released.PREVIOUS
+class AtVersion3(ReleasedData):
+    ledger_version = 3
 
 
 if __name__ == "__main__":

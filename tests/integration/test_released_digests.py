@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""At each released ledger version, random commands give the same results and digests as in the releases.
+"""At each released ledger version, random commands give the same results and digests as in the previous release.
 
 The entries come from the generator of the release, so they stay the same whatever today's generator learns. Both
 ledgers apply them (tests/model/transcript.c), and the transcripts must be equal line by line.
@@ -23,6 +23,7 @@ SPECIAL = [(seed, 1, 2000) for seed in (7, 107, 207, 17, 67, 117, 167, 217, 267)
 BACKDATED = [(seed, 1, 2000) for seed in range(6, 306, 10)]
 WIDE = [(199, 1, 2000)]
 WITH_LOTS = [(1000050, 20, 2000)]
+RUNS = ORDINARY + SPECIAL + BACKDATED + WITH_LOTS
 
 
 def output_of(*command: object, given: bytes = b"") -> bytes:
@@ -30,22 +31,14 @@ def output_of(*command: object, given: bytes = b"") -> bytes:
 
 
 @functools.cache
-def generated(commit: str, run: tuple[int, int, int]) -> bytes:
-    return output_of(released.transcript_of(commit), "generate", *run)
+def generated(*runs: tuple[int, int, int]) -> bytes:
+    return b"".join(output_of(released.transcript(), "generate", *run) for run in runs)
 
 
-class Release71cdb36(unittest.TestCase):
-    commit = released.SECOND
-    runs = ORDINARY + SPECIAL
-    versions = frozenset({1, 2, 3})
-    only_from_reads = frozenset({"WAREHOUSE_NOT_FOUND"})
-
-    def entries_of(self, runs: list[tuple[int, int, int]]) -> bytes:
-        return b"".join(generated(self.commit, run) for run in runs)
-
+class PreviousRelease(unittest.TestCase):
     def assert_same_transcript(self, entries: bytes) -> bytes:
-        version = released.LEDGER_VERSIONS[self.commit]
-        expected = output_of(released.transcript_of(self.commit), "apply", version, given=entries)
+        version = released.LEDGER_VERSION
+        expected = output_of(released.transcript(), "apply", version, given=entries)
         actual = output_of(TODAY, "apply", version, given=entries)
         if actual != expected:
             entry = b""
@@ -53,69 +46,27 @@ class Release71cdb36(unittest.TestCase):
                 entry = was if was.startswith(b"seed ") else entry
                 if was != now:
                     self.fail(
-                        f"first difference in {entry.decode()}:\n{self.commit[:7]}: {was[:600]!r}\ntoday:   {now[:600]!r}"
+                        f"first difference in {entry.decode()}:\n{released.VERSION}: {was[:600]!r}\ntoday:   {now[:600]!r}"
                     )
             self.fail("the transcripts differ in their line ends")
         return expected
 
     def test_commands_of_every_kind(self) -> None:
-        transcript = self.assert_same_transcript(self.entries_of(self.runs))
+        transcript = self.assert_same_transcript(generated(*RUNS))
         verdicts = {each.decode() for each in re.findall(rb"^command \d+ (\w+)", transcript, re.MULTILINE)}
-        release = released.Release(self.commit)
-        header = release.sources / release.base / "include" / "base" / "verdicts.h"
+        header = released.sources() / "support/base/include/base/verdicts.h"
         known = set(re.findall(r"X\(([A-Z_]+), \d+,", header.read_text()))
-        self.assertEqual(verdicts, known - self.only_from_reads)
+        self.assertEqual(verdicts, known)
         versions = collections.Counter(map(int, re.findall(rb"^digest \w+ version (\d+)", transcript, re.MULTILINE)))
-        self.assertEqual(set(versions), self.versions)
+        self.assertEqual(set(versions), set(range(1, released.LEDGER_VERSION + 1)))
         self.assertGreater(min(versions.values()), 1000)
 
     def test_orders_with_thousands_of_lines(self) -> None:
-        self.assert_same_transcript(self.entries_of(WIDE))
-
-
-class Release5a1dc35(Release71cdb36):
-    commit = released.THIRD
-    runs = ORDINARY + SPECIAL + BACKDATED
-    versions = frozenset({1, 2, 3, 4})
+        self.assert_same_transcript(generated(*WIDE))
 
     def test_every_option_of_every_command_succeeds_at_the_newest_version(self) -> None:
-        unused = output_of(released.transcript_of(self.commit), "unused", given=self.entries_of(self.runs))
+        unused = output_of(released.transcript(), "unused", given=generated(*RUNS))
         self.assertEqual(unused.decode().splitlines(), [])
-
-
-class Release4cd54ad(Release5a1dc35):
-    commit = released.FOURTH
-    runs = ORDINARY + WITH_LOTS
-    versions = frozenset({1, 2, 3, 4, 5})
-    only_from_reads = frozenset()
-
-
-class ReleaseF2849fa(Release4cd54ad):
-    commit = released.FIFTH
-    versions = frozenset({1, 2, 3, 4, 5, 6})
-
-
-class Release76e6148(ReleaseF2849fa):
-    commit = released.SIXTH
-
-
-class Release2f2278c(ReleaseF2849fa):
-    commit = released.SEVENTH
-
-
-class Release8560340(ReleaseF2849fa):
-    commit = released.EIGHTH
-
-
-class Release804bb1d(ReleaseF2849fa):
-    commit = released.NINTH
-
-
-class PreviousRelease(ReleaseF2849fa):
-    """The gate runs only this class, so it has every kind of shop."""
-
-    commit = released.PREVIOUS
-    runs = ORDINARY + SPECIAL + BACKDATED + WITH_LOTS
 
 
 if __name__ == "__main__":

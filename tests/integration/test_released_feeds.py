@@ -8,7 +8,7 @@ from import_case import REFUSED, FeedCase, text_of
 
 class AtVersion4(FeedCase):
     def setUp(self) -> None:
-        self.cluster = self.open_cluster(1, program=released.find(released.THIRD).holdfastd)
+        self.cluster = self.open_cluster(1, program=released.holdfastd(), ledger_version=4)
         self.endpoints = self.cluster.endpoints
         self.directory = harness.WORK.new("import")
 
@@ -40,7 +40,7 @@ class AtVersion4(FeedCase):
         self.assertIn("are not read", self.assert_imports(by_lot, {"C": 4}))
         self.assertNotIn("lot", self.json_lines("export", "stock")[0])
 
-    def test_with_a_node_of_the_last_release(self) -> None:
+    def test_with_a_node_of_the_previous_release(self) -> None:
         self.check_commands()
 
     def test_with_an_upgraded_node(self) -> None:

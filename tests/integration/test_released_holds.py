@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Compares imports of holds with those of release 0.7.0, and resumes an import of paid orders that was killed."""
+"""Compares imports of holds with those of the previous release, and resumes an import of paid orders that was killed."""
 
 import subprocess
 from unittest import mock
@@ -31,7 +31,7 @@ FILES = [
 ]
 
 
-class Release070(ImportCase):
+class PreviousRelease(ImportCase):
     def outcome(self, program, content, *options):
         """The exit statuses and summaries of a dry run, an import and its repetition, and the resulting orders."""
         self.setUp()
@@ -47,7 +47,7 @@ class Release070(ImportCase):
         return results
 
     def test_files_give_the_same_result_without_confirm(self):
-        previous = released.find(released.NINTH).holdfast
+        previous = released.holdfast()
         for file in FILES:
             with self.subTest(file):
                 self.assertEqual(self.outcome(harness.HOLDFAST, *file), self.outcome(previous, *file))
@@ -55,7 +55,7 @@ class Release070(ImportCase):
     def test_its_holds_are_confirmed(self):
         self.load(STOCK)
         content = "order,sku,quantity\n1,A,1\n1,B,2\n"
-        with mock.patch.object(harness, "HOLDFAST", released.find(released.NINTH).holdfast):
+        with mock.patch.object(harness, "HOLDFAST", released.holdfast()):
             self.load(content, "--ttl", "7d")
         self.load(content, "--confirm")
         self.assertEqual((self.levels("confirmed"), self.levels("reserved")), ({"A": 1, "B": 2}, {"A": 1, "B": 2}))

@@ -1,4 +1,4 @@
-"""The gate builds the programs of only the previous release, and its tests cannot ask for others."""
+"""The gate builds only some programs of the previous release, and its tests cannot ask for others."""
 
 import os
 import unittest
@@ -6,34 +6,18 @@ from unittest import mock
 
 import released
 
-OLDER = [commit for commit in released.LEDGER_VERSIONS if commit != released.PREVIOUS]
-
 
 class Gate(unittest.TestCase):
-    def prepared(self, gate):
-        """Returns the arguments with which each function that builds was called."""
-        with mock.patch.multiple(
-            released, find=mock.DEFAULT, gateway_of=mock.DEFAULT, transcript_of=mock.DEFAULT
-        ) as builders:
-            released.prepare(gate)
-        return {name: {call.args[0] for call in builder.call_args_list} for name, builder in builders.items()}
-
-    def test_the_gate_builds_only_the_previous_release(self):
-        full = self.prepared(gate=False)
-        self.assertEqual(full["find"], set(released.LEDGER_VERSIONS))
-        self.assertEqual(full["transcript_of"], full["find"] - {released.FIRST})
-        expected = {"find": {released.PREVIOUS}, "gateway_of": set(), "transcript_of": {released.PREVIOUS}}
-        self.assertEqual(self.prepared(gate=True), expected)
+    def test_the_gate_builds_only_its_own_targets(self):
+        with mock.patch.object(released, "_build") as build:
+            released.prepare(gate=True)
+        build.assert_called_once_with(*released.GATE_TARGETS)
 
     @mock.patch.dict(os.environ, HOLDFAST_PREPARED="1")
     def test_a_gate_test_cannot_ask_for_other_programs(self):
-        for commit in OLDER:
-            with self.assertRaisesRegex(RuntimeError, f"programs of release {commit[:7]}.*suite 'full'"):
-                released.find(commit)
-            with self.assertRaisesRegex(RuntimeError, f"ledger of release {commit[:7]}.*suite 'full'"):
-                released.transcript_of(commit)
-        with self.assertRaisesRegex(RuntimeError, "gateway of release.*suite 'full'"):
-            released.gateway_of(released.Release(released.PREVIOUS))
+        for target in released.FULL_TARGETS:
+            with self.assertRaisesRegex(RuntimeError, f"asks for {target} .*suite 'full'"):
+                released.built(target)
 
 
 if __name__ == "__main__":

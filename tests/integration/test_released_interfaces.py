@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What scripts and programs rely on since each release is still there: verbs, options, exit statuses and JSON of the commands, the names, numbers
+"""What scripts and programs rely on in the previous release is still there: verbs, options, exit statuses and JSON of the commands, the names, numbers
 and layouts of the C library. Each is taken from that release's own programs and header, and looked for in today's."""
 
 import json
@@ -59,14 +59,6 @@ CLUSTER_STEPS = (
 # What is another one each time, of what is told about stocks and orders.
 VARIES = re.compile(r"(^|_)(at|time|age|index|request_id|attempts|message|error)$")
 ALL_VARIES = re.compile("")
-# False where nothing had been compared, which was wrong: that is null now. The key stays.
-CORRECTED = {"digests_agree": (False, None)}
-
-
-def as_it_was(answer):
-    """The answer with what was wrong in the place of what has been corrected since."""
-    back = {key: was for key, (was, now) in CORRECTED.items() if key in answer and answer[key] is now}
-    return {**answer, **back}
 
 
 def run_steps(program, cluster, orders):
@@ -81,17 +73,11 @@ def run_steps(program, cluster, orders):
         endpoints = () if "--endpoints" in step else ("--endpoints", cluster.endpoints)
         run = subprocess.run([str(each) for each in (program, *step, *endpoints, "-o", "json")], capture_output=True, text=True, timeout=seconds(60), check=False)
         assert program != HOLDFAST or "warning:" not in run.stderr, f"{step}: {run.stderr}"
-        answers.append((step, run.returncode, [as_it_was(json.loads(line)) for line in run.stdout.splitlines()]))
+        answers.append((step, run.returncode, [json.loads(line) for line in run.stdout.splitlines()]))
     return answers
 
 
 class Commands(harness.TestCase):
-    commit = released.FIRST
-
-    @classmethod
-    def setUpClass(cls):
-        cls.release = released.find(cls.commit)
-
     def help_of(self, program, *words):
         return subprocess.run([program, *words, "--help"], capture_output=True, text=True, check=True).stdout
 
@@ -105,23 +91,22 @@ class Commands(harness.TestCase):
         self.assertEqual(self.options_in(was), {name: value for name, value in self.options_in(now).items() if name in self.options_in(was)})
 
     def test_options_of_the_node(self):
-        self.assertOptionsKept(self.help_of(self.release.holdfastd), self.help_of(HOLDFASTD))
+        self.assertOptionsKept(self.help_of(released.holdfastd()), self.help_of(HOLDFASTD))
 
     def test_verbs_and_their_options(self):
-        verbs = re.findall(r"^  ([a-z-]+(?: [a-z-]+){0,2})  ", self.help_of(self.release.holdfast), re.MULTILINE)
+        verbs = re.findall(r"^  ([a-z-]+(?: [a-z-]+){0,2})  ", self.help_of(released.holdfast()), re.MULTILINE)
         self.assertGreater(len(verbs), 20)
         common = subprocess.run([HOLDFAST, "help", "options"], capture_output=True, text=True, check=True).stdout
         for verb in verbs:
             with self.subTest(verb):
-                self.assertOptionsKept(self.help_of(self.release.holdfast, *verb.split()), self.help_of(HOLDFAST, *verb.split()) + common)
+                self.assertOptionsKept(self.help_of(released.holdfast(), *verb.split()), self.help_of(HOLDFAST, *verb.split()) + common)
 
     def test_answers(self):
         """The same commands, by that release's program and by today's, to its nodes and to today's."""
-        release = self.release
         orders = WORK.new("orders") / "orders.csv"
         orders.write_text(ORDERS)
         expected = None
-        for program, node in ((release.holdfast, release.holdfastd), (HOLDFAST, release.holdfastd), (release.holdfast, HOLDFASTD), (HOLDFAST, HOLDFASTD)):
+        for program, node in ((released.holdfast(), released.holdfastd()), (HOLDFAST, released.holdfastd()), (released.holdfast(), HOLDFASTD), (HOLDFAST, HOLDFASTD)):
             cluster = self.open_cluster(3, election_timeout_ms=1000, program=node)
             answers = run_steps(program, cluster, orders)
             expected = expected or answers
@@ -134,17 +119,11 @@ class Commands(harness.TestCase):
 
 # Structs that the library alone makes, one at a time: they may have grown at their end. All others are made by programs, or stand in arrays.
 MAY_GROW = {
-    "hf_results", "hf_stock_list", "hf_availability", "hf_order", "hf_history", "hf_fetching", "hf_status", "hf_verification", "hf_snapshot",
+    "hf_results", "hf_stock_list", "hf_availability", "hf_history", "hf_fetching", "hf_status", "hf_verification", "hf_snapshot",
     "hf_membership", "hf_leadership", "hf_upgrade",
-}  # fmt: skip
-# The second release has hf_order in arrays, and adds these.
-MAY_GROW_SINCE_SECOND = MAY_GROW - {"hf_order"} | {
     "hf_stock_details", "hf_stock_place", "hf_stock_sum", "hf_stock_sums", "hf_warehouse_list", "hf_adjustment_list", "hf_settings", "hf_user_list",
     "hf_transfer_list", "hf_count_list", "hf_counted_list", "hf_order_list", "hf_event", "hf_backup", "hf_backup_part",
     "hf_history_sums", "hf_past_stock_list",
-}  # fmt: skip
-# The library allocates these replies, and hands them out one by one.
-MAY_GROW_SINCE_THIRD = MAY_GROW_SINCE_SECOND | {
     "hf_v1_command_result", "hf_v1_history_row", "hf_v1_waiting_adjustment", "hf_v1_transfer_on_its_way", "hf_log",
     "hf_v1_get_report_response", "hf_v1_report_row", "hf_v1_reorder_advice", "hf_v1_stock", "hf_v1_order", "hf_v1_warehouse", "hf_v1_grant",
     "hf_v1_order_line", "hf_v1_transfer_progress", "hf_v1_counted_line", "hf_v1_check_stock_response",
@@ -155,14 +134,11 @@ MEMBER = re.compile(r"\(\*(\w+)\)\([^;]*;|(\w+)(?:\[[^]]*\])*;")
 
 
 class Library(harness.TestCase):
-    commit = released.FIRST
-    may_grow = MAY_GROW
-
     @classmethod
     def setUpClass(cls):
-        cls.release = released.find(cls.commit)
+        cls.include = released.sources() / "client" / "include"
         cls.header = subprocess.run(
-            ["cc", "-E", "-P", cls.release.include / "holdfast" / "holdfast.h"], capture_output=True, text=True, check=True
+            ["cc", "-E", "-P", cls.include / "holdfast" / "holdfast.h"], capture_output=True, text=True, check=True
         ).stdout
 
     def names_in(self, library):
@@ -170,7 +146,7 @@ class Library(harness.TestCase):
         return {line.split()[-1] for line in told.splitlines() if " hf_" in line}
 
     def test_every_function_is_there(self):
-        was = self.names_in(self.release.shared_library)
+        was = self.names_in(released.built("client/order").with_name("libholdfast.so.0"))
         self.assertGreater(len(was), 30)
         self.assertEqual(was - self.names_in(BUILD / "client" / "libholdfast.so.0"), set())
 
@@ -184,7 +160,7 @@ class Library(harness.TestCase):
             for field in re.findall(r"(\w+);", body):
                 yield f"offsetof({name}, {field})"
                 yield f"sizeof((({name} *)0)->{field})"
-            if name not in self.may_grow and not re.match(r"\s*\w+ size;", body):  # a struct that begins with its size may grow, too
+            if name not in MAY_GROW and not re.match(r"\s*\w+ size;", body):  # a struct that begins with its size may grow, too
                 yield f"sizeof({name})"
         for body in enums:
             yield from re.findall(r"\bHF_\w+", body)
@@ -197,7 +173,7 @@ class Library(harness.TestCase):
         return subprocess.run([directory / "layout"], capture_output=True, text=True, check=True).stdout.splitlines()
 
     def test_layouts_and_numbers_are_the_same(self):
-        self.assertEqual(self.measured(self.release.include), self.measured(SOURCES / "client" / "include"))
+        self.assertEqual(self.measured(self.include), self.measured(SOURCES / "client" / "include"))
 
     def members_in(self, include):
         """Returns the source that includes all headers, and the names of each struct's members."""
@@ -216,73 +192,24 @@ class Library(harness.TestCase):
     def test_no_new_member_lies_in_released_padding(self):
         """A released program may leave padding uninitialized, so the library must not read a member from it."""
         include = SOURCES / "client" / "include"
-        old_source, old = self.members_in(self.release.include)
+        old_source, old = self.members_in(self.include)
         source, new = self.members_in(include)
         self.assertGreater(len(old), 20)
-        added = [(name, member) for name in sorted(old.keys() - self.may_grow) for member in new[name] if member not in old[name]]
-        sizes = self.evaluate(self.release.include, old_source, [f"sizeof(struct {name})" for name, _ in added])
+        added = [(name, member) for name in sorted(old.keys() - MAY_GROW) for member in new[name] if member not in old[name]]
+        sizes = self.evaluate(self.include, old_source, [f"sizeof(struct {name})" for name, _ in added])
         offsets = self.evaluate(include, source, [f"offsetof(struct {name}, {member})" for name, member in added])
         self.assertEqual([each for each, size, offset in zip(added, sizes, offsets, strict=True) if offset < size], [])
 
     def test_sources_compile_with_today_s_header(self):
         """Those that use all of it: that release's example, and its `holdfast` command."""
-        sources = self.release.sources
+        sources = released.sources()
         files = [sources / "client" / "examples" / "order.c", *sorted((sources / "cluster").rglob("*.c"))]
         self.assertGreater(len(files), 20)
         flags = ["-std=c17", "-D_GNU_SOURCE", '-DHOLDFAST_VERSION="0"', "-Wall", "-Werror", "-fsyntax-only"]
-        includes = [SOURCES / "client" / "include", sources / "cluster", self.release.build / "cluster"]
+        includes = [SOURCES / "client" / "include", sources / "cluster", released.holdfast().parent]
         includes += [each for each in (*sources.glob("*/include"), *sources.glob("support/*/include")) if each.parent.name != "client"]
         run = subprocess.run(["cc", *flags, *(f"-I{each}" for each in includes), *files], capture_output=True, text=True, check=False)
         self.assertEqual(run.returncode, 0, run.stderr)
-
-
-class CommandsOfSecond(Commands):
-    commit = released.SECOND
-
-
-class LibraryOfSecond(Library):
-    commit = released.SECOND
-    may_grow = MAY_GROW_SINCE_SECOND
-
-
-class LibraryOfThird(Library):
-    commit = released.THIRD
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfFourth(Library):
-    commit = released.FOURTH
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfFifth(Library):
-    commit = released.FIFTH
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfSixth(Library):
-    commit = released.SIXTH
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfSeventh(Library):
-    commit = released.SEVENTH
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfEighth(Library):
-    commit = released.EIGHTH
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfNinth(Library):
-    commit = released.NINTH
-    may_grow = MAY_GROW_SINCE_THIRD
-
-
-class LibraryOfTenth(Library):
-    commit = released.TENTH
-    may_grow = MAY_GROW_SINCE_THIRD
 
 
 if __name__ == "__main__":

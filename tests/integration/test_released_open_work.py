@@ -1,8 +1,7 @@
 #!/usr/bin/python3
-"""A cluster of release 5a1dc35 is upgraded under load while work is open, and raised to the newest ledger version.
+"""A cluster of the previous release at ledger version 4 is upgraded under load while work is open, and raised.
 
-The open work is in released_stories.py. The clients of that release are used throughout, and also meet the results
-of version 5.
+The open work is in released_stories.py. The clients of the previous release are used throughout.
 """
 
 import json
@@ -19,12 +18,9 @@ from holdfast.v1 import ledger_pb2 as pb
 from load import Load
 from released_clients import ReleasedClients
 from released_stories import LIMIT, STORIES, Player
-from test_released_upgrade import FLAGS, Upgrade
+from test_released_upgrade import Upgrade
 
 from cluster import Client, Node, get_stock, history_of, line, set_stock
-
-# The statuses with which a node refuses a request that it has not executed, and that a client must not retry.
-REFUSALS = (grpc.StatusCode.FAILED_PRECONDITION, grpc.StatusCode.INVALID_ARGUMENT, grpc.StatusCode.UNIMPLEMENTED)
 
 
 def version_5_requests() -> list[tuple[str, Any]]:
@@ -80,12 +76,11 @@ def version_5_requests() -> list[tuple[str, Any]]:
     return [(request.DESCRIPTOR.name.removesuffix("Request"), request) for request in requests]
 
 
-class FromThirdRelease(Upgrade, harness.TestCase):
-    commit = released.THIRD
+class AtVersion4(Upgrade, harness.TestCase):
+    ledger_version = 4
 
     def start(self) -> None:
-        self.release = released.find(self.commit)
-        self.cluster = self.open_cluster(3, election_timeout_ms=1000, flags=FLAGS, program=self.release.holdfastd)
+        self.cluster = self.open_released(3)
         self.ledger = Client([node.client_address for node in self.cluster.nodes], attempt_timeout=5)
         self.addCleanup(self.ledger.close)
         self.load = Load(self.cluster, clients=2)
@@ -101,7 +96,7 @@ class FromThirdRelease(Upgrade, harness.TestCase):
         self.assertEqual(result.verdict, verdict, f"{method}: {result}")
 
     def run_old(self, *words: object) -> subprocess.CompletedProcess[str]:
-        command = [self.release.holdfast, *words, "--endpoints", self.cluster.endpoints, "--timeout", "2m"]
+        command = [released.holdfast(), *words, "--endpoints", self.cluster.endpoints, "--timeout", "2m"]
         return subprocess.run(
             list(map(str, command)),
             env={"HOLDFAST_ACTOR": "erp"},
@@ -145,7 +140,6 @@ class FromThirdRelease(Upgrade, harness.TestCase):
     def check_version_5_is_refused(self) -> None:
         """Every node refuses every new request, whichever release it and the leader run."""
         before = self.ledger.call("GetStock", get_stock("probe")).stock
-        has_new_leader = self.cluster.leader().program is HOLDFASTD
         for node in self.cluster.nodes:
             client = Client([node.client_address], attempt_timeout=5)
             self.addCleanup(client.close)
@@ -153,15 +147,15 @@ class FromThirdRelease(Upgrade, harness.TestCase):
                 with self.subTest(str(request), node=node.id):
                     with self.assertRaises(grpc.RpcError) as refused:
                         client.call(method, request)
-                    self.assertIn(refused.exception.code(), REFUSALS, refused.exception.details())
-                    if has_new_leader and node.program is HOLDFASTD:
-                        self.assertIn("cluster upgrade", refused.exception.details())
+                    self.assertEqual(refused.exception.code(), grpc.StatusCode.FAILED_PRECONDITION)
+                    self.assertIn("cluster upgrade", refused.exception.details())
         self.assertEqual(self.ledger.call("GetStock", get_stock("probe")).stock, before)
         self.assertEqual([status.ledger_version for status in self.cluster.statuses()], [4, 4, 4])
 
     def check_mixed(self) -> None:
         self.check_version_5_is_refused()
-        self.assertNotEqual(holdfast("cluster", "upgrade", "--to", 5, endpoints=self.cluster.endpoints).returncode, 0)
+        too_new = holdfast("cluster", "upgrade", "--to", released.LEDGER_VERSION + 1, endpoints=self.cluster.endpoints)
+        self.assertNotEqual(too_new.returncode, 0)
         self.old("cluster", "verify")  # also compares the digests
 
     def upgrade_first_node(self) -> None:
@@ -202,7 +196,7 @@ class FromThirdRelease(Upgrade, harness.TestCase):
             [(pb.HistoryRow.Op.Name(row.op), row.on_hand_after) for row in rows],
         )
         (till,) = self.old_json("user", "list")
-        self.assertEqual([(grant["role"], grant["warehouse"]) for grant in till["grants"]], [("UNRECOGNISED", 2)])
+        self.assertEqual([(grant["role"], grant["warehouse"]) for grant in till["grants"]], [("RECORD", 2)])
         reads = {
             "stock history vase": "offline",
             "stock movements vase": "DEDUCT",
@@ -257,7 +251,7 @@ class FromThirdRelease(Upgrade, harness.TestCase):
     def test_open_work_with_a_rollback_and_all_clients(self) -> None:
         """Both releases also begin the work together, and the old one reads what the new one has stored."""
         self.start()
-        clients = ReleasedClients(self, self.cluster, self.commit)
+        clients = ReleasedClients(self, self.cluster)
         clients.sell()
         players = self.begin_stories("old")
         self.upgrade_first_node()
@@ -266,7 +260,7 @@ class FromThirdRelease(Upgrade, harness.TestCase):
         clients.sell()
         self.upgrade_other_nodes()
         for node in self.cluster.nodes:
-            self.change_program(node, self.release.holdfastd)
+            self.change_program(node, released.holdfastd())
         self.old("cluster", "verify")
         self.upgrade_other_nodes()
         self.raise_and_finish(players)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A rolling restart under steady load finishes beside nodes of earlier releases, with and without fitness reports."""
+"""A rolling restart under steady load finishes beside nodes of the previous release."""
 
 import harness  # first: it finds grpcio and the stubs
 
@@ -10,8 +10,8 @@ from test_rolling_restart import ELECTION_TIMEOUT_MS, restart
 
 
 class MixedReleases(harness.TestCase):
-    def check_beside(self, commit):
-        cluster = self.open_cluster(3, election_timeout_ms=ELECTION_TIMEOUT_MS, program=released.find(commit).holdfastd)
+    def test_under_load(self):
+        cluster = self.open_cluster(3, election_timeout_ms=ELECTION_TIMEOUT_MS, program=released.holdfastd())
         load = Load(cluster, clients=3)
         self.addCleanup(load.stop)
         load.wait_more(50)
@@ -30,12 +30,6 @@ class MixedReleases(harness.TestCase):
         print(f"{self.id()}: {load.longest_gap:.2f} s without an order", flush=True)
         self.assertLess(load.longest_gap, harness.slowed(cluster.election_timeout) + load.stalls.allowance)
         load.check(self)
-
-    def test_beside_the_fifth_release(self):
-        self.check_beside(released.FIFTH)
-
-    def test_beside_the_sixth_release(self):
-        self.check_beside(released.SIXTH)
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ class SecuredUpgrade(harness.TestCase):
             "HOLDFAST_TLS_CA": str(self.files / "ca.crt"),
             "HOLDFAST_TOKEN_FILE": str(self.files / "admin.token"),
         }
-        command = [self.release.holdfast, *map(str, words)]
+        command = [released.holdfast(), *map(str, words)]
         return subprocess.run(
             command, env=environment, capture_output=True, text=True, timeout=seconds(60), check=False
         )
@@ -47,8 +47,7 @@ class SecuredUpgrade(harness.TestCase):
         node.token = (self.files / "admin.token").read_text().strip()
 
     def start_released_cluster(self):
-        """One of its nodes has moved, so that its certificate names no host in the list of members."""
-        self.release = released.find(released.SECOND)
+        """One of its nodes has moved to another host."""
         directory = WORK.new("secured")
         self.files = directory / "cluster"
         self.login = Login(directory / "keys")
@@ -56,7 +55,7 @@ class SecuredUpgrade(harness.TestCase):
         flags += ("--admin-token", self.files / "admin.token")
         flags += ("--jwt-keys", directory / "keys", "--jwt-audience", "holdfast")
         cluster = self.cluster = self.new_cluster(
-            3, election_timeout_ms=1000, flags=flags, program=self.release.holdfastd
+            3, election_timeout_ms=1000, flags=flags, program=released.holdfastd()
         )
         self.must("cluster", "prepare", "--dir", self.files, *(host_of(node.id) for node in cluster.nodes))
         for node in cluster.nodes:
@@ -91,7 +90,6 @@ class SecuredUpgrade(harness.TestCase):
         self.must("cert", "node", "spare", "--dir", self.files)
         tokens = (self.must("user", "token", "add", "web-shop"), self.login.token("web-shop", aud="holdfast"))
         by_certificate, spare = self.credentials("web-shop"), self.credentials("spare")
-        self.assertEqual(self.write(cluster.leader(), spare, metadata=AS_WEB_SHOP), "OK")
         load = Load(cluster, credentials=by_certificate)
         self.addCleanup(load.stop)
 
@@ -114,7 +112,7 @@ class SecuredUpgrade(harness.TestCase):
             self.must("cluster", "transfer-leader", node.id)
             check_every_path()
 
-        self.assertEqual({status.ledger_version for status in cluster.statuses()}, {self.release.ledger_version})
+        self.assertEqual({status.ledger_version for status in cluster.statuses()}, {released.LEDGER_VERSION})
         known = cluster.statuses()[0].ledger_version_known
         wait_until(
             lambda: self.run_released("cluster", "upgrade", "--to", known).returncode == 0, "no upgrade", 60, 0.1

@@ -1,8 +1,7 @@
 #!/usr/bin/python3
-"""Release 76e6148 finds due rows by their time, and today's ledger by the heads of its queues.
+"""The previous release and this build store the same for sweeps that span many entries and are interrupted.
 
-In one cluster, both must store the same for sweeps that span many entries and are interrupted. The test starts the
-sweeps by moving the clocks ahead, and lets them advance in steps until it has interrupted them.
+The test starts the sweeps by moving the clocks ahead, and lets them advance in steps until it has interrupted them.
 """
 
 import json
@@ -115,7 +114,7 @@ class MixedCluster(harness.TestCase):
         # The harness may raise the election timeout tenfold. Heartbeats carry the commit index, so they must stay
         # more frequent than the leader's idle entries, or the followers never reach its index.
         cluster = self.new_cluster(3, election_timeout_ms=5000, flags=("--heartbeat-ms", 1250))
-        cluster.nodes[0].program = released.find(released.SIXTH).holdfastd
+        cluster.nodes[0].program = released.holdfastd()
         clock = Clock()
         for node in cluster.nodes:
             node.environment = clock.env

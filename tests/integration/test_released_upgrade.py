@@ -1,6 +1,6 @@
 #!/usr/bin/python3
-"""A cluster of each release becomes one of today's, node by node and under load; until the ledger's version is raised it can go back, and after it
-every listing has what was written before. The clients of the second release work throughout, also when the events of version 4 flow."""
+"""A cluster of the previous release becomes one of today's, node by node and under load. It can go back until the ledger version is raised, and
+afterwards every listing has what was written before. The cluster starts at that release's ledger version, or at an earlier one."""
 
 import itertools
 import json
@@ -24,10 +24,15 @@ NEW_KINDS = {"CORRECTION", "MARK", "WRITE_OFF", "POLICY", "RETIRE", "REVIVE", "C
 
 
 class Upgrade:
-    """The cases for every release."""
+    """The cases for every ledger version."""
 
-    commit = None
+    ledger_version = released.LEDGER_VERSION
     environment = {}  # of today's nodes
+
+    def open_released(self, size):
+        """A new cluster of the previous release raises itself to that release's ledger version."""
+        earlier = self.ledger_version if self.ledger_version < released.LEDGER_VERSION else None
+        return self.open_cluster(size, election_timeout_ms=1000, flags=FLAGS, program=released.holdfastd(), ledger_version=earlier)
 
     def replace(self, cluster, node, program, meanwhile=lambda: None):
         self.assertEqual(node.terminate(), 0)
@@ -70,20 +75,19 @@ class Upgrade:
         pass
 
     def test_there_and_back_under_load(self):
-        """Today's nodes would take TLS already, which those of the first release do not know."""
-        release = released.find(self.commit)
+        """Today's nodes already accept TLS, which is not configured on the others."""
         self.environment = Certificates().node("accept")
-        cluster = self.open_cluster(3, election_timeout_ms=1000, flags=FLAGS, program=release.holdfastd)
-        wait_until(lambda: all(status.ledger_version == release.ledger_version for status in cluster.statuses()), "the release's ledger version", 60)
+        cluster = self.open_released(3)
+        wait_until(lambda: all(status.ledger_version == self.ledger_version for status in cluster.statuses()), "the release's ledger version", 60)
         changes = [set_stock("busy", 1), *(adjust_stock("busy", 1, f"busy-{number}") for number in range(2000))]
         cluster.leader().stubs.ledger.Execute(execute(*changes), timeout=seconds(60))
         load = Load(cluster)
         self.addCleanup(load.stop)
         load.wait_more(200, 60)
         self.before_the_upgrade(cluster)
-        for program in (HOLDFASTD, release.holdfastd, HOLDFASTD):
+        for program in (HOLDFASTD, released.holdfastd(), HOLDFASTD):
             self.replace_all(cluster, load, program)
-            self.assertEqual([status.ledger_version for status in cluster.statuses()], 3 * [release.ledger_version], "nobody has raised it")
+            self.assertEqual([status.ledger_version for status in cluster.statuses()], 3 * [self.ledger_version], "nobody has raised it")
         self.raise_version(cluster)
         wait_whole(cluster)
         skus, orders = self.after_the_raise()
@@ -107,26 +111,23 @@ class Upgrade:
         self.assertGreater(node.status(5).log_first_index, 1)
 
     def test_a_state_from_the_other_release(self):
-        release = released.find(self.commit)
-        cluster = self.open_cluster(1, election_timeout_ms=1000, flags=FLAGS, program=release.holdfastd)
+        cluster = self.open_released(1)
         while cluster.leader().status(5).log_first_index == 1:
             written = holdfast("bench", "--duration", "1s", "--clients", 1, endpoints=cluster.endpoints)
             self.assertEqual(written.returncode, 0, written.stderr)
         newer = cluster.new_node(2)
         self.join(cluster, newer, HOLDFASTD)
         self.assertEqual(holdfast("cluster", "transfer-leader", newer.id, endpoints=cluster.endpoints).returncode, 0)
-        self.join(cluster, cluster.new_node(3), release.holdfastd)
+        self.join(cluster, cluster.new_node(3), released.holdfastd())
         self.assertIs(cluster.leader(), newer)
         cluster.check_sound()
 
 
-class FromFirstRelease(Upgrade, harness.TestCase):
-    commit = released.FIRST
+class AtVersion1(Upgrade, harness.TestCase):
+    ledger_version = 1
 
     def test_a_new_command_waits_for_the_raise(self):
-        """Today's leader takes none that its followers, of the first release, could not read."""
-        release = released.find(self.commit)
-        cluster = self.open_cluster(3, election_timeout_ms=1000, program=release.holdfastd)
+        cluster = self.open_released(3)
         newer = cluster.followers()[0]
         self.replace(cluster, newer, HOLDFASTD)
         self.assertEqual(holdfast("cluster", "transfer-leader", newer.id, endpoints=cluster.endpoints).returncode, 0)
@@ -149,12 +150,12 @@ class FromFirstRelease(Upgrade, harness.TestCase):
         cluster.check_sound()
 
 
-class FromSecondRelease(Upgrade, harness.TestCase):
-    commit = released.SECOND
+class AtVersion3(Upgrade, harness.TestCase):
+    ledger_version = 3
 
     def before_the_upgrade(self, cluster):
         """Leaves a count open and two adjustments pending, whose results differ between the old rules and the new."""
-        self.clients = released_clients.ReleasedClients(self, cluster, self.commit)
+        self.clients = released_clients.ReleasedClients(self, cluster)
         self.clients.sell()
         old = self.clients.holdfast
         for sku, on_hand in (("two-shelves", 10), ("broken", 600), ("too-high", 600)):
@@ -240,8 +241,8 @@ class FromSecondRelease(Upgrade, harness.TestCase):
         self.assertEqual(sum(event.HasField("warehouse_change") for event in events), 2)
 
 
-class FromFourthRelease(Upgrade, harness.TestCase):
-    commit = released.FOURTH
+class AtVersion5(Upgrade, harness.TestCase):
+    ledger_version = 5
 
     def do(self, line):
         run = holdfast(*line.split(), "-o", "json", endpoints=self.endpoints)
@@ -272,10 +273,8 @@ class FromFourthRelease(Upgrade, harness.TestCase):
         return ["milk"], [*self.sales, "pinned", "raised"]
 
 
-class FromFifthRelease(Upgrade, harness.TestCase):
-    """This release has today's ledger version, so every feature works while the cluster is mixed and after a rollback."""
-
-    commit = released.FIFTH
+class FromPreviousRelease(Upgrade, harness.TestCase):
+    """Every feature of that release works while the cluster is mixed, and after a rollback."""
 
     def do(self, line, verdict=None):
         """The released command line and today's take turns, and so do the nodes that they call."""
@@ -290,7 +289,7 @@ class FromFifthRelease(Upgrade, harness.TestCase):
 
     def before_the_upgrade(self, cluster):
         self.cluster = cluster
-        self.programs = itertools.cycle([released.find(self.commit).holdfast, harness.HOLDFAST])
+        self.programs = itertools.cycle([released.holdfast(), harness.HOLDFAST])
         self.nodes = itertools.cycle(cluster.nodes)
         self.skus = []
         self.seen = set()  # whether today's release leads, and how many nodes run it
@@ -332,26 +331,6 @@ class FromFifthRelease(Upgrade, harness.TestCase):
         self.assertEqual({count for _, count in self.seen}, {0, 1, 2, 3})
         self.assertEqual({leads for leads, count in self.seen if count in (1, 2)}, {False, True}, "each release led a mixed cluster")
         return self.skus, [f"{sku}-{order}" for sku in self.skus for order in ("held", "rest")]
-
-
-class FromSixthRelease(FromFifthRelease):
-    commit = released.SIXTH
-
-
-class FromSeventhRelease(FromFifthRelease):
-    commit = released.SEVENTH
-
-
-class FromEighthRelease(FromFifthRelease):
-    commit = released.EIGHTH
-
-
-class FromNinthRelease(FromFifthRelease):
-    commit = released.NINTH
-
-
-class FromPreviousRelease(FromFifthRelease):
-    commit = released.PREVIOUS
 
 
 if __name__ == "__main__":

@@ -24,11 +24,17 @@ PORT = 23000  # the stored playgrounds have their members' addresses in their lo
 # Answers that were wrong, and their corrections. CHANGELOG.md has a note for each.
 CORRECTED = {
     # Nothing is available in a disabled warehouse.
-    '"warehouse":3,"on_hand":5,"reserved":0,"available":5,': '"warehouse":3,"on_hand":5,"reserved":0,"available":0,',
+    "71cdb36": {
+        '"warehouse":3,"on_hand":5,"reserved":0,"available":5,': '"warehouse":3,"on_hand":5,"reserved":0,"available":0,',
+    },
 }
 # From ledger version 5 on, an outage of over a minute postpones the expiry of a pending adjustment.
 POSTPONED = re.compile("^ends_at$")
-POSTPONING = ("4cd54ad", "f2849fa", "76e6148", "2f2278c", "8560340", "804bb1d", "311da33")
+NOT_POSTPONING = ("124d93f", "71cdb36", "5a1dc35")
+
+
+def releases_with(name):
+    return {path.parent.name for path in FIXTURES.glob(f"*/{name}.tar.xz")}
 
 
 class StoredData(harness.TestCase):
@@ -58,16 +64,20 @@ class StoredData(harness.TestCase):
             command, env=environment, capture_output=True, text=True, timeout=seconds(120), check=False
         )
         answers = (fixture / "answers.json").read_text()
-        for wrong, right in CORRECTED.items():
+        for wrong, right in CORRECTED.get(fixture.name, {}).items():
             answers = answers.replace(wrong, right)
         expected = answers.splitlines()
         found = run.stdout.splitlines()
         self.assertEqual(len(found), len(expected), run.stderr)
         for was, now in zip(expected, found, strict=True):
             stored = released.stored_parts(was)
-            varies = POSTPONED if fixture.name in POSTPONING and "asked_at" in stored else released.STORED_VARIES
+            varies = (
+                POSTPONED if fixture.name not in NOT_POSTPONING and "asked_at" in stored else released.STORED_VARIES
+            )
             difference = released.difference(stored, json.loads(now), varies)
             self.assertIsNone(difference, f"\nwas: {was}\nnow: {now}")
+        verified = harness.holdfast("cluster", "verify", endpoints=endpoints)
+        self.assertEqual(verified.returncode, 0, verified.stdout + verified.stderr)
 
     def check_playground(self, release):
         fixture = FIXTURES / release
@@ -87,15 +97,11 @@ class StoredData(harness.TestCase):
         return line.split()[1]
 
     def test_every_release_has_a_fixture(self):
-        self.assertEqual(
-            {each.name for each in FIXTURES.iterdir()}, {commit[:7] for commit in released.LEDGER_VERSIONS}
-        )
-
-    def test_playground_of_124d93f(self):
-        self.check_playground("124d93f")
-
-    def test_playground_of_71cdb36(self):
-        self.check_playground("71cdb36")
+        """Each has a playground. Backups came with the second release, and archives with the third."""
+        commits = re.findall(r"^\|.* ([0-9a-f]{7}) \|$", (SOURCES / "CHANGELOG.md").read_text(), re.MULTILINE)
+        self.assertEqual(commits[0], released.PREVIOUS[:7])
+        for name, expected in (("playground", commits), ("backup", commits[:-1]), ("archive", commits[:-2])):
+            self.assertCountEqual(releases_with(name), expected, name)
 
     def check_restore(self, fixture, backup):
         cluster = self.new_cluster(1, program=HOLDFASTD_NEXT)
@@ -110,40 +116,8 @@ class StoredData(harness.TestCase):
         self.assert_same_answers(fixture, cluster.endpoints)
         return cluster
 
-    def test_backup_of_71cdb36(self):
-        fixture = FIXTURES / "71cdb36"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_5a1dc35(self):
-        fixture = FIXTURES / "5a1dc35"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_4cd54ad(self):
-        fixture = FIXTURES / "4cd54ad"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_f2849fa(self):
-        fixture = FIXTURES / "f2849fa"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_76e6148(self):
-        fixture = FIXTURES / "76e6148"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_2f2278c(self):
-        fixture = FIXTURES / "2f2278c"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_8560340(self):
-        fixture = FIXTURES / "8560340"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_804bb1d(self):
-        fixture = FIXTURES / "804bb1d"
-        self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
-
-    def test_backup_of_311da33(self):
-        fixture = FIXTURES / "311da33"
+    def check_backup(self, release):
+        fixture = FIXTURES / release
         self.check_restore(fixture, self.unpack(fixture / "backup.tar.xz") / "backup")
 
     def continue_archive(self, archive, endpoints):
@@ -174,53 +148,17 @@ class StoredData(harness.TestCase):
         (continued,) = self.continue_archive(archive, self.check_playground(release))
         self.assertEqual([each["first_index"] for each in continued["ranges"]], [stored["ranges"][0]["first_index"]])
 
-    def test_archive_of_5a1dc35_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("5a1dc35")
 
-    def test_playground_of_5a1dc35_continues_its_archive(self):
-        self.check_continued_timeline("5a1dc35")
+def add_tests(name, check, releases):
+    for release in releases:
+        setattr(StoredData, name.format(release), lambda self, release=release: check(self, release))
 
-    def test_archive_of_4cd54ad_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("4cd54ad")
 
-    def test_playground_of_4cd54ad_continues_its_archive(self):
-        self.check_continued_timeline("4cd54ad")
-
-    def test_archive_of_f2849fa_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("f2849fa")
-
-    def test_playground_of_f2849fa_continues_its_archive(self):
-        self.check_continued_timeline("f2849fa")
-
-    def test_archive_of_76e6148_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("76e6148")
-
-    def test_playground_of_76e6148_continues_its_archive(self):
-        self.check_continued_timeline("76e6148")
-
-    def test_archive_of_2f2278c_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("2f2278c")
-
-    def test_playground_of_2f2278c_continues_its_archive(self):
-        self.check_continued_timeline("2f2278c")
-
-    def test_archive_of_8560340_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("8560340")
-
-    def test_playground_of_8560340_continues_its_archive(self):
-        self.check_continued_timeline("8560340")
-
-    def test_archive_of_804bb1d_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("804bb1d")
-
-    def test_playground_of_804bb1d_continues_its_archive(self):
-        self.check_continued_timeline("804bb1d")
-
-    def test_archive_of_311da33_is_restored_and_gets_a_second_timeline(self):
-        self.check_second_timeline("311da33")
-
-    def test_playground_of_311da33_continues_its_archive(self):
-        self.check_continued_timeline("311da33")
+ARCHIVED = releases_with("archive")
+add_tests("test_playground_of_{}", StoredData.check_playground, releases_with("playground") - ARCHIVED)
+add_tests("test_playground_of_{}_continues_its_archive", StoredData.check_continued_timeline, ARCHIVED)
+add_tests("test_backup_of_{}", StoredData.check_backup, releases_with("backup"))
+add_tests("test_archive_of_{}_is_restored_and_gets_a_second_timeline", StoredData.check_second_timeline, ARCHIVED)
 
 
 if __name__ == "__main__":

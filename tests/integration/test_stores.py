@@ -246,7 +246,7 @@ class Filters(Chain):
 class ReleasedTokens(Chain):
     @classmethod
     def prepare(cls, node):
-        node.program = released.find(released.PREVIOUS).holdfastd
+        node.program = released.holdfastd()
 
     def test_each_release_continues_the_lists_of_the_other(self):
         store = {"warehouse": STORE, "pageSize": 200}

@@ -108,25 +108,22 @@ class Open(ClientCase):
         self.assertEqual(self.php("checkout.php", node), CHECKOUT | {"left": 7})
 
 
-class OfRelease060(ClientCase):
-    """These clients send no token, and misread totals and large numbers. All else must keep working."""
-
+class OfPreviousRelease(ClientCase):
     def setUp(self):
         super().setUp()
-        self.release = released.find(released.EIGHTH)
         self.node = self.start_node()
 
     def test_php(self):
-        shutil.copy(self.release.build / "api/openapi.json", self.directory)
-        self.assertEqual(self.php("checkout.php", self.node), CHECKOUT | {"total": {}, "left": 7})
+        shutil.copy(released.holdfastd().parents[1] / "api/openapi.json", self.directory)
+        self.assertEqual(self.php("checkout.php", self.node), CHECKOUT | {"left": 7})
 
     def test_java(self):
-        shutil.copy(self.release.build / "api/openapi.json", self.directory)
+        shutil.copy(released.holdfastd().parents[1] / "api/openapi.json", self.directory)
         read = self.java(self.node)
         self.assertEqual((read["sale"], read["refusal"]), ("OK", "INSUFFICIENT_STOCK"))
 
     def test_php_through_a_gateway(self):
-        shutil.copy(released.gateway_of(self.release).with_name("openapi.json"), self.directory)
+        shutil.copy(released.gateway().with_name("openapi.json"), self.directory)
         read = self.php("gateway.php", self.start_gateway(self.node))
         self.assertEqual((read["status"], read["total"]), (201, 5_000_000_207))
 

@@ -39,10 +39,10 @@ class Block:
         return self.language in RUNNABLE and not self.mark
 
 
-def find_pages():
+def find_pages(root=SOURCES):
     """All Markdown files of the sources, without build directories and installed packages."""
     found = []
-    for directory, folders, files in os.walk(SOURCES):
+    for directory, folders, files in os.walk(root):
         folders[:] = [
             name
             for name in folders

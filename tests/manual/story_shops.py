@@ -6,9 +6,7 @@ import contextlib
 import datetime
 import functools
 import importlib.util
-import io
 import json
-import subprocess
 import sys
 import types
 import urllib.parse
@@ -159,62 +157,6 @@ class Guide:
             return self.code.dispatch(order)
         except holdfast.VerdictError:  # the warehouse tries again later
             return False
-
-
-class ReleasedGuide(Guide):
-    """The checkout and the outbox of release 0.3.0, put together as their text says."""
-
-    deducts_at_dispatch = False
-
-    def __init__(self, test, cluster, story):
-        def blocks(guide):
-            command = ["git", "-c", f"safe.directory={pages.SOURCES}", "show", f"f2849fa:docs/guides/{guide}"]
-            return python_blocks(subprocess.check_output(command, cwd=pages.SOURCES, text=True))
-
-        checkout = run_samples(test, cluster, blocks("checkout.md"))
-        outbox = run_samples(
-            test, cluster, [each.replace("order-1", "order-9") for each in blocks("order-database.md")]
-        )
-        checkout["ledger"] = outbox["ledger"] = InterruptedLedger(story, outbox["ledger"])
-        self.code = types.SimpleNamespace(**{**checkout, **outbox})
-        self.story, self.db = story, self.code.db
-
-    def cart(self, order):
-        return self.story.sessions[order]
-
-    def approve(self, order):
-        self.cancel(order)  # that release had no other way out of a review
-
-    def status(self, order):
-        status = super().status(order)
-        return REFUND if status == "refund" else status
-
-    def is_refunded(self, order):
-        return self.status(order) == REFUND  # that release left the refund to the shop
-
-    def begin_checkout(self, order, cart):
-        with self.db:
-            self.db.execute("INSERT OR IGNORE INTO orders VALUES (?, 'new')", [order])
-        return self.code.begin_checkout(order, cart) if self.status(order) == "new" else "closed"
-
-    def resume(self):
-        with contextlib.redirect_stdout(io.StringIO()):  # its alerts
-            self.code.send_outbox()
-
-    def pay(self, order, event):
-        self.code.record_payment(order)
-        self.resume()
-
-    def give_up(self, order):
-        self.code.ledger.release_all(order_id=order)
-
-    def cancel(self, order):
-        self.code.cancel(order)
-        self.resume()
-
-    def dispatch(self, order):
-        with self.db:
-            return self.code.change(order, "ship", "shipped")
 
 
 class GoShop(grpc.GenericRpcHandler):

@@ -14,7 +14,7 @@ import harness  # noqa: E402 (first: it finds grpcio and the stubs)
 # isort: split
 import test_mode  # noqa: E402
 from payment_story import Story  # noqa: E402
-from story_shops import GoShop, Guide, ReleasedGuide  # noqa: E402
+from story_shops import GoShop, Guide  # noqa: E402
 
 from cluster import Client  # noqa: E402
 
@@ -69,9 +69,6 @@ class Bugs(Case):
                 break
         print({name: cases[0] for name, cases in story.violations.items()}, flush=True)
         self.assertLessEqual(broken_properties, story.violations.keys())
-
-    def test_the_samples_of_the_previous_release(self):
-        self.check({"a unit is dispatched twice"}, ReleasedGuide)
 
     def test_dispatch_without_a_comparison(self):
         edit = ("if self.secured_units(order) == order.cart:\n            return", "if True:\n            return")

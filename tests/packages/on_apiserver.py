@@ -16,6 +16,7 @@ import tempfile
 import chart  # first: it finds the other modules
 import containers
 import harness
+import released
 from harness import SOURCES, WORK, wait_until
 from test_helm import EVERYTHING, MANUAL
 
@@ -257,10 +258,8 @@ class ControlPlane(harness.TestCase):
         self.helm("upgrade", changed | {"upgradeCheck": False}, hook="Failed")
         wait_until(lambda: self.pod_ids() == pods[:2], "the last pod is stopped", 30, 1)
 
-    def test_a_release_of_the_earlier_chart_is_upgraded_with_its_values(self):
-        earlier = subprocess.check_output(["git", "archive", "5a1dc353:packaging/helm"], cwd=SOURCES)
-        directory = WORK.new("chart")
-        subprocess.run(["tar", "-x", "-C", directory], input=earlier, check=True)
+    def test_a_release_of_the_previous_chart_is_upgraded_with_its_values(self):
+        directory = released.sources() / "packaging" / "helm"
         self.do("helm", "install", "holdfast", directory, "--set=archive.enabled=true,archive.destination=s3://shop/a")
         self.wait_for_pods("holdfast", 3)
         upgrade = ("upgrade", "holdfast", chart.CHART, "--reuse-values")
