@@ -18,7 +18,7 @@ ROLES = {"availability", "read", "sell", "stock", "backup", "admin", "any", "sta
 COMMON_COMMAND_FIELDS = ("request_id", "requested_at", "actor", "reason", "remark", "trace_id", "resent")
 
 KEYS = {"role", "required", "example"}
-COMMAND_KEYS = KEYS | {"scope", "fields", "identity", "explicit", "not_empty"}
+COMMAND_KEYS = KEYS | {"scope", "fields", "unlogged", "identity", "explicit", "not_empty"}
 READ_KEYS = KEYS | {"scope", "fields", "narrow", "since", "check", "slow"}
 
 
@@ -114,7 +114,7 @@ def _problems(api: Api, method: Method, entry: dict[str, Any]) -> Iterator[str]:
         yield "an example is missing"
     if method.slow and (method.fields or method.since > 1):
         yield "a slow read cannot depend on the ledger version"
-    versioned = [name for names in method.fields.values() for name in names]
+    versioned = [name for names in method.fields.values() for name in names] + entry.get("unlogged", "").split()
     for name in (*method.required, *versioned, *method.explicit, *method.not_empty):
         if not _has_field(api, method.request, name):
             yield f"{method.request.name} has no field {name}"

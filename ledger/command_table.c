@@ -167,6 +167,9 @@ unsigned ledger_command_since(const struct ledger_command *command, ledger_field
         since < LEDGER_VERSION_SIGNED_STOCK) {
         since = LEDGER_VERSION_SIGNED_STOCK;
     }
+    if (command->lasting_id && since < LEDGER_VERSION_LASTING_IDS) {
+        since = LEDGER_VERSION_LASTING_IDS;
+    }
     /* versions[0] is the version that introduced the command, so it always applies. A later element
      * applies only if the command uses a field that was added in that version. */
     for (size_t i = 0; i < LEDGER_ROW_VERSIONS && row->versions[i].since != 0; i++) {

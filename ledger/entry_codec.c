@@ -61,6 +61,8 @@ enum {
     FLAG_FIELDS = 32,
     FLAG_AUTHENTICATED = 64,
     FLAG_LACKS_STOCK_ROLE = 128,
+    FLAG_LASTING_ID =
+        1, /* only for kinds without fixed fields, to which the lowest four never apply */
     CLIENT_FLAGS = FLAG_FIELDS | FLAG_RESENT | FLAG_AUTHENTICATED | FLAG_LACKS_STOCK_ROLE,
 };
 
@@ -122,6 +124,9 @@ static int allowed_flags(enum ledger_command_kind kind)
         return CLIENT_FLAGS | FLAG_TTL;
     case LEDGER_DEDUCT:
         return CLIENT_FLAGS | FLAG_FINAL | FLAG_REACQUIRE;
+    case LEDGER_RETURN_ORDER:
+    case LEDGER_BATCH:
+        return CLIENT_FLAGS | FLAG_LASTING_ID;
     case LEDGER_REGISTER_NODE:
     case LEDGER_RAISE_VERSION:
         return 0;
@@ -272,7 +277,9 @@ void ledger_command_encode(struct buffer *out, const struct ledger_command *comm
     int flags = (command->resent ? FLAG_RESENT : 0) |
                 (command->authenticated ? FLAG_AUTHENTICATED : 0) |
                 (command->lacks_stock_role ? FLAG_LACKS_STOCK_ROLE : 0) |
-                (has_fixed ? fixed_field_flags(command) : 0) |
+                (has_fixed             ? fixed_field_flags(command)
+                 : command->lasting_id ? FLAG_LASTING_ID
+                                       : 0) |
                 (!has_fixed || fields != 0 ? FLAG_FIELDS : 0);
     assert((flags & ~allowed_flags(command->kind)) == 0);
     write_u8(out, (uint8_t)command->kind);
@@ -542,7 +549,11 @@ static void read_fields(struct reader *in, struct ledger_command *command,
 static void read_command(struct reader *in, struct ledger_command *command, int flags,
                          struct ledger_command_lines *line_buffer)
 {
-    command->has_expected_version = (flags & FLAG_EXPECTED_VERSION) != 0;
+    if (has_fixed_fields(command->kind)) {
+        command->has_expected_version = (flags & FLAG_EXPECTED_VERSION) != 0;
+    } else {
+        command->lasting_id = (flags & FLAG_LASTING_ID) != 0;
+    }
     command->has_ttl = (flags & FLAG_TTL) != 0;
     command->final = (flags & FLAG_FINAL) != 0;
     command->reacquire = (flags & FLAG_REACQUIRE) != 0;

@@ -109,6 +109,7 @@ ledger_sources = files(
   'commands/stock/past.c',
   'commands/stock/policy.c',
   'commands/stock/posting.c',
+  'commands/stock/retirement.c',
   'commands/stock/signed_stock.c',
   'commands/stock/stock.c',
   'commands/stock/stock_commands.c',

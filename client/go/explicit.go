@@ -10,7 +10,7 @@ import (
 	"holdfast/client/go/holdfastv1"
 )
 
-// In the API, no lines means all lines, and an omitted on_hand is 0. These methods make the caller say what it means.
+// In most commands, no lines means all lines, and an omitted on_hand is 0. These methods make the caller say what it means.
 
 // SetOnHand is SetStock with the quantity as an argument, so that it cannot be forgotten. A warehouse of 0 means 1.
 // `more` supplies the other fields, such as Reason or RequestId, and may be nil.
@@ -46,6 +46,8 @@ func (client *Client) ReleaseLines(ctx context.Context, request *holdfastv1.Rele
 
 // ReturnOrderAll returns all sold units of the order to stock. It returns ErrInvalid if the request has lines.
 func (client *Client) ReturnOrderAll(ctx context.Context, request *holdfastv1.ReturnOrderRequest, options ...grpc.CallOption) (*holdfastv1.CommandResult, error) {
+	request = proto.Clone(orEmpty(request)).(*holdfastv1.ReturnOrderRequest)
+	request.All = true
 	return forAll(ctx, "ReturnOrder", client.ReturnOrder, request, options)
 }
 

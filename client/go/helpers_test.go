@@ -100,6 +100,17 @@ func TestExplicitFormsRejectTheOtherMeaning(t *testing.T) {
 	}
 }
 
+func TestReturnOrderAllSaysAll(t *testing.T) {
+	client, conn := mock(t)
+	request := &pb.ReturnOrderRequest{OrderId: "o"}
+	if _, err := client.ReturnOrderAll(background, request); err != nil || request.All {
+		t.Errorf("%v, %v", err, request)
+	}
+	if len(conn.requests) != 1 || !proto.Equal(conn.requests[0], &pb.ReturnOrderRequest{OrderId: "o", All: true}) {
+		t.Errorf("%v", conn.requests)
+	}
+}
+
 func TestSetOnHand(t *testing.T) {
 	client, conn := mock(t)
 	more := &pb.SetStockRequest{Reason: "COUNT"}

@@ -89,6 +89,7 @@ hf_verdict hf_call_all(hf_client *client, const hf_request *request, const hf_ca
     if (!copy_request(&copy, request, &error) || !check_selects_lines(&copy.command, &error)) {
         return read_call_refuse(client, &error, &REPLY_RESULT, out);
     }
+    copy.all = copy.all || copy.command.kind == HF_RETURN_ORDER;
     return hf_call_request(client, &copy, options, out);
 }
 

@@ -34,6 +34,9 @@
  * requested_at, so within the window it always finds the record. ledger_time.h extends the argument
  * to incorrect clocks.
  *
+ * A return is often delivered again after days. If it has `lasting_id` and is not refused, its
+ * record is kept for order_retention instead. The window for new requests is the same.
+ *
  * If a resent request is refused because requested_at is too far in the future, that refusal is
  * stored too. It is kept only for the usual retention, even if the retention ends before
  * requested_at.
@@ -400,15 +403,24 @@ static uint32_t kept_line_count(struct ledger *ledger, const struct ledger_comma
     return result->failed_line_count < limit ? result->failed_line_count : limit;
 }
 
+static int64_t record_purge_ms(const struct ledger *ledger, const struct ledger_command *command,
+                               enum ledger_verdict verdict)
+{
+    /* Keep the record of a pending adjustment longer, so that retries can get its final verdict. */
+    bool is_pending = verdict == LEDGER_AWAITS_APPROVAL;
+    bool is_lasting = command->lasting_id && (verdict == LEDGER_OK || is_pending);
+    return ledger_request_purge_ms(ledger, command) +
+           (is_pending ? LEDGER_APPROVAL_TIMEOUT_MS : 0) +
+           (is_lasting ? ledger_order_spare_ms(ledger) : 0);
+}
+
 void ledger_store_request(struct ledger *ledger, const struct ledger_command *command,
                           const struct ledger_result *result)
 {
-    /* Keep the record of a pending adjustment longer, so that retries can get its final verdict. */
-    int64_t pending_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? LEDGER_APPROVAL_TIMEOUT_MS : 0;
     struct request_record record = {
         .fields = hash_request_fields(ledger, command),
         .owner = owner_of(command),
-        .purge_ms = ledger_request_purge_ms(ledger, command) + pending_ms,
+        .purge_ms = record_purge_ms(ledger, command, result->verdict),
         .verdict = result->verdict,
         .order_state = result->order_state,
         .existed = result->existed,

@@ -156,7 +156,8 @@ enum {
     ROW_CROSSED_ZERO = 4,
     ROW_FORCED = 8,
     ROW_ONLY_QUOTA_UNITS = 16,
-    ROW_FLAGS = 31
+    ROW_ORIGIN_SHIFT = 5, /* the bits above the flags are an enum history_origin */
+    ROW_FLAGS = ORIGIN_OUTSIDE << ROW_ORIGIN_SHIFT | 31
 };
 
 static void write_sparse(struct buffer *out, const struct history_record *row)
@@ -167,7 +168,8 @@ static void write_sparse(struct buffer *out, const struct history_record *row)
              (uint8_t)((row->retired ? ROW_RETIRED : 0) |
                        (row->warehouse_disabled ? ROW_WAREHOUSE_DISABLED : 0) |
                        (row->crossed_zero ? ROW_CROSSED_ZERO : 0) | (row->forced ? ROW_FORCED : 0) |
-                       (row->had_only_quota_units ? ROW_ONLY_QUOTA_UNITS : 0)));
+                       (row->had_only_quota_units ? ROW_ONLY_QUOTA_UNITS : 0) |
+                       row->origin << ROW_ORIGIN_SHIFT));
     sparse_write(out, row, numbers, SPARSE_COUNT(numbers));
     /* Write a placeholder for the mask, and fill it in once the texts have been written. */
     size_t mask_at = out->len;
@@ -195,6 +197,8 @@ static inline void read_op_and_flags(struct reader *in, struct history_record *r
     row->crossed_zero = (flags & ROW_CROSSED_ZERO) != 0;
     row->forced = (flags & ROW_FORCED) != 0;
     row->had_only_quota_units = (flags & ROW_ONLY_QUOTA_UNITS) != 0;
+    row->origin = flags >> ROW_ORIGIN_SHIFT;
+    in->failed |= row->origin != ORIGIN_UNKNOWN && row->op != HISTORY_TRANSFER_IN;
 }
 
 static void read_sparse(struct reader *in, struct history_record *row)

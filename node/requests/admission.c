@@ -18,6 +18,7 @@
 #include "holdfast/v1/ledger.pb-c.h"
 #include "json_input.h"
 #include "read_only.h"
+#include "return_ids.h"
 
 /* The log uses fixed-width fields where protobuf uses few bytes or none. A buffer of twice the
  * message's size plus this margin holds nearly every command without growing. */
@@ -26,6 +27,7 @@
 struct admission {
     struct hot_skus *hot_skus;
     struct command_reader *reader;
+    uint64_t ambiguous_total;
 };
 
 struct admission *admission_new(void)
@@ -46,6 +48,11 @@ void admission_free(struct admission *admission)
 struct hot_skus *admission_hot_skus(const struct admission *admission)
 {
     return admission->hot_skus;
+}
+
+uint64_t admission_ambiguous_total(const struct admission *admission)
+{
+    return admission->ambiguous_total;
 }
 
 /* ---- one command ---- */
@@ -139,6 +146,33 @@ static bool is_permitted(struct ledger_command *command, const struct admitted *
            error_refuse(error, ERROR_PRECONDITION, "%s", admitted->read_only);
 }
 
+/* Refuses a return with both lines and `all`, and an ambiguous command if the ledger version does.
+ * Clears `all`, which is neither logged nor hashed, so that a retry still matches if a newer
+ * library adds it. */
+static bool check_line_selection(struct ledger_command *command, struct admitted *admitted,
+                                 struct error *error)
+{
+    bool is_return = command->kind == LEDGER_RETURN_ORDER;
+    if (command->all) {
+        command->all = false;
+        return command->line_count == 0 ||
+               error_set(error, "ReturnOrder has both lines and `all`; send only one of them");
+    }
+    if (command->line_count != 0 || !(is_return || command->final)) {
+        return true;
+    }
+    if (admitted->ledger_version < LEDGER_VERSION_EXPLICIT_LINES) {
+        admitted->ambiguous = (struct ambiguous_commands){admitted->ambiguous.count + 1,
+                                                          command->order_id, command->actor};
+        return true;
+    }
+    return error_set(error, "%s",
+                     is_return ? "ReturnOrder has no lines. List the returned units, or set `all` "
+                                 "(--all on the command line) to restock the whole order"
+                               : "Deduct has `final` but no lines. List the shipped units, or omit "
+                                 "`final` to deduct the whole order");
+}
+
 static void encode(struct decoding *decoding, struct admitted *admitted)
 {
     struct ledger_command *command = &decoding->command;
@@ -148,6 +182,7 @@ static void encode(struct decoding *decoding, struct admitted *admitted)
     ledger_command_encode(&admitted->encoded, command);
     admitted->command_count++;
     admitted->has_reservation |= proposal_is_reservation(command);
+    admitted->has_return |= command->kind == LEDGER_RETURN_ORDER;
     /* needs_disk_reserve makes the node refuse the call when disk space is low. Commands that
      * revoke access are exempt, and so are settings, which can free space. A LEDGER_BATCH is
      * skipped here, because admit_atomic takes the flag from the commands in the batch. */
@@ -172,8 +207,14 @@ static bool admit(struct decoding *decoding, struct admitted *admitted, struct e
     if (form.since > admitted->ledger_version) {
         return refuse_for_version(decoding, form.since, admitted->ledger_version, error);
     }
-    if (!is_permitted(command, admitted, error)) {
+    if (!check_line_selection(command, admitted, error) ||
+        !is_permitted(command, admitted, error)) {
         return false;
+    }
+    if (command->kind == LEDGER_RETURN_ORDER ||
+        (command->kind == LEDGER_BATCH && admitted->has_return)) {
+        command->lasting_id =
+            admitted->ledger_version >= LEDGER_VERSION_LASTING_IDS && return_id_is_lasting(command);
     }
     /* If the wall clocks jump far ahead of ledger time, ledger versions below 5 refuse a correct
      * requested_at as too far in the future. To avoid that, replace a requested_at in the affected
@@ -266,6 +307,7 @@ static bool admit_batch_command(void *context, struct message_reading *reading,
     if (batch->atomic) {
         set_actor(&batch->decoding.command, batch->admitted);
         if (!ledger_batch_member_check(&batch->decoding.command, error) ||
+            !check_line_selection(&batch->decoding.command, batch->admitted, error) ||
             !is_permitted(&batch->decoding.command, batch->admitted, error)) {
             return error_wrap(error, "commands[%u]", at);
         }
@@ -302,6 +344,8 @@ static bool admit_atomic(struct batch *batch, struct bytes message, struct admit
     if (ok) {
         admitted->needs_disk_reserve = members.needs_disk_reserve;
         admitted->has_reservation = members.has_reservation;
+        admitted->has_return = members.has_return;
+        admitted->ambiguous = members.ambiguous;
         batch->batch_command.kind = LEDGER_BATCH;
         batch->batch_command.commands =
             (struct ledger_commands){members.command_count, buffer_bytes(&members.encoded)};
@@ -342,6 +386,8 @@ bool admission_execute(struct admission *admission, struct bytes message, struct
 bool admission_call(struct admission *admission, enum ledger_command_kind kind,
                     struct bytes message, struct admitted *admitted, struct error *error)
 {
-    return kind == 0 ? admission_execute(admission, message, admitted, error)
-                     : admission_command(admission, kind, message, admitted, error);
+    bool ok = kind == 0 ? admission_execute(admission, message, admitted, error)
+                        : admission_command(admission, kind, message, admitted, error);
+    admission->ambiguous_total += ok ? admitted->ambiguous.count : 0;
+    return ok;
 }

@@ -26,6 +26,16 @@ struct command_hook {
                        struct ledger_command *command);
 };
 
+/* A command is ambiguous if it is a ReturnOrder with neither lines nor `all`, or a Deduct with
+ * `final` and no lines. It is admitted only below LEDGER_VERSION_EXPLICIT_LINES, for the whole
+ * order. */
+struct ambiguous_commands {
+    uint32_t count;
+    /* Those of the last one. They point into the request or the caller. */
+    struct bytes order_id;
+    struct bytes actor;
+};
+
 /* The parameters and the result of admitting one call. The result is `encoded`, which holds the
  * commands back to back in the log's format. */
 struct admitted {
@@ -67,12 +77,16 @@ struct admitted {
      * commands only revoke access or change settings. */
     bool needs_disk_reserve;
     bool has_reservation; /* see struct proposal */
+    bool has_return;
+    struct ambiguous_commands ambiguous;
 };
 
 struct admission *admission_new(void);
 void admission_free(struct admission *admission);
 /* Returns the per-SKU counts of admitted orders. The admission object owns them. */
 struct hot_skus *admission_hot_skus(const struct admission *admission);
+/* Returns the number of ambiguous commands that admission_call has admitted. */
+uint64_t admission_ambiguous_total(const struct admission *admission);
 
 /* Admits one command and appends it to `admitted`. `message` is the request message for `kind`,
  * such as a ReserveRequest. Returns false if the command is rejected. */

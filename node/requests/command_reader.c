@@ -61,6 +61,9 @@ static struct field_map make_field_map(const ProtobufCFieldDescriptor *member)
            strcmp(row->name, member->name) == 0);
     struct field_map field_map = {.descriptor = member->descriptor};
     ledger_field_set unmatched = row->fields | LEDGER_COMMON_FIELDS;
+    if (member->id == LEDGER_RETURN_ORDER) {
+        unmatched |= LEDGER_FIELD_SET(all); /* `unlogged` in methods.toml */
+    }
     for (unsigned i = 0; i < field_map.descriptor->n_fields; i++) {
         field_map.ledger_indexes[i] =
             (uint8_t)find_field(unmatched, field_map.descriptor->fields[i].name);

@@ -543,6 +543,10 @@ Holdfast__V1__HistoryRow *reply_history(struct arena *arena, const struct histor
         timestamp(arena, row->occurred_ms != row->time_ms ? row->occurred_ms : 0);
     message->import_id = copy_text(arena, row->import_id);
     message->forced = row->forced;
+    if (row->origin != ORIGIN_UNKNOWN) {
+        message->known_origin_case = HOLDFAST__V1__HISTORY_ROW__KNOWN_ORIGIN_FROM_OUTSIDE;
+        message->from_outside = row->origin == ORIGIN_OUTSIDE;
+    }
     message->metadata = copy_text(arena, row->metadata);
     message->channel = copy_text(arena, row->channel);
     message->lots = reply_lots(arena, row->lots, &message->n_lots);

@@ -144,6 +144,7 @@ void result_reply_pack(struct buffer *out, struct arena *arena, const struct led
     if (result->ended_limits.len != 0) {
         result_reply_pack_limit_keys(out, 27, result->ended_limits);
     }
+    put_number(out, 28, result->revived);
 }
 
 void result_reply_pack_item(struct buffer *out, struct arena *arena,

@@ -372,6 +372,10 @@ static void write_stock_and_orders(const struct metrics *metrics, struct metrics
         text, METRIC_COUNTER, "holdfast_ended_purchase_limits_total",
         "Order commands accepted with a purchase limit that covered a line but had ended.");
     metric_number(text, tally->ended_limits);
+    metric_begin(text, METRIC_COUNTER, "holdfast_ambiguous_commands_total",
+                 "Commands that this node accepted, and that ledger version 7 refuses for lack of "
+                 "lines.");
+    metric_number(text, admission_ambiguous_total(metrics->ledger->admission));
     metric_begin(text, METRIC_COUNTER, "holdfast_commands_total",
                  "Commands applied by this node, excluding duplicates.");
     for (int verdict = LEDGER_OK; verdict < LEDGER_VERDICTS; verdict++) {

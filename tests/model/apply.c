@@ -207,6 +207,11 @@ static bool is_of_version_6(const struct ledger_command *command)
     return grants_role(command, LEDGER_ROLE_AVAILABILITY);
 }
 
+static bool is_of_version_7(const struct ledger_command *command)
+{
+    return command->lasting_id;
+}
+
 /* A batch is as new as its newest member. */
 static bool is_or_has(const struct ledger_command *batch,
                       bool (*is_new)(const struct ledger_command *))
@@ -239,7 +244,8 @@ static bool judge_form(struct model *model, const struct ledger_command *command
     model->is_forced = command->force;
     model->terms = (struct order_terms){0};
     model->used_counters.count = 0;
-    bool is_early = (model_version(model) < 6 && is_or_has(command, is_of_version_6)) ||
+    bool is_early = (model_version(model) < 7 && is_or_has(command, is_of_version_7)) ||
+                    (model_version(model) < 6 && is_or_has(command, is_of_version_6)) ||
                     (model_version(model) < 5 && is_or_has(command, is_of_version_5)) ||
                     (model_version(model) < 4 && is_or_has(command, is_of_version_4)) ||
                     (model_version(model) < 2 && is_of_version_2(command)) ||

@@ -188,6 +188,7 @@ static bool history_row_equal(const struct history_record *a, const struct histo
            same_signed("confirmed_ms", a->confirmed_ms, b->confirmed_ms, difference) &&
            same_signed("had_only_quota_units", a->had_only_quota_units, b->had_only_quota_units,
                        difference) &&
+           same_signed("origin", a->origin, b->origin, difference) &&
            same_signed("forced", a->forced, b->forced, difference) &&
            lots_equal(a->lots, b->lots, difference) &&
            same_signed("blocked_before", a->blocked_before, b->blocked_before, difference) &&
@@ -290,6 +291,7 @@ bool model_result_equal(const struct ledger_result *a, const struct ledger_resul
         !same_unsigned("adjustment", a->adjustment, b->adjustment, difference) ||
         !same_signed("correction", a->correction, b->correction, difference) ||
         !same_signed("removed_marks", a->removed_marks, b->removed_marks, difference) ||
+        !same_signed("revived", a->revived, b->revived, difference) ||
         !lots_equal(a->lots, b->lots, difference) ||
         !same_bytes("ended_limits", a->ended_limits, b->ended_limits, difference) ||
         !same_signed("has_undo", a->has_undo, b->has_undo, difference) ||

@@ -263,6 +263,11 @@ void rules_cancel(struct model *model, const struct ledger_command *command,
     result->existed = !order->tombstone;
     result->order_state = state_outcome(order, 2);
     rules_want_all_away(model, order);
+    if (model_version(model) >= 7 && order->state == ORDER_ACTIVE && order->confirmed_ms != 0 &&
+        model->wants.count != 0) {
+        result->verdict = LEDGER_ORDER_CONFLICT;
+        return;
+    }
     if (!rules_can_come_back(model, command, order, result)) {
         return;
     }

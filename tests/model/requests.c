@@ -325,8 +325,12 @@ void requests_remember(struct model *model, const struct ledger_command *command
     request->asked = requests_note(model, command);
     /* It is told, too, what has become of what waits for a week. */
     int64_t waits_ms = result->verdict == LEDGER_AWAITS_APPROVAL ? INT64_C(7) * 86400000 : 0;
+    bool is_refused = result->verdict != LEDGER_OK && result->verdict != LEDGER_AWAITS_APPROVAL;
+    int64_t longer_ms = command->lasting_id && !is_refused
+                            ? model->settings.order_retention - model->settings.request_retention
+                            : 0;
     request->reply = (struct request_record){
-        .purge_ms = times_request_purge_ms(model, command) + waits_ms,
+        .purge_ms = times_request_purge_ms(model, command) + waits_ms + longer_ms,
         .owner = owner,
         .adjustment = result->adjustment,
         .verdict = result->verdict,

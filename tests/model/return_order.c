@@ -78,6 +78,8 @@ void rules_bring_back(struct model *model, const struct ledger_command *command,
             state_order_line(&version->record, version->lines, want->sku, want->warehouse);
         const struct origin origin = {line->warehouse, &line->departure,
                                       line->deducted - line->returned, &line->lots};
+        stocks_inherit_retirement(model, command, line->sku, line->warehouse,
+                                  conditions_destination(command, line->warehouse));
         line->returned += want->quantity;
         terms_count_return(model, command, &version->record, line, want->quantity);
         arrivals_arrive(model,

@@ -110,6 +110,7 @@ static enum ledger_verdict set_stock(struct model *model, const struct ledger_co
     }
     if (now.retired && !sighting.is_feed) {
         now.retired = false;
+        result->revived = true;
         state_edit_stock(model, stock, &now, command, change != 0);
         if (change == 0) {
             state_tell_alarm(model, stock, command->order_id, command);
@@ -915,6 +916,10 @@ void rules_deduct(struct model *model, const struct ledger_command *command,
         return;
     }
     result->order_state = state_outcome(order, model_version(model));
+    if (model_version(model) >= 7 && command->force && result->order_state == ORDER_RETURNED) {
+        result->verdict = LEDGER_ORDER_RETURNED;
+        return;
+    }
     if (!rules_may_go_on(model, order, command, whole, result)) {
         return;
     }

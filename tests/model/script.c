@@ -95,7 +95,8 @@ static void put_observation_options(struct buffer *out, const struct ledger_comm
     }
     buffer_printf(out, "%s%s%s", command->net_of_backordered ? " net-backordered" : "",
                   command->dry_run ? " dry-run" : "", command->lacks_stock_role ? " till" : "");
-    buffer_printf(out, "%s", command->unless_confirmed ? " unless-confirmed" : "");
+    buffer_printf(out, "%s%s", command->unless_confirmed ? " unless-confirmed" : "",
+                  command->lasting_id ? " lasting" : "");
     if (command->kind != LEDGER_UNDO_IMPORT && command->kind != LEDGER_COMPLETE_IMPORT) {
         put_option(out, "import", command->import_id);
         return;

@@ -50,6 +50,12 @@ void shipments_put_back(struct model *model, struct shipments *copy)
     model->shipments = *copy;
 }
 
+bool shipments_is_from_outside(struct model *model, struct bytes id)
+{
+    const struct shipment *shipment = find(model, id, false);
+    return shipment != NULL && shipment->record.from_outside;
+}
+
 /* So many more are on their way to the stock. */
 static void count_incoming(struct model *model, const struct ledger_command *command,
                            struct bytes sku, uint32_t warehouse, int64_t change)
@@ -92,6 +98,7 @@ static void ship(struct model *model, const struct ledger_command *command,
                                                               .quantity = want->quantity,
                                                               .shipped = want->quantity};
         if (!command->from_outside) {
+            stocks_inherit_retirement(model, command, want->sku, want->warehouse, to);
             conditions_send(model, command, want, &shipment->lines.items[i].departure,
                             &shipment->lines.items[i].lots);
         }
@@ -230,6 +237,9 @@ static void arrive(struct model *model, const struct ledger_command *command,
                    const struct shipment *shipment, const struct want *want, uint32_t warehouse)
 {
     const struct origin origin = origin_of(shipment, want);
+    if (!shipment->record.from_outside) {
+        stocks_inherit_retirement(model, command, want->sku, want->warehouse, warehouse);
+    }
     arrivals_arrive(model,
                     (struct booking){want->sku,
                                      warehouse,

@@ -384,6 +384,7 @@ static enum ledger_verdict judge_and_book(struct model *model, const struct ledg
     }
     if (now.retired && !sighting->is_feed) {
         now.retired = false;
+        result->revived = true;
         state_edit_stock(model, stock, &now, command, balance_has_row(plan.change));
         if (!balance_has_row(plan.change)) {
             state_tell_alarm(model, stock, command->order_id, command);

@@ -252,6 +252,9 @@ static struct history_record make_row(struct model *model, enum history_op op,
         .import_id = state_text(model, who->import_id),
         .metadata = state_text(model, who->metadata),
         .forced = who->force && model_version(model) >= 5,
+        .origin = op != HISTORY_TRANSFER_IN || model_version(model) < 7 ? ORIGIN_UNKNOWN
+                  : shipments_is_from_outside(model, order_id)          ? ORIGIN_OUTSIDE
+                                                                        : ORIGIN_WAREHOUSE,
     };
 }
 

@@ -732,7 +732,12 @@ void stocks_judge(struct model *model, const struct ledger_command *command,
 /* Can model->wants go where the command says? Else the result has the refusal. */
 bool stocks_can_go(struct model *model, const struct ledger_command *command,
                    struct ledger_result *result);
+/* Before units move from one warehouse to another that has no stock level for their SKU: creates a
+ * retired one if the SKU is retired everywhere. */
+void stocks_inherit_retirement(struct model *model, const struct ledger_command *command,
+                               struct bytes sku, uint32_t from, uint32_t to);
 /* shipments.c */
+bool shipments_is_from_outside(struct model *model, struct bytes id);
 void shipments_judge(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result);
 void shipments_free(struct model *model);

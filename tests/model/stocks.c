@@ -276,6 +276,33 @@ bool stocks_can_go(struct model *model, const struct ledger_command *command,
     return model->failed.count == 0;
 }
 
+void stocks_inherit_retirement(struct model *model, const struct ledger_command *command,
+                               struct bytes sku, uint32_t from, uint32_t to)
+{
+    if (model_version(model) < 7 || state_stock(model, sku, to) != NULL ||
+        !state_record(model, sku, from).retired) {
+        return;
+    }
+    uint64_t first_active = UINT64_MAX;
+    for (uint32_t i = 0; i < model->stocks.count; i++) {
+        const struct stock *stock = &model->stocks.items[i];
+        if (bytes_equal(stock->sku, sku) && !state_stock_now(stock)->retired &&
+            stock->warehouse < first_active) {
+            first_active = stock->warehouse;
+        }
+    }
+    for (uint32_t i = 0; i < model->stocks.count; i++) { /* the search counts as work */
+        const struct stock *stock = &model->stocks.items[i];
+        model->worked_lines += bytes_equal(stock->sku, sku) && stock->warehouse <= first_active;
+    }
+    if (first_active == UINT64_MAX) {
+        state_change_stock(model, sku, to, HISTORY_CREATE, 0, 0, command->transfer_id, command);
+        struct stock_record retired = state_record(model, sku, to);
+        retired.retired = true;
+        state_edit_stock(model, state_stock(model, sku, to), &retired, command, false);
+    }
+}
+
 static void transfer(struct model *model, const struct ledger_command *command,
                      struct ledger_result *result)
 {
@@ -288,6 +315,8 @@ static void transfer(struct model *model, const struct ledger_command *command,
         const struct want *want = &model->wants.items[i];
         struct departure departure = {0};
         struct bytes lots = NO_LOTS;
+        stocks_inherit_retirement(model, command, want->sku, want->warehouse,
+                                  ledger_warehouse(command->to_warehouse));
         conditions_send(model, command, want, &departure, &lots);
         arrivals_arrive(model,
                         (struct booking){.sku = want->sku,

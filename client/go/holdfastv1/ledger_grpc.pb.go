@@ -19,7 +19,8 @@
 //    succeed after a retry was refused. Set `resent` on the first attempt too if a crashed process, gRPC hedging or a
 //    proxy may also send it. The header grpc-previous-rpc-attempts counts as `resent`. Commands that require a
 //    request_id always have their result recorded.
-//  - Request ids are kept for 24 hours; that of the Reserve that created an order, as long as the order.
+//  - Request ids are kept for 24 hours. That of the Reserve that created an order is kept as long as the order, and
+//    from ledger version 7 on, that of a successful return for 90 days.
 //    REQUEST_EXPIRED means that requested_at is more than 23 hours behind the ledger's time, or more than one hour
 //    ahead. Without requested_at, a retry after the id has expired is executed again.
 //  - Limits that are settings are given at their defaults: 30 minutes, 24 hours, 7 days, 90 days, 10,000 lines.
@@ -208,7 +209,8 @@ type LedgerClient interface {
 	Release(ctx context.Context, in *ReleaseRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
 	DeductNow(ctx context.Context, in *DeductNowRequest, opts ...grpc.CallOption) (*CommandResult, error)
-	// Cancels an order in any state. Held units are released and sold units returned. Requires request_id and ledger
+	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order
+	// with both open and sold units gets ORDER_CONFLICT; use Release for its rest. Requires request_id and ledger
 	// version 2.
 	Cancel(ctx context.Context, in *CancelRequest, opts ...grpc.CallOption) (*CommandResult, error)
 	// Extends a hold. Requires request_id and ledger version 2.
@@ -1115,7 +1117,8 @@ type LedgerServer interface {
 	Release(context.Context, *ReleaseRequest) (*CommandResult, error)
 	// Sells all lines of a new order, or none, without a hold. Idempotent by order id. Requires ledger version 2.
 	DeductNow(context.Context, *DeductNowRequest) (*CommandResult, error)
-	// Cancels an order in any state. Held units are released and sold units returned. Requires request_id and ledger
+	// Cancels an order. Held units are released and sold units returned. From ledger version 7 on, a confirmed order
+	// with both open and sold units gets ORDER_CONFLICT; use Release for its rest. Requires request_id and ledger
 	// version 2.
 	Cancel(context.Context, *CancelRequest) (*CommandResult, error)
 	// Extends a hold. Requires request_id and ledger version 2.

@@ -3,7 +3,7 @@
  * Include holdfast.h instead; its rules for values, ownership and errors apply here too.
  *
  * A member of hf_command that the program forgets to set is zero, and zero can be dangerous. If
- * `line_count` is zero, the command applies to all lines. If `quantity` is zero, SetStock sets the
+ * `line_count` is zero, most commands apply to all lines. If `quantity` is zero, SetStock sets the
  * stock level to 0. The calls below take these values as arguments, so they cannot be forgotten:
  *
  *     hf_request refund = HF_REQUEST(HF_RETURN_ORDER);

@@ -172,6 +172,8 @@ typedef struct hf_v1_command_result {
      * purchase limits that cover a line but have ended. They restrict nothing. During a sale,
      * this means that `until` is wrong. */
     const char *const *ended_limits;
+    /* SetStock: the stock level was retired, and is on sale again; false in a replay */
+    bool revived;
 } hf_v1_command_result;
 
 typedef struct hf_v1_history_row {
@@ -237,6 +239,10 @@ typedef struct hf_v1_history_row {
     int64_t blocked_after;
     int64_t short_dated_change;
     int64_t short_dated_after;
+    bool has_from_outside;
+    /* TRANSFER_IN: true for a supplier's delivery, false for units from a warehouse. Absent
+     * before ledger version 7. */
+    bool from_outside;
 } hf_v1_history_row;
 
 typedef struct hf_v1_order_line {
@@ -417,8 +423,8 @@ typedef struct hf_v1_check_stock_response {
     size_t ended_limits_count;
     const char *const *ended_limits; /* as in CommandResult */
     size_t shortages_count;
-    /* In request order. Can be empty although lines failed: if they name their warehouses, if
-     * they fail only together, or if the node is older than 0.4.0. */
+    /* In request order. Can be empty although lines failed: if they name their warehouses, or
+     * fail only together. */
     const hf_v1_shortage *const *shortages;
 } hf_v1_check_stock_response;
 
@@ -1141,7 +1147,7 @@ typedef struct hf_v1_get_availability_request {
     const char *pool; /* instead of `warehouses`; requires ledger version 5 */
     /* the sales channel; empty: orders without one. Requires ledger version 5 */
     const char *channel;
-    bool allow_backorder; /* also return `backorderable`. A node older than 0.4.0 refuses it */
+    bool allow_backorder; /* also return `backorderable` */
 } hf_v1_get_availability_request;
 
 /* Returns how many units of each SKU a sales channel can sell, at one log index. */
@@ -1435,8 +1441,7 @@ typedef struct hf_v1_list_orders_request {
      * or confirmed_only. A return does not change an order's position. An id that was cancelled
      * before its order arrived can appear anywhere. After a change of the order retention or a
      * correction of the clock, the sequence is approximate. An order that closes during
-     * pagination is listed last or not at all, even if it was listed before. Nodes before
-     * release 0.7.0 refuse this field, in JSON even if it is false. */
+     * pagination is listed last or not at all, even if it was listed before. */
     bool recently_closed;
 } hf_v1_list_orders_request;
 

@@ -29,7 +29,7 @@ typedef enum hf_command_kind {
     HF_SET_POLICY = 6, /* Sets the safety stock, low-stock threshold or backorder limit. */
     HF_RETIRE_SKU = 7, /* Retires a SKU in a warehouse. */
     HF_DEDUCT_NOW = 8, /* Sells all lines of a new order, or none, without a hold. */
-    HF_CANCEL = 9, /* Cancels an order in any state. */
+    HF_CANCEL = 9, /* Cancels an order. */
     HF_EXTEND = 10, /* Extends a hold. */
     HF_RETURN_ORDER = 11, /* Returns sold units to stock. */
     /* Marks an order as paid: its hold no longer expires, and Deduct records the shipment. */
@@ -421,6 +421,7 @@ typedef struct hf_request {
     /* Reserve: YYYY-MM-DD: pins the earliest lots with a later printed date, in each stock level
      * that has lots. Requires ledger version 5. */
     const char *expires_after;
+    bool all; /* ReturnOrder: instead of lines: return all sold units not yet returned */
     /* End of generated code */
     /* clang-format on */
 } hf_request;

@@ -245,12 +245,13 @@ static bool check_unseen_option(struct cli *cli)
 
 const struct subcommand order_cancel_subcommand = {
     .name = "order cancel",
-    .title = "Cancel an order in any state",
+    .title = "Cancel an order",
     .operands = "ORDER",
-    .summary = "Cancel an order in any state. Held units are released and sold units are "
+    .summary = "Cancel an order. Held units are released and sold units are "
                "returned to stock.",
     .details =
-        "To keep the shipped part of an order sold, use order release. To cancel a mistaken sale "
+        "A confirmed order that is partly shipped is refused; use order release for the rest. To "
+        "cancel a mistaken sale "
         "after the stock level was counted, give the time of the sale as --occurred-at.\n\n"
         "In a script, in a pipe or with -o json, cancelling an unknown order succeeds "
         "and blocks its id: a reservation with that id is refused for the next 24 hours (the "
@@ -286,17 +287,62 @@ const struct subcommand order_release_subcommand = {
     .sends = HF_RELEASE,
 };
 
+/* The first ledger version that requires ReturnOrder.all. Nodes that do not support it refuse the
+ * field. */
+#define RETURN_ALL_VERSION 7
+#define STATUS_TIMEOUT_MS  2000
+
+/* Returns true if nodes report their status, and none reports that all members accept `all`. */
+static bool may_refuse_all(struct cli *cli, const struct endpoints *endpoints)
+{
+    const hf_call_options options = {.timeout_ms = STATUS_TIMEOUT_MS};
+    bool has_answer = false;
+    bool is_accepted = false;
+    for (size_t i = 0; i < endpoints->count && !is_accepted; i++) {
+        hf_status *status;
+        if (hf_get_status(cli->client, endpoints->each[i], &options, &status) == HF_OK) {
+            has_answer = true;
+            is_accepted = status->ledger_version >= RETURN_ALL_VERSION ||
+                          status->ledger_version_ready >= RETURN_ALL_VERSION;
+        }
+        hf_free(status);
+    }
+    return has_answer && !is_accepted;
+}
+
+static bool check_return(struct cli *cli)
+{
+    struct endpoints endpoints;
+    if (!check_arrival(cli)) {
+        return false;
+    }
+    if (!request.all) {
+        return true;
+    }
+    if (request.command.line_count > 0) {
+        return cli_usage_error(cli, "--all cannot be used with lines; omit one of them");
+    }
+    if (!cli_connect(cli) || !cli_split_endpoints(cli, &endpoints)) {
+        return false;
+    }
+    request.all = !may_refuse_all(cli, &endpoints);
+    endpoints_free(&endpoints);
+    return true;
+}
+
 const struct subcommand order_return_subcommand = {
     .name = "order return",
     .title = "Return sold units to stock",
     .operands = "ORDER [SKU=QTY[@WAREHOUSE]]...",
-    .summary =
-        "Return sold units to stock. Returns the given lines, or everything not yet returned.",
+    .summary = "Return sold units to stock. Returns the given lines or, with --all, everything not "
+               "yet returned.",
     .details = "A return does not reopen a closed order. For each line, you can return at most "
                "the quantity that was deducted. " FORCE_ROLE_HELP,
     .examples = "holdfast order return order-1 apple=1\n"
-                "holdfast order return order-1 apple=1 --as damaged --to 2\n",
+                "holdfast order return order-1 apple=1 --as damaged --to 2\n"
+                "holdfast order return order-2 --all\n",
     .options = OPTIONS(
+        FLAG_OPTION("all", &request.all, "Return all sold units of the order, instead of lines"),
         ID_OPTION("hold-again", &request.hold_again, "ORDER",
                   "Immediately hold the returned units for a new order with this id, such as after "
                   "a failed shipment"),
@@ -310,7 +356,7 @@ const struct subcommand order_return_subcommand = {
         ARRIVAL_OPTIONS("the one that sold them", "sellable"), LINES_WAREHOUSE_OPTION("Warehouse")),
     .id = ORDER_ID,
     .lines = true,
-    .check = check_arrival,
+    .check = check_return,
     .sends = HF_RETURN_ORDER,
 };
 

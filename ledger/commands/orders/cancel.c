@@ -1,8 +1,8 @@
 /*
- * cancel.c - Cancel: undoes an order in any state. Held units are released, and sold units are
- * returned. An unknown order is stored as already released (a tombstone), so that a Reserve that
- * arrives late holds nothing. If there is nothing left to undo, the command succeeds and sets the
- * result's `replayed` flag.
+ * cancel.c - Cancel: undoes an order, unless it is partly shipped. Held units are released, and
+ * sold units are returned. An unknown order is stored as already released (a tombstone), so that a
+ * Reserve that arrives late holds nothing. If there is nothing left to undo, the command succeeds
+ * and sets the result's `replayed` flag.
  *
  * Cancel requires a request id. A Confirm or Deduct with `reacquire` can revive a cancelled order,
  * and without the id, a delayed duplicate of the Cancel would cancel that order again.
@@ -15,10 +15,23 @@
 #include "commands/orders/order.h"
 #include "commands/orders/return_order.h"
 
+/* For a confirmed order, a Deduct records a shipment, so its sold units have left the warehouse. */
+static bool is_partly_shipped(const struct order_record *order)
+{
+    return order->state == ORDER_ACTIVE && order->confirmed_ms != 0 &&
+           ledger_has_returnable_units(order);
+}
+
 static enum ledger_verdict check(struct order_context *cancel)
 {
     if (!cancel->order->found) {
         return LEDGER_OK;
+    }
+    if (is_partly_shipped(&cancel->order->record) &&
+        ledger_has(cancel->ledger, FEATURE_CANCEL_KEEPS_SHIPMENTS)) {
+        cancel->result->message = "a part of the order has shipped, and Cancel would put it on "
+                                  "sale; to cancel the rest, use Release";
+        return LEDGER_ORDER_CONFLICT;
     }
     ledger_check_returns(cancel);
     /* cancel->lines now lists the sold units to return. If there are none and the order is closed,

@@ -16,7 +16,8 @@
  * Refusals, in order of precedence:
  * - The order is unknown.
  * - The order is closed. However, a Deduct without lines for an order that was sold in full
- *   succeeds, and sets the result's `replayed` flag.
+ *   succeeds, and sets the result's `replayed` flag. With `force`, it does so only if the sale has
+ *   not been returned in full.
  * - The request is outside the retry window (REQUEST_EXPIRED).
  * - A line asks for more units than the order can deduct.
  * - There is not enough stock.
@@ -109,6 +110,12 @@ static enum ledger_verdict check(struct order_context *deduct)
         return LEDGER_ORDER_NOT_FOUND;
     }
     bool is_closed = order->state != ORDER_ACTIVE;
+    if (is_closed && deduct->command->force && order_outcome(order) == ORDER_RETURNED &&
+        ledger_has(deduct->ledger, FEATURE_FORCED_DEDUCT_AFTER_RETURN)) {
+        deduct->result->message = "the order's units were returned to stock; if they have left the "
+                                  "warehouse, sell them under a new order id";
+        return LEDGER_ORDER_RETURNED;
+    }
     if (is_closed && !(ledger_asks_to_reacquire(deduct->command) && ledger_can_reacquire(deduct))) {
         return ledger_check_closed(deduct, deduct->command->line_count == 0);
     }

@@ -28,11 +28,17 @@
 #include "commands/orders/order.h"
 #include "commands/stock/arrival.h"
 #include "commands/stock/limits.h"
+#include "commands/stock/retirement.h"
 #include "records/store_access.h"
 
 static int64_t returnable_units(const struct order_line *line)
 {
     return line->deducted - line->returned;
+}
+
+bool ledger_has_returnable_units(const struct order_record *order)
+{
+    return ledger_order_has_units(order, returnable_units);
 }
 
 void ledger_check_returns(struct order_context *context)
@@ -59,6 +65,8 @@ void ledger_return_units(const struct order_context *context)
         const struct summed_line *line = &context->lines->items[i];
         struct order_line *order_line = line->selected;
         assert(order_line != NULL && line->quantity <= returnable_units(order_line));
+        ledger_inherit_retirement(context->ledger, context->command, STOCK_KEY_OF(line),
+                                  ledger_destination(context->command, line->warehouse));
         const struct line_change change = {.op = HISTORY_RETURN,
                                            .command = context->command,
                                            .returned = line->quantity,

@@ -10,5 +10,7 @@
 void ledger_check_returns(struct order_context *context);
 /* Puts the selected units back on hand. The caller saves the order. */
 void ledger_return_units(const struct order_context *context);
+/* Returns whether the order has sold units that were not returned. */
+bool ledger_has_returnable_units(const struct order_record *order);
 
 #endif

@@ -61,6 +61,9 @@ static inline void begin_row(struct history_record *row, const struct ledger *le
         row->blocked_before = row->blocked_after = stock->blocked;
         row->short_dated_before = row->short_dated_after = stock->short_dated;
     }
+    if (posting->op == HISTORY_TRANSFER_IN && ledger_has(ledger, FEATURE_RECEIPT_ORIGIN)) {
+        row->origin = posting->from_outside ? ORIGIN_OUTSIDE : ORIGIN_WAREHOUSE;
+    }
     if (history_op_is_alarm(posting->op)) {
         row->low_stock_threshold = stock->low_stock_threshold;
         row->safety_stock = stock->safety_stock;

@@ -34,6 +34,7 @@ struct posting {
     struct bytes *line_lots; /* the lots of the order or transfer line, to be updated; or NULL */
     struct bytes lots;       /* the change of each lot, once chosen (lots/lot_movements.h) */
     bool returns_to_source;  /* the units arrive in the stock level that they left */
+    bool from_outside;       /* the units are a supplier's delivery */
     /* True if the command will post to this stock level again. Alerts wait for the last posting. */
     bool more_follows;
 };

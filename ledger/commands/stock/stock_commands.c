@@ -253,6 +253,7 @@ static void apply_set(struct stock_command *set)
     if (stock->record.retired && !observation->is_feed) {
         const struct stock_record before = stock->record;
         stock->record.retired = false;
+        set->result->revived = true;
         ledger_record_edit(ledger, stock, &before, set->command,
                            !quantities_are_zero(observation->change) ||
                                observation->lot_changes.len != 0);

@@ -19,6 +19,7 @@
 #include "commands/guard.h"
 #include "commands/lots/lot_list.h"
 #include "commands/stock/arrival.h"
+#include "commands/stock/retirement.h"
 #include "commands/transfers/transfer.h"
 #include "records/store_access.h"
 
@@ -172,7 +173,10 @@ static void post_arrival(struct shipment *shipment, struct transfer_line *shippe
     if (arrival.condition == LEDGER_CONDITION_UNSPECIFIED) {
         arrival.condition = (enum ledger_condition)transfer->condition;
     }
+    arrival.posting.from_outside = transfer->from_outside;
     if (!transfer->from_outside) {
+        ledger_inherit_retirement(shipment->ledger, shipment->command, STOCK_KEY_OF(shipped),
+                                  warehouse);
         arrival.departure = &shipped->departure;
         arrival.source = STOCK_KEY_OF(shipped);
         arrival.away = shipped->quantity;
@@ -240,6 +244,8 @@ static void apply_ship(struct shipment *shipment)
                                                     .quantity = line->quantity,
                                                     .shipped = line->quantity};
         if (!command->from_outside) {
+            ledger_inherit_retirement(shipment->ledger, command, STOCK_KEY_OF(line),
+                                      transfer->record.to_warehouse);
             transfer->lines[i].departure =
                 ledger_post_departure(shipment->ledger, command, line, &transfer->lines[i].lots);
             lot_bytes += lot_list_maximum_bytes(transfer->lines[i].lots);

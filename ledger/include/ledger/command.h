@@ -107,6 +107,9 @@ struct ledger_command {
      * destroy (commands/stock/limits.h). For example, a backdated sale subtracts nothing if a
      * stocktake already reflects it. Returning that sale still adds units. */
     bool lacks_stock_role;
+    /* Set by the node on a ReturnOrder, or a batch with one: unless the command is refused, its
+     * request id is kept for order_retention. From ledger version 7 on. */
+    bool lasting_id;
     struct bytes reason;
     struct bytes remark;
     struct bytes trace_id;

@@ -77,6 +77,7 @@ struct ledger_result {
     uint32_t stock_warehouse;
     struct stock_record stock;
     int64_t correction; /* the change of on_hand by a SetStock, from ledger version 4 on */
+    bool revived;       /* a SetStock put a retired stock level on sale again */
     bool has_undo;      /* true for UndoImport; `undo` is its current progress */
     /* UndoImport reuses other members too. placed_lines lists its stock corrections. After a dry
      * run, stock_sku and stock_warehouse name the stock level at which the next call continues. */

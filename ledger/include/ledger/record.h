@@ -538,6 +538,13 @@ static inline bool history_op_is_of_order(enum history_op op)
     }
 }
 
+/* Where the units of a TRANSFER_IN row came from. */
+enum history_origin {
+    ORIGIN_UNKNOWN, /* any other row, and all rows before ledger version 7 */
+    ORIGIN_WAREHOUSE,
+    ORIGIN_OUTSIDE,
+};
+
 struct history_record {
     uint64_t index;
     uint32_t sub;
@@ -580,6 +587,7 @@ struct history_record {
     bool forced; /* the command had `force` */
     /* From ledger version 6 on: available_before is 0 only because quotas protected the units. */
     bool had_only_quota_units;
+    uint8_t origin; /* enum history_origin */
     /* When the order was confirmed. Set only if the row changes the order's open units. */
     int64_t confirmed_ms;
     struct bytes metadata;

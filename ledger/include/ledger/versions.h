@@ -31,6 +31,11 @@
  * pages can be served without another scan. At earlier versions, the request for the next page
  * could reach a node of an older release, which would refuse such a cursor. */
 #define LEDGER_VERSION_REPORT_RESULTS 5
+/* The first version in which a command may have `lasting_id`. */
+#define LEDGER_VERSION_LASTING_IDS 7
+/* From this version on, nodes refuse a ReturnOrder with neither lines nor `all`, and a Deduct with
+ * `final` and no lines. */
+#define LEDGER_VERSION_EXPLICIT_LINES 7
 /* The first versions in which a user may have these grants. */
 #define LEDGER_VERSION_BACKUP_ROLE       4
 #define LEDGER_VERSION_RECORD_ROLE       5
@@ -148,6 +153,15 @@ enum ledger_feature {
     /* UNUSUAL followed each large change of on_hand by a correction, adjustment or write-off,
      * including a delivery (commands/stock/legacy_unusual.c). */
     FEATURE_UNUSUAL_LOSSES = 6,
+
+    /* Cancel restocked the shipped units of a partly shipped order. */
+    FEATURE_CANCEL_KEEPS_SHIPMENTS = 7,
+    /* A forced Deduct of a whole order counted as a retry even if the sale had been returned. */
+    FEATURE_FORCED_DEDUCT_AFTER_RETURN = 7,
+    /* A TRANSFER_IN row did not record whether its units came from outside. */
+    FEATURE_RECEIPT_ORIGIN = 7,
+    /* A return or a transfer put a retired SKU on sale if it created a stock level. */
+    FEATURE_INHERITED_RETIREMENT = 7,
 };
 
 static inline bool version_has(unsigned version, enum ledger_feature feature)

@@ -114,6 +114,8 @@ static bool read_observation_option(const struct fixture *fixture, const struct 
         command->unless_confirmed = true;
     } else if (strcmp(word, "dry-run") == 0) {
         command->dry_run = true;
+    } else if (strcmp(word, "lasting") == 0) {
+        command->lasting_id = true;
     } else if (strcmp(word, "till") == 0) {
         command->lacks_stock_role = true;
     } else {

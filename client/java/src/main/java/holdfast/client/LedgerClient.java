@@ -112,7 +112,7 @@ public interface LedgerClient extends LedgerCalls {
      */
     default CommandResult returnOrderAll(ReturnOrderRequest request) {
         requireNoLines(request.getLinesCount(), "returnOrder");
-        return returnOrder(request);
+        return returnOrder(request.toBuilder().setAll(true).build());
     }
 
     /**

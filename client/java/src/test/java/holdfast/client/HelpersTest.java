@@ -21,6 +21,7 @@ import holdfast.v1.ListHistoryRequest;
 import holdfast.v1.ListHistoryResponse;
 import holdfast.v1.ListStockRequest;
 import holdfast.v1.ListStockResponse;
+import holdfast.v1.ReturnOrderRequest;
 import holdfast.v1.SetStockRequest;
 import holdfast.v1.Stock;
 import holdfast.v1.StockSum;
@@ -122,6 +123,18 @@ class HelpersTest {
             assertEquals(
                     name, assertInstanceOf(UnsupportedOperationException.class, sent).getMessage());
         }
+    }
+
+    @Test
+    void returnOrderAllSaysAll() {
+        LedgerClient fake =
+                new LedgerClient() {
+                    @Override
+                    public CommandResult returnOrder(ReturnOrderRequest request) {
+                        return CommandResult.newBuilder().setExisted(request.getAll()).build();
+                    }
+                };
+        assertTrue(fake.returnOrderAll(ReturnOrderRequest.getDefaultInstance()).getExisted());
     }
 
     /** Calls a fake that implements no method. */
