@@ -292,7 +292,7 @@ static bool matches_filter(const struct line_list *list, const struct ledger_cou
                (line->line.counted != line->line.expected || line->lot_differences.len != 0 ||
                 (line->line.is_by_lot && line->is_stale));
     case COUNT_LINES_TO_COUNT:
-        return !line->line.is_counted && !line->stock.retired;
+        return !line->line.is_counted && (!line->stock.retired || line->stock.on_hand != 0);
     }
     return false;
 }

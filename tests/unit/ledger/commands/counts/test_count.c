@@ -17,6 +17,15 @@ static const struct fixture_case cases[] = {
                                                     "post c => MALFORMED_COMMAND\n"
                                                     "drop c => MALFORMED_COMMAND\n"
                                                     "set A 9 force => MALFORMED_COMMAND\n"},
+    {"a retired stock level is to be counted if it has units", "set A 9 => OK 9/0 v1\n"
+                                                               "set B 0 => OK 0/0 v1\n"
+                                                               "retire A => OK 9/0 v1 retired\n"
+                                                               "retire B => OK 0/0 v1 retired\n"
+                                                               "open c => OK 0/0/0\n"
+                                                               "lines missing c => A\n"
+                                                               "submit c A=8 => OK 1/1/0\n"
+                                                               "post c => OK 1/1/1\n"
+                                                               "stock A => 8/0 v2 retired\n"},
     {"a count changes nothing before it is posted",
      "set A 10 => OK 10/0 v1\n"
      "set B 5 => OK 5/0 v1\n"
