@@ -36,7 +36,7 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # the lint baseline and the earlier releases are in the history
+          fetch-depth: 0 # the lint baseline and the previous release are in the history
       - uses: ./.github/actions/caches
         with:
           scope: gate-debian-${{ matrix.debian }}

@@ -1,5 +1,5 @@
 name: caches
-description: Restores the compiler's output, the test tools and the released builds, and saves them if the job succeeds.
+description: Restores the compiler's output, the test tools and the previous release, and saves them if the job succeeds.
 
 inputs:
   scope:
@@ -30,4 +30,4 @@ runs:
     - uses: actions/cache@v5
       with:
         path: build/deps/released
-        key: released-${{ inputs.scope }}-${{ hashFiles('tests/integration/released.py', 'tests/model/transcript.c') }}
+        key: released-${{ inputs.scope }}-${{ hashFiles('tests/integration/released.py') }}
