@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -291,7 +290,7 @@ func (client *Client) invoke(ctx context.Context, node *endpoint, began time.Tim
 	if err == nil {
 		err = check()
 	}
-	last, refusal := classify(statusCode(err), evidence{isMarked: isNodesOwn(err, trailer), isSent: from.Addr != nil})
+	last, refusal := classify(statusCode(err), evidence{isMarked: isNodesOwn(trailer), isSent: from.Addr != nil})
 	if isLimited := len(header[metadataLimited])+len(trailer[metadataLimited]) > 0; isLimited || last == answered {
 		client.isUnlimited.Store(!isLimited)
 	}
@@ -324,10 +323,9 @@ func words(err error) string {
 	return err.Error()
 }
 
-// isNodesOwn reports whether the error comes from a node and not from a proxy. Nodes mark their errors with a trailer,
-// except those of the first release, which are recognized by their message.
-func isNodesOwn(err error, trailer metadata.MD) bool {
-	return len(trailer[metadataNode]) > 0 || (err != nil && strings.Contains(words(err), "nothing was executed"))
+// isNodesOwn reports whether the error comes from a node and not from a proxy.
+func isNodesOwn(trailer metadata.MD) bool {
+	return len(trailer[metadataNode]) > 0
 }
 
 var errNoReply = errors.New("invalid reply: it has no verdict")

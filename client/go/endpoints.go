@@ -30,7 +30,6 @@ type endpoint struct {
 	failures     int  // in a row
 	failedAt     time.Time
 	suspectUntil time.Time
-	olderUntil   time.Time // until then, it is assumed not to support max_age (bounded.go)
 	usedAt       time.Time
 	isVerified   bool   // it is reachable and, unless it was given, known to be the hinted node (hints.go)
 	isProbed     bool   // a probe is in flight
@@ -198,7 +197,7 @@ func (table *endpoints) leaderIs(address, identity string, now time.Time) *endpo
 	if named.isProbed {
 		return nil
 	}
-	isKnown := named.isVerified && (identity == "" || identity == named.identity)
+	isKnown := named.isVerified && identity == named.identity
 	if !named.isGiven && !isKnown {
 		named.isVerified, named.identity = false, identity
 	}

@@ -34,7 +34,7 @@ func (table *endpoints) expect(t *testing.T, now time.Time, address string) {
 // verifiedLeaderIs is a hint whose probe succeeds at once.
 func (table *endpoints) verifiedLeaderIs(address string, now time.Time) {
 	if leader := table.leaderIs(address, "", now); leader != nil {
-		for _, each := range table.probeIfDue(nil, leader, leader, now) {
+		for _, each := range table.probeIfDue(nil, leader, now) {
 			table.endProbe(each, true, now)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/protobuf/types/known/emptypb"
-	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
 // A client stays in its cluster. Configured endpoints are trusted. An address from a leader hint may be unreachable
@@ -27,8 +26,7 @@ const (
 	metadataRetired     = "holdfast-retired"
 
 	healthMethod = "/grpc.health.v1.Health/Check"
-	statusMethod = "/holdfast.v1.Cluster/Status"
-	probeTimeout = 3 * time.Second // for each step
+	probeTimeout = 3 * time.Second
 	maxRetired   = 8
 )
 
@@ -61,8 +59,7 @@ func reportOf(parts ...metadata.MD) report {
 
 type probe struct {
 	target     *endpoint
-	source     *endpoint // gave the hint
-	identity   string    // empty for a configured endpoint, and until an older source has been asked
+	identity   string // empty for a configured endpoint
 	retired    string
 	generation int
 	began      time.Time
@@ -96,7 +93,7 @@ func (table *endpoints) learn(node *endpoint, told report, hasFailed bool, now t
 	table.retire(told.predecessor)
 	var probes []*probe
 	if leader := table.leaderIs(told.leader, told.leaderID, now); leader != nil {
-		probes = table.probeIfDue(probes, leader, node, now)
+		probes = table.probeIfDue(probes, leader, now)
 	}
 	if hasFailed {
 		// A failure that names the cluster comes from the right node, for example during an election.
@@ -104,7 +101,7 @@ func (table *endpoints) learn(node *endpoint, told report, hasFailed bool, now t
 		// If the configured endpoints are down, no further hint will come: earlier ones are all there is.
 		for _, each := range table.all {
 			if each != node && each.identity != "" {
-				probes = table.probeIfDue(probes, each, each, now)
+				probes = table.probeIfDue(probes, each, now)
 			}
 		}
 	}
@@ -135,24 +132,21 @@ func (table *endpoints) forgetHinted() {
 	}
 }
 
-func (table *endpoints) probeIfDue(probes []*probe, target, source *endpoint, now time.Time) []*probe {
+func (table *endpoints) probeIfDue(probes []*probe, target *endpoint, now time.Time) []*probe {
 	if target.isVerified || target.isProbed || target.suspectUntil.After(now) {
 		return probes
 	}
 	target.isProbed = true
 	table.begin(target, now)
-	table.begin(source, now)
-	return append(probes, &probe{target, source, target.identity, table.retired, table.generation, now})
+	return append(probes, &probe{target, target.identity, table.retired, table.generation, now})
 }
 
 func (table *endpoints) endProbe(p *probe, isVerified bool, now time.Time) {
 	p.target.isProbed = false
 	table.end(p.target)
-	table.end(p.source)
 	if p.generation != table.generation {
 		return
 	}
-	p.target.identity = p.identity
 	if isVerified {
 		p.target.isVerified = true
 		table.prefer(p.target, now)
@@ -176,13 +170,7 @@ func (client *Client) learn(node *endpoint, told report, hasFailed bool, now tim
 }
 
 // verify sends a health check without credentials: the wrong node refuses it, and the right one confirms its cluster.
-// Older nodes neither send an identity with the hint nor confirm one, so their Status is read.
 func (client *Client) verify(p *probe) bool {
-	if !p.target.isGiven && p.identity == "" {
-		if p.identity = client.clusterOf(p.source); p.identity == "" {
-			return false
-		}
-	}
 	ctx, cancel := context.WithTimeout(guard(context.Background(), p.identity, p.retired), probeTimeout)
 	defer cancel()
 	var header metadata.MD
@@ -193,23 +181,5 @@ func (client *Client) verify(p *probe) bool {
 		return true
 	}
 	cluster := reportOf(header).cluster
-	if cluster == "" {
-		cluster = client.clusterOf(p.target)
-	}
 	return cluster != "" && strings.HasPrefix(p.identity, cluster)
-}
-
-// clusterOf returns the cluster id in a node's Status, or "" if the node does not report it.
-func (client *Client) clusterOf(node *endpoint) string {
-	ctx, cancel := context.WithTimeout(context.Background(), probeTimeout)
-	defer cancel()
-	ctx, err := client.authorized(ctx)
-	var id wrapperspb.StringValue // like StatusResponse, it has a string as field 1
-	if err != nil || node.conn.Invoke(ctx, statusMethod, &emptypb.Empty{}, &id) != nil {
-		return ""
-	}
-	if !clusterPattern.MatchString(id.Value) {
-		return ""
-	}
-	return id.Value
 }

@@ -179,7 +179,7 @@ func (w *watch) giveUp(err error) {
 	}
 	w.leave()
 	w.failed++
-	last, refusal := classify(statusCode(err), evidence{isSent: true, isMarked: isNodesOwn(err, trailer)})
+	last, refusal := classify(statusCode(err), evidence{isSent: true, isMarked: isNodesOwn(trailer)})
 	w.resume = time.Now().Add(w.client.pauseAfter(w.failed, toldPause(last, trailer), math.MaxInt64))
 	if refusal == ErrDenied && w.mayReauthenticate { // the token may have been rotated since the stream was opened
 		w.mayReauthenticate = false

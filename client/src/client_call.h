@@ -67,11 +67,8 @@ struct call {
     /* If set, the call makes one attempt at this endpoint. If NULL, it may go to any endpoint and
      * is retried. */
     char *only_endpoint;
-    bool uses_any_node; /* true if the call goes to a random node instead of the leader */
-    /* True for a read with max_age, which is the last field of `request`. A node of an older
-     * release gets only the bytes before that field, which are a linearizable read. */
-    bool is_bounded;
-    size_t max_age_offset;
+    bool uses_any_node;       /* true if the call goes to a random node instead of the leader */
+    bool is_bounded;          /* true for a read with max_age */
     uint64_t tried_endpoints; /* for endpoints_choose_untried */
     /* If true, the call is not retried after an attempt that may have been executed. */
     bool at_most_once;
@@ -103,7 +100,6 @@ struct call {
     size_t endpoint;           /* while ATTEMPTING: the index of the endpoint */
     uint64_t attempt_began_ms; /* valid while ATTEMPTING */
     bool is_long_attempt;      /* valid while ATTEMPTING */
-    bool sent_max_age;         /* valid while ATTEMPTING */
     uint64_t pause_ends_ms;    /* valid while PAUSING */
 
     /* The result and its recipient. */

@@ -301,14 +301,6 @@ static void finish_attempt(struct call *call, const struct rpc_outcome *outcome)
         }
         update_read_batching(call, outcome);
     }
-    /* The node is healthy, so it has not become suspect. Only reads with max_age avoid it. */
-    if (last.class == ATTEMPT_REFUSED && call->sent_max_age &&
-        retry_is_older_node(outcome->status, outcome->message)) {
-        endpoint->older_until_ms = uv_now(dispatch->loop) + ENDPOINT_OLDER_MS;
-        call->tried_endpoints = 0; /* the node can still take a linearizable read */
-        last.class = ATTEMPT_NOT_EXECUTED;
-        call->last_class = last.class;
-    }
     /* Release the endpoint only after the updates above. Once it has no calls in flight, a new
      * leader hint may evict its entry. */
     endpoints_end(&dispatch->connections.endpoints, call->endpoint);
@@ -387,15 +379,10 @@ static void send_request(const struct call *first, struct attempt_request reques
 
 static void send_to(struct call *call, size_t index, uint64_t now_ms, rpc_callback done)
 {
-    const struct endpoint *endpoint = &call->dispatch->connections.endpoints.items[index];
     struct attempt_request request = new_request(index, done, call);
     begin_attempt(call, &request, now_ms);
     request.path = call->path;
     request.message = buffer_bytes(&call->request);
-    call->sent_max_age = call->is_bounded && endpoint->older_until_ms <= now_ms;
-    if (call->is_bounded && !call->sent_max_age) {
-        request.message.len = call->max_age_offset;
-    }
     send_request(call, request);
 }
 

@@ -106,8 +106,7 @@ size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t rand
     size_t count = 0;
     for (size_t i = 0; i < endpoints->count; i++) {
         const struct endpoint *entry = &endpoints->items[i];
-        if (endpoint_is_usable(entry) && !endpoint_is_suspect(entry, now_ms) &&
-            entry->older_until_ms <= now_ms) {
+        if (endpoint_is_usable(entry) && !endpoint_is_suspect(entry, now_ms)) {
             candidates[count++] = i;
         }
     }

@@ -49,7 +49,6 @@ struct endpoint {
     uint32_t failures; /* number of consecutive failures */
     uint64_t failed_at_ms;
     uint64_t suspect_until_ms;
-    uint64_t older_until_ms; /* until then, the node is assumed not to support max_age */
     /* These five are for long_attempts.h. */
     uint64_t epoch; /* the last epoch whose leader the node was seen to be or use; 0: none */
     uint64_t epoch_since_ms; /* from when that is known */
@@ -84,8 +83,8 @@ size_t endpoints_choose(const struct endpoints *endpoints, uint64_t now_ms);
 /* Like endpoints_choose, but starts at a random endpoint. For calls that need not go to the
  * leader. */
 size_t endpoints_choose_any(const struct endpoints *endpoints, uint64_t random, uint64_t now_ms);
-/* Like endpoints_choose_any, but for a read with max_age. Chooses a node of an older release only
- * if all others are suspect. */
+/* Like endpoints_choose_any, but for a read with max_age. Spreads the reads evenly over the
+ * endpoints that are not suspect. */
 size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t random,
                                 uint64_t now_ms);
 
@@ -93,9 +92,6 @@ size_t endpoints_choose_bounded(const struct endpoints *endpoints, uint64_t rand
  * bit set *tried. Starts again once all are tried. Without a quorum, the one node that can answer a
  * read with max_age is suspect too, because it fails all other calls. */
 size_t endpoints_choose_untried(const struct endpoints *endpoints, size_t index, uint64_t *tried);
-
-/* A node that refused max_age gets it again after this time, because it may have been upgraded. */
-#define ENDPOINT_OLDER_MS 10000
 
 /* Returns the index of an address, or ENDPOINT_NONE if it is not in the table. */
 size_t endpoints_lookup(const struct endpoints *endpoints, const char *address);

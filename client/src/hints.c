@@ -15,15 +15,12 @@
 #include <string.h>
 
 #include "codec/method.h"
-#include "guest.h"
-#include "holdfast/v1/cluster.pb-c.h"
 
-#define PROBE_TIMEOUT_MS 3000 /* for each RPC of a probe */
+#define PROBE_TIMEOUT_MS 3000
 
 struct probe {
     struct hints *hints;
     size_t target;       /* the endpoint that is being verified */
-    size_t source;       /* the endpoint that sent the hint */
     uint64_t generation; /* hints->generation when the probe began */
     uint64_t began_ms;
 };
@@ -40,21 +37,6 @@ static const char *read_id(const struct rpc_outcome *outcome, const char *name, 
     const char *text = rpc_outcome_metadata(outcome, name);
     size_t len = text != NULL ? strspn(text, "0123456789abcdef.") : 0;
     return len >= CLUSTER_ID_DIGITS && len <= max_len && text[len] == '\0' ? text : "";
-}
-
-/* Reads the cluster id from a Status reply, and returns false if there is none. A probe requests
- * Status only from nodes of older releases, which always encode the id first, as field 1 with 16
- * digits. Such a reply begins with two bytes: the tag 0x0a and the length 0x10. */
-static bool read_status_cluster_id(const struct rpc_outcome *outcome,
-                                   char cluster[CLUSTER_ID_DIGITS + 1])
-{
-    if (outcome->body.len < 2 + CLUSTER_ID_DIGITS ||
-        !bytes_begin_with(outcome->body, BYTES_LITERAL("\x0a\x10"))) {
-        return false;
-    }
-    memcpy(cluster, outcome->body.data + 2, CLUSTER_ID_DIGITS);
-    cluster[CLUSTER_ID_DIGITS] = '\0';
-    return strspn(cluster, "0123456789abcdef") == CLUSTER_ID_DIGITS;
 }
 
 /* ---- probes ---- */
@@ -79,74 +61,22 @@ static void end_probe(struct probe *probe, bool is_verified)
     }
     endpoint_at(hints, probe->target)->is_probing = false;
     endpoints_end(endpoints, probe->target);
-    endpoints_end(endpoints, probe->source);
     free(probe);
-}
-
-/* Returns true if the target's expected identity, which begins with a cluster id, belongs to
- * `cluster`. */
-static bool is_expected_cluster(const struct probe *probe, const char *cluster)
-{
-    const char *identity = endpoint_at(probe->hints, probe->target)->identity;
-    return strncmp(identity, cluster, CLUSTER_ID_DIGITS) == 0;
-}
-
-static void request_status(struct probe *probe, size_t index, rpc_callback done)
-{
-    struct hints *hints = probe->hints;
-    struct rpc_metadata metadata[GUEST_METADATA];
-    size_t count = guest_metadata(NULL, hints->connections->authorization, metadata);
-    rpc_client_call(endpoint_at(hints, index)->connection, METHOD_PATH(status), bytes_of(NULL, 0),
-                    uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, done,
-                    probe);
-}
-
-static void on_target_status(void *context, const struct rpc_outcome *outcome)
-{
-    char cluster[CLUSTER_ID_DIGITS + 1];
-    end_probe(context,
-              read_status_cluster_id(outcome, cluster) && is_expected_cluster(context, cluster));
 }
 
 static void on_health(void *context, const struct rpc_outcome *outcome)
 {
     struct probe *probe = context;
+    const struct endpoint *target = endpoint_at(probe->hints, probe->target);
     const char *cluster = read_id(outcome, RPC_CLUSTER, CLUSTER_ID_DIGITS);
-    if (outcome->status != RPC_OK || !is_current(probe)) {
-        end_probe(probe, false);
-    } else if (endpoint_at(probe->hints, probe->target)->origin == ENDPOINT_CONFIGURED) {
-        end_probe(probe, true); /* a configured endpoint only has to be reachable */
-    } else if (cluster[0] != '\0') {
-        end_probe(probe, is_expected_cluster(probe, cluster));
-    } else {
-        /* The node runs an older release, which reports its cluster id only in Status. */
-        request_status(probe, probe->target, on_target_status);
-    }
+    /* A configured endpoint only has to be reachable. An identity begins with a cluster id. */
+    bool is_expected =
+        target->origin == ENDPOINT_CONFIGURED ||
+        (cluster[0] != '\0' && strncmp(target->identity, cluster, CLUSTER_ID_DIGITS) == 0);
+    end_probe(probe, outcome->status == RPC_OK && is_expected);
 }
 
-static void request_health(struct probe *probe)
-{
-    struct hints *hints = probe->hints;
-    struct rpc_metadata metadata[HINTS_METADATA];
-    size_t count = hints_metadata(hints, probe->target, metadata);
-    rpc_client_call(endpoint_at(hints, probe->target)->connection, HEALTH_CHECK, bytes_of(NULL, 0),
-                    uv_now(hints->connections->loop) + PROBE_TIMEOUT_MS, metadata, count, on_health,
-                    probe);
-}
-
-static void on_source_status(void *context, const struct rpc_outcome *outcome)
-{
-    struct probe *probe = context;
-    char cluster[CLUSTER_ID_DIGITS + 1];
-    if (is_current(probe) && read_status_cluster_id(outcome, cluster)) {
-        memcpy(endpoint_at(probe->hints, probe->target)->identity, cluster, sizeof cluster);
-        request_health(probe);
-    } else {
-        end_probe(probe, false);
-    }
-}
-
-static void probe_if_due(struct hints *hints, size_t target, size_t source)
+static void probe_if_due(struct hints *hints, size_t target)
 {
     struct endpoint *entry = endpoint_at(hints, target);
     uint64_t now_ms = uv_now(hints->connections->loop);
@@ -154,16 +84,13 @@ static void probe_if_due(struct hints *hints, size_t target, size_t source)
         return;
     }
     struct probe *probe = memory_alloc(sizeof *probe);
-    *probe = (struct probe){hints, target, source, hints->generation, now_ms};
+    *probe = (struct probe){hints, target, hints->generation, now_ms};
     entry->is_probing = true;
     endpoints_begin(&hints->connections->endpoints, target, now_ms);
-    endpoints_begin(&hints->connections->endpoints, source, now_ms);
-    /* If the hint had no identity, first ask its sender which cluster to expect. */
-    if (entry->origin != ENDPOINT_CONFIGURED && entry->identity[0] == '\0') {
-        request_status(probe, source, on_source_status);
-    } else {
-        request_health(probe);
-    }
+    struct rpc_metadata metadata[HINTS_METADATA];
+    size_t count = hints_metadata(hints, target, metadata);
+    rpc_client_call(entry->connection, HEALTH_CHECK, bytes_of(NULL, 0), now_ms + PROBE_TIMEOUT_MS,
+                    metadata, count, on_health, probe);
 }
 
 /* ---- hints in replies ---- */
@@ -205,7 +132,7 @@ static void retire(struct hints *hints, const char *cluster)
     hints->retired[sizeof hints->retired - 1] = '\0';
 }
 
-static void follow_hint(struct hints *hints, size_t source, const struct rpc_outcome *outcome)
+static void follow_hint(struct hints *hints, const struct rpc_outcome *outcome)
 {
     const char *address = rpc_outcome_metadata(outcome, RPC_LEADER);
     if (address == NULL || address[0] == '\0' || hints->are_ignored) {
@@ -220,15 +147,14 @@ static void follow_hint(struct hints *hints, size_t source, const struct rpc_out
     struct endpoint *entry = endpoint_at(hints, index);
     const char *identity = read_id(outcome, RPC_LEADER_ID, ENDPOINT_IDENTITY_BYTES);
     /* An address that is not configured stays verified only if the hint gives the same identity as
-     * before, or none. Otherwise, store the new identity for the next probe to check. */
-    bool stays_verified =
-        entry->is_verified && (identity[0] == '\0' || strcmp(identity, entry->identity) == 0);
+     * before. Otherwise, store the new identity for the next probe to check. */
+    bool stays_verified = entry->is_verified && strcmp(identity, entry->identity) == 0;
     if (entry->origin != ENDPOINT_CONFIGURED && !stays_verified) {
         entry->is_verified = false;
         snprintf(entry->identity, sizeof entry->identity, "%s", identity);
     }
     endpoints_leader_named(&hints->connections->endpoints, index, uv_now(hints->connections->loop));
-    probe_if_due(hints, index, source);
+    probe_if_due(hints, index);
 }
 
 /* Probes the addresses from earlier hints. If all configured endpoints are down, no new hint will
@@ -237,9 +163,7 @@ static void probe_earlier_hints(struct hints *hints, size_t failed)
 {
     for (size_t i = 0; i < hints->connections->endpoints.count; i++) {
         if (i != failed && endpoint_at(hints, i)->identity[0] != '\0') {
-            /* Pass the target as its own source. A probe contacts the source only to learn the
-             * expected identity, which is already known here. */
-            probe_if_due(hints, i, i);
+            probe_if_due(hints, i);
         }
     }
 }
@@ -264,7 +188,7 @@ void hints_learn(struct hints *hints, size_t index, const struct rpc_outcome *ou
         }
     }
     retire(hints, read_id(outcome, RPC_PREDECESSOR, CLUSTER_ID_DIGITS));
-    follow_hint(hints, index, outcome);
+    follow_hint(hints, outcome);
     if (has_failed) {
         /* An error without a cluster id might come from a server other than the expected node, so
          * the endpoint must be verified again. An error with a cluster id does come from that node,

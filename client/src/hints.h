@@ -6,13 +6,10 @@
  * Configured endpoints are trusted. An address from a hint may be unreachable from here, or belong
  * to another cluster, so it gets no calls until a background probe has verified it:
  *
- * 1. The hint includes the leader's identity. Older nodes send no identity, so the probe then reads
- *    the cluster id from the Status of the node that sent the hint.
+ * 1. The hint includes the leader's identity.
  * 2. The probe sends a health check to the address, with the expected identity and without
  *    credentials. A node with another identity refuses the check. The expected node replies with
  *    its cluster id.
- * 3. If the reply has no cluster id, the node runs an older release. The probe then compares the
- *    cluster id in that node's Status.
  *
  * Every later call to the address also includes the expected identity. A hint that names a
  * configured endpoint needs only step 2, as a test of reachability.

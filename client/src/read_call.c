@@ -11,7 +11,6 @@ bool read_encode(struct request *request, const struct read_method *method, cons
     bool encoded = encode_read(&request->call->request, method, message, options, &request->error);
     if (encoded && options != NULL && options->consistency >= HF_BOUNDED) {
         request->call->is_bounded = true;
-        request->call->max_age_offset = request->call->request.len;
         encoded = encode_max_age(&request->call->request, method, message,
                                  options->consistency - HF_BOUNDED, &request->error);
     }

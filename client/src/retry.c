@@ -2,9 +2,6 @@
 #include "retry.h"
 
 #include <assert.h>
-#include <string.h>
-
-#include "base/phrases.h"
 
 #define ATTEMPT_TIMEOUT_FLOOR_MS 500
 
@@ -55,15 +52,6 @@ struct attempt_end retry_classify(enum rpc_status status, bool from_node, bool n
     /* The status comes from the transport: the connection broke, the attempt timed out, or the
      * reply was malformed. The request may have reached a node. */
     return (struct attempt_end){.class = ATTEMPT_UNKNOWN};
-}
-
-/* Released nodes have no code for this refusal, but their messages can no longer change. */
-bool retry_is_older_node(enum rpc_status status, const char *message)
-{
-    return status == RPC_UNIMPLEMENTED ||
-           (status == RPC_INVALID_ARGUMENT &&
-            (strstr(message, PHRASE_OLDER_NODE) != NULL ||
-             strstr(message, "max_age requires the consistency STALE") != NULL));
 }
 
 hf_verdict retry_end_verdict(struct attempt_end last, bool is_read, bool may_have_executed)

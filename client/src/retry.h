@@ -37,9 +37,6 @@ struct attempt_end {
  * request. */
 struct attempt_end retry_classify(enum rpc_status status, bool from_node, bool never_sent);
 
-/* Returns true if a read with max_age was refused because the node is of an older release. */
-bool retry_is_older_node(enum rpc_status status, const char *message);
-
 /* Returns the verdict of a call that ends after the failed attempt `last`. may_have_executed is
  * true if any attempt, including the last, may have been executed. A read changes nothing, so it
  * never gets HF_OUTCOME_UNKNOWN. */

@@ -29,21 +29,14 @@ static enum rpc_status status_of_http(int http_status)
     }
 }
 
-/* Identifies an error from an old server. A current server marks its errors with the
- * RPC_SERVER_MARK header, but releases up to 0.1 do not. Their error messages contain this phrase
- * if the request had no effect. No proxy uses the phrase. */
-#define NOT_EXECUTED_PHRASE "nothing was executed"
-
 /* Returns whether the status counts as the server's own, rather than a proxy's. From the server,
  * UNAVAILABLE and RESOURCE_EXHAUSTED guarantee that nothing was executed. From a proxy they do not,
  * so these two need proof of their origin. Any other status counts as the server's without
  * proof. */
-static bool is_from_server(const struct rpc_request *request, enum rpc_status status,
-                           const char *message)
+static bool is_from_server(const struct rpc_request *request, enum rpc_status status)
 {
     bool implies_not_executed = status == RPC_UNAVAILABLE || status == RPC_RESOURCE_EXHAUSTED;
-    return !implies_not_executed || request->has_server_mark ||
-           strstr(message, NOT_EXECUTED_PHRASE) != NULL;
+    return !implies_not_executed || request->has_server_mark;
 }
 
 /* Returns whether a unary reply is complete, or a stream ended at a message boundary. */
@@ -79,9 +72,8 @@ void request_conclude(struct rpc_request *request)
     grpc_percent_decode(&message, bytes_of_string(encoded));
     buffer_append(&message, "", 1);
     const char *status_message = (const char *)message.data;
-    enum request_fate fate = is_from_server(request, status, status_message)
-                                 ? REQUEST_ANSWERED
-                                 : request_fate_without_answer(request);
+    enum request_fate fate =
+        is_from_server(request, status) ? REQUEST_ANSWERED : request_fate_without_answer(request);
     request_end(request, status, fate, status_message);
     buffer_free(&message);
 }

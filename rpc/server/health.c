@@ -193,8 +193,7 @@ static void on_check(void *context, struct rpc_call *call, struct bytes message)
     if (request == NULL) {
         return;
     }
-    /* If the request names no service, a header can name it. Earlier releases ignore the header
-     * and report on the whole server, so a probe that uses the header also works with them. */
+    /* If the request names no service, a header can name it. */
     const char *header = rpc_call_metadata(call, "holdfast-health-service");
     const char *service = request->service[0] == '\0' && header != NULL ? header : request->service;
     size_t i = find(health, bytes_of_string(service));

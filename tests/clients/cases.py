@@ -218,12 +218,12 @@ class Doubt(Case):
             self.assertTrue(self.attempts()[-1].message.resent, status)
             self.assertEqual(self.ledger.stocks["A"], before - 1, status)
 
-    def test_node_without_a_mark(self):
-        """A node of the first release has no mark: where its words say that nothing was executed, that is believed."""
+    def test_message_without_a_mark(self):
+        """Without a node's mark, a message that says that nothing was executed is not believed either."""
         self.open(self.one)
-        self.one.next(*(Step("fail", step.status, marked=False, words="nothing was executed") for step in (UNAVAILABLE, OVERLOADED)))
+        self.one.next(Step("fail", UNAVAILABLE.status, marked=False, words="nothing was executed"))
         self.assert_answer(self.adjust())
-        self.assert_one_request([False, False, False])
+        self.assert_one_request([False, True])
 
     def test_answer_that_is_none(self):
         """An answer that can't be read, or has no verdict, is none: the command may have been executed."""
@@ -503,21 +503,16 @@ class BoundedStaleness(Case):
     """Reads with max_age."""
 
     READ = {"sku": "A", "maxAge": "1.500s"}
-    PAGE = {"skus": ["A", "B"], "maxAge": "1.500s"}
-    OLDER_PERIOD = 10  # seconds for which a client remembers that a node is of an older release
 
-    def read_until(self, condition, method="GetStock", request=READ):
+    def read_until(self, condition):
         deadline = time.monotonic() + seconds(60)
         while not condition():
             self.assertLess(time.monotonic(), deadline, "the reads did not reach the expected nodes")
-            outcome = self.call(method, request)
+            outcome = self.call("GetStock", self.READ)
             self.assertEqual(outcome.outcome, "answer", outcome)
 
-    def bounded_attempts(self, node=None):
-        return [each for each in self.attempts(node) if each.method.startswith("Get") and each.message.HasField("max_age")]
-
-    def assert_refused_once_per_period(self, node, begun):
-        self.assertLessEqual(len(self.bounded_attempts(node)), 1 + (time.monotonic() - begun) // self.OLDER_PERIOD)
+    def bounded_attempts(self):
+        return [each for each in self.attempts() if each.method.startswith("Get") and each.message.HasField("max_age")]
 
     def test_spread(self):
         """Reads with max_age are spread over all nodes."""
@@ -554,63 +549,12 @@ class BoundedStaleness(Case):
         asked = [each.node for each in self.attempts()[before:][:3]]
         self.assertEqual(len(set(asked)), len(asked))
 
-    def test_older_node(self):
-        """Reads with max_age skip a node of an older release."""
-        self.one.knows_max_age = False
-        self.open()
-        begun = time.monotonic()
-        self.read_until(lambda: self.attempts(self.one) and len(self.attempts()) >= 40)
-        self.assert_refused_once_per_period(self.one, begun)
-        self.assertEqual(self.bounded_attempts(), self.attempts())
-
-    def test_only_older_nodes(self):
-        """If only nodes of an older release answer, a read with max_age becomes linearizable, never unbounded."""
-        self.one.knows_max_age = self.two.knows_max_age = False
-        self.three.always = UNAVAILABLE
-        self.open()
-        begun = time.monotonic()
-        for _ in range(10):
-            self.assert_answer(self.call("GetStock", {**self.READ, "consistency": "STALE", "minLogIndex": "7"}))
-        plain = [each.message for each in self.attempts() if not each.message.HasField("max_age")]
-        self.assertEqual(plain, 10 * [pb.GetStockRequest(sku="A", min_log_index=7)])
-        self.assert_refused_once_per_period(self.one, begun)
-
-    def test_older_report_refusal(self):
-        """The message with which an older node refuses a report's max_age is recognized too."""
-        self.open(self.one)
-        self.one.next(node_says("INVALID_ARGUMENT", words="max_age requires the consistency STALE, at most 100 rows"))
-        self.assert_answer(self.call("GetStock", self.READ))
-
     def test_invalid(self):
-        """Any other refusal ends a read with max_age."""
+        """A refusal ends a read with max_age."""
         self.open()
         self.nodes.next(node_says("INVALID_ARGUMENT", words="max_age must be from 1 ms to 86400 s"))
         self.assertEqual(self.call("GetStock", self.READ).outcome, "invalid")
         self.assertEqual(len(self.attempts()), 1)
-
-    def test_availability_on_older_nodes(self):
-        """GetAvailability with max_age finds the node that has it, and is unsupported if none does."""
-        self.one.knows_max_age = self.two.knows_max_age = False
-        self.open()
-        self.read_until(lambda: self.attempts(self.one) and self.attempts(self.two), "GetAvailability", self.PAGE)
-        self.three.knows_max_age = False
-        self.assertEqual(self.call("GetAvailability", self.PAGE).outcome, "unsupported")
-
-
-class UpgradedNode(Case):
-    @takes_long
-    def test_max_age_again(self):
-        """A node that refused max_age gets it again after its upgrade."""
-
-        def sends_max_age():
-            self.assert_answer(self.call("GetStock", BoundedStaleness.READ))
-            return self.attempts()[-1].message.HasField("max_age")
-
-        self.one.knows_max_age = False
-        self.open(self.one)
-        self.assertFalse(sends_max_age())
-        self.one.knows_max_age = True
-        wait_until(sends_max_age, "a read with max_age", timeout=100)
 
 
 class Watching(Case):

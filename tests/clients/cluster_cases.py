@@ -129,31 +129,11 @@ class Hints(ClusterCase):
         self.three.next(Step("cut"))
         self.order(3)
 
-
-class OlderNodes(ClusterCase):
-    """They send no identity with a hint, and report their cluster only in Status."""
-
-    def test_same_cluster(self):
-        """A hint between older nodes is followed."""
-        self.one.is_old = self.three.is_old = True
-        self.open(self.one, token="secret")
-        self.follow(self.three)
-        self.assertEqual(self.three.probes[-1][1].get("authorization"), "Bearer secret")
-
-    def test_other_cluster(self):
-        """A hint from an older node to an older node of another cluster is not followed."""
-        self.one.is_old = self.three.is_old = True
-        self.three.cluster_id = OTHER
+    def test_hint_without_an_identity(self):
+        """A hint that does not identify the leader is not followed."""
+        self.one.sends_identity = False
         self.open(self.one)
         self.assert_never_followed(self.three)
-
-    def test_mixed_cluster(self):
-        """During an upgrade, hints are followed from an older node to a newer one, and back."""
-        self.one.is_old = self.three.is_old = True
-        self.open(self.one)
-        self.follow(self.two)
-        self.two.always = Step(leader=self.three.address)
-        self.order_until(lambda: self.attempts(self.three), "a call at the older leader")
 
 
 class Restores(ClusterCase):

@@ -16,14 +16,12 @@ import typing
 
 import grpc
 from cluster import new_address
-from holdfast.v1 import cluster_pb2
 from holdfast.v1 import ledger_pb2 as pb
 from ledger import Malformed, Unknown
 
 SERVICE = pb.DESCRIPTOR.services_by_name["Ledger"]
 METHODS = {method.name: method for method in SERVICE.methods}
 HEALTH = "/grpc.health.v1.Health/Check"
-STATUS = "/holdfast.v1.Cluster/Status"
 CLUSTER_ID = "00000000000000a1"
 THREADS = 256  # attempts that one node has at once, those that hang included
 
@@ -192,9 +190,8 @@ class Node(grpc.GenericRpcHandler):
         self.cluster_id = CLUSTER_ID
         self.predecessor = None
         self.incarnation = number  # hints expect the node's number
-        self.is_old = False  # as the releases that report their cluster only in Status, and check no guard
-        self.knows_max_age = True  # if not, it also lacks GetAvailability
-        self.probes = []  # (path, metadata) of each health check and Status call
+        self.sends_identity = True  # with a leader hint
+        self.probes = []  # (path, metadata) of each health check
         self.turned_away = 0  # requests that were meant for another node or cluster
         self.watch_denials = {}  # {authorization header: the Step that ends its watches}
         self.events_sent = 0
@@ -268,7 +265,7 @@ class Node(grpc.GenericRpcHandler):
         self._server.stop(grace=None)
 
     def service(self, details):
-        if details.method in (HEALTH, STATUS):
+        if details.method == HEALTH:
             return grpc.unary_unary_rpc_method_handler(lambda _, context: self._probed(details.method, context))
         service, _, name = details.method.rpartition("/")
         if service != f"/{SERVICE.full_name}" or name not in METHODS:
@@ -281,28 +278,24 @@ class Node(grpc.GenericRpcHandler):
         metadata = dict(context.invocation_metadata())
         own = (self.cluster_id, f"{self.cluster_id}.{self.incarnation:016x}")
         is_wrong = metadata.get("holdfast-expect", own[0]) not in own or own[0] in metadata.get("holdfast-retired", "").split(",")
-        if is_wrong and not self.is_old:
+        if is_wrong:
             self.turned_away += 1
             context.set_trailing_metadata([("holdfast-node", str(self.number))])
             context.abort(grpc.StatusCode.UNAVAILABLE, "the request was meant for another node or cluster; nothing was executed")
 
     def _report(self, step):
         """The metadata about the cluster and its leader."""
-        fields = {"holdfast-leader": step.leader}
-        if not self.is_old:
+        fields = {"holdfast-leader": step.leader, "holdfast-cluster": self.cluster_id, "holdfast-predecessor": self.predecessor}
+        if self.sends_identity:
             number = next((node.number for node in self._cluster.all if node.address == step.leader), 0)
             fields["holdfast-leader-id"] = step.leader and f"{self.cluster_id}.{number:016x}"
-            fields["holdfast-cluster"] = self.cluster_id
-            fields["holdfast-predecessor"] = self.predecessor
         return [(name, value) for name, value in fields.items() if value is not None]
 
     def _probed(self, path, context):
         self.probes.append((path, dict(context.invocation_metadata())))
         self._check_guard(context)
         context.send_initial_metadata(self._report(ANSWER))
-        if path == HEALTH:
-            return b"\x08\x01"  # SERVING
-        return cluster_pb2.StatusResponse(cluster_id=self.cluster_id, node_id=self.number).SerializeToString()
+        return b"\x08\x01"  # SERVING
 
     def _note(self, name, body, context):
         self._check_guard(context)
@@ -321,10 +314,6 @@ class Node(grpc.GenericRpcHandler):
 
     def _answer(self, name, body, context):
         attempt, step = self._note(name, body, context)
-        if not self.knows_max_age and name == "GetAvailability":
-            self._fail(node_says("UNIMPLEMENTED"), context)
-        if not self.knows_max_age and name == "GetStock" and attempt.message.HasField("max_age"):
-            self._fail(node_says("INVALID_ARGUMENT", words="unknown field, number 30: this node is older than the client"), context)
         if step.what == "answer":
             reply = self._execute(attempt, context)
             context.send_initial_metadata(self._report(step))

@@ -6,7 +6,7 @@
 import type { Interceptor } from "@grpc/grpc-js";
 import { Connections } from "./connections";
 import { loadTls, loadToken, type TlsOptions, type Token } from "./credentials";
-import { dispatch, presentToken, type Nodes } from "./dispatch";
+import { dispatch, type Nodes } from "./dispatch";
 import { Endpoints } from "./endpoints";
 import { HoldfastError } from "./errors";
 import { LedgerDefinition, type DeepPartial, type WatchEvent } from "./generated/holdfast/v1/ledger";
@@ -152,7 +152,7 @@ class Caller<Int extends Int64> {
     if (typeof leaderHints !== "boolean") {
       throw new HoldfastError("invalid", "leaderHints must be true or false");
     }
-    const hints = new Hints(endpoints, connections, (timeoutMs, signal) => presentToken({ token }, timeoutMs, signal), leaderHints);
+    const hints = new Hints(endpoints, connections, leaderHints);
     this.#nodes = { connections, endpoints, hints, token };
   }
 

@@ -15,8 +15,6 @@ const CLUSTER_ID = /^[0-9a-f]{16}$/;
 const IDENTITY = /^[0-9a-f.]{16,64}$/;
 /** A node's own word has it; a proxy's has not. */
 const MARK = "holdfast-node";
-/** Nodes of the first release have no mark, but words that no proxy has. */
-const UNMARKED_PROMISE = "nothing was executed";
 const PAUSE = "grpc-retry-pushback-ms";
 const LARGEST_REPLY = 16 << 20;
 
@@ -156,7 +154,7 @@ export class Connections {
     if (end.code !== status.OK) {
       this.#renew(address);
     }
-    const isMarked = first(MARK, end.metadata, headers) !== undefined || end.details.includes(UNMARKED_PROMISE);
+    const isMarked = first(MARK, end.metadata, headers) !== undefined;
     const told = first(PAUSE, end.metadata) ?? "";
     return {
       code: end.code,

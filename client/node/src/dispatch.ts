@@ -12,7 +12,7 @@ import type { Endpoint, Endpoints } from "./endpoints";
 import { HoldfastError, wordsOf } from "./errors";
 import type { Hints } from "./hints";
 import { asResent, type Call } from "./requests";
-import { attemptTimeoutMs, classify, isOlderNode, isRefusal, longestPauseMs, pauseMs, type Failure } from "./retry";
+import { attemptTimeoutMs, classify, isRefusal, longestPauseMs, pauseMs, type Failure } from "./retry";
 import { interrupted } from "./underway";
 
 export interface Nodes {
@@ -77,7 +77,7 @@ export function learn({ endpoints, hints }: Nodes, endpoint: Endpoint, beganAt: 
 }
 
 function choose(endpoints: Endpoints, call: Call, tried: Set<Endpoint>, now: number): Endpoint {
-  if (call.asLinearizable !== undefined) {
+  if (call.isBounded) {
     return endpoints.chooseUntried(endpoints.chooseBounded(Math.random(), now), tried);
   }
   return call.isSpread ? endpoints.chooseAny(Math.random(), now) : endpoints.choose(now);
@@ -94,10 +94,9 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, tried: Set<Endpo
   }
   const beganAt = performance.now();
   const endpoint = choose(endpoints, call, tried, beganAt);
-  const fallback = endpoint.olderUntil > beganAt ? call.asLinearizable?.() : undefined;
   endpoints.begin(endpoint, beganAt);
   const guard = nodes.hints.guard(endpoint);
-  const end = await connections.call(endpoint.address, { path: call.path, request: fallback ?? bytes, token, guard, signal }, until - beganAt);
+  const end = await connections.call(endpoint.address, { path: call.path, request: bytes, token, guard, signal }, until - beganAt);
   endpoints.end(endpoint);
   const reply = end.body === undefined ? undefined : call.decode(end.body);
   const failure = end.code === status.OK ? "unknown" : classify(end.code, end.isSent, end.isMarked);
@@ -105,11 +104,6 @@ async function attempt(nodes: Nodes, call: Call, bytes: Buffer, tried: Set<Endpo
     learn(nodes, endpoint, beganAt, reply === undefined ? failure : undefined, end.report);
   }
   const words = end.code === status.OK ? "invalid reply" : end.words;
-  if (call.asLinearizable !== undefined && fallback === undefined && isOlderNode(failure, words)) {
-    endpoints.markOlder(endpoint, performance.now());
-    tried.clear(); // the node can still take a linearizable read
-    return { failure: "notExecuted", where: endpoint.address, words };
-  }
   return reply === undefined ? { failure, where: endpoint.address, words, toldMs: end.toldMs } : { reply };
 }
 

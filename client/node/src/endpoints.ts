@@ -11,8 +11,6 @@ const MOST_GIVEN = 16;
 const MOST = 32;
 const SUSPECT_MIN_MS = 100;
 const SUSPECT_MAX_MS = 10_000;
-/** A node that refused maxAge gets it again after this time, because it may have been upgraded. */
-const OLDER_MS = 10_000;
 
 /** host:port, with an IPv6 address in brackets. */
 const ADDRESS = /^(?:\[[0-9a-fA-F:.]+\]|[^\s:,[\]/]{1,253}):(\d{1,5})$/;
@@ -24,8 +22,6 @@ export interface Endpoint {
   failures: number;
   failedAt: number;
   suspectUntil: number;
-  /** Until then, it is assumed not to support maxAge. */
-  olderUntil: number;
   usedAt: number;
   /** Under way: it is kept meanwhile. */
   calls: number;
@@ -43,7 +39,7 @@ function isAddress(text: string): boolean {
 }
 
 function newEndpoint(address: string, isGiven: boolean, now: number): Endpoint {
-  return { address, isGiven, failures: 0, failedAt: 0, suspectUntil: 0, olderUntil: 0, usedAt: now, calls: 0, isVerified: false, isProbed: false, identity: undefined };
+  return { address, isGiven, failures: 0, failedAt: 0, suspectUntil: 0, usedAt: now, calls: 0, isVerified: false, isProbed: false, identity: undefined };
 }
 
 function readAddresses(list: string | readonly string[]): string[] {
@@ -95,9 +91,9 @@ export class Endpoints {
     return this.#chooseFrom(this.#at(random), now);
   }
 
-  /** For a read with maxAge. Returns a node of an older release only if all others are suspect. */
+  /** For a read with maxAge. Spreads the reads evenly over the nodes that are not suspect. */
   chooseBounded(random: number, now: number): Endpoint {
-    const candidates = this.#all.filter((each) => (each.isGiven || each.isVerified) && Math.max(each.suspectUntil, each.olderUntil) <= now);
+    const candidates = this.#all.filter((each) => (each.isGiven || each.isVerified) && each.suspectUntil <= now);
     return candidates[Math.floor(random * candidates.length)] ?? this.chooseAny(random, now);
   }
 
@@ -112,10 +108,6 @@ export class Endpoints {
     }
     tried.add(untried ?? first);
     return untried ?? first;
-  }
-
-  markOlder(endpoint: Endpoint, now: number): void {
-    endpoint.olderUntil = now + OLDER_MS;
   }
 
   begin(endpoint: Endpoint, now: number): void {
@@ -151,7 +143,7 @@ export class Endpoints {
     if (endpoint === undefined || endpoint.isProbed) {
       return undefined;
     }
-    if (endpoint.isVerified && (endpoint.isGiven || identity === undefined || identity === endpoint.identity)) {
+    if (endpoint.isVerified && (endpoint.isGiven || identity === endpoint.identity)) {
       this.verified(endpoint, now);
     } else if (!endpoint.isGiven) {
       endpoint.isVerified = false;

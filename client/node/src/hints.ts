@@ -13,17 +13,12 @@ import type { Connections, Guard, Report } from "./connections";
 import type { Endpoint, Endpoints } from "./endpoints";
 
 const HEALTH = "/grpc.health.v1.Health/Check";
-const STATUS = "/holdfast.v1.Cluster/Status";
-/** For each step. */
 const PROBE_TIMEOUT_MS = 3000;
 const MAX_RETIRED = 8;
-
-type TokenSource = (timeoutMs: number, signal: AbortSignal) => Promise<string | undefined>;
 
 export class Hints {
   readonly #endpoints: Endpoints;
   readonly #connections: Connections;
-  readonly #token: TokenSource;
   readonly #areFollowed: boolean;
   readonly #probes = new Set<AbortController>();
   /** As a configured endpoint last reported it. */
@@ -31,10 +26,9 @@ export class Hints {
   /** Newest first. */
   #retired: string[] = [];
 
-  constructor(endpoints: Endpoints, connections: Connections, token: TokenSource, areFollowed: boolean) {
+  constructor(endpoints: Endpoints, connections: Connections, areFollowed: boolean) {
     this.#endpoints = endpoints;
     this.#connections = connections;
-    this.#token = token;
     this.#areFollowed = areFollowed;
   }
 
@@ -63,7 +57,7 @@ export class Hints {
     if (report.leader !== undefined && this.#areFollowed) {
       const leader = this.#endpoints.leaderNamed(report.leader, now, report.leaderId);
       if (leader !== undefined) {
-        this.#probeIfDue(leader, endpoint, now);
+        this.#probeIfDue(leader, now);
       }
     }
     if (hasFailed) {
@@ -71,7 +65,7 @@ export class Hints {
       endpoint.isVerified &&= cluster !== undefined;
       // If the configured endpoints are down, no further hint will come: earlier ones are all there is.
       for (const earlier of this.#endpoints.hinted().filter((each) => each !== endpoint)) {
-        this.#probeIfDue(earlier, earlier, now);
+        this.#probeIfDue(earlier, now);
       }
     }
   }
@@ -82,24 +76,22 @@ export class Hints {
     }
   }
 
-  #probeIfDue(target: Endpoint, source: Endpoint, now: number): void {
+  #probeIfDue(target: Endpoint, now: number): void {
     if (!target.isVerified && !target.isProbed && target.suspectUntil <= now) {
-      void this.#probe(target, source, now);
+      void this.#probe(target, now);
     }
   }
 
-  async #probe(target: Endpoint, source: Endpoint, beganAt: number): Promise<void> {
+  async #probe(target: Endpoint, beganAt: number): Promise<void> {
     const controller = new AbortController();
     this.#probes.add(controller);
     target.isProbed = true;
     this.#endpoints.begin(target, beganAt);
-    this.#endpoints.begin(source, beganAt);
-    // A token or certificate that cannot be loaded fails the probe; the next call reports the reason.
-    const isVerified = await this.#verify(target, source, controller.signal).catch(() => false);
+    // A certificate that cannot be loaded fails the probe; the next call reports the reason.
+    const isVerified = await this.#verify(target, controller.signal).catch(() => false);
     this.#probes.delete(controller);
     target.isProbed = false;
     this.#endpoints.end(target);
-    this.#endpoints.end(source);
     if (controller.signal.aborted) {
       return;
     }
@@ -110,34 +102,14 @@ export class Hints {
     }
   }
 
-  /**
-   * Sends a health check without credentials: the wrong node refuses it, and the right one confirms its cluster. Older
-   * nodes neither send an identity with the hint nor confirm one, so their Status is read.
-   */
-  async #verify(target: Endpoint, source: Endpoint, signal: AbortSignal): Promise<boolean> {
-    if (!target.isGiven && target.identity === undefined) {
-      const cluster = await this.#clusterOf(source, signal);
-      if (cluster === undefined || signal.aborted) {
-        return false;
-      }
-      target.identity = cluster;
-    }
+  /** Sends a health check without credentials: the wrong node refuses it, and the right one confirms its cluster. */
+  async #verify(target: Endpoint, signal: AbortSignal): Promise<boolean> {
     const check = { path: HEALTH, request: Buffer.alloc(0), token: undefined, guard: this.guard(target), signal };
     const health = await this.#connections.call(target.address, check, PROBE_TIMEOUT_MS);
     if (health.code !== status.OK || target.isGiven) {
       return health.code === status.OK;
     }
-    const cluster = health.report.cluster ?? (await this.#clusterOf(target, signal));
+    const { cluster } = health.report;
     return cluster !== undefined && target.identity?.startsWith(cluster) === true;
-  }
-
-  async #clusterOf(node: Endpoint, signal: AbortSignal): Promise<string | undefined> {
-    const token = await this.#token(PROBE_TIMEOUT_MS, signal);
-    signal.throwIfAborted();
-    const options = { path: STATUS, request: Buffer.alloc(0), token, guard: undefined, signal };
-    const { body } = await this.#connections.call(node.address, options, PROBE_TIMEOUT_MS);
-    // The nodes that need this write the cluster id first: field 1, 16 digits.
-    const id = body?.[0] === 0x0a && body[1] === 16 ? body.toString("latin1", 2, 18) : "";
-    return /^[0-9a-f]{16}$/.test(id) ? id : undefined;
   }
 }

@@ -37,8 +37,8 @@ export interface Call {
   bytes: Buffer;
   /** Any node answers as well as the leader. */
   isSpread: boolean;
-  /** Set for a read with maxAge. Encodes it for a node of an older release: a linearizable read meets any maxAge. */
-  asLinearizable: (() => Buffer) | undefined;
+  /** True for a read with maxAge. */
+  isBounded: boolean;
   /** Undefined: the reply is none. */
   decode(body: Buffer): object | undefined;
 }
@@ -351,14 +351,14 @@ export function makeCall(name: MethodName, request: object): Call {
     }
     const sent = method.requestType.decode(bytes);
     checkFields(identified, sent);
-    // In a STALE report, maxAge limits only the reuse of a result, which older nodes support.
+    // In a STALE report, maxAge limits only the reuse of a result.
     const isBounded = sent["maxAge"] !== undefined && !(name === "getReport" && sent["consistency"] === "STALE");
     return {
       path: `/${LedgerDefinition.fullName}/${method.name}`,
       command,
       bytes,
       isSpread: given["consistency"] === "STALE",
-      asLinearizable: isBounded ? () => Buffer.from(method.requestType.encode({ ...sent, maxAge: undefined, consistency: "LINEARIZABLE" }).finish()) : undefined,
+      isBounded,
       decode: decodeWith(method.responseType, command),
     };
   } catch (error) {

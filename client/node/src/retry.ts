@@ -41,11 +41,6 @@ export function classify(code: status, sent: boolean, marked: boolean): Failure 
   return REFUSALS.get(code) ?? "unknown";
 }
 
-/** Matches messages, because released nodes have no code for their refusal of maxAge. */
-export function isOlderNode(failure: Failure, message: string): boolean {
-  return failure === "unsupported" || (failure === "invalid" && /this node is older than the client|max_age requires the consistency STALE/.test(message));
-}
-
 const PAUSE_MIN_MS = 10;
 const PAUSE_MAX_MS = 500;
 

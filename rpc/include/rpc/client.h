@@ -85,7 +85,7 @@ struct rpc_outcome {
      * A server's UNAVAILABLE or RESOURCE_EXHAUSTED guarantees that nothing was executed. A proxy
      * returns these statuses too, when it loses its upstream connection or cannot accept the reply.
      * With these two statuses, `answered` is therefore true only if the response has the metadata
-     * RPC_SERVER_MARK, or its message identifies an old server (request_outcome.c).
+     * RPC_SERVER_MARK.
      */
     bool answered;
     const void *headers; /* for rpc_outcome_metadata */

@@ -73,7 +73,7 @@ func describe(check *pb.CheckStockResponse) string {
 		problems = append(problems, fmt.Sprintf(format, shortage.Available, shortage.Sku))
 	}
 	if len(problems) == 0 && len(isLimited) > 0 {
-		return "not enough stock" // the lines fail only together, or the node is older than 0.4.0
+		return "not enough stock" // the lines fail only together
 	}
 	return strings.Join(problems, ", ")
 }

@@ -16,7 +16,7 @@ from holdfast._calls import AsyncCalls
 from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_bytes, read_event, read_failure
 from holdfast._methods import Method
 from holdfast._pages import Pages
-from holdfast._places import Places, Probe
+from holdfast._places import Places, Probe, guard
 from holdfast._rules import DEFAULT_TIMEOUT, SILENCE, Attempt, Call, End, Following, Pause
 from holdfast.v1 import ledger_pb2 as pb
 
@@ -145,16 +145,12 @@ class AsyncClient(AsyncCalls):
         task.add_done_callback(ended)
 
     async def _run_probe(self, probe: Probe) -> None:
-        steps = _probe.steps(probe)
-        # A missing token fails the probe; the next call reports the reason.
-        with contextlib.suppress(StopIteration, errors.Denied):
-            question = next(steps)
-            while not self._is_closed:
-                question = steps.send(await self._ask(question))
+        if not self._is_closed:
+            probe.is_verified = _probe.verifies(probe, await self._check_health(probe))
 
-    async def _ask(self, question: _probe.Question) -> End:
-        metadata = question.metadata + (self._caller.metadata() if question.needs_token else [])
-        call = self._channel(question.address).unary_unary(question.path)(b"", timeout=_probe.TIMEOUT, metadata=metadata)
+    async def _check_health(self, probe: Probe) -> End:
+        check = self._channel(probe.target.address).unary_unary(_probe.HEALTH)
+        call = check(b"", timeout=_probe.TIMEOUT, metadata=guard(probe.identity, probe.retired))
         try:
             return read_bytes(await call, await call.initial_metadata())
         except grpc.aio.AioRpcError as error:

@@ -66,7 +66,7 @@ class Method:
         return self.is_read and (getattr(request, "consistency", pb.LINEARIZABLE) == pb.STALE or self.is_bounded(request))
 
     def is_bounded(self, request: Any) -> bool:
-        """Whether max_age bounds the read. In a STALE report it limits only the reuse of a result, which older nodes support."""
+        """Whether max_age bounds the read. In a STALE report it limits only the reuse of a result."""
         if "max_age" not in request.DESCRIPTOR.fields_by_name or not request.HasField("max_age"):
             return False
         return self.name != "GetReport" or bool(request.consistency != pb.STALE)

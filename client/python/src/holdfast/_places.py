@@ -19,7 +19,6 @@ from typing import Callable, Optional, Union
 
 SUSPECT_MIN = 0.1  # seconds
 SUSPECT_MAX = 10.0
-OLDER_PERIOD = 10.0  # a node that refused max_age gets it again after this time, because it may have been upgraded
 MOST = 32  # addresses: what was given, and leaders that nodes have named
 MAX_RETIRED = 8
 
@@ -38,7 +37,6 @@ class Place:
         self.failures = 0  # in a row
         self.failed_at = 0.0
         self.suspect_until = 0.0
-        self.older_until = 0.0  # until then, it is assumed not to support max_age
         self.is_verified = False  # it is reachable and, unless it was given, known to be the hinted node
         self.is_probed = False  # a probe is in flight
         self.identity = ""  # expected of a hinted node
@@ -65,8 +63,7 @@ class Report:
 @dataclass
 class Probe:
     target: Place
-    source: Place  # gave the hint
-    identity: str  # empty for a configured endpoint, and until an older source has been asked
+    identity: str  # empty for a configured endpoint
     retired: Sequence[str]
     generation: int
     began: float
@@ -101,24 +98,20 @@ class Places:
             place = self._from(random.choice(self._places) if any_node else self._preferred, time.monotonic())
             return place, guard(place.identity, self._retired)
 
-    def choose_bounded(self, now: float, tried: set[Place]) -> tuple[Place, list[tuple[str, str]], bool]:
-        """Like `choose`, for a read with max_age. The flag marks a node of an older release, chosen only if all others are suspect or tried.
+    def choose_bounded(self, now: float, tried: set[Place]) -> tuple[Place, list[tuple[str, str]]]:
+        """Like `choose`, for a read with max_age.
 
         A call tries every node before it repeats one. Without a quorum, the one node that can answer is suspect too, because it fails all other calls.
         """
         with self._lock:
             usable = [place for place in self._places if place.given or place.is_verified]
-            candidates = [place for place in usable if max(place.suspect_until, place.older_until) <= now]
+            candidates = [place for place in usable if place.suspect_until <= now]
             first = self._from(random.choice(candidates or usable), now)
             if tried.issuperset(usable):
                 tried.clear()
             place = next(place for place in (first, *usable) if place not in tried)
             tried.add(place)
-            return place, guard(place.identity, self._retired), place.older_until > now
-
-    def mark_older(self, place: Place) -> None:
-        with self._lock:
-            place.older_until = time.monotonic() + OLDER_PERIOD
+            return place, guard(place.identity, self._retired)
 
     def _from(self, first: Place, now: float) -> Place:
         """The first from here on that is not suspect; where all are, the one that is for the shortest time."""
@@ -154,14 +147,14 @@ class Places:
             if report.predecessor and report.predecessor not in self._retired:
                 self._retired = (report.predecessor, *self._retired)[:MAX_RETIRED]
             leader = self._leader_named(report)
-            probes = [] if leader is None else self._probe_if_due(leader, place)
+            probes = [] if leader is None else self._probe_if_due(leader)
             if has_failed:
                 # A failure that names the cluster comes from the right node, for example during an election.
                 place.is_verified &= bool(report.cluster)
                 # If the configured endpoints are down, no further hint will come: earlier ones are all there is.
                 for earlier in self._places:
                     if earlier is not place and earlier.identity:
-                        probes += self._probe_if_due(earlier, earlier)
+                        probes += self._probe_if_due(earlier)
         for probe in probes:
             assert self._start_probe is not None
             self._start_probe(probe)
@@ -171,7 +164,6 @@ class Places:
             probe.target.is_probed = False
             if probe.generation != self._generation:
                 return
-            probe.target.identity = probe.identity
             if probe.is_verified:
                 probe.target.is_verified = True
                 self._prefer(probe.target)
@@ -193,7 +185,7 @@ class Places:
         place = next((place for place in self._places if place.address == report.leader), None) or self._add(report.leader)
         if place is None or place.is_probed:
             return None
-        if not place.given and not (place.is_verified and report.leader_id in ("", place.identity)):
+        if not place.given and not (place.is_verified and report.leader_id == place.identity):
             place.is_verified, place.identity = False, report.leader_id
         self._prefer(place)
         return place
@@ -211,9 +203,9 @@ class Places:
         if place.is_verified and place.suspect_until <= time.monotonic():
             self._preferred = place
 
-    def _probe_if_due(self, target: Place, source: Place) -> list[Probe]:
+    def _probe_if_due(self, target: Place) -> list[Probe]:
         now = time.monotonic()
         if target.is_verified or target.is_probed or target.suspect_until > now:
             return []
         target.is_probed = True
-        return [Probe(target, source, target.identity, self._retired, self._generation, now)]
+        return [Probe(target, target.identity, self._retired, self._generation, now)]

@@ -84,30 +84,13 @@ def _judge(method: Method, request: Any, end: End) -> Sense:
         return Sense.ANSWERED if method.has_verdict(request, end.reply) else Sense.DOUBT
     if end.code in REFUSALS:
         return Sense.REFUSED
-    # These two are promises of a node. A proxy or grpc itself says them, too, when it has lost a command that a node may be executing. Nodes of the
-    # first release have no mark, but words.
-    is_nodes_own = "holdfast-node" in end.metadata or "nothing was executed" in end.words
+    # These two are promises of a node. A proxy or grpc itself says them, too, when it has lost a command that a node may be executing.
+    is_nodes_own = "holdfast-node" in end.metadata
     if end.code is grpc.StatusCode.UNAVAILABLE and (is_nodes_own or end.words.startswith(_NEVER_SENT)):
         return Sense.NOT_EXECUTED
     if end.code is grpc.StatusCode.RESOURCE_EXHAUSTED and is_nodes_own:
         return Sense.OVERLOADED
     return Sense.DOUBT
-
-
-def _is_older_node(end: End) -> bool:
-    """Matches messages, because released nodes have no code for their refusal of max_age."""
-    messages = ("this node is older than the client", "max_age requires the consistency STALE")
-    is_invalid = end.code is grpc.StatusCode.INVALID_ARGUMENT
-    return end.code is grpc.StatusCode.UNIMPLEMENTED or (is_invalid and any(each in end.words for each in messages))
-
-
-def _as_linearizable(request: Any) -> Any:
-    """For a node of an older release. A linearizable read meets any max_age."""
-    copy = type(request)()
-    copy.CopyFrom(request)
-    copy.ClearField("max_age")
-    copy.ClearField("consistency")
-    return copy
 
 
 def _pause(attempts: int, sense: Sense, end: End) -> float:
@@ -158,26 +141,19 @@ class Call:
         while True:
             now = time.monotonic()
             seconds = min(max(self._timeout / 4, ATTEMPT_MIN), deadline - now)
-            request = self._request
-            if self._method.is_bounded(request):
-                place, guard, is_older = self._places.choose_bounded(now, tried)
-                if is_older:
-                    request = _as_linearizable(request)
+            if self._method.is_bounded(self._request):
+                place, guard = self._places.choose_bounded(now, tried)
             else:
-                place, guard = self._places.choose(any_node=self._method.is_stale(request))
+                place, guard = self._places.choose(any_node=self._method.is_stale(self._request))
             if self._may_have_been_executed:
                 self._request.resent = True
             attempts += 1
-            end = yield Attempt(place, request, max(seconds, 0.001), guard)
+            end = yield Attempt(place, self._request, max(seconds, 0.001), guard)
             assert end is not None
             sense = _judge(self._method, self._request, end)
             _learn(self._places, place, sense, now, end)
             if sense is Sense.ANSWERED:
                 return end.reply
-            if self._method.is_bounded(request) and _is_older_node(end):
-                self._places.mark_older(place)
-                tried.clear()  # the node can still take a linearizable read
-                sense = Sense.NOT_EXECUTED
             self._may_have_been_executed |= sense is Sense.DOUBT and not self._method.is_read
             left = deadline - time.monotonic() - LAST_ATTEMPT
             goes_on = sense is not Sense.REFUSED and left > 0

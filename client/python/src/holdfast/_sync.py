@@ -18,7 +18,7 @@ from holdfast._calls import Calls
 from holdfast._channel import CLOSED, OPTIONS, Caller, Tls, Token, read_answer, read_bytes, read_event, read_failure
 from holdfast._methods import Method
 from holdfast._pages import Pages
-from holdfast._places import Places, Probe
+from holdfast._places import Places, Probe, guard
 from holdfast._rules import DEFAULT_TIMEOUT, SILENCE, Attempt, Call, End, Following, Pause
 from holdfast.v1 import ledger_pb2 as pb
 
@@ -149,20 +149,16 @@ class Client(Calls):
             self._places.end_probe(probe)
 
     def _run_probe(self, probe: Probe) -> None:
-        steps = _probe.steps(probe)
         try:
-            # A closed channel or a missing token fails the probe; the next call reports the reason.
-            with contextlib.suppress(StopIteration, ValueError, errors.Denied):
-                question = next(steps)
-                while True:
-                    question = steps.send(self._ask(question))
+            with contextlib.suppress(ValueError):  # the channel is closed
+                probe.is_verified = _probe.verifies(probe, self._check_health(probe))
         finally:
             self._places.end_probe(probe)
 
-    def _ask(self, question: _probe.Question) -> End:
-        metadata = question.metadata + (self._caller.metadata() if question.needs_token else [])
+    def _check_health(self, probe: Probe) -> End:
+        check = self._channel(probe.target.address).unary_unary(_probe.HEALTH)
         try:
-            body, call = self._channel(question.address).unary_unary(question.path).with_call(b"", timeout=_probe.TIMEOUT, metadata=metadata)
+            body, call = check.with_call(b"", timeout=_probe.TIMEOUT, metadata=guard(probe.identity, probe.retired))
         except grpc.RpcError as error:
             return read_failure(error)
         return read_bytes(body, call.initial_metadata())

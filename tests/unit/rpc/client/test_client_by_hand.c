@@ -327,9 +327,9 @@ static void promises_of_proxies_are_none(void **state)
     assert_false(is_answered(RAW(0, 0, 18, 1, 4, 0, 0, 0, 1, STATUS_200, MARK, /* HEADERS */
                                  0, 0, 15, 1, 5, 0, 0, 0, 1, GRPC_STATUS, '8'),
                              RPC_RESOURCE_EXHAUSTED));
-    /* Nodes of the first release say it in words. */
-    assert_true(is_answered(RAW(0, 0, 51, 1, 5, 0, 0, 0, 1, STATUS_200, GRPC_STATUS, '8', MESSAGE),
-                            RPC_RESOURCE_EXHAUSTED));
+    /* The message is no proof. */
+    assert_false(is_answered(RAW(0, 0, 51, 1, 5, 0, 0, 0, 1, STATUS_200, GRPC_STATUS, '8', MESSAGE),
+                             RPC_RESOURCE_EXHAUSTED));
 }
 
 static void goodbye_says_which_calls_were_taken(void **state)

@@ -35,9 +35,6 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     private final Context context;
     private final CallOptions options;
     private final Endpoint endpoint;
-    private final Set<Endpoint> tried;
-    private final boolean isBounded;
-    private final boolean omitsMaxAge;
     private final long beganAtMs = Nodes.nowMs();
     private final Metadata headers;
     private final Metadata replyMetadata = new Metadata();
@@ -56,13 +53,8 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
         this.nodes = nodes;
         this.method = method;
         this.context = context;
-        this.tried = tried;
         headers = credentials(token);
-        isBounded = route == Route.BOUNDED;
-        synchronized (nodes.endpoints) { // no other call may mark the endpoint in between
-            endpoint = nodes.endpoints.begin(route, tried, headers);
-            omitsMaxAge = isBounded && nodes.endpoints.isOlder(endpoint, Nodes.nowMs());
-        }
+        endpoint = nodes.endpoints.begin(route, tried, headers);
         CallOptions traced = CallOptions.DEFAULT.withStreamTracerFactory(new Tracers());
         options = timeoutMs > 0 ? traced.withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS) : traced;
     }
@@ -88,7 +80,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             call = channel.newCall(method, options);
             call.start(this, headers);
             call.request(messages);
-            call.sendMessage(omitsMaxAge ? Requests.linearizable(request) : request);
+            call.sendMessage(request);
             call.halfClose();
         } catch (RuntimeException e) {
             giveUp();
@@ -150,10 +142,6 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
             replyMetadata.merge(trailers);
             learn(end.kind);
         }
-        if (isBounded && !omitsMaxAge && end.isOlderNode()) {
-            nodes.endpoints.markOlder(endpoint, tried);
-            end = AttemptEnd.unanswered(false, end.words);
-        }
         nodes.endpoints.end(endpoint);
         closed(end);
         if (!isGivenUp) {
@@ -175,7 +163,7 @@ abstract class Attempt<Q extends Message, R extends Message> extends ClientCall.
     }
 
     /** Returns request headers with the token, unless it is null. */
-    static Metadata credentials(String token) {
+    private static Metadata credentials(String token) {
         Metadata headers = new Metadata();
         if (token != null) {
             headers.put(AUTHORIZATION, "Bearer " + token);

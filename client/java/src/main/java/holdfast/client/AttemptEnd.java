@@ -18,9 +18,6 @@ final class AttemptEnd {
         REFUSED
     }
 
-    /** What nodes said of themselves before they had a mark: no proxy says so. */
-    private static final String UNMARKED_PROMISE = "nothing was executed";
-
     final Kind kind;
     final Reason reason;
     final String words;
@@ -45,7 +42,6 @@ final class AttemptEnd {
      */
     static AttemptEnd of(Status status, boolean isMarked, boolean wasSent) {
         String words = wordsOf(status);
-        boolean isNodes = isMarked || words.contains(UNMARKED_PROMISE);
         switch (status.getCode()) {
             case OK:
                 return new AttemptEnd(Kind.ANSWERED, null, words);
@@ -61,9 +57,9 @@ final class AttemptEnd {
             case UNIMPLEMENTED:
                 return refused(Reason.UNSUPPORTED, words);
             case RESOURCE_EXHAUSTED:
-                return isNodes ? new AttemptEnd(Kind.OVERLOADED, Reason.OVERLOADED, words) : unanswered(wasSent, words);
+                return isMarked ? new AttemptEnd(Kind.OVERLOADED, Reason.OVERLOADED, words) : unanswered(wasSent, words);
             case UNAVAILABLE:
-                return unanswered(wasSent && !isNodes, words);
+                return unanswered(wasSent && !isMarked, words);
             default: // nothing is promised
                 return unanswered(wasSent, words);
         }
@@ -73,13 +69,6 @@ final class AttemptEnd {
     AttemptEnd told(String pauseMs) {
         boolean counts = kind == Kind.OVERLOADED && pauseMs != null && pauseMs.matches("[0-9]{1,9}");
         return counts ? new AttemptEnd(kind, reason, words, Long.parseLong(pauseMs)) : this;
-    }
-
-    /** Matches messages, because released nodes have no code for their refusal of max_age. */
-    boolean isOlderNode() {
-        return reason == Reason.UNSUPPORTED
-                || reason == Reason.INVALID
-                        && (words.contains("this node is older than the client") || words.contains("max_age requires the consistency STALE"));
     }
 
     static AttemptEnd refused(Reason reason, String words) {

@@ -31,14 +31,11 @@ final class Endpoints {
     static final long SUSPECT_MAX_MS = 10_000;
     static final int MAX_RETIRED = 8;
 
-    /** A node that refused max_age gets it again after this time, because it may have been upgraded. */
-    static final long OLDER_MS = 10_000;
-
     /** Which nodes suit a call. */
     enum Route {
         LEADER,
         ANY,
-        /** A read with max_age. It goes to a node of an older release only if all others are suspect. */
+        /** A read with max_age. */
         BOUNDED
     }
 
@@ -52,7 +49,6 @@ final class Endpoints {
         private int failures;
         private long failedAtMs;
         private long suspectUntilMs = Long.MIN_VALUE;
-        private long olderUntilMs = Long.MIN_VALUE;
         private long usedAtMs;
         private int attempts;
 
@@ -74,17 +70,15 @@ final class Endpoints {
     /** One verification of an endpoint; its runner must call {@link #endProbe}. */
     final class Probe {
         final Endpoint target;
-        final Endpoint source;
         final String retired = String.join(",", retiredClusters);
         private final long beganInGeneration = generation;
         private final long beganAtMs = clockMs.getAsLong();
 
-        /** Empty for a configured endpoint, and until an older source has been asked. */
-        String identity;
+        /** Empty for a configured endpoint. */
+        final String identity;
 
-        private Probe(Endpoint target, Endpoint source) {
+        private Probe(Endpoint target) {
             this.target = target;
-            this.source = source;
             identity = target.identity;
         }
     }
@@ -142,7 +136,7 @@ final class Endpoints {
     private Endpoint choose(Route route, long nowMs) {
         if (route == Route.BOUNDED) {
             List<Endpoint> candidates = new ArrayList<>(all);
-            candidates.removeIf(each -> !(each.isGiven || each.isVerified) || Math.max(each.suspectUntilMs, each.olderUntilMs) > nowMs);
+            candidates.removeIf(each -> !(each.isGiven || each.isVerified) || each.suspectUntilMs > nowMs);
             if (!candidates.isEmpty()) {
                 return candidates.get(random.nextInt(candidates.size()));
             }
@@ -162,15 +156,6 @@ final class Endpoints {
         }
         tried.retainAll(Set.of(first));
         return first;
-    }
-
-    synchronized void markOlder(Endpoint endpoint, Set<Endpoint> tried) {
-        tried.clear(); // the node can still take a linearizable read
-        endpoint.olderUntilMs = clockMs.getAsLong() + OLDER_MS;
-    }
-
-    synchronized boolean isOlder(Endpoint endpoint, long atMs) {
-        return endpoint.olderUntilMs > atMs;
     }
 
     /** Adds the metadata that makes the wrong node refuse a request. */
@@ -221,7 +206,7 @@ final class Endpoints {
         }
         retire(report.predecessor);
         if (followsHints && !report.leader.isEmpty()) {
-            probes.addAll(leaderNamed(report.leader, report.leaderId, endpoint));
+            probes.addAll(leaderNamed(report.leader, report.leaderId));
         }
         if (hasFailed) {
             // A failure that names the cluster comes from the right node, for example during an election.
@@ -229,15 +214,15 @@ final class Endpoints {
             // If the configured endpoints are down, no further hint will come: earlier ones are all there is.
             for (Endpoint earlier : all) {
                 if (earlier != endpoint && !earlier.identity.isEmpty()) {
-                    probes.addAll(probeIfDue(earlier, earlier));
+                    probes.addAll(probeIfDue(earlier));
                 }
             }
         }
         return probes;
     }
 
-    /** Records a hint from the source. The leader need not be among the configured endpoints. */
-    synchronized List<Probe> leaderNamed(String address, String identity, Endpoint source) {
+    /** Records a hint. The leader need not be among the configured endpoints. */
+    synchronized List<Probe> leaderNamed(String address, String identity) {
         Endpoint leader = all.stream().filter(each -> each.address.equals(address)).findFirst().orElse(null);
         if (leader == null && makeRoom()) {
             leader = new Endpoint(address, false);
@@ -246,23 +231,21 @@ final class Endpoints {
         if (leader == null || leader.isProbed) {
             return List.of();
         }
-        boolean isKnown = leader.isVerified && (identity.isEmpty() || identity.equals(leader.identity));
+        boolean isKnown = leader.isVerified && identity.equals(leader.identity);
         if (!leader.isGiven && !isKnown) {
             leader.isVerified = false;
             leader.identity = identity;
         }
         prefer(leader);
-        return probeIfDue(leader, source);
+        return probeIfDue(leader);
     }
 
     synchronized void endProbe(Probe probe, boolean isVerified) {
         probe.target.isProbed = false;
         end(probe.target);
-        end(probe.source);
         if (probe.beganInGeneration != generation) {
             return;
         }
-        probe.target.identity = probe.identity;
         if (isVerified) {
             probe.target.isVerified = true;
             prefer(probe.target);
@@ -271,15 +254,14 @@ final class Endpoints {
         }
     }
 
-    private List<Probe> probeIfDue(Endpoint target, Endpoint source) {
+    private List<Probe> probeIfDue(Endpoint target) {
         if (target.isVerified || target.isProbed || isSuspect(target)) {
             return List.of();
         }
         target.isProbed = true;
         target.usedAtMs = clockMs.getAsLong();
         target.attempts++;
-        source.attempts++;
-        return List.of(new Probe(target, source));
+        return List.of(new Probe(target));
     }
 
     private void prefer(Endpoint endpoint) {

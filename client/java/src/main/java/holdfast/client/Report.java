@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** What a reply says about its cluster. Absent and malformed values are empty. */
 final class Report {
-    static final Pattern CLUSTER_ID = Pattern.compile("[0-9a-f]{16}");
+    private static final Pattern CLUSTER_ID = Pattern.compile("[0-9a-f]{16}");
     private static final Pattern IDENTITY = Pattern.compile("[0-9a-f.]{16,64}");
 
     private static final Metadata.Key<String> CLUSTER = Attempt.key("holdfast-cluster");
@@ -27,7 +27,7 @@ final class Report {
         leaderId = id(metadata.get(LEADER_ID), IDENTITY);
     }
 
-    static String id(String text, Pattern pattern) {
+    private static String id(String text, Pattern pattern) {
         return text != null && pattern.matcher(text).matches() ? text : "";
     }
 }

@@ -74,15 +74,10 @@ final class Requests {
         return consistency != null && request.hasField(consistency);
     }
 
-    /** In a STALE report, max_age limits only the reuse of a result, which older nodes support. */
+    /** In a STALE report, max_age limits only the reuse of a result. */
     static boolean isBounded(Message request) {
         FieldDescriptor maxAge = find(request, "max_age");
         return maxAge != null && request.hasField(maxAge) && !(request instanceof GetReportRequest && isStale(request));
-    }
-
-    /** For a node of an older release. A linearizable read meets any max_age. */
-    static <Q extends Message> Q linearizable(Q request) {
-        return built(request.toBuilder().clearField(field(request, "max_age")).clearField(field(request, "consistency")));
     }
 
     /** Returns the field, or null. Unlike findFieldByName, it does not build the field's full name each time. */

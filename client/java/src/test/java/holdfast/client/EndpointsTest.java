@@ -32,9 +32,7 @@ class EndpointsTest {
 
     /** A hint whose probe succeeds at once. */
     private static void verifiedLeader(Endpoints endpoints, String address) {
-        Endpoint source = endpoints.begin(Endpoints.Route.LEADER, Set.of(), new Metadata());
-        endpoints.leaderNamed(address, "", source).forEach(probe -> endpoints.endProbe(probe, true));
-        endpoints.end(source);
+        endpoints.leaderNamed(address, "").forEach(probe -> endpoints.endProbe(probe, true));
     }
 
     private String failNext(Endpoints endpoints) {

@@ -54,7 +54,7 @@ class RulesTest {
         assertEquals(Kind.UNKNOWN, kind(Status.UNAVAILABLE, false, true));
         assertEquals(Kind.OVERLOADED, kind(Status.RESOURCE_EXHAUSTED, true, true));
         assertEquals(Kind.UNKNOWN, kind(Status.RESOURCE_EXHAUSTED, false, true));
-        assertEquals(Kind.NOT_EXECUTED, kind(Status.UNAVAILABLE.withDescription("no leader: nothing was executed"), false, true));
+        assertEquals(Kind.UNKNOWN, kind(Status.UNAVAILABLE.withDescription("no leader: nothing was executed"), false, true));
     }
 
     @Test
