@@ -97,7 +97,6 @@ static void ask_if_due(struct port_probe *probe, uint64_t now_ms)
     char identity[GUARD_IDENTITY_BYTES];
     cluster_guard_format_identity(identity, peers->core->cluster_id,
                                   transport_incarnation(peers->transport, probe->id));
-    /* A release that does not know the header reports on the whole node instead. */
     const struct rpc_metadata metadata[] = {{RPC_EXPECT, identity},
                                             {"holdfast-health-service", "commands"}};
     probe->is_pending = true;

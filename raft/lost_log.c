@@ -5,8 +5,7 @@
  * Such a replica neither votes nor campaigns, because its vote could elect a leader that lacks
  * committed entries. It also moves to the next term. The leader of the old term believes that the
  * replica has the entries and would never resend them, but that leader steps down when it sees the
- * higher term. This needs no new message type, so it also works with leaders that run earlier
- * releases.
+ * higher term.
  *
  * The leader of any later term was elected without this replica, and so has every entry that the
  * lost acknowledgements helped to commit. In that leader's log, those entries precede all entries

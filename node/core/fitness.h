@@ -3,8 +3,8 @@
  * (Raft rule 18).
  *
  * Each node sends every member a report (struct peer_fitness) several times a second. A report
- * counts for one stall timeout. A node of an earlier release sends none, so its condition is
- * unknown: it is no witness, but it is not unfit either.
+ * counts for one stall timeout. Without one, a node's condition is unknown: it is no witness, but
+ * it is not unfit either.
  */
 #ifndef NODE_CORE_FITNESS_H
 #define NODE_CORE_FITNESS_H

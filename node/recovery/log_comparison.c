@@ -141,7 +141,7 @@ static bool update_counts(struct compared_log *other, const struct log_report *o
     if (theirs->last_index == other->common_index) {
         other->their_commands = 0;
     }
-    return is_counted && (is_answered || asked_index == 0 || !theirs->counts_commands);
+    return is_counted && (is_answered || asked_index == 0);
 }
 
 static void conclude_counts(struct log_comparison *comparison, const struct core *core)
@@ -208,7 +208,6 @@ void log_comparison_upkeep(struct log_comparison *comparison, const struct core 
         .last_index = log_store_last_index(core->log),
         .last_term = last_term(core),
         .has_loss = damage_find(core, DAMAGE_LOG_TAIL) != NULL || core->log_tail.has_possible_loss,
-        .counts_commands = true,
     };
     update_members(comparison, core, transport, !has_same_extent(&own, &comparison->own.report));
     bool needs_leader = !core_leads(core) && !core_has_leader_contact(core) && !core->is_fenced &&

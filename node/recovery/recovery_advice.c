@@ -44,7 +44,7 @@ static bool has_all_commands(const struct log_comparison *comparison,
     if ((log->report.has_all_commands || log->report.is_complete) && covers_all(comparison, log)) {
         return true;
     }
-    /* A standby or a node of release 0.3.0 may not know that of itself. It also follows if `log`
+    /* A standby may not know that of itself. It also follows if `log`
      * has this node's commands, and this node has those of the rest. */
     bool follows = log != &comparison->own && log->own_commands == 0;
     for (size_t i = 0; i < comparison->other_count; i++) {
@@ -202,8 +202,7 @@ void recovery_advise(const struct log_comparison *comparison, uint64_t lost_term
     if (!survey.is_finished) {
         if (comparison->own.report.is_leaderless && lost_term != 0 && survey.silent_id != 0) {
             buffer_printf(&text,
-                          "waiting to compare logs with node %" PRIu64
-                          ". If it hangs or runs an earlier release, restart it with this release",
+                          "waiting to compare logs with node %" PRIu64 ". If it hangs, restart it",
                           survey.silent_id);
         }
     } else if (survey.has_majority && is_accepted && survey.departed_id != 0) {

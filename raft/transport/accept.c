@@ -190,34 +190,24 @@ static void refuse(struct connection *connection, const struct hello *theirs, co
     transport_report(connection->transport, who, reason);
 }
 
-/* Sends a refusal after which the other end retries, without revealing this node's identity. An
- * older release would treat the refusal as final, so its connection is closed without an answer. */
-static void refuse_temporarily(struct connection *connection, const struct hello *theirs,
-                               const char *reason)
+/* Sends a refusal after which the other end retries, without revealing this node's identity. */
+static void refuse_temporarily(struct connection *connection, const char *reason)
 {
     static const struct hello anonymous_hello = {.protocol_version = PEER_PROTOCOL_VERSION};
-    /* checks_hosts is set by the releases that understand a temporary refusal. */
-    if (theirs->checks_hosts) {
-        bool queued =
-            connection_send(connection, frame_of_temporary_refusal(&anonymous_hello, reason));
-        assert(queued); /* the queue is still empty */
-        connection->refused = true;
-    } else {
-        remove_pending(connection);
-        connection_close(connection);
-    }
+    bool queued = connection_send(connection, frame_of_temporary_refusal(&anonymous_hello, reason));
+    assert(queued); /* the queue is still empty */
+    connection->refused = true;
 }
 
 /* Refuses a connection whose certificate is not for a known node host. The refusal is temporary,
  * because this node's list of members may be out of date. */
-static void refuse_certificate(struct connection *connection, const struct hello *theirs,
-                               const char *reason)
+static void refuse_certificate(struct connection *connection, const char *reason)
 {
     struct transport *transport = connection->transport;
     char who[128];
     snprintf(who, sizeof who, "an unidentified peer from %s",
              address_plain(connection->remote_host));
-    refuse_temporarily(connection, theirs, reason);
+    refuse_temporarily(connection, reason);
     transport_report(transport, who, reason);
 }
 
@@ -296,7 +286,7 @@ static bool refuse_duplicate(struct connection *connection, const struct hello *
     if (verdict == DUPLICATE_PROVEN) {
         refuse(connection, theirs, why.text, 0);
     } else if (verdict == DUPLICATE_POSSIBLE) {
-        refuse_temporarily(connection, theirs, why.text);
+        refuse_temporarily(connection, why.text);
     }
     return verdict != DUPLICATE_NO;
 }
@@ -357,7 +347,7 @@ static bool pending_on_frame(struct connection *connection, struct frame_content
     struct error why;
     if (connection->tls != NULL && !node_hosts_admit(connection, &content->hello, &why) &&
         !was_removed(connection->transport, &content->hello)) {
-        refuse_certificate(connection, &content->hello, why.text);
+        refuse_certificate(connection, why.text);
         return true;
     }
     uint64_t removed_index;

@@ -281,7 +281,11 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
                          "; if this persists, check the peer addresses and DNS",
                          transport->self.node_id, peer->id, content->hello.node_id);
     }
-    if (content->refusal[0] != '\0') {
+    /* An outdated member's refusal, such as a claim that this node was removed, is not believed.
+     * dial_accepts rejects that member below. */
+    bool is_outdated_member =
+        content->hello.is_outdated && content->hello.cluster_id == transport->self.cluster_id;
+    if (content->refusal[0] != '\0' && !is_outdated_member) {
         note_successor(peer, &content->hello);
         note_wiped(peer, content);
         if (!connection->ended) {
@@ -302,11 +306,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     enter_state(peer, DIAL_CONNECTED, NO_DEADLINE);
     peer->connected_ms = now_ms(peer);
     peer->last_reason[0] = '\0';
-    peer->checks_hosts = content->hello.checks_hosts;
     node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
-    peer->keeps_marks = content->hello.keeps_marks;
-    peer->compares_logs = content->hello.compares_logs;
-    peer->reports_fitness = content->hello.reports_fitness;
     marks_announce(peer);
     transport_store_hello(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,

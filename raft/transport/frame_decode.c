@@ -100,15 +100,12 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .session = proto->session,
         .connection = proto->connection,
         .purpose = proto->purpose,
-        .checks_hosts = proto->checks_hosts,
+        .is_outdated = !proto->checks_hosts || !proto->reports_fitness,
         .replaces_predecessor = proto->replaces_predecessor,
         .is_fenced = proto->is_fenced,
         /* True if the sender's cluster was recovered from the dialing node's cluster, and so is its
          * successor. */
         .succeeds_caller = proto->succeeds_caller,
-        .keeps_marks = proto->keeps_marks,
-        .compares_logs = proto->compares_logs,
-        .reports_fitness = proto->reports_fitness,
         .seen_mark = decode_mark(proto->seen_mark),
     };
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
@@ -147,7 +144,6 @@ static struct log_report decode_log_report(const Holdfast__Peer__V1__LogReport *
         .wanted_index = proto->wanted_index,
         .sample_index = proto->sample_index,
         .fingerprint = proto->fingerprint,
-        .counts_commands = proto->counts_commands,
         .awaits_counts = proto->awaits_counts,
         .has_all_commands = proto->has_all_commands,
         .wanted_count_index = proto->wanted_count_index,

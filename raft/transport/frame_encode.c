@@ -81,13 +81,11 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.connection = hello->connection;
     proto.peer_address = (char *)(uintptr_t)hello->peer_address;
     proto.purpose = hello->purpose;
-    proto.checks_hosts = hello->checks_hosts;
     proto.replaces_predecessor = hello->replaces_predecessor;
     proto.is_fenced = hello->is_fenced;
     proto.succeeds_caller = hello->succeeds_caller;
-    proto.keeps_marks = hello->keeps_marks;
-    proto.compares_logs = hello->compares_logs;
-    proto.reports_fitness = hello->reports_fitness;
+    proto.checks_hosts = proto.keeps_marks = proto.compares_logs = proto.reports_fitness =
+        !hello->is_outdated;
     *seen_mark = mark_to_proto(&hello->seen_mark);
     proto.seen_mark = seen_mark->sequence != 0 ? seen_mark : NULL;
     return proto;
@@ -170,7 +168,7 @@ struct frame *frame_of_log_report(const struct log_report *report)
     proto.wanted_index = report->wanted_index;
     proto.sample_index = report->sample_index;
     proto.fingerprint = report->fingerprint;
-    proto.counts_commands = report->counts_commands;
+    proto.counts_commands = true;
     proto.awaits_counts = report->awaits_counts;
     proto.has_all_commands = report->has_all_commands;
     proto.wanted_count_index = report->wanted_count_index;

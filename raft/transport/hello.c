@@ -29,6 +29,12 @@ bool hello_check(const struct hello *ours, const struct hello *theirs, struct er
                          "it was never a member, restart it with an empty directory",
                          theirs->node_id, theirs->cluster_id, ours->node_id, ours->cluster_id);
     }
+    if (theirs->is_outdated) {
+        return error_set(why,
+                         "node %" PRIu64 " runs a release that is too old for node %" PRIu64
+                         "; upgrade it. A rolling upgrade must start from the previous release",
+                         theirs->node_id, ours->node_id);
+    }
     if (theirs->node_id == 0) {
         return error_set(why, "a node without an id connected to node %" PRIu64, ours->node_id);
     }

@@ -34,18 +34,14 @@ struct hello {
     uint32_t purpose;
     /* The cluster from which the sender's cluster was recovered; 0 if none or unknown. */
     uint64_t predecessor_id;
-    bool checks_hosts;         /* the sender understands member_hosts and temporary refusals */
+    /* The sender's release lacks peer features that this one requires (peer.proto). */
+    bool is_outdated;
     bool replaces_predecessor; /* the predecessor's nodes must stop serving */
     /* The sender has stopped serving, because a recovered cluster has replaced its own. */
     bool is_fenced;
     /* Set only in an answer. The answering node's cluster was recovered from the dialing node's
      * cluster, directly or through several recoveries. */
     bool succeeds_caller;
-    /* The sender understands marks (raft/peer_mark.h). A mark records how far a node's data
-     * directory has advanced, and each node announces its mark to its peers. */
-    bool keeps_marks;
-    bool compares_logs;   /* the sender understands log reports (raft/log_report.h) */
-    bool reports_fitness; /* the sender understands PEER_FITNESS */
     /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
      * behind this mark, the directory has been replaced by an older copy. */
     struct peer_mark seen_mark;
@@ -60,8 +56,8 @@ struct member_hosts {
 };
 
 /* Returns true if `theirs` comes from another node of the same cluster, uses the same protocol
- * version, and is addressed to this node. Otherwise stores the reason in `why`, worded so that it
- * makes sense in the logs of both nodes. */
+ * version, is not outdated, and is addressed to this node. Otherwise stores the reason in `why`,
+ * worded so that it makes sense in the logs of both nodes. */
 bool hello_check(const struct hello *ours, const struct hello *theirs, struct error *why);
 
 /* Returns true if the cluster of `successor` was created from that of `predecessor`, by a restore

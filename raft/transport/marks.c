@@ -46,7 +46,7 @@ void marks_learn(const struct peer *peer, const struct peer_mark *mark)
 void marks_announce(struct peer *peer)
 {
     struct transport *transport = peer->transport;
-    if (peer->state != DIAL_CONNECTED || !peer->keeps_marks || transport->mark.sequence == 0) {
+    if (peer->state != DIAL_CONNECTED || transport->mark.sequence == 0) {
         return;
     }
     if (!connection_send(peer->outgoing, frame_of_mark(&transport->mark))) {

@@ -113,8 +113,7 @@ const char *transport_member_hosts(const struct transport *transport)
 void node_hosts_announce(struct peer *peer)
 {
     const struct member_hosts *committed = &peer->transport->node_hosts.committed;
-    bool can_receive =
-        peer->state == DIAL_CONNECTED && peer->checks_hosts && peer->outgoing->tls != NULL;
+    bool can_receive = peer->state == DIAL_CONNECTED && peer->outgoing->tls != NULL;
     if (!can_receive || committed->index == 0) {
         return;
     }

@@ -155,11 +155,6 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .is_fenced = config->is_fenced,
         .node_id = config->node_id,
         .incarnation = config->incarnation,
-        /* These two flags announce protocol features that this node supports (struct hello). */
-        .checks_hosts = true,
-        .keeps_marks = true,
-        .compares_logs = true,
-        .reports_fitness = true,
     };
     struct address address;
     if (config->client_address[0] != '\0' &&
@@ -236,9 +231,6 @@ void transport_send(struct transport *transport, uint64_t peer_id,
 {
     struct peer *peer = transport_find_peer(transport, peer_id);
     assert(!transport->closing);
-    if (message->type == PEER_FITNESS && (peer == NULL || !peer->reports_fitness)) {
-        return; /* an earlier release would close the connection */
-    }
     if (peer == NULL || peer->state != DIAL_CONNECTED ||
         !connection_send(peer->outgoing, frame_of_message(message))) {
         transport->statistics.frames_dropped++;
@@ -267,7 +259,7 @@ void transport_send_log_report(struct transport *transport, uint64_t peer_id,
                                const struct log_report *report)
 {
     const struct peer *peer = transport_find_peer(transport, peer_id);
-    if (transport_is_connected(transport, peer_id) && peer->compares_logs &&
+    if (transport_is_connected(transport, peer_id) &&
         !connection_send(peer->outgoing, frame_of_log_report(report))) {
         transport->statistics.frames_dropped++;
     }

@@ -92,14 +92,7 @@ struct peer {
     /* The number of recent failed attempts, which determines the delay before the next one. */
     unsigned failures;
     uint64_t connected_ms;
-    uint64_t outgoing_session; /* of the process that answered */
-    /* The peer understands member_hosts and temporary refusals. This flag and the next come from
-     * the peer's answer to the hello. */
-    bool checks_hosts;
-    /* The peer understands announced marks. */
-    bool keeps_marks;
-    bool compares_logs;
-    bool reports_fitness;
+    uint64_t outgoing_session;                     /* of the process that answered */
     char last_reason[LIMIT_PEER_REASON_BYTES + 1]; /* last reported reason for a failure */
 
     /* The incoming connection (accept.c). The next three members come from hello.session,

@@ -15,7 +15,7 @@
 #include "raft/replica.h"
 
 /* A follower's disk status. The follower sends it in each AppendEntries result, in a field that is
- * named `capacity` but holds one of these values. Earlier releases send 0 and ignore the field. */
+ * named `capacity` but holds one of these values. */
 enum peer_disk {
     PEER_DISK_UNKNOWN = 0,
     PEER_DISK_LOW = 1, /* free space is below the reserve; a leader would refuse commands */

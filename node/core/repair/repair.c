@@ -89,8 +89,8 @@ static const char *describe_answer(enum repair_answer answer)
         return "is also damaged";
     case REPAIR_BEHIND:
         return "is behind";
-    case REPAIR_UNSUPPORTED:
-        return "runs a release that does not support repair";
+    case REPAIR_INVALID:
+        return "sent an invalid answer";
     case REPAIR_OFFER:
     case REPAIR_PREPARING:
         return "has no matching copy";
@@ -118,7 +118,7 @@ static void report_no_source(struct core *core)
     } else {
         error_set(&status,
                   "the state cannot be repaired yet: no healthy member has applied entry %" PRIu64
-                  " (%.*s). Nothing has been discarded. Start or upgrade the other members and the "
+                  " (%.*s). Nothing has been discarded. Start the other members and the "
                   "repair continues; if none is healthy, restore a backup (holdfastd --restore)",
                   min_index(core), bytes_shown_len(buffer_bytes(&reasons), MAX_REASONS_BYTES),
                   (const char *)reasons.data);

@@ -22,8 +22,8 @@ enum repair_answer {
     REPAIR_OFFER = 1,
     REPAIR_PREPARING = 2, /* the member is creating a checkpoint */
     REPAIR_DAMAGED = 3,
-    REPAIR_BEHIND = 4,      /* the member has not applied the required index */
-    REPAIR_UNSUPPORTED = 5, /* the member runs a release without repair support */
+    REPAIR_BEHIND = 4,  /* the member has not applied the required index */
+    REPAIR_INVALID = 5, /* the member's answer cannot be decoded */
 };
 
 struct repair_peer {

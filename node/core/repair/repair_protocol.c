@@ -3,8 +3,7 @@
  *
  * Repair has no messages of its own, because version 3 of the peer protocol closes the connection
  * on an unknown message or field. Instead, a repair request is a CheckpointAsk for a reserved
- * checkpoint name. An earlier release treats that name like any unknown checkpoint, and answers
- * "gone".
+ * checkpoint name.
  *
  * A name is a 128-bit value with a low and a high half. Two names are reserved:
  * - {low 1, high 0} requests a copy of the state, with `offset` as its minimum applied index. The
@@ -97,9 +96,9 @@ static void answer(struct core *core, uint64_t peer_id, uint64_t min_index)
  * later release can append fields. */
 static struct repair_reply decode_reply(const struct entry *data)
 {
-    const struct repair_reply unsupported = {.answer = REPAIR_UNSUPPORTED};
+    const struct repair_reply invalid = {.answer = REPAIR_INVALID};
     if (data == NULL) {
-        return unsupported;
+        return invalid;
     }
     struct repair_reply reply;
     struct reader in = reader_of(data->data);
@@ -109,8 +108,8 @@ static struct repair_reply decode_reply(const struct entry *data)
     reply.copy.sender_term = read_u64(&in);
     reply.checkpoint.low = read_u64(&in);
     reply.checkpoint.high = read_u64(&in);
-    if (in.failed || code < REPAIR_OFFER || code > REPAIR_UNSUPPORTED) {
-        return unsupported;
+    if (in.failed || code < REPAIR_OFFER || code > REPAIR_INVALID) {
+        return invalid;
     }
     reply.answer = code;
     return reply;

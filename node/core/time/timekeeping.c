@@ -347,12 +347,11 @@ static void ping(struct core *core, uint64_t peer_id)
     }
 }
 
-/* Returns true if the peer accepts ledger_time_ms in a PONG. Earlier releases close the connection
- * when a message has an unknown field. */
-static bool accepts_ledger_time(const struct core *core, uint64_t peer_id)
+/* Returns true if the peer has answered a PING since it connected. */
+static bool has_replied(const struct core *core, uint64_t peer_id)
 {
     const struct wall_clock *peer = wall_clocks_of(&core->wall_clocks, peer_id);
-    return peer != NULL && peer->ledger_version_known >= LEDGER_VERSION_CLOCKS;
+    return peer != NULL && peer->replied_ms != 0;
 }
 
 static void pong(struct core *core, uint64_t peer_id, uint64_t echo_ms)
@@ -363,7 +362,7 @@ static void pong(struct core *core, uint64_t peer_id, uint64_t echo_ms)
         .pong = {.echo_ms = echo_ms,
                  .wall_ms = own_wall_ms(core),
                  .ledger_version_known = core->config.ledger_version_known,
-                 .ledger_time_ms = accepts_ledger_time(core, peer_id) ? time_ms : 0},
+                 .ledger_time_ms = time_ms},
     };
     core->env.send(core->env.context, peer_id, &message);
 }
@@ -371,7 +370,7 @@ static void pong(struct core *core, uint64_t peer_id, uint64_t echo_ms)
 void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_message *message)
 {
     if (message->type == PEER_PONG) {
-        bool accepted_time_before = accepts_ledger_time(core, peer_id);
+        bool had_replied = has_replied(core, peer_id);
         wall_clocks_record_reply(&core->wall_clocks, peer_id, message->pong.echo_ms,
                                  message->pong.wall_ms, message->pong.ledger_version_known,
                                  core_now_ms(core));
@@ -379,12 +378,11 @@ void core_clocks_receive(struct core *core, uint64_t peer_id, const struct peer_
             clock_steps_set_time(&core->clock_steps, core_now_ms(core),
                                  message->pong.ledger_time_ms);
         }
-        /* If this node has just learned that the peer accepts ledger time, send the time now in an
-         * unsolicited PONG. The peer may have just started, and needs the time before it becomes
-         * the leader. echo_ms normally repeats the time at which the PING was sent. UINT64_MAX lies
-         * in the future, so the peer does not use this PONG as a wall clock reading. */
-        if (!accepted_time_before && accepts_ledger_time(core, peer_id) &&
-            core->clock_steps.knows_time) {
+        /* After the peer's first reply, send it the ledger time in an unsolicited PONG. The peer
+         * may have just started, and needs the time before it becomes the leader. echo_ms normally
+         * repeats the time at which the PING was sent. UINT64_MAX lies in the future, so the peer
+         * does not use this PONG as a wall clock reading. */
+        if (!had_replied && has_replied(core, peer_id) && core->clock_steps.knows_time) {
             pong(core, peer_id, UINT64_MAX);
         }
         return;

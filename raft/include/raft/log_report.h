@@ -26,8 +26,6 @@ struct log_report {
     uint64_t sample_index;
     uint64_t fingerprint;
 
-    /* Release 0.3.0 sends none of the following. */
-    bool counts_commands;  /* the sender answers wanted_count_index */
     bool awaits_counts;    /* it is still counting, or waiting for a member's count */
     bool has_all_commands; /* no member that it reaches has a client command that it lacks */
     /* Asks for the number of client commands from this entry to the end of the log; 0 for none. */

@@ -340,24 +340,6 @@ static void below_version_5_the_leader_replaces_request_times(void **state)
     world_free(world);
 }
 
-static void assert_no_time_in_pong(struct peer_message *message)
-{
-    assert_true(message->type != PEER_PONG || message->pong.ledger_version_known == 4 ||
-                message->pong.ledger_time_ms == 0);
-}
-
-static void an_earlier_release_gets_no_new_field(void **state)
-{
-    (void)state;
-    struct world *world = world_new(2);
-    world->nodes[2].ledger_version_known = 4;
-    world->sees = assert_no_time_in_pong;
-    assert_true(world_start(world, 1) && world_start(world, 2));
-    leader_of(world);
-    world_go(world, 3000);
-    world_free(world);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -373,7 +355,6 @@ int main(void)
         cmocka_unit_test(only_clocks_that_agree_end_an_accepted_lead),
         cmocka_unit_test(below_version_5_ledger_time_is_not_set_back),
         cmocka_unit_test(below_version_5_the_leader_replaces_request_times),
-        cmocka_unit_test(an_earlier_release_gets_no_new_field),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,6 +1,6 @@
 /*
  * core_repair_test.c - repair of a damaged state, log segment and manifest slot, in cases that the
- * simulator does not arrange: real damaged bytes, peers of an earlier release, lost incarnations.
+ * simulator does not arrange: real damaged bytes, invalid answers, lost incarnations.
  */
 #include "core_snapshot_world.h"
 
@@ -60,7 +60,7 @@ static void a_repair_replaces_only_the_state(void **state)
     world_free(world);
 }
 
-/* What an earlier release answers to a name that it does not know. */
+/* Empties each answer to a repair request. */
 static void answer_gone(struct peer_message *message)
 {
     if (message->type == PEER_CHECKPOINT_PART && message->checkpoint_part.checkpoint.high == 0) {
@@ -78,7 +78,7 @@ static void without_a_source_it_serves_and_remembers(void **state)
     struct core *core = &world->nodes[id].core;
     world->sees = answer_gone;
     report_state(core);
-    WORLD_UNTIL(world, 5000, strstr(damage_repair_status(core), "does not support repair") != NULL);
+    WORLD_UNTIL(world, 5000, strstr(damage_repair_status(core), "sent an invalid answer") != NULL);
     world_write(world, 20);
     assert_int_equal(world_leader(world), id);
     assert_true(core_can_serve(core));

@@ -437,13 +437,52 @@ static void hello_and_answer_come_back(void **state)
     assert_string_equal(content.refusal, "no,??[31mnever?");
 }
 
+static void a_hello_without_a_required_feature_is_outdated(void **state)
+{
+    (void)state;
+    for (unsigned features = 0; features < 4; features++) {
+        Holdfast__Peer__V1__Hello hello = HOLDFAST__PEER__V1__HELLO__INIT;
+        hello.checks_hosts = (features & 1) != 0;
+        hello.reports_fitness = (features & 2) != 0;
+        Header header = HOLDFAST__PEER__V1__HEADER__INIT;
+        header.body_case = HOLDFAST__PEER__V1__HEADER__BODY_HELLO;
+        header.hello = &hello;
+        struct frame_content content;
+        frame_must_decode(frame_forge_proto(&header, 0), &content);
+        assert_int_equal(content.hello.is_outdated, features != 3);
+    }
+}
+
+static Header *unpack_header(struct frame *frame)
+{
+    struct buffer bytes = frame_flatten(frame);
+    Header *header = holdfast__peer__v1__header__unpack(NULL, bytes.len - FRAME_PREFIX_BYTES,
+                                                        bytes.data + FRAME_PREFIX_BYTES);
+    assert_non_null(header);
+    buffer_free(&bytes);
+    return header;
+}
+
+static void the_flags_that_the_previous_release_reads_are_sent(void **state)
+{
+    (void)state;
+    const struct hello hello = some_hello();
+    Header *header = unpack_header(frame_of_hello(&hello));
+    assert_true(header->hello->checks_hosts && header->hello->keeps_marks);
+    assert_true(header->hello->compares_logs && header->hello->reports_fitness);
+    holdfast__peer__v1__header__free_unpacked(header, NULL);
+    header = unpack_header(frame_of_log_report(&(struct log_report){0}));
+    assert_true(header->log_report->counts_commands);
+    holdfast__peer__v1__header__free_unpacked(header, NULL);
+}
+
 static void the_longest_hello_and_refusal_fit_a_strangers_frame(void **state)
 {
     (void)state;
     struct hello hello;
     memset(&hello, 0xff, sizeof hello);
-    hello.checks_hosts = hello.replaces_predecessor = hello.is_fenced = true;
-    hello.succeeds_caller = hello.keeps_marks = hello.compares_logs = hello.reports_fitness = true;
+    hello.succeeds_caller = hello.replaces_predecessor = hello.is_fenced = true;
+    hello.is_outdated = false;
     memset(hello.client_address, 'a', LIMIT_ADDRESS_BYTES);
     hello.client_address[LIMIT_ADDRESS_BYTES] = '\0';
     memcpy(hello.peer_address, hello.client_address, sizeof hello.peer_address);
@@ -495,6 +534,8 @@ int main(void)
         cmocka_unit_test(entries_are_referenced_not_copied),
         cmocka_unit_test(a_log_report_keeps_its_reached_members),
         cmocka_unit_test(hello_and_answer_come_back),
+        cmocka_unit_test(a_hello_without_a_required_feature_is_outdated),
+        cmocka_unit_test(the_flags_that_the_previous_release_reads_are_sent),
         cmocka_unit_test(the_longest_hello_and_refusal_fit_a_strangers_frame),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

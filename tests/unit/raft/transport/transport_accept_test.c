@@ -55,6 +55,16 @@ static void another_protocol_is_refused(void **state)
     both_are_told(fixture, "node 2 uses peer protocol 4, but node 1 uses 3");
 }
 
+static void an_outdated_release_is_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    members(fixture, 2);
+    struct node *a = node_open(fixture, 1);
+    node_open(fixture, 2)->transport->self.is_outdated = true;
+    both_are_told(fixture, "node 2 runs a release that is too old for node 1; upgrade it");
+    assert_int_equal(a->connected[2], 0);
+}
+
 static void an_incarnation_that_is_not_admitted_is_refused(void **state)
 {
     struct fixture *fixture = *state;
@@ -409,7 +419,6 @@ static struct frame_content answer_to_copy(struct fixture *fixture)
     struct frame_content answer;
     struct hello hello = hello_of(2, 1);
     int fd = raw_connect(fixture, 1);
-    hello.checks_hosts = true;
     snprintf(hello.peer_address, sizeof hello.peer_address, "%s", fixture->address[3]);
     raw_send_frame(fixture, fd, frame_of_hello(&hello));
     raw_read_frame(fixture, fd, &answer);
@@ -480,6 +489,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         together(another_cluster_is_refused),
         together(another_protocol_is_refused),
+        together(an_outdated_release_is_refused),
         together(an_incarnation_that_is_not_admitted_is_refused),
         together(its_own_id_is_refused),
         together(crossed_addresses_are_retried),

@@ -235,11 +235,18 @@ static void answers_of_others_are_not_accepted(void **state)
     hello = hello_of(2, 1);
     hello.cluster_id = 0xbad;
     answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "cluster 0000000000000bad");
+    hello = hello_of(2, 1);
+    hello.is_outdated = true;
+    answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "too old for node 1");
     hello = hello_of(1, 1);
     answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "the same id");
     hello = hello_of(2, 1);
     hello.incarnation = 666;
     answer_with(fixture, a, listener, frame_of_answer(&hello, ""), "node 2 was wiped");
+    hello = hello_of(2, 1);
+    hello.is_outdated = true;
+    answer_with(fixture, a, listener, frame_of_removal(&hello, "removed", 9), "too old for node 1");
+    assert_int_equal(a->refused[2], 0);
     struct entry *entry = entry_new_copy(1, 1, ENTRY_COMMAND, BYTES_LITERAL("x"));
     struct peer_message message = {.type = PEER_APPEND_ENTRIES, .sent_term = 1};
     message.append_entries.term = 1;
