@@ -192,7 +192,7 @@ bool data_directory_owner(const struct file_system *files, const char *path,
         files->close(file);
     }
     if (read) {
-        *owner = (struct data_owner){manifest.cluster_id, manifest.node_id};
+        *owner = (struct data_owner){manifest.cluster_id, manifest.node_id, manifest.snapshot};
     }
     free(name);
     return read;

@@ -621,6 +621,20 @@ bool log_recover(const struct log_store_options *options, log_store_visit visit,
     return ok;
 }
 
+bool log_store_scan(const struct log_store_options *options, log_store_visit visit, void *context,
+                    struct error *error)
+{
+    struct log_recovered recovered = {.tail = {.next_number = 1}, .first_segment = 1};
+    struct recovery recovery = {
+        .options = options, .visit = visit, .visit_context = context, .out = &recovered};
+    struct log_segments segments = {0};
+    bool ok = log_segments_list(options->files, options->directory, &segments, error) &&
+              recover_segments(&recovery, &segments, error);
+    free(segments.numbers);
+    log_index_free(&recovered.index);
+    return ok;
+}
+
 /* ---- damage that the snapshot covers ---- */
 
 /* Sets *obsolete if the segments before this one are not needed. That is the case if this segment's

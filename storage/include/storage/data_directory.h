@@ -51,11 +51,12 @@ struct data_directory *data_directory_open(const struct data_directory_options *
                                            struct error *error);
 void data_directory_close(struct data_directory *directory);
 
-/* The cluster and node that a directory belongs to. data_directory_owner reads them from the
- * manifest, which must exist, without locking or changing anything. */
+/* The cluster and node that a directory belongs to. data_directory_owner reads them and the latest
+ * snapshot from the manifest, which must exist, without locking or changing anything. */
 struct data_owner {
     uint64_t cluster_id;
     uint64_t node_id;
+    struct snapshot snapshot;
 };
 bool data_directory_owner(const struct file_system *files, const char *path,
                           struct data_owner *owner, struct error *error);

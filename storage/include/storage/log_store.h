@@ -83,6 +83,9 @@ typedef bool (*log_store_visit)(void *context, const struct log_record *record,
  */
 struct log_store *log_store_open(const struct log_store_options *options, log_store_visit visit,
                                  void *context, struct error *dropped, struct error *error);
+/* Passes the log's records to `visit` as log_store_open does, but changes nothing on disk. */
+bool log_store_scan(const struct log_store_options *options, log_store_visit visit, void *context,
+                    struct error *error);
 void log_store_close(struct log_store *store);
 
 /*
