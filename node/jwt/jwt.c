@@ -249,7 +249,13 @@ static bool claim_contains(const json_t *claim, const char *wanted)
 static bool check_issuer_and_audience(const json_t *payload, const struct jwt_rules *rules,
                                       struct error *error)
 {
-    if (rules->issuer != NULL && !claim_contains(json_object_get(payload, "iss"), rules->issuer)) {
+    const json_t *issuer = json_object_get(payload, "iss");
+    /* Some providers sign the tokens of all their tenants with the same keys. */
+    if (rules->issuer == NULL && issuer != NULL) {
+        return error_set(error, "it names an issuer (iss), and this node has none configured. Set "
+                                "--jwt-issuer on the nodes");
+    }
+    if (rules->issuer != NULL && !claim_contains(issuer, rules->issuer)) {
         return error_set(error, "its issuer (iss) does not match");
     }
     const json_t *audience = json_object_get(payload, "aud");

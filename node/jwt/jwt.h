@@ -23,7 +23,7 @@ struct jwk_set;
 
 /* The requirements that every token must meet. */
 struct jwt_rules {
-    const char *issuer; /* required `iss`; NULL accepts any issuer */
+    const char *issuer; /* required `iss`; if NULL, a token that has `iss` is refused */
     /* A value that `aud` must contain. If NULL, a token that has `aud` is refused, unless
      * any_audience is set. */
     const char *audience;

@@ -119,6 +119,13 @@ class Providers(harness.TestCase):
         self.assertEqual(self.write(key.token({"sub": "ann"})), "ann")
         self.assert_warns("--jwt-audience is not set")
 
+    def test_an_issuer_that_is_not_configured_is_refused(self):
+        key = Key("RS256")
+        self.start([key.published()], user="ann")
+        self.assertEqual(self.write(key.token({"sub": "ann", "iss": "another-tenant"})), "UNAUTHENTICATED")
+        self.assertEqual(self.write(key.token({"sub": "ann"})), "ann")
+        self.assert_warns("--jwt-issuer is not set")
+
     def test_the_audience_check_can_be_turned_off(self):
         key = Key("RS256")
         self.start([key.published()], "--jwt-any-audience", "on", user="ann")
@@ -238,11 +245,12 @@ class Providers(harness.TestCase):
             "kubernetes.io": {"namespace": "shop", "serviceaccount": {"name": "orders", "uid": str(uuid.uuid4())}},
             "sub": "system:serviceaccount:shop:orders",
         }
-        self.start([key.published()], "--jwt-audience", "holdfast", user=claims["sub"])
+        options = ("--jwt-issuer", issuer, "--jwt-audience", "holdfast")
+        self.start([key.published()], *options, user=claims["sub"])
         self.assertEqual(self.write(key.token(claims)), claims["sub"])
         self.assertEqual(self.write(key.token(claims | {"aud": [issuer]})), "UNAUTHENTICATED")
         role_claims = ("--jwt-role-claims", "kubernetes.io.namespace")
-        self.start([key.published()], "--jwt-audience", "holdfast", *role_claims, user="shop")
+        self.start([key.published()], *options, *role_claims, user="shop")
         self.assertEqual(self.write(key.token(claims)), claims["sub"])
 
 

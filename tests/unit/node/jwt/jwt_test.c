@@ -190,6 +190,18 @@ static void an_audience_must_be_configured(void **state)
     }
 }
 
+static void an_issuer_must_be_configured(void **state)
+{
+    (void)state;
+    static const char *const payloads[] = {GOOD ",\"iss\":\"other\"}", GOOD ",\"iss\":7}"};
+    for (size_t i = 0; i < sizeof payloads / sizeof payloads[0]; i++) {
+        struct outcome out = judge(0, NULL, NULL, payloads[i]);
+        assert_int_equal(out.outcome, JWT_REFUSED);
+        assert_non_null(strstr(out.error.text, "--jwt-issuer"));
+    }
+    assert_int_equal(judge(0, NULL, NULL, GOOD "}").outcome, JWT_VALID);
+}
+
 static void the_number_of_roles_is_limited(void **state)
 {
     (void)state;
@@ -277,6 +289,7 @@ int main(void)
         cmocka_unit_test(a_token_can_not_choose_its_algorithm),
         cmocka_unit_test(what_it_says_is_held_against_the_rules),
         cmocka_unit_test(an_audience_must_be_configured),
+        cmocka_unit_test(an_issuer_must_be_configured),
         cmocka_unit_test(the_number_of_roles_is_limited),
         cmocka_unit_test(long_tokens_are_not_looked_at),
         cmocka_unit_test(a_single_key_needs_no_id),
