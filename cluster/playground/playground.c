@@ -49,6 +49,7 @@ struct playground {
     bool has_tls;
     char ca_certificate_path[PATH_MAX]; /* with --tls, the path of the CA certificate */
     bool has_access;
+    bool is_open;                   /* --no-access */
     struct playground_access admin; /* with --access */
     bool is_detached;
     struct playground_detach detach; /* with --detach */
@@ -70,6 +71,11 @@ struct programs {
 
 /* ---- starting ---- */
 
+static bool is_published(const struct playground_layout *layout)
+{
+    return strcmp(layout->listen_host, PLAYGROUND_HOST) != 0;
+}
+
 static bool start_nodes(struct playground *playground, const char *program, struct error *error)
 {
     struct playground_node *nodes = playground->nodes;
@@ -85,6 +91,11 @@ static bool start_nodes(struct playground *playground, const char *program, stru
                                      &options, error);
     if (playground->has_access) {
         playground_access_append_node(&playground->admin, &options);
+    } else if (playground->is_open) {
+        buffer_printf(&options, " --access off");
+    }
+    if (!playground->has_tls && is_published(&playground->layout)) {
+        buffer_printf(&options, " --tls off");
     }
     for (int i = 0; ok && i < count; i++) {
         nodes[i].process.election_timeout_ms = ELECTION_TIMEOUT_MS;
@@ -226,6 +237,8 @@ static bool start_gateway(struct playground *playground, const char *program)
     struct error error;
     if (playground->has_access) {
         playground_access_append_gateway(&playground->admin, &options);
+    } else if (playground->is_open) {
+        buffer_printf(&options, " --access off");
     }
     bool ok = (!playground->has_tls ||
                playground_tls_append_gateway(playground->directory.path, &options, &error)) &&
@@ -275,7 +288,7 @@ static void announce(struct playground *playground)
             playground->has_tls ? "s" : "", (int)strcspn(endpoints, ","), endpoints,
             playground->directory.path, playground->is_detached ? "" : " in another terminal");
     suggest_commands(playground);
-    if (!playground->has_access && strcmp(playground->layout.listen_host, PLAYGROUND_HOST) != 0) {
+    if (!playground->has_access && is_published(&playground->layout)) {
         fprintf(
             stderr,
             "\nWithout --access, any program that reaches these ports can change stock, but the\n"
@@ -381,6 +394,26 @@ static bool find_programs(const struct playground_layout *layout,
             playground_find_program(PLAYGROUND_GATEWAY, given->gateway, programs->gateway, error));
 }
 
+/* A resumed playground keeps its access control and TLS. */
+static bool choose_protection(struct playground *playground, const char *given_directory,
+                              struct error *error)
+{
+    if (playground->has_access && playground->is_open) {
+        return error_set(error, "--access conflicts with --no-access; remove one of them");
+    }
+    if (playground_directory_has(given_directory, PLAYGROUND_TOKEN_FILE) && !playground->is_open) {
+        playground->has_access = true;
+    }
+    if (playground_directory_has(given_directory, PLAYGROUND_NODE_CERTIFICATE)) {
+        playground->has_tls = true;
+    }
+    return playground->has_access || playground->is_open || !is_published(&playground->layout) ||
+           error_set(error,
+                     "with --listen %s, anyone who reaches the ports could change stock. Add "
+                     "--access to require a token, or --no-access to leave them open",
+                     playground->layout.listen_host);
+}
+
 static void run(struct playground *playground, const char *given_directory,
                 const struct programs_given *given)
 {
@@ -392,7 +425,8 @@ static void run(struct playground *playground, const char *given_directory,
     struct programs programs;
     struct error error;
     apply_layout_defaults(&requested);
-    if (!playground_ports_in_range(&requested, &error) ||
+    if (!choose_protection(playground, given_directory, &error) ||
+        !playground_ports_in_range(&requested, &error) ||
         !find_programs(&requested, given, &programs, &error) ||
         !playground_directory_open(&playground->directory, given_directory, &playground->layout,
                                    &error)) {
@@ -462,10 +496,10 @@ const struct subcommand playground_subcommand = {
         "DIR/playground.log. To stop it, kill that process.\n\n"
         "With --access, the line \"token: TOKEN\" is printed before the ready line. This is the "
         "admin token, which is stored in DIR/admin.token. Use it to log in to the console and to "
-        "create users. Give --access and --tls again when you resume a playground.\n\n"
+        "create users. A resumed playground keeps --access and --tls.\n\n"
         "In a container, use --listen 0.0.0.0, and publish the client ports under the same "
-        "numbers, because the nodes still advertise 127.0.0.1. Add --access, or the console "
-        "refuses changes from outside the container.\n\n"
+        "numbers, because the nodes still advertise 127.0.0.1. This requires --access or "
+        "--no-access. With the latter, the console refuses changes from outside the container.\n\n"
         "With --gateway, the line \"gateway: HOST:PORT\" is printed before the ready line. The "
         "gateway's files are gateway.command, gateway.pid and gateway.log. At startup it reads "
         "additional options from DIR/gateway.conf.\n\n"
@@ -489,6 +523,8 @@ const struct subcommand playground_subcommand = {
                     "Return when the cluster is ready, and keep it running in the background"),
         FLAG_OPTION("access", &playground.has_access,
                     "Enable access control, and print the admin token"),
+        FLAG_OPTION("no-access", &playground.is_open,
+                    "Disable access control, even with --listen 0.0.0.0 or when resuming"),
         FLAG_OPTION("tls", &playground.has_tls,
                     "Require TLS, with certificates generated in DIR/certs"),
         FLAG_OPTION("gateway", &has_gateway,

@@ -42,7 +42,7 @@ static bool read_token(struct playground_access *admin, struct error *error)
 bool playground_access_prepare(struct playground_access *admin, const char *directory,
                                struct error *error)
 {
-    if (snprintf(admin->token_file, PATH_MAX, "%s/admin.token", directory) >= PATH_MAX) {
+    if (snprintf(admin->token_file, PATH_MAX, "%s/" PLAYGROUND_TOKEN_FILE, directory) >= PATH_MAX) {
         return error_set(error, "the directory path is too long");
     }
     return (access(admin->token_file, F_OK) == 0 || create_token(admin->token_file, error)) &&

@@ -11,6 +11,8 @@
 #include "base/error.h"
 #include "base/limits.h"
 
+#define PLAYGROUND_TOKEN_FILE "admin.token"
+
 struct playground_access {
     char token_file[PATH_MAX];
     char token[LIMIT_TOKEN_BYTES + 2]; /* with space for the file's newline and a NUL */

@@ -19,6 +19,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define LAYOUT_FILE   "playground"
 #define LAYOUT_FORMAT "nodes %d port %d\n"
 
 static bool make_temporary(struct playground_directory *directory, struct error *error)
@@ -41,7 +42,7 @@ static bool make_temporary(struct playground_directory *directory, struct error 
 static bool layout_path(const struct playground_directory *directory, char *path, size_t size,
                         struct error *error)
 {
-    int len = snprintf(path, size, "%s/playground", directory->path);
+    int len = snprintf(path, size, "%s/" LAYOUT_FILE, directory->path);
     return len < (int)size || error_set(error, "%s: the path is too long", directory->path);
 }
 
@@ -107,6 +108,18 @@ bool playground_directory_open(struct playground_directory *directory, const cha
     bool ok = read_layout(directory, path, file, layout, error);
     fclose(file);
     return ok;
+}
+
+static bool exists_in(const char *directory, const char *name)
+{
+    char path[PATH_MAX];
+    return snprintf(path, sizeof path, "%s/%s", directory, name) < (int)sizeof path &&
+           access(path, F_OK) == 0;
+}
+
+bool playground_directory_has(const char *given, const char *name)
+{
+    return given != NULL && exists_in(given, LAYOUT_FILE) && exists_in(given, name);
 }
 
 bool playground_directory_save_layout(const struct playground_directory *directory,

@@ -38,6 +38,9 @@ struct playground_directory {
 bool playground_directory_open(struct playground_directory *directory, const char *given,
                                struct playground_layout *layout, struct error *error);
 
+/* Returns true if `given`, which may be NULL, holds an earlier playground with the file `name`. */
+bool playground_directory_has(const char *given, const char *name);
+
 /* Records the layout in a new directory. Call this only after the ports have been checked, so that
  * the user can retry with other ports if the check fails. */
 bool playground_directory_save_layout(const struct playground_directory *directory,

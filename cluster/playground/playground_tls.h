@@ -11,6 +11,9 @@
 #include "base/bytes.h"
 #include "base/error.h"
 
+/* The file that shows that a playground has TLS, relative to its directory. */
+#define PLAYGROUND_NODE_CERTIFICATE "certs/node.crt"
+
 /* Creates the CA and the node certificate if they are missing, and appends a node's TLS options to
  * `options`. Stores the path of the CA certificate, which clients need, in `authority`. */
 bool playground_tls_prepare(const char *directory, char authority[PATH_MAX], struct buffer *options,

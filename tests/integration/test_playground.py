@@ -277,8 +277,11 @@ class Playground(CommandCase):
         directory = WORK.new("playground-data")
         listen = ("--listen", "0.0.0.0")
         with self.free_base() as base:
+            refused = self.run_holdfast("playground", "--port", base, "--dir", directory / "new", *listen, status=USAGE)
+            self.assertRegex(refused.stderr, r"(?s)Add\s--access.*--no-access")
+            self.assertEqual(list(directory.iterdir()), [])
             endpoints = [f"127.0.0.1:{base + number}" for number in range(3)]
-            for options, expected in ((listen, [0, 1, 2, 6]), ((), [])):
+            for options, expected in (((*listen, "--no-access"), [0, 1, 2, 6]), ((), [])):
                 started, stop = self.detach(base, directory, "--gateway-port", base + 6, *options)
                 self.assertEqual(started.stdout, f"gateway: 127.0.0.1:{base + 6}\nready: {','.join(endpoints)}\n")
                 self.assertEqual([number for number in range(7) if is_open(base + number)], expected)
@@ -287,13 +290,29 @@ class Playground(CommandCase):
                 self.assertEqual(set(re.findall(r'"client_address":"([^"]+)"', status)), set(endpoints))
                 stop()
 
-            started, stop = self.detach(base, directory, "--gateway-port", base + 6, *listen, "--access", "--tls")
-            self.assertNotIn("Without --access", started.stderr)
-            stop()
+            for options in (("--access",), ("--tls",)):
+                started, stop = self.detach(base, directory, "--gateway-port", base + 6, *listen, *options)
+                self.assertNotIn("Without --access", started.stderr)
+                stop()
 
             with socket.create_server((other, base + 1)):
-                self.assertIn(f"cannot use port {base + 1}", self.run_holdfast("playground", "--port", base, *listen, status=USAGE).stderr)
+                self.assertIn(f"cannot use port {base + 1}", self.run_holdfast("playground", "--port", base, *listen, "--access", status=USAGE).stderr)
             self.assertIn("0.0.0.0", self.run_holdfast("playground", "--port", base, "--listen", other, status=USAGE).stderr)
+
+    def test_a_resumed_playground_keeps_access_control_and_tls(self):
+        directory = WORK.new("playground-data")
+        tls, token = ("--tls-ca", directory / "certs/ca.crt"), ("--token-file", directory / "admin.token")
+        with self.free_base() as base:
+            read = ("stock", "list", "--endpoints", f"127.0.0.1:{base}")
+            for options in (("--nodes", "1", "--access", "--tls"), ()):
+                _, stop = self.detach(base, directory, *options)
+                self.run_holdfast(*read, *tls, *token)
+                self.assertIn("token", self.run_holdfast(*read, *tls, status=UNREACHED).stderr)
+                stop()
+            self.run_holdfast("playground", "--dir", directory, "--access", "--no-access", status=USAGE)
+            _, stop = self.detach(base, directory, "--no-access")
+            self.run_holdfast(*read, *tls)
+            stop()
 
     def test_access_from_the_environment(self):
         token_file = WORK.new("token") / "admin.token"
