@@ -15,6 +15,8 @@ x-holdfast: &holdfast
 x-node-environment: &node-environment
   HOLDFAST_PEER_ADDRESS: 0.0.0.0:7071
   HOLDFAST_JOIN: &nodes node-1:7070,node-2:7070,node-3:7070
+  HOLDFAST_ACCESS: "off"
+  HOLDFAST_TLS: "off"
   HOLDFAST_MEMORY: 512MiB
   HOLDFAST_ENDPOINTS: *nodes # for the holdfast command in `docker compose exec`
 
@@ -51,6 +53,7 @@ services:
     command: [holdfast-gateway]
     environment:
       HOLDFAST_GATEWAY_ENDPOINTS: *nodes
+      HOLDFAST_GATEWAY_ACCESS: "off"
       HOLDFAST_GATEWAY_HOST_NAMES: gateway
     ports: ["127.0.0.1:7060:7060"]
 

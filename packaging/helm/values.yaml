@@ -35,15 +35,20 @@ options: {}
 # A Secret with files that options refer to, such as jwt-keys. It is mounted at /etc/holdfast/files.
 filesSecret: ""
 
+# Each of tls and access needs either its Secret or `disabled: true`.
 tls:
   # A Secret with ca.crt, tls.crt and tls.key for the nodes. Setting it enables TLS.
   secret: ""
   # To enable TLS on a running cluster, upgrade three times: accept, dial, require.
   mode: require
+  # Without TLS, any pod that reaches a node can act as a node, with full access.
+  disabled: false
 
 access:
   # A Secret whose key `token` is the admin token. Setting it enables access control.
   adminTokenSecret: ""
+  # Without access control, any pod that reaches a node or a gateway can change stock.
+  disabled: false
 
 gateway:
   enabled: false

@@ -1,6 +1,8 @@
 # Generated from the Helm chart by packaging/kubernetes/render.
 #
-# A cluster of three nodes, without TLS or access control. Set the image and a storageClassName with fast disks, then:
+# A cluster of three nodes, with TLS and access control. Do not apply it to a cluster that runs without them; see
+# "Without Helm" in docs/operating/kubernetes.md. Create the Secrets holdfast-tls and holdfast-admin as that page
+# describes. Set the image and a storageClassName with fast disks, then:
 #
 #     kubectl apply -f holdfast.yaml
 #     kubectl exec holdfast-0 -- holdfast cluster init     # once, when all pods are running; until then none is ready
@@ -107,8 +109,15 @@ spec:
               value: >-
                 holdfast.$(NAMESPACE), holdfast.$(NAMESPACE).svc, holdfast.$(NAMESPACE).svc.$(CLUSTER_DOMAIN),
                 $(POD).holdfast-nodes, $(POD).holdfast-nodes.$(NAMESPACE), $(POD).holdfast-nodes.$(NAMESPACE).svc
+            - {name: HOLDFAST_TLS, value: require}
+            - {name: HOLDFAST_TLS_CA, value: /etc/holdfast/tls/ca.crt}
+            - {name: HOLDFAST_NODE_CERT, value: /etc/holdfast/tls/tls.crt}
+            - {name: HOLDFAST_NODE_KEY, value: /etc/holdfast/tls/tls.key}
+            - {name: HOLDFAST_ACCESS, value: 'on'}
+            - {name: HOLDFAST_ADMIN_TOKEN, value: /etc/holdfast/admin/token}
             # For the holdfast command in `kubectl exec`.
             - {name: HOLDFAST_ENDPOINTS, value: '$(HOLDFAST_JOIN)'}
+            - {name: HOLDFAST_TOKEN_FILE, value: '$(HOLDFAST_ADMIN_TOKEN)'}
           ports:
             - {name: clients, containerPort: 7070}
             - {name: nodes, containerPort: 7071}
@@ -116,7 +125,7 @@ spec:
             httpGet:
               path: /health
               port: clients
-              scheme: HTTP
+              scheme: HTTPS
               # Keeps the disruption budget from counting a standby in place of a voter. Earlier images ignore it.
               httpHeaders: [{name: Holdfast-Health-Service, value: quorum}]
             periodSeconds: 2
@@ -133,6 +142,13 @@ spec:
           resources: {"limits":{"memory":"2Gi"},"requests":{"cpu":"1","memory":"1Gi"}}
           volumeMounts:
             - {name: data, mountPath: /var/lib/holdfast}
+            - {name: admin, mountPath: /etc/holdfast/admin, readOnly: true}
+            - {name: tls, mountPath: /etc/holdfast/tls, readOnly: true}
+      volumes:
+        - name: admin
+          secret: {secretName: "holdfast-admin", defaultMode: 288} # 0440
+        - name: tls
+          secret: {secretName: "holdfast-tls", defaultMode: 288} # 0440
   volumeClaimTemplates:
     - metadata:
         name: data

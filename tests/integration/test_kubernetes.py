@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shutil
+import ssl
 import subprocess
 import sys
 
@@ -54,6 +55,19 @@ def load_manifest():
     return {(each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(text)}
 
 
+def create_secrets(namespaces):
+    """Returns a directory with the manifest's two Secrets, made with the manual's commands. The namespaces share
+    them, so that only the names keep their clusters apart."""
+    manual = (SOURCES / "docs/operating/kubernetes.md").read_text()
+    (commands,) = re.findall(r"```sh\n(holdfast cert ca\n.*?)```", manual, re.DOTALL)
+    commands = commands.replace(".shop", f".{{{','.join(namespaces)}}}").replace("{0..8}", "{0..2}")
+    commands += "mkdir tls admin; mv admin.token admin/token; mv certs/ca.crt tls\n"
+    commands += "for kind in crt key; do mv certs/holdfast.$kind tls/tls.$kind; done"
+    directory = WORK.new("secrets")
+    subprocess.run(["bash", "-euc", commands], cwd=directory, env={"PATH": PATH}, capture_output=True, check=True)
+    return directory
+
+
 class Pod:
     def __init__(self, installation, number):
         self.installation = installation
@@ -84,6 +98,9 @@ class Pod:
         mount = container["volumeMounts"][0]["mountPath"]
         assert variables["HOLDFAST_DATA"].startswith(f"{mount}/")
         variables["HOLDFAST_DATA"] = variables["HOLDFAST_DATA"].replace(mount, str(self.volume))
+        variables = {
+            name: value.replace("/etc/holdfast", str(self.installation.secrets)) for name, value in variables.items()
+        }
         # Only the timing and the file sizes differ from the manifest.
         timeout_ms = int(300 * harness.ELECTION_FACTOR * harness.crowding())
         tuning = {"HOLDFAST_ELECTION_TIMEOUT_MS": str(timeout_ms), "HOLDFAST_LOG_SEGMENT_BYTES": "1MiB"}
@@ -116,11 +133,18 @@ class Pod:
         assert done.returncode == status, done
         return done.stdout + done.stderr
 
-    def get(self, path, host=None):
+    def get(self, path, host=None, has_token=True):
         """The HTTP status, or None if nothing listens."""
         connection = http.client.HTTPConnection(self.address, 7070, timeout=seconds(5))
+        if self.installation.container["readinessProbe"]["httpGet"]["scheme"] == "HTTPS":
+            context = ssl.create_default_context(cafile=self.installation.secrets / "tls/ca.crt")
+            context.check_hostname = False
+            connection = http.client.HTTPSConnection(self.address, 7070, timeout=seconds(5), context=context)
+        headers = {"Host": host} if host else {}
+        if has_token:
+            headers["Authorization"] = f"Bearer {(self.installation.secrets / 'admin/token').read_text().strip()}"
         try:
-            connection.request("GET", path, headers={"Host": host} if host else {})
+            connection.request("GET", path, headers=headers)
             return connection.getresponse().status
         except OSError:
             return None
@@ -128,7 +152,7 @@ class Pod:
             connection.close()
 
     def probe(self):
-        return self.get(self.installation.container["readinessProbe"]["httpGet"]["path"])
+        return self.get(self.installation.container["readinessProbe"]["httpGet"]["path"], has_token=False)
 
     def wait_for_probe(self, status):
         wait_until(lambda: self.probe() == status, f"the probe of {self.name} is not {status}; see {self.log}", 30)
@@ -140,7 +164,8 @@ class Pod:
 class Installation:
     """The manifest, applied in one Kubernetes namespace."""
 
-    def __init__(self, namespace):
+    def __init__(self, namespace, secrets):
+        self.secrets = secrets
         stateful = load_manifest()["StatefulSet", "holdfast"]["spec"]
         self.namespace = namespace
         self.container = stateful["template"]["spec"]["containers"][0]
@@ -168,8 +193,11 @@ class Installation:
 
 
 class Manifest(harness.TestCase):
+    def setUp(self):
+        self.secrets = create_secrets(("shop", "production", "staging"))
+
     def apply(self, namespace):
-        installation = Installation(namespace)
+        installation = Installation(namespace, self.secrets)
         self.addCleanup(installation.stop)
         return installation
 
@@ -225,6 +253,7 @@ class Manifest(harness.TestCase):
     def test_one_then_two_then_three_lost_volumes(self):
         installation = self.install()
         first, second, third = installation.pods
+        self.assertEqual(first.get("/holdfast.v1.Ledger/GetStock?sku=TEAPOT", has_token=False), 401)
 
         self.restart_empty([third])
         self.assert_has_stock(first)
@@ -270,7 +299,11 @@ class Manifest(harness.TestCase):
 
     def test_volumes_of_the_former_manifest_are_kept(self):
         installation = self.apply("upgraded")
-        present = installation.container
+        # The former manifest was open, so its users render the chart with tls.disabled and access.disabled.
+        off = [{"name": name, "value": "off"} for name in ("HOLDFAST_TLS", "HOLDFAST_ACCESS")]
+        kept = [each for each in installation.container["env"] if not re.search("TLS|NODE_|ACCESS|TOKEN", each["name"])]
+        probe = {"httpGet": {"path": "/health", "scheme": "HTTP"}}
+        present = installation.container | {"env": kept + off, "readinessProbe": probe}
         founders = ",".join(f"{number + 1}=holdfast-{number}.holdfast-nodes:7071" for number in range(3))
         former = {
             "HOLDFAST_DATA": "/var/lib/holdfast/data",
@@ -281,7 +314,7 @@ class Manifest(harness.TestCase):
         script = 'exec holdfastd --id $((${HOSTNAME##*-} + 1)) --advertise-client "$HOSTNAME.holdfast-nodes:7070"'
         installation.container = present | {
             "command": ["sh", "-c", script],
-            "env": [{"name": name, "value": value} for name, value in former.items()],
+            "env": [{"name": name, "value": value} for name, value in former.items()] + off,
         }
         for pod in installation.pods:
             pod.start()

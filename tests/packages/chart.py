@@ -11,6 +11,7 @@ from harness import SOURCES, WORK, seconds
 import tools
 
 CHART = SOURCES / "packaging/helm"
+OPEN = {"tls": {"disabled": True}, "access": {"disabled": True}}
 
 
 def helm():
@@ -22,12 +23,12 @@ def by_name(text):
     return {(each["kind"], each["metadata"]["name"]): each for each in yaml.safe_load_all(text) if each}
 
 
-def render(name, values, hooks=False):
-    """Raises ValueError if the chart refuses the values."""
+def render(name, values, hooks=False, base=OPEN):
+    """Raises ValueError if the chart refuses the values. Sections that they omit come from `base`."""
     command = [helm(), "template", name, CHART, "--values", "-", f"--no-hooks={not hooks}"]
     environment = {"HOME": str(WORK.new("helm"))}
     done = subprocess.run(
-        command, input=json.dumps(values), env=environment, capture_output=True, text=True, check=False
+        command, input=json.dumps(base | values), env=environment, capture_output=True, text=True, check=False
     )
     if done.returncode != 0:
         raise ValueError(done.stderr)

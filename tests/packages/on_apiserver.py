@@ -129,7 +129,7 @@ class ControlPlane(harness.TestCase):
             return "" if process.returncode == 0 else log.read() or "no message"
 
     def helm(self, verb, values, refusal=None, hook="Succeeded"):
-        (self.directory / "values.json").write_text(json.dumps(values))
+        (self.directory / "values.json").write_text(json.dumps(chart.OPEN | values))
         errors = self.with_hook(hook, verb, "holdfast", chart.CHART, "--values", self.directory / "values.json")
         if refusal is None:
             self.assertEqual(errors, "")
@@ -157,7 +157,7 @@ class ControlPlane(harness.TestCase):
 
         archive = EVERYTHING["archive"] | {"destination": "s3://shop/holdfast", "claimName": "", "envSecret": "s3"}
         values = EVERYTHING | {"archive": archive, "zoneSpreading": "required"}
-        for each in ({"gateway": {"enabled": True}}, EVERYTHING | {"restore": {"enabled": True}}):
+        for each in (chart.OPEN | {"gateway": {"enabled": True}}, EVERYTHING | {"restore": {"enabled": True}}):
             rendered = self.do("helm", "template", "other", chart.CHART, "--values", "-", input=json.dumps(each))
             self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", "-", input=rendered)
 
@@ -213,7 +213,7 @@ class ControlPlane(harness.TestCase):
 
     def test_a_live_cluster_is_never_stopped_unasked(self):
         values = {"archive": {"enabled": True, "destination": "s3://shop/holdfast"}}
-        restoring = values | {"restore": {"enabled": True}}
+        restoring = chart.OPEN | values | {"restore": {"enabled": True}}
         self.helm("install", restoring)
         self.helm("upgrade", values)
         self.wait_for_pods("holdfast", 3)
@@ -263,7 +263,10 @@ class ControlPlane(harness.TestCase):
         self.do("helm", "install", "holdfast", directory, "--set=archive.enabled=true,archive.destination=s3://shop/a")
         self.wait_for_pods("holdfast", 3)
         upgrade = ("upgrade", "holdfast", chart.CHART, "--reuse-values")
-        self.assertEqual(self.with_hook("Succeeded", *upgrade), "")
+        pods = self.pod_ids()
+        self.assertIn("tls.disabled=true", self.with_hook("Succeeded", *upgrade))
+        self.assertEqual(self.pod_ids(), pods)
+        self.assertEqual(self.with_hook("Succeeded", *upgrade, "--set=tls.disabled=true,access.disabled=true"), "")
         scaled = "--set=gateway.enabled=true,gateway.autoscaling.enabled=true"
         self.assertEqual(self.with_hook("Succeeded", *upgrade, scaled), "")
         self.assertEqual(self.get("hpa", "holdfast-gateway")[0]["spec"]["maxReplicas"], 6)
@@ -280,7 +283,7 @@ class ControlPlane(harness.TestCase):
 
         gateway = {"enabled": True, "replicas": 3}
         self.helm("install", {"gateway": gateway})
-        values = {"gateway": gateway | {"autoscaling": {"enabled": True, "maxReplicas": 5}}}
+        values = chart.OPEN | {"gateway": gateway | {"autoscaling": {"enabled": True, "maxReplicas": 5}}}
         rendered = self.do("helm", "template", "other", chart.CHART, "--values", "-", input=json.dumps(values))
         self.do("kubectl", "apply", "--dry-run=server", "--validate=strict", "-f", "-", input=rendered)
         self.helm("upgrade", values)

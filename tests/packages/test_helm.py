@@ -8,6 +8,7 @@ import subprocess
 import chart  # first: it finds the other modules
 import containers
 import harness
+import yaml
 from harness import SOURCES, WORK, wait_until
 
 MANUAL = (SOURCES / "docs/operating/kubernetes.md").read_text()
@@ -40,9 +41,36 @@ def create_secrets(namespace):
 
 
 class Rendering(harness.TestCase):
-    def test_the_plain_manifest_is_the_chart_with_default_values(self):
+    def test_the_plain_manifest_is_the_chart_with_the_secrets_of_the_manual(self):
         manifest = chart.by_name((SOURCES / "packaging/kubernetes/holdfast.yaml").read_text())
-        self.assertEqual(manifest, chart.render("holdfast", {}), "run packaging/kubernetes/render")
+        self.assertEqual(manifest, chart.render("holdfast", SECURED), "run packaging/kubernetes/render")
+
+    def test_the_values_of_the_manual_are_accepted(self):
+        values = yaml.safe_load(re.search(r"(?s)```yaml\n(image:.*?)```", MANUAL)[1])
+        self.assertEqual({name: values[name] for name in SECURED}, SECURED)
+        self.assertIn(STATEFUL, chart.render("holdfast", values, base={}))
+
+    def test_tls_and_access_each_need_a_secret_or_a_statement(self):
+        tls, access = {"tls": SECURED["tls"]}, {"access": SECURED["access"]}
+        for values, message in (
+            ({}, "Set access.adminTokenSecret and tls.secret;.* set access.disabled=true and tls.disabled=true"),
+            (tls, r"Set access.adminTokenSecret;.* set access.disabled=true\."),
+            (access, r"Set tls.secret;.* set tls.disabled=true\."),
+            ({"tls": {"disabled": True}}, "Set access.adminTokenSecret;"),
+            ({"archive": ARCHIVE, "restore": {"enabled": True}}, "Set access.adminTokenSecret and tls.secret;"),
+            (access | {"tls": {"secret": "s", "disabled": True}}, "tls.secret is set, and tls.disabled"),
+            (tls | {"access": {"adminTokenSecret": "s", "disabled": True}}, "is set, and access.disabled"),
+        ):
+            with self.subTest(values), self.assertRaisesRegex(ValueError, message):
+                chart.render("holdfast", values, base={})
+
+    def test_what_is_disabled_is_stated_once_to_the_programs(self):
+        stated = {"options": {"tls": "off", "access": "off"}, "gateway": GATEWAY | {"options": {"access": "off"}}}
+        for values in ({"gateway": GATEWAY}, stated):
+            objects = chart.render("holdfast", values)
+            pods = [objects[key]["spec"]["template"]["spec"] for key in (STATEFUL, ("Deployment", "holdfast-gateway"))]
+            off = [each["name"] for pod in pods for each in pod["containers"][0]["env"] if each.get("value") == "off"]
+            self.assertCountEqual(off, ["HOLDFAST_TLS", "HOLDFAST_ACCESS", "HOLDFAST_GATEWAY_ACCESS"])
 
     def test_bad_values_are_refused(self):
         for values, message in (

@@ -88,6 +88,24 @@ lifecycle: {preStop: {exec: {command: [sleep, '5']}}}
 {{- end }}
 {{- end }}
 
+{{/* Fails unless each of tls and access has either its Secret or `disabled: true`. */}}
+{{- define "holdfast.checkProtection" -}}
+{{- $secrets := list }}
+{{- $switches := list }}
+{{- range $section, $key := dict "access" "adminTokenSecret" "tls" "secret" }}
+{{- $values := get $.Values $section }}
+{{- if and (get $values $key) $values.disabled }}
+{{- fail (printf "%s.%s is set, and %s.disabled is true. Remove one of them." $section $key $section) }}
+{{- else if not (or (get $values $key) $values.disabled) }}
+{{- $secrets = append $secrets (printf "%s.%s" $section $key) }}
+{{- $switches = append $switches (printf "%s.disabled=true" $section) }}
+{{- end }}
+{{- end }}
+{{- if $secrets }}
+{{- fail (printf "Any pod could get full access to the ledger. Set %s; docs/operating/kubernetes.md shows how to create the Secrets. To stay unprotected, or to upgrade a release that is, set %s." (join " and " $secrets) (join " and " $switches)) }}
+{{- end }}
+{{- end }}
+
 {{/* Options as environment variables. Takes (list PREFIX OPTIONS). */}}
 {{- define "holdfast.options" -}}
 {{- range $name, $value := last . }}

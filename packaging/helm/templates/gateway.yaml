@@ -84,6 +84,8 @@ spec:
                 {{- with get $gateway.options "host-names" }}, {{ . }}{{ end }}
             {{- if .Values.access.adminTokenSecret }}
             - {name: HOLDFAST_GATEWAY_ACCESS, value: 'on'}
+            {{- else if not (hasKey $gateway.options "access") }}
+            - {name: HOLDFAST_GATEWAY_ACCESS, value: 'off'}
             {{- end }}
             {{- if $gateway.tlsSecret }}
             - {name: HOLDFAST_GATEWAY_TLS, value: require}

@@ -1,3 +1,4 @@
+{{- include "holdfast.checkProtection" . }}
 {{- include "holdfast.checkOptions" (list . "holdfastd" .Values.options) }}
 {{- if eq (get .Values.options "client-certs" | toString) "require" }}
 {{- fail "options.client-certs cannot be require, because the readiness probe has no certificate. To authenticate clients, set access.adminTokenSecret." }}
@@ -86,10 +87,14 @@ spec:
             - {name: HOLDFAST_TLS_CA, value: /etc/holdfast/tls/ca.crt}
             - {name: HOLDFAST_NODE_CERT, value: /etc/holdfast/tls/tls.crt}
             - {name: HOLDFAST_NODE_KEY, value: /etc/holdfast/tls/tls.key}
+            {{- else if not (hasKey .Values.options "tls") }}
+            - {name: HOLDFAST_TLS, value: 'off'}
             {{- end }}
             {{- if .Values.access.adminTokenSecret }}
             - {name: HOLDFAST_ACCESS, value: 'on'}
             - {name: HOLDFAST_ADMIN_TOKEN, value: /etc/holdfast/admin/token}
+            {{- else if not (hasKey .Values.options "access") }}
+            - {name: HOLDFAST_ACCESS, value: 'off'}
             {{- end }}
             {{- with omit .Values.options "host-names" }}
             {{- include "holdfast.options" (list "HOLDFAST_" .) | trim | nindent 12 }}
