@@ -11,7 +11,6 @@
 
 #include "base/bytes.h"
 #include "base/limits.h"
-#include "daemon/exposure.h"
 #include "daemon/log_file.h"
 #include "daemon/option_report.h"
 #include "daemon/process.h"
@@ -58,16 +57,11 @@ static int check_config(struct gateway_options *options)
     return ok ? 0 : 1;
 }
 
-static void warn_if_unprotected(const struct gateway_options *options)
+static int refuse_options(struct gateway_options *options, const struct error *error)
 {
-    const char *warning = NULL;
-    if (!options->access && options->client_ca == NULL) {
-        warning = "access control is off: any client that can reach this gateway can change stock. "
-                  "Use --access on (docs/operating/gateways.md, \"Access control\")";
-    } else if (options->access && options->tls != GATEWAY_TLS_REQUIRE) {
-        warning = "tokens may be sent unencrypted. Use --tls require";
-    }
-    exposure_warn(options->address, warning);
+    log_error("options", LOG_TEXT("message", error->text));
+    gateway_options_free(options);
+    return 2;
 }
 
 static void run(struct gateway_options *options, int argc, char **argv)
@@ -86,7 +80,7 @@ static void run(struct gateway_options *options, int argc, char **argv)
     log_info("started", LOG_TEXT("address", options->address),
              LOG_NUMBER("port", gateway_port(daemon.gateway)),
              LOG_TEXT("endpoints", options->endpoints), LOG_TEXT("version", HOLDFAST_VERSION));
-    warn_if_unprotected(options);
+    gateway_options_warn_exposure(options);
     service_manager_notify(SERVICE_READY);
     uv_run(&loop, UV_RUN_DEFAULT);
     if (uv_loop_close(&loop) != 0) {
@@ -106,13 +100,19 @@ int main(int argc, char **argv)
         printf("holdfast-gateway %s\n", HOLDFAST_VERSION);
         return 0;
     case OPTIONS_REFUSED:
-        log_error("options", LOG_TEXT("message", error.text));
-        gateway_options_free(&options);
-        return 2;
+        return refuse_options(&options, &error);
     case OPTIONS_RUN:
         break;
     }
     log_configure(options.log_level, 0);
+    switch (gateway_options_check_exposure(&options, &error)) {
+    case EXPOSURE_REFUSED:
+        return refuse_options(&options, &error);
+    case EXPOSURE_UNRESOLVED:
+        log_fatal("start", error.text);
+    case EXPOSURE_ALLOWED:
+        break;
+    }
     for (size_t i = 0; i < options.warnings.count; i++) {
         log_warning("options", LOG_TEXT("message", options.warnings.items[i].text));
     }

@@ -107,7 +107,7 @@ static const struct option_row rows[OPTION_COUNT] = {
     [OPTION_ACCESS] =
         {.name = "access",
          .value = "off|on",
-         .default_text = "off",
+         .default_text = "off on loopback",
          .help = "authenticate callers and apply their roles in the cluster (see `holdfast user`)"},
     [OPTION_CLIENT_TOKENS] =
         {.name = "client-tokens",
@@ -408,8 +408,8 @@ static bool parse_server_tls(struct gateway_options *options, struct raw_options
                              struct error *error)
 {
     static const char *const modes[] = {"off", "accept", "require"};
-    raw_options_set_default(raw_options, OPTION_TLS, modes[0], "default");
-    const char *mode = raw_options->value[OPTION_TLS];
+    const char *mode =
+        raw_options->value[OPTION_TLS] != NULL ? raw_options->value[OPTION_TLS] : modes[0];
     /* `modes` is indexed by enum gateway_tls. The search starts at GATEWAY_TLS_OFF, which is 0. */
     while (options->tls <= GATEWAY_TLS_REQUIRE && strcasecmp(mode, modes[options->tls]) != 0) {
         options->tls++;
@@ -679,6 +679,35 @@ enum options_outcome gateway_options_read(struct gateway_options *options, int a
         outcome = OPTIONS_REFUSED;
     }
     return outcome;
+}
+
+static bool requires_client_certs(const struct gateway_options *options)
+{
+    return options->tls == GATEWAY_TLS_REQUIRE && options->client_ca != NULL &&
+           !options->is_client_cert_optional;
+}
+
+enum exposure_outcome gateway_options_check_exposure(const struct gateway_options *options,
+                                                     struct error *error)
+{
+    const struct exposure_rule rules[] = {
+        {requires_client_certs(options) ? NULL : options->address, OPTION_ACCESS,
+         "act with this gateway's roles", "on"},
+        {.option = OPTION_TLS}, /* optional, but a file may give it only one value */
+    };
+    return exposure_check(&options->raw_options, rules, sizeof rules / sizeof *rules, error);
+}
+
+void gateway_options_warn_exposure(const struct gateway_options *options)
+{
+    if (!options->access && !requires_client_certs(options)) {
+        exposure_warn(
+            options->address,
+            "access control is off: any client that can reach this gateway can change stock. "
+            "Use --access on (docs/operating/gateways.md, \"Access control\")");
+    } else if (options->tls != GATEWAY_TLS_REQUIRE) {
+        exposure_warn(options->address, "tokens may be sent unencrypted. Use --tls require");
+    }
 }
 
 void gateway_options_free(struct gateway_options *options)

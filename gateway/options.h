@@ -2,6 +2,7 @@
 #ifndef GATEWAY_OPTIONS_H
 #define GATEWAY_OPTIONS_H
 
+#include "daemon/exposure.h"
 #include "daemon/log.h"
 #include "daemon/option_sources.h"
 #include "expiry/options.h"
@@ -46,6 +47,11 @@ struct gateway_options {
 
 enum options_outcome gateway_options_read(struct gateway_options *options, int argc, char **argv,
                                           struct error *error);
+/* Refuses a port that would be open to other machines by accident. */
+enum exposure_outcome gateway_options_check_exposure(const struct gateway_options *options,
+                                                     struct error *error);
+/* Warns about a port that the operator has left open. */
+void gateway_options_warn_exposure(const struct gateway_options *options);
 void gateway_options_free(struct gateway_options *options);
 void gateway_options_print_help(void);
 

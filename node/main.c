@@ -18,6 +18,7 @@
 #include "build.h"
 #include "config/config_check.h"
 #include "config/identity.h"
+#include "config/protection.h"
 #include "config/reload.h"
 #include "daemon/log_file.h"
 #include "daemon/option_report.h"
@@ -175,6 +176,14 @@ int main(int argc, char **argv)
     log_configure(options.log_level, options.id);
     if (options.force_new_cluster != NULL) {
         return force_new_cluster(&options);
+    }
+    switch (protection_check(&options, NULL, &error)) {
+    case EXPOSURE_REFUSED:
+        return refuse_options(&options, &error);
+    case EXPOSURE_UNRESOLVED:
+        log_fatal("start", error.text);
+    case EXPOSURE_ALLOWED:
+        break;
     }
     for (size_t i = 0; i < options.warnings.count; i++) {
         log_warning("options", LOG_TEXT("message", options.warnings.items[i].text));

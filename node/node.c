@@ -15,6 +15,7 @@
 #include "api/reflection.h"
 #include "build.h"
 #include "config/addresses.h"
+#include "config/protection.h"
 #include "fatal.h"
 #include "join/rejection.h"
 #include "node_internal.h"
@@ -99,7 +100,9 @@ static void connect_parts(struct node *node)
 
 static bool open_network(struct node *node, struct error *error)
 {
-    if (!peers_start(&node->peers, node->loop, error)) {
+    /* The first check misses the listed address if the log needed a repair. */
+    if (protection_check(node->options, node->core.address, error) != EXPOSURE_ALLOWED ||
+        !peers_start(&node->peers, node->loop, error)) {
         return false;
     }
     node->access.forwards_over_tls = node->certificates.client != NULL;

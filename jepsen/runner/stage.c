@@ -68,7 +68,7 @@ static bool open_nodes(struct stage *stage, const struct stage_options *options,
 {
     const struct certificates *files = &stage->certificates;
     /* The first three flags make nodes take snapshots, trim logs and scrub disks several times a
-     * minute. The remaining flags are for TLS. In a run without TLS, NULL replaces "--tls" and
+     * minute. The remaining flags are for TLS. In a run without TLS, NULL replaces "--tls-ca" and
      * ends the list there. */
     const char *flags[] = {"--snapshot-log-entries",
                            "4000",
@@ -76,9 +76,9 @@ static bool open_nodes(struct stage *stage, const struct stage_options *options,
                            "1048576",
                            "--scrub-interval",
                            "2s",
-                           options->chaos->has_tls ? "--tls" : NULL, /* NULL ends the list */
-                           "require",
-                           "--tls-ca",
+                           "--access=off",
+                           options->chaos->has_tls ? "--tls=require" : "--tls=off",
+                           options->chaos->has_tls ? "--tls-ca" : NULL, /* NULL ends the list */
                            files->authority,
                            "--node-cert",
                            files->certificate,

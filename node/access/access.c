@@ -55,16 +55,26 @@ static const struct rpc_page *find_page(const struct pages *pages, const char *p
 /* Warns about missing access control or TLS if the node is reachable from other machines. */
 static void warn_if_unprotected(const struct node_options *options)
 {
-    const char *message = NULL;
     if (!options->access) {
-        message = "access control is off: any client that can reach this node has full access. Set "
-                  "--access on (docs/operating/security.md, \"Access control\")";
+        exposure_warn(
+            options->client_address,
+            "access control is off: any client that can reach this node has full access. Set "
+            "--access on (docs/operating/security.md, \"Access control\")");
     } else if (options->tls != TLS_STEP_REQUIRE) {
-        message =
+        exposure_warn(
+            options->client_address,
             "TLS is not required: tokens can be intercepted, and anyone who can reach the peer "
-            "port has full access. Set --tls require";
+            "port has full access. Set --tls require");
     }
-    exposure_warn(options->client_address, message);
+}
+
+static void warn_if_no_issuer(const struct node_options *options)
+{
+    if (options->access && options->jwt_keys != NULL && options->jwt_issuer == NULL) {
+        log_warning("access",
+                    LOG_TEXT("message", "--jwt-issuer is not set: tokens that name an issuer (iss) "
+                                        "are refused. Set it to your identity provider's issuer"));
+    }
 }
 
 static void warn_if_no_audience(const struct node_options *options)
@@ -101,6 +111,7 @@ bool access_check_files(const struct node_options *options, struct error *error)
     struct callers *callers = options->access ? callers_open(&config, error) : NULL;
     bool is_valid = callers != NULL || !options->access;
     callers_close(callers);
+    warn_if_no_issuer(options);
     warn_if_no_audience(options);
     return is_valid;
 }
@@ -111,6 +122,7 @@ bool access_open(struct access *access, const struct node_options *options,
     access->audit.fd = -1;
     index_command_needs(access, access->service);
     warn_if_unprotected(options);
+    warn_if_no_issuer(options);
     warn_if_no_audience(options);
     if (!options->access) {
         return true;

@@ -47,7 +47,7 @@ const struct option_row option_table[OPTION_COUNT] = {
          .reloads = true},
     [OPTION_TLS] = {.name = "tls",
                     .value = "MODE",
-                    .default_text = "off",
+                    .default_text = "off on loopback",
                     .help = "TLS mode: off; accept (TLS is optional); dial (also use TLS to "
                             "connect to peers); require (reject plaintext connections)"},
     [OPTION_NODE_CERT] = {.name = "node-cert",
@@ -96,7 +96,7 @@ const struct option_row option_table[OPTION_COUNT] = {
     [OPTION_ACCESS] =
         {.name = "access",
          .value = "off|on",
-         .default_text = "off",
+         .default_text = "off on loopback",
          .help =
              "on: authenticate callers and enforce their roles; manage users with `holdfast user`"},
     [OPTION_ADMIN_TOKEN] = {.name = "admin-token",
@@ -110,7 +110,8 @@ const struct option_row option_table[OPTION_COUNT] = {
                          .help = "with --access on: JWK set used to verify JSON Web Tokens (JWT)"},
     [OPTION_JWT_ISSUER] = {.name = "jwt-issuer",
                            .value = "TEXT",
-                           .help = "accept only tokens from this issuer (iss)"},
+                           .help = "accept only tokens from this issuer (iss); if it is not set, "
+                                   "tokens that name an issuer are refused"},
     [OPTION_JWT_AUDIENCE] = {.name = "jwt-audience",
                              .value = "TEXT",
                              .help =
@@ -259,7 +260,7 @@ const struct option_row option_table[OPTION_COUNT] = {
                           .kind = OPTION_MS,
                           .low = 10,
                           .high = 10000,
-                          .default_text = "a quarter of the election timeout",
+                          .default_text = "a quarter of the election timeout, up to 10000",
                           .help = "interval between the leader's heartbeats"},
     [OPTION_MEMORY] =
         {.name = "memory",

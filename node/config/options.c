@@ -64,9 +64,12 @@ static bool parse_timing(struct node_options *options, struct raw_options *raw_o
         return false;
     }
     options->election_timeout_ms = (uint32_t)election;
-    options->heartbeat_ms = raw_options->value[OPTION_HEARTBEAT] != NULL
-                                ? (uint32_t)heartbeat
-                                : (uint32_t)election / HEARTBEATS_PER_ELECTION_TIMEOUT;
+    if (raw_options->value[OPTION_HEARTBEAT] == NULL) {
+        uint64_t max_ms = option_table[OPTION_HEARTBEAT].high;
+        heartbeat = election / HEARTBEATS_PER_ELECTION_TIMEOUT;
+        heartbeat = heartbeat < max_ms ? heartbeat : max_ms;
+    }
+    options->heartbeat_ms = (uint32_t)heartbeat;
     if (options->heartbeat_ms * HEARTBEATS_PER_ELECTION_TIMEOUT > options->election_timeout_ms) {
         return error_set(error,
                          "--heartbeat-ms %u must be at most a quarter of --election-timeout-ms %u, "
@@ -168,7 +171,6 @@ static bool parse_tls(struct node_options *options, struct raw_options *raw_opti
     }
     options->tls = (enum tls_step)tls_mode;
     options->needs_client_certs = strcmp(client_cert_modes[client_cert_mode], "require") == 0;
-    raw_options_set_default(raw_options, OPTION_TLS, tls_modes[tls_mode], "default");
     raw_options_set_default(raw_options, OPTION_CLIENT_CERTS, client_cert_modes[client_cert_mode],
                             "default");
     if (options->tls == TLS_STEP_OFF) {
@@ -560,6 +562,12 @@ void options_free(struct node_options *options)
     free(options->trace_to);
     raw_options_free(&options->raw_options);
     *options = (struct node_options){0};
+}
+
+const char *options_config_file(const struct node_options *options)
+{
+    const char *given = options->raw_options.value[OPTION_CONFIG];
+    return given != NULL ? given : "/etc/holdfast/node.conf";
 }
 
 void options_print_help(void)

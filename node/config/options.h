@@ -79,7 +79,7 @@ struct node_options {
     bool access;             /* access control is on */
     char *admin_token;       /* this and jwt_keys are file paths; NULL if not set */
     char *jwt_keys;
-    char *jwt_issuer;   /* NULL accepts any issuer */
+    char *jwt_issuer;   /* if NULL, tokens with `iss` are refused */
     char *jwt_audience; /* if NULL, tokens with `aud` require jwt_any_audience */
     bool jwt_any_audience;
     char *jwt_user_claim; /* this and jwt_role_claims are NULL for the defaults */
@@ -117,6 +117,8 @@ enum options_outcome options_read(struct node_options *options, int argc, char *
                                   struct error *error);
 void options_free(struct node_options *options);
 void options_print_help(void);
+/* Returns the file that --config names, or else the one that the packaged service uses. */
+const char *options_config_file(const struct node_options *options);
 
 /* ---- access_options.c, for options.c ---- */
 

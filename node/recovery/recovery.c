@@ -345,11 +345,12 @@ static void print_result(const struct recovery *recovery)
         "done: cluster %016" PRIx64 " has one member, node %" PRIu64
         ", and all data up to entry %" PRIu64 ".\n"
         "Its log continues after index %" PRIu64 ".\n"
-        "start it:  holdfastd --data %s --client-address HOST:PORT\n"
+        "start it:  holdfastd --config %s --data %s\n"
+        "           (or with the node's usual options; they hold its TLS and access settings)\n"
         "Keep %s until you have verified the new cluster, but never start a node with it again.\n",
         recovery->timeline.id, recovery->options->id, recovery->last_index,
-        recovery->timeline.start_index, shell_word(recovery->options->force_new_cluster).text,
-        recovery->options->data);
+        recovery->timeline.start_index, shell_word(options_config_file(recovery->options)).text,
+        shell_word(recovery->options->force_new_cluster).text, recovery->options->data);
 }
 
 enum recovery_outcome recovery_run(const struct node_options *options, struct error *error)

@@ -331,10 +331,11 @@ static void print_result(const struct restore *restore, const struct backup_find
            "done: node %" PRIu64 " is the only member of the new cluster %016" PRIx64 ", in %s\n"
            "%s have passed since %s. Later writes are not included.\n"
            "Holds keep the time that they had left then.\n\n"
-           "start it:   holdfastd --data %s --client-address HOST:PORT\n"
+           "start it:   holdfastd --config %s --data %s\n"
+           "            (or with the node's usual options; they hold its TLS and access settings)\n"
            "add others: holdfast cluster add ID HOST:PORT   (each with an empty directory)\n",
            options->id, restore->timeline.id, options->data, elapsed, point,
-           shell_word(options->data).text);
+           shell_word(options_config_file(options)).text, shell_word(options->data).text);
 }
 
 /* ---- the main sequence ---- */

@@ -218,6 +218,28 @@ bool listening_check(const char *text, struct error *error)
     return is_local;
 }
 
+static bool is_on_loopback(const struct endpoint *endpoint)
+{
+    if (endpoint->address.ss_family == AF_INET6) {
+        const struct in6_addr *host = &((const struct sockaddr_in6 *)&endpoint->address)->sin6_addr;
+        return IN6_IS_ADDR_LOOPBACK(host) ||
+               (IN6_IS_ADDR_V4MAPPED(host) && host->s6_addr[12] == IN_LOOPBACKNET);
+    }
+    const struct in_addr *host = &((const struct sockaddr_in *)&endpoint->address)->sin_addr;
+    return ntohl(host->s_addr) >> IN_CLASSA_NSHIFT == IN_LOOPBACKNET;
+}
+
+bool listening_is_loopback(const char *text, bool *is_loopback, struct error *error)
+{
+    struct endpoint endpoints[LIMIT_LISTEN_ADDRESSES] = {0};
+    size_t count = resolve(text, endpoints, error);
+    *is_loopback = count > 0;
+    for (size_t i = 0; i < count; i++) {
+        *is_loopback = *is_loopback && is_on_loopback(&endpoints[i]);
+    }
+    return count > 0;
+}
+
 bool listening_open(struct listening *listening, const char *text, struct error *error)
 {
     if (!listening_bind(listening, text, error)) {

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/bytes.h"
 #include "daemon/config_file.h"
@@ -146,15 +147,36 @@ static bool read_environment(struct raw_options *raw_options, struct error *erro
 
 /* ---- the file ---- */
 
+/* Compares a line with the option's first line, whose text is in *first. This covers lines that
+ * a flag or a variable overrides. */
+static void note_conflict(struct raw_options *raw_options, int option, const char **first,
+                          const char *text, unsigned line)
+{
+    if (*first == NULL) {
+        *first = text;
+        return;
+    }
+    struct error malformed;
+    enum option_kind kind = raw_options->list->rows[option].kind;
+    char *earlier = option_value(*first, kind, true, &malformed);
+    char *later = option_value(text, kind, true, &malformed);
+    if (earlier == NULL || later == NULL || strcasecmp(earlier, later) != 0) {
+        raw_options->conflicting_line[option] = line;
+    }
+    free(earlier);
+    free(later);
+}
+
 static bool store_file_line(struct raw_options *raw_options, struct option_warnings *warnings,
-                            const struct config_file *file, const char *name, const char *value,
-                            struct error *error)
+                            const struct config_file *file, const char **first_texts,
+                            const char *name, const char *value, struct error *error)
 {
     int option = option_find(raw_options->list, name, strlen(name));
     if (option < 0 || option == raw_options->list->config) {
         return error_set(error, "%s:%u: unknown option '%.100s'; see %s --help", file->path,
                          file->line, name, raw_options->list->program);
     }
+    note_conflict(raw_options, option, &first_texts[option], value, file->line);
     if (raw_options->line[option] > 0) {
         option_warnings_add(warnings, "%s:%u: duplicate option %s is ignored; using line %u",
                             file->path, file->line, raw_options->list->rows[option].name,
@@ -172,12 +194,13 @@ static bool read_file(struct raw_options *raw_options, struct option_warnings *w
     struct config_file file;
     const char *name;
     char *value;
+    const char *first_texts[MAX_OPTION_ROWS] = {0};
     enum config_outcome outcome;
     if (!config_file_open(&file, path, raw_options->list->program, error)) {
         return false;
     }
     while ((outcome = config_file_next(&file, &name, &value, error)) == CONFIG_LINE) {
-        if (!store_file_line(raw_options, warnings, &file, name, value, error)) {
+        if (!store_file_line(raw_options, warnings, &file, first_texts, name, value, error)) {
             outcome = CONFIG_FAILED;
             break;
         }

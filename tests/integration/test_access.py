@@ -649,19 +649,5 @@ class ByCertificate(AccessCase):
         self.assertEqual(refused.exception.code(), grpc.StatusCode.UNAVAILABLE)
 
 
-class Warnings(harness.TestCase):
-    def test_a_node_that_is_open_to_other_machines_says_so(self):
-        for turn, flags, words in ((0, (), "has full access. Set --access on"), (1, ("--access", "on"), "--tls require")):
-            cluster = self.new_cluster(1)
-            node = cluster.nodes[0]
-            cluster.flags = ("--advertise-client", node.client_address, *flags)
-            # A port that is taken on all addresses must be none of those that other tests have on theirs.
-            node.client_address = f"0.0.0.0:{28000 + (2 * os.getpid() + turn) % 4000}"
-            node.start()
-            wait_until(lambda node=node: node.log_events("started"), cluster.describe, 20)
-            told = [line["message"] for line in node.log_events("access")]
-            self.assertEqual([words in message for message in told], [True], told)
-
-
 if __name__ == "__main__":
     harness.main()

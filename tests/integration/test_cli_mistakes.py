@@ -406,10 +406,10 @@ class AdminToken(harness.TestCase):
         token = harness.WORK.new("token") / "admin.token"
         token.write_text("0123456789abcdef0123\n")
         token.chmod(0o600)
-        (node,) = self.open_cluster(1, flags=("--admin-token", token)).nodes
+        (node,) = self.open_cluster(1, flags=("--admin-token", token, "--access", "off")).nodes
         self.assertIn("--admin-token has no effect", node.log_events("options")[0]["message"])
-        for options, count in (((), 1), (("--access", "on"), 0)):
-            command = [*map(str, node.command()), "--check-config", *options]
+        for access, count in (("off", 1), ("on", 0)):
+            command = [*map(str, node.command()[:-1]), access, "--check-config"]
             run = subprocess.run(command, capture_output=True, text=True, check=True)
             self.assertEqual(len(warnings_in(run.stderr)), count, run.stderr)
 

@@ -225,12 +225,12 @@ class InAShop(harness.TestCase):
         def reloads():
             return [line for line in map(json.loads, self.log.read_text().splitlines()) if line["event"] == "reload"]
 
-        good = "log-level = debug\naccess = off"
+        good = "log-level = debug\ndata = /var/lib/other"
         self.assertEqual(feed(good), (True, "reload\n"))
         (told,) = wait_until(reloads, self.log.read_text)
         self.assertEqual((told["changed"], told["needs_restart"]), ("log-level: info -> debug", "nothing"))
         fed = file.read_text()
-        self.assertEqual([feed(text) for text in (good, "log-level = loud\n", None)], [(True, ""), (False, ""), (False, "")])
+        self.assertEqual([feed(text) for text in (good, "log-level = loud\n", "access = off\n", None)], [(True, ""), *[(False, "")] * 3])
         self.assertEqual(file.read_text(), fed)
 
 

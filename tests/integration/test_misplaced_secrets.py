@@ -79,7 +79,7 @@ class Options(harness.TestCase):
         self.assert_hidden(self.output_of(HOLDFASTD, *flags, "--access=on", "--config", config))
         self.assert_hidden(self.output_of(HOLDFASTD, *flags, "--access=on", env={"HOLDFAST_ADMIN_TOKEN": SECRETS[1]}))
         # Without access control the option is unused, but it is printed.
-        self.assert_hidden(self.output_of(HOLDFASTD, *flags, "--config", config, "--check-config"))
+        self.assert_hidden(self.output_of(HOLDFASTD, *flags, "--access=off", "--config", config, "--check-config"))
         config.write_text(f'admin-token = "{SECRETS[0]}\n')
         self.assertRegex(self.output_of(HOLDFASTD, *flags, "--config", config), "unterminated quote in the file name")
         for text in (f"node-key = {SECRETS[3]}", *SECRETS[:2]):

@@ -89,7 +89,7 @@ class CheckConfig(harness.TestCase):
         self.refused(2, "unknown option --speed", "--speed", "9")
         self.refused(2, "at most a quarter", "--heartbeat-ms", "200")
         self.refused(2, "does not start a node", "--restore", "/nowhere", "--peer-address", new_address())
-        self.refused(1, "is not assigned to this machine", "--client-address", "192.0.2.1:7070")
+        self.refused(1, "is not assigned to this machine", "--client-address", "192.0.2.1:7070", "--access", "off")
         self.refused(1, "use different ports", "--client-address", self.peer)
         self.refused(1, "cannot create the data directory", "--data", self.directory / "not" / "there")
         self.refused(1, "Not a directory", "--data", self.file)
@@ -117,7 +117,7 @@ class CheckConfig(harness.TestCase):
         for status, words, *arguments in (
             (2, "Use json or cloudevents", "--publish-format", "xml"),
             (1, "has no port", "--endpoints", "nowhere"),
-            (1, "is not assigned to this machine", "--address", "192.0.2.1:7060"),
+            (1, "is not assigned to this machine", "--address", "192.0.2.1:7060", "--access", "off"),
         ):
             result = run(GATEWAY, "--check-config", *arguments)
             self.assertEqual(result.returncode, status, result.stderr)

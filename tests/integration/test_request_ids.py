@@ -69,7 +69,7 @@ class RequestIds(harness.TestCase):
         self.cluster.check_sound()
 
     def test_without_access_control_the_actor_is_only_a_claim(self):
-        self.start()
+        self.start("--access", "off")
         self.assertEqual(self.deliver("north", 1, actor="north"), ("OK", False))
         self.assertEqual(self.deliver("south", 2, actor="south"), ("IDEMPOTENCY_MISMATCH", False))
 

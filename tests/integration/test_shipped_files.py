@@ -2,6 +2,7 @@
 """The systemd units, the sample node.conf and the Containerfile, checked against the programs that they run."""
 
 import os
+import pathlib
 import re
 import shlex
 import signal
@@ -10,6 +11,7 @@ import subprocess
 import harness
 from harness import BUILD, HOLDFASTD, SOURCES, WORK, seconds
 
+OFF = ("--access", "off", "--tls", "off")
 UNITS = ("holdfastd", "holdfast-gateway")
 CONTAINERFILE = (SOURCES / "packaging/container/Containerfile").read_text()
 
@@ -32,6 +34,14 @@ def run(*command, environment=None):
     return subprocess.run(command, env=environment, capture_output=True, text=True, timeout=seconds(20), check=False)
 
 
+def prepared_node():
+    """Returns a directory with the files that `cluster prepare` makes for a node."""
+    directory = WORK.new("prepared") / "cluster"
+    done = harness.holdfast("cluster", "prepare", "--dir", directory, "10.0.0.1", "10.0.0.2", "10.0.0.3")
+    assert done.returncode == 0, done
+    return str(directory / "node-1")
+
+
 class Units(harness.TestCase):
     def test_a_failed_start_is_retried_without_a_limit(self):
         for name in UNITS:
@@ -43,7 +53,7 @@ class Units(harness.TestCase):
     def test_a_missing_address_is_retried_and_an_invalid_option_is_not(self):
         final = int(unit("holdfastd")["Service"]["RestartPreventExitStatus"])
         node = (HOLDFASTD, "--data", WORK.new("unit") / "data", "--join", "127.0.0.1:7070")
-        missing = run(*node, "--client-address", "192.0.2.1:7070", "--peer-address", "192.0.2.1:7071")
+        missing = run(*node, "--client-address", "192.0.2.1:7070", "--peer-address", "192.0.2.1:7071", *OFF)
         self.assertIn("192.0.2.1", missing.stderr)
         self.assertNotIn(missing.returncode, (0, final), missing)
         self.assertEqual(run(*node, "--speed", "9").returncode, final)
@@ -60,6 +70,7 @@ class Units(harness.TestCase):
     def test_the_sample_configuration_is_complete(self):
         directory = WORK.new("sample")
         text = re.sub(r"^#(?=\w)", "", (SOURCES / "packaging/debian/node.conf").read_text(), flags=re.MULTILINE)
+        text = text.replace("/etc/holdfast", prepared_node())
         file = directory / "node.conf"
         file.write_text(text.replace("10.0.0.", "127.0.0.").replace("/var/lib/holdfast", str(directory / "data")))
         done = run(HOLDFASTD, "--config", file, "--check-config")
@@ -68,15 +79,27 @@ class Units(harness.TestCase):
 
 
 class Image(harness.TestCase):
-    def test_the_documented_variables_are_enough_for_a_node(self):
-        for text in (CONTAINERFILE, (SOURCES / "docs/operating/containers.md").read_text()):
-            documented = dict(re.findall(r"-e (HOLDFAST_\w+)=(\S+)", text))
-            environment = image_environment() | documented | {"HOLDFAST_DATA": str(WORK.new("volume") / "data")}
-            done = run(HOLDFASTD, "--check-config", environment=environment)
-            self.assertEqual(done.returncode, 0, done)
+    def test_the_documented_command_runs_a_secured_node(self):
+        text = (SOURCES / "docs/operating/containers.md").read_text()
+        (command,) = re.findall(r"(?s)docker run [^`]* (holdfastd --config [^`]*)```", text)
+        etc = pathlib.Path(prepared_node())
+        file = etc / "node.conf"
+        file.write_text(file.read_text().replace("/etc/holdfast", str(etc)))
+        environment = image_environment() | {"HOLDFAST_DATA": str(WORK.new("volume") / "data")}
+        arguments = command.replace("/etc/holdfast", str(etc)).split()[1:]
+        done = run(HOLDFASTD, *arguments, "--check-config", environment=environment)
+        self.assertEqual(done.returncode, 0, done)
+        self.assertRegex(done.stdout, r"(?ms)^tls = require .*^access = on ")
+
+    def test_it_admits_nobody_by_default(self):
+        environment = image_environment() | {"HOLDFAST_DATA": str(WORK.new("volume") / "data")}
+        node = ("--advertise-client", "10.0.0.1:7070", "--peer-address", "127.0.0.1:7071", "--join", "10.0.0.1:7070")
+        for command in ((HOLDFASTD, *node), (BUILD / "gateway/holdfast-gateway",)):
+            done = run(*command, "--check-config", environment=environment)
+            self.assertEqual((done.returncode, "Set `access = on`" in done.stderr), (2, True), done)
 
     def test_the_gateway_listens_on_every_address(self):
-        done = run(BUILD / "gateway/holdfast-gateway", "--check-config", environment=image_environment())
+        done = run(BUILD / "gateway/holdfast-gateway", "--check-config", *OFF, environment=image_environment())
         self.assertRegex(done.stdout, r"(?m)^address = 0\.0\.0\.0:7060\b", done)
 
     def test_it_takes_only_the_tarball_of_its_architecture(self):

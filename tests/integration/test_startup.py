@@ -192,7 +192,7 @@ class Refused(harness.TestCase):
         self.start_and_stop()
 
     def test_an_address_of_another_machine(self):
-        self.refused(self.flags(client_address="192.0.2.1:7070"), "192.0.2.1:7070", "is not assigned to this machine")
+        self.refused(self.flags(client_address="192.0.2.1:7070", access="off"), "192.0.2.1:7070", "is not assigned to this machine")
         self.assertFalse(self.data.exists())
 
     # ---- the data directory ----

@@ -48,6 +48,7 @@ static int open_nodes(void **state)
         .count = 3,
         .directory = directory,
         .program = getenv("HOLDFASTD"),
+        .flags = (const char *const[]){"--access=off", "--tls=off", NULL},
         .election_timeout_ms = 500,
         .disk_bytes = DISK_BYTES,
         .disk_faults_library = getenv("DISK_FAULTS_LIBRARY"),

@@ -31,7 +31,9 @@ struct raw_options {
     char *legacy_value[MAX_OPTION_ROWS];
     char *where[MAX_OPTION_ROWS];   /* source: "--data", "HOLDFAST_DATA", "node.conf:3: data" */
     unsigned line[MAX_OPTION_ROWS]; /* line in the file; 0 for other sources */
-    bool only_check;                /* --check-config was given */
+    /* A line that gives the option another value than an earlier line does, or 0. */
+    unsigned conflicting_line[MAX_OPTION_ROWS];
+    bool only_check; /* --check-config was given */
 };
 
 /* Reads the flags, the environment and the configuration file. */
