@@ -8,9 +8,8 @@
  * once. It drops further requests, and the peers retry them. The transfer rate is limited
  * elsewhere, behind the callback core_env.send_bulk.
  *
- * A peer reports that the checkpoint is damaged by requesting zero bytes. (Servers of earlier
- * releases ignore such a request.) On this damage notice, the server verifies the files itself, and
- * records only damage that it can confirm.
+ * A peer reports that the checkpoint is damaged by requesting zero bytes. On this damage notice,
+ * the server verifies the files itself, and records only damage that it can confirm.
  *
  * All functions run on the event loop, and files are read in the thread pool. Requests from peers
  * are validated. A checkpoint's files must never change, and they are shared with the live state. A
