@@ -168,6 +168,23 @@ bool message_from_common_query(const ProtobufCMessageDescriptor *type, struct by
     return read_query(&decoder, type, query);
 }
 
+const ProtobufCFieldDescriptor *query_find_field(const ProtobufCMessageDescriptor *type,
+                                                 struct bytes query)
+{
+    const ProtobufCFieldDescriptor *field = NULL;
+    struct buffer decoded = {0};
+    while (field == NULL && query.len > 0) {
+        struct bytes parameter = split_at(&query, '&');
+        struct bytes key = split_at(&parameter, '=');
+        unsigned search_start = 0;
+        if (key.len > 0 && decode(key, ' ', &decoded, &key)) {
+            field = field_by_name(type, key, &search_start);
+        }
+    }
+    buffer_free(&decoded);
+    return field;
+}
+
 /* ---- path segments ---- */
 
 /* Appends the field even if it has its default value, because it must override any earlier

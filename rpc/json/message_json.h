@@ -71,6 +71,10 @@ bool message_from_json_checked(const ProtobufCMessageDescriptor *type,
 bool message_from_query(const ProtobufCMessageDescriptor *type, struct bytes query,
                         struct buffer *out, struct error *error);
 
+/* Returns the first field of `type` that a key of the query string names, or NULL. */
+const ProtobufCFieldDescriptor *query_find_field(const ProtobufCMessageDescriptor *type,
+                                                 struct bytes query);
+
 /* Converts an encoded protobuf message to one line of JSON. Unknown fields are omitted. Returns
  * false and sets `error` if the message is invalid or the JSON is too large. */
 bool message_to_json(const ProtobufCMessageDescriptor *type, struct bytes message,

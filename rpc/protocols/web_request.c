@@ -15,6 +15,7 @@
 #include <strings.h>
 
 #include "connect_query.h"
+#include "message_json.h"
 #include "server/call_request.h"
 
 #define MAX_TIMEOUT_DIGITS 10
@@ -242,6 +243,21 @@ static bool choose_format(struct rpc_call *call, struct call_refusal *why)
     return call->headers.is_post ? choose_post_format(call, why) : choose_get_format(call, why);
 }
 
+/* Only a GET is read from its query string. Other parameters, such as a cache buster, are harmless,
+ * but a field would be dropped. */
+static bool check_query(const struct rpc_call *call, struct call_refusal *why)
+{
+    const ProtobufCMessageDescriptor *type = call->target->method.input;
+    if (call->headers.is_get || type == NULL) {
+        return true;
+    }
+    const ProtobufCFieldDescriptor *field = query_find_field(type, web_query_of(call));
+    return field == NULL ||
+           call_refuse(why, RPC_INVALID_ARGUMENT,
+                       "%s is in the query string, which a %s does not read; put it in the body",
+                       field->name, verb_of(call));
+}
+
 /* ---- other headers ---- */
 
 static bool check_encoding(const struct rpc_call *call, struct call_refusal *why)
@@ -294,5 +310,6 @@ bool web_check_headers(struct rpc_call *call, struct call_refusal *why)
     if (call->target->method.handler == NULL) {
         return true;
     }
-    return choose_format(call, why) && check_encoding(call, why) && parse_timeout(call, why);
+    return choose_format(call, why) && check_query(call, why) && check_encoding(call, why) &&
+           parse_timeout(call, why);
 }

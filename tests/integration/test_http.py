@@ -191,6 +191,16 @@ class Shop(HttpCase):
                 self.assertEqual((answer.status, answer.json["stock"]["available"]), (200, 10))
                 self.assertEqual(node.ask("GET", "/holdfast.v1.Ledger/GetOrder?order_id=none").status, 404)
 
+    def test_a_post_refuses_a_field_in_its_query(self):
+        request = {"sku": self.sku, "onHand": 7, "requestId": self.sku}
+        for query, field in (("warehouse=2", "warehouse"), ("_=1&requestId=r", "request_id"), ("as%5Fof", "as_of")):
+            for headers in (JSON, CONNECT):
+                answer = self.follower.ledger(f"SetStock?{query}", request, headers)
+                self.assertEqual((answer.status, answer.json["code"]), (400, "invalid_argument"), answer)
+                self.assertIn(f"{field} is in the query string", answer.json["message"])
+        self.assertEqual(self.leader.ledger("GetStock", {"sku": self.sku}).status, 404)
+        self.assertEqual(self.follower.ledger("SetStock?_=17&&source=warehouse&%=", request).status, 200)
+
     def test_forgetting_a_number_changes_nothing(self):
         request = {"sku": self.sku, "onHand": 7, "requestId": "a-" + self.sku}
         self.assertEqual(self.leader.ledger("SetStock", request).status, 200)
