@@ -28,7 +28,7 @@ Every gRPC method accepts JSON. `POST` the request as `application/json`. Reads 
 - **Lists** that mean "everything" when omitted, such as the lines of a Release, must not be empty: `[]` is refused.
 - **Numbers** above 2^53-1 are returned as strings; requests may use either form. Times are RFC 3339. Durations are in seconds: `"1800s"`.
 - **Replies** include every key, even if its value is 0, `""`, `false` or `[]`. Only unset objects and oneof fields are omitted.
-- **Verdicts** map to HTTP statuses: 200 for OK, others for refusals, all with the same body schema. A batch has status 200 even if it is refused, so check each verdict. Other failures return an `Error`.
+- **Verdicts** map to HTTP statuses: 200 for OK, others for refusals, all with the same body schema. An atomic Execute has the status of its refused command. Any other batch has status 200, so check each verdict. Other failures return an `Error`.
 - **Deadlines** are set with a header: `Connect-Timeout-Ms: 5000`. Without it, a call never times out.
 - **Connect**: `Connect-Protocol-Version: 1` selects the Connect protocol, which returns every verdict with status 200.
 """
@@ -141,9 +141,18 @@ class Document:
         }
         if not by_http:
             by_http["200"] = {"description": self._success(method), "content": json_body(reply)}
+        if method.name == "Execute":
+            by_http = self._execute_responses(reply)
         if method.output_type == ".grpc.health.v1.HealthCheckResponse":
             by_http["503"] = {"description": "The node is not serving.", "content": json_body(reply)}
         return by_http | failure
+
+    def _execute_responses(self, reply: Schema) -> Schema:
+        names = set().union(*self.cases.values()) - {"OK", "MALFORMED_COMMAND"}
+        refusals = sorted({verdict.http for verdict in self.verdicts if verdict.name in names} - {200})
+        about = {200: "The request was processed. Check each verdict: without `atomic`, the status is 200 even if all of them are refusals."}
+        about |= dict.fromkeys(refusals, "With `atomic`: a command was refused with a verdict of this status, and nothing was applied.")
+        return {str(http): {"description": words, "content": json_body(reply)} for http, words in about.items()}
 
     def _success(self, method: MethodDescriptorProto) -> str:
         """Describes status 200 of a reply without a verdict of its own. Its items may have one each."""

@@ -120,6 +120,31 @@ static int verdict_http_status(struct bytes reply)
     return ledger_verdict_http_status(find_verdict(reply));
 }
 
+static bool is_atomic(struct bytes execute_request)
+{
+    const ProtobufCFieldDescriptor *atomic = protobuf_c_message_descriptor_get_field_by_name(
+        &holdfast__v1__execute_request__descriptor, "atomic");
+    struct wire_record record;
+    bool value = false;
+    while (wire_take_record(&execute_request, &record)) {
+        value = record.id == atomic->id ? record.value != 0 : value;
+    }
+    return value;
+}
+
+/* Returns the status of the command that caused an atomic Execute to be refused, or 200. */
+static int atomic_http_status(struct bytes execute_response)
+{
+    struct wire_record result;
+    while (wire_take_record(&execute_response, &result)) {
+        enum ledger_verdict verdict = find_verdict(result.part);
+        if (verdict != LEDGER_OK && verdict != LEDGER_BATCH_REFUSED) {
+            return ledger_verdict_http_status(verdict);
+        }
+    }
+    return 200;
+}
+
 enum ledger_verdict service_verdict(const struct rpc_method *method, struct bytes reply)
 {
     /* add_methods gives this callback to exactly those methods whose replies have a verdict. */
@@ -148,6 +173,10 @@ static void add_methods(struct service *service, const ProtobufCServiceDescripto
             describe_cluster(method->name, contexts, out);
         }
         out->http_status = has_verdict(method->output) ? verdict_http_status : NULL;
+        if (method->input == &holdfast__v1__execute_request__descriptor) {
+            out->http_status = atomic_http_status;
+            out->has_http_status = is_atomic;
+        }
         info->need = access_need_of(info->path);
         assert(out->handler != NULL && "a method of the .proto files has no handler");
     }

@@ -102,6 +102,11 @@ static bool store_request(struct rpc_call *call, struct conversion *from, struct
     if (from->ok && call->route != NULL) {
         from->ok = route_add_fields(call->route, web_path_of(call), &from->to, &from->error);
     }
+    const struct rpc_method *method = &call->target->method;
+    if (from->ok && method->has_http_status != NULL &&
+        !method->has_http_status(buffer_bytes(&from->to))) {
+        call->http_status = 200;
+    }
     return from->ok ? store_message(call, &from->to, why)
                     : call_refuse(why, RPC_INVALID_ARGUMENT, "%s", from->error.text);
 }

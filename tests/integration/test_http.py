@@ -191,6 +191,18 @@ class Shop(HttpCase):
                 self.assertEqual((answer.status, answer.json["stock"]["available"]), (200, 10))
                 self.assertEqual(node.ask("GET", "/holdfast.v1.Ledger/GetOrder?order_id=none").status, 404)
 
+    def test_an_atomic_batch_has_the_status_of_its_refused_command(self):
+        good, missing = {"setStock": {"sku": self.sku, "onHand": 1}}, {"deduct": {"orderId": "none"}}
+        short = {"reserve": {"orderId": self.sku, "lines": [{"sku": self.sku, "quantity": 2}]}}
+        for name, node in (("leader", self.leader), ("follower", self.follower)):
+            for commands, status in (([good], 200), ([missing], 404), ([good, missing], 404), ([good, short, missing], 409)):
+                request = {"commands": commands, "atomic": True, "requestId": f"{name}-{len(commands)}-{status}"}
+                for _ in ("first attempt", "replay"):
+                    answer = node.ledger("Execute", request)
+                    self.assertEqual((answer.status, len(answer.json["results"])), (status, len(commands)), answer)
+                self.assertEqual(node.ledger("Execute", request, CONNECT).status, 200)
+            self.assertEqual(node.ledger("Execute", {"commands": [missing]}).status, 200)
+
     def test_a_post_refuses_a_field_in_its_query(self):
         request = {"sku": self.sku, "onHand": 7, "requestId": self.sku}
         for query, field in (("warehouse=2", "warehouse"), ("_=1&requestId=r", "request_id"), ("as%5Fof", "as_of")):

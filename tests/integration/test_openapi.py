@@ -186,9 +186,9 @@ class Guide(Served):
             self.post("SetStock", {"sku": "JUG", "onHand": on_hand, "requestId": f"jug-{on_hand}"}, Idempotency_Key="same")
             self.assertEqual(self.on_hand("JUG"), on_hand)
 
-    def test_a_refused_atomic_batch_has_status_200(self):
+    def test_a_refused_atomic_batch_has_the_status_of_its_verdict(self):
         status, reply = self.post("Execute", {"atomic": True, "requestId": "batch", "commands": [{"deduct": {"orderId": "unknown"}}]})
-        self.assertEqual((status, reply["results"][0]["verdict"]), (200, "ORDER_NOT_FOUND"))
+        self.assertEqual((status, reply["results"][0]["verdict"]), (404, "ORDER_NOT_FOUND"))
 
 
 class Page(Served):

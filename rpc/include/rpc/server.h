@@ -56,6 +56,8 @@ struct rpc_method {
      * the Connect protocol. If NULL, the status is 200.
      */
     int (*http_status)(struct bytes reply);
+    /* If set, http_status applies only to the requests for which this returns true. */
+    bool (*has_http_status)(struct bytes request);
     const char *not_null; /* a field that JSON may omit, but must not set to null; may be NULL */
     void *context;        /* passed to the handler; NULL selects the server's context */
 };
