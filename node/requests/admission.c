@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/event_time.h"
 #include "base/limits.h"
 #include "base/phrases.h"
 #include "command_reader.h"
@@ -88,12 +89,32 @@ static bool check_metadata(struct bytes metadata, struct error *error)
     return is_valid;
 }
 
+/* A time this early is a mistake, such as seconds in place of milliseconds. Every observation would
+ * supersede it, so the command would succeed and change nothing. 0 means that it is not given. */
+static bool check_event_time(const char *field, int64_t time_ms, struct error *error)
+{
+    return time_ms == 0 || time_ms >= EARLIEST_EVENT_MS ||
+           error_set(
+               error,
+               "%s is before the year 2000; check that seconds were not passed as milliseconds",
+               field);
+}
+
+static bool check_event_times(const struct ledger_command *command, struct error *error)
+{
+    return check_event_time("occurred_at", command->occurred_at_ms, error) &&
+           check_event_time("as_of", command->as_of_ms, error) &&
+           check_event_time("counted_at", command->counted_at_ms, error) &&
+           check_event_time("orders_until", command->orders_until_ms, error);
+}
+
 static bool decode(struct decoding *decoding, struct message_reading *reading, unsigned kind,
                    struct bytes message)
 {
     struct command_reader *reader = decoding->admission->reader;
     decoding->request = command_request_name(reader, kind);
     return command_read(reader, reading, kind, message, &decoding->command) &&
+           check_event_times(&decoding->command, reading->error) &&
            check_metadata(decoding->command.metadata, reading->error);
 }
 

@@ -213,6 +213,23 @@ class Shop(HttpCase):
         self.assertEqual(self.leader.ledger("GetStock", {"sku": self.sku}).status, 404)
         self.assertEqual(self.follower.ledger("SetStock?_=17&&source=warehouse&%=", request).status, 200)
 
+    def test_a_time_before_2000_is_refused(self):
+        sale = {"orderId": self.sku, "lines": [{"sku": self.sku, "quantity": 1}]}
+        level = {"sku": self.sku, "onHand": 7, "requestId": self.sku}
+        self.assertEqual(self.leader.ledger("SetStock", level).status, 200)
+        for early in ("1970-01-21T19:45:43.200Z", "1999-12-31T23:59:59.999Z"):
+            for method, request, field in (
+                ("DeductNow", {**sale, "occurredAt": early}, "occurred_at"),
+                ("SetStock", {**level, "asOf": early}, "as_of"),
+                ("SetStock", {**level, "netOfConfirmed": True, "ordersUntil": early}, "orders_until"),
+                ("SubmitCount", {"countId": "c", "lines": sale["lines"], "requestId": "c", "countedAt": early}, "counted_at"),
+                ("Execute", {"atomic": True, "requestId": "e", "commands": [{"deductNow": {**sale, "occurredAt": early}}]}, "occurred_at"),
+            ):
+                answer = self.follower.ledger(method, request)
+                self.assertEqual(answer.status, 400, answer)
+                self.assertIn(f"{field} is before the year 2000", answer.json["message"])
+        self.assertEqual(self.leader.ledger("DeductNow", {**sale, "occurredAt": "2000-01-01T00:00:00Z"}).status, 200)
+
     def test_forgetting_a_number_changes_nothing(self):
         request = {"sku": self.sku, "onHand": 7, "requestId": "a-" + self.sku}
         self.assertEqual(self.leader.ledger("SetStock", request).status, 200)

@@ -20,6 +20,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "base/event_time.h"
 #include "base/limits.h"
 #include "commands/import/held_units.h"
 #include "commands/import/rules/predict_level.h"
@@ -249,9 +250,10 @@ static bool take_as_of(const struct stock_reader *reader, int64_t *as_of_ms, str
     if (!table_file_time(file, STOCK_AS_OF, as_of_ms, error)) {
         return false;
     }
-    return (*as_of_ms > 0 && *as_of_ms <= reader->import->now_ms + IMPORT_AHEAD_MS) ||
+    return (*as_of_ms >= EARLIEST_EVENT_MS &&
+            *as_of_ms <= reader->import->now_ms + IMPORT_AHEAD_MS) ||
            table_file_refuse(file, STOCK_AS_OF, error,
-                             "is in the future or before 1970; check the time zone (--zone)");
+                             "is in the future or before 2000; check the time zone (--zone)");
 }
 
 /* Fails the command because the rows cannot be sorted on disk. No line of the file is at fault, so
