@@ -22,6 +22,8 @@ from holdfast.testing import Node, NodeError
 
 PATIENCE = 60  # seconds: for what hangs
 
+NAIVE = datetime.datetime(2027, 1, 5, 9, 30)
+
 
 def lines(quantity: int, sku: str = "TEAPOT") -> list[dict[str, Any]]:
     return [{"sku": sku, "quantity": quantity}]
@@ -112,7 +114,12 @@ def test_explicit_forms_refuse_the_other_meaning(name: str) -> None:
         ("reserve", {"order_id": 17}, "reserve: order_id must be a str, not int 17"),
         ("deduct_all", {"order_id": "o", "requested_at": 1700000000}, "requested_at must be a datetime (convert a Unix time"),
         ("extend", {"ttl": 900}, "ttl must be a timedelta"),
-        ("extend", {"ttl": datetime.datetime.now()}, "ttl must be a timedelta"),
+        ("extend", {"ttl": datetime.datetime.now(datetime.timezone.utc)}, "ttl must be a timedelta"),
+        ("deduct_now", {"occurred_at": NAIVE}, "occurred_at has no time zone"),
+        ("deduct_lines", {"lines": lines(1), "requested_at": NAIVE}, "requested_at has no time zone"),
+        ("list_history_iter", {"since": NAIVE}, "since has no time zone"),
+        ("reserve", {"purchase_limits": [{"until": NAIVE}]}, "until has no time zone"),
+        ("execute", {"commands": [{"adjust_stock": {"lots": [{"expires_at": NAIVE}]}}]}, "expires_at has no time zone"),
         ("reserve", {"lines": iter([*lines(1), {"sku": "MUG", "quantity": "2"}])}, "lines[1].quantity must be an int"),
         ("reserve", {"lines": [{"sku": "MUG", "qty": 2}]}, "unknown field lines[0].qty; Line has the fields sku,"),
         ("reserve", {"lines": {"sku": "MUG"}}, "lines must be a list, not dict"),

@@ -36,7 +36,7 @@ class Method:
                 raise errors.Invalid(f"{self.python_name}: pass one {self.request.__name__}, or its fields as keyword arguments")
             return request
         try:
-            fields = {name: _as_message(value) for name, value in fields.items()}  # an iterator can be read only once
+            fields = {name: _as_message(name, value) for name, value in fields.items()}  # an iterator can be read only once
             fields = _checked(self.python_name, fields)
             return self.request(**fields)
         except errors.Invalid:
@@ -50,7 +50,7 @@ class Method:
         return self.message(request, fields)
 
     def message_for_lines(self, request: Optional[Any], fields: Mapping[str, Any]) -> Any:
-        fields = {name: _as_message(value) for name, value in fields.items()}
+        fields = {name: _as_message(name, value) for name, value in fields.items()}
         if not fields.get("lines") and not getattr(request, "lines", None):
             raise errors.Invalid(f"{self.python_name}_lines: lines is missing or empty. To select all lines, use {self.python_name}_all.")
         return self.message(request, fields)
@@ -91,7 +91,7 @@ def _items_field(described: Any) -> str:
 
 def _checked(kind: str, given: Mapping[str, Any]) -> dict[str, Any]:
     """The fields of a call, or of a command in a batch, as protobuf takes them. Only here can what is absent be told from 0."""
-    fields = {name: _as_message(value) for name, value in given.items()}
+    fields = {name: _as_message(name, value) for name, value in given.items()}
     lines = fields.get("lines")
     if isinstance(fields.get("skus"), (str, Mapping)):  # protobuf would take each letter or key for a SKU
         raise errors.Invalid(f"{kind}: skus must be a list, such as ['TEAPOT']")
@@ -138,12 +138,17 @@ def _checked_command(command: Any) -> Any:
 
 def _with_times(part: Any) -> Any:
     """Converts the times in a nested message that is given as a dict."""
-    return {name: _as_message(value) for name, value in part.items()} if isinstance(part, dict) else part
+    return {name: _as_message(name, value) for name, value in part.items()} if isinstance(part, dict) else part
 
 
-def _as_message(value: Any) -> Any:
+def _as_message(name: str, value: Any) -> Any:
     """Times as Python has them, for every release of protobuf; lists that can be looked at twice."""
     if isinstance(value, datetime.datetime):
+        if value.utcoffset() is None:
+            raise errors.Invalid(
+                f"{name} has no time zone. Use datetime.now(timezone.utc), or call replace(tzinfo=timezone.utc) on a time in UTC, "
+                "or astimezone() on a local time."
+            )
         moment = timestamp_pb2.Timestamp()
         moment.FromDatetime(value.astimezone(datetime.timezone.utc).replace(tzinfo=None))
         return moment
