@@ -1,13 +1,16 @@
 #!/usr/bin/python3
-"""At each released ledger version, random commands give the same results and digests as in the previous release.
+"""At each released ledger version, random commands give the same results and digests as in the releases.
 
 The entries come from the generator of the release, so they stay the same whatever today's generator learns. Both
-ledgers apply them (tests/model/transcript.c), and the transcripts must be equal line by line.
+ledgers apply them (tests/model/transcript.c), and the transcripts must be equal line by line. For the
+releases that introduced a ledger version, entries and the hash of their transcript are in tests/fixtures/transcripts.
 """
 
 import collections
 import functools
+import hashlib
 import itertools
+import lzma
 import re
 import subprocess
 import sys
@@ -17,6 +20,8 @@ import harness
 import released
 
 TODAY = harness.BUILD / "tests" / "model" / "ledger-transcript"
+RECORDED = harness.SOURCES / "tests" / "fixtures" / "transcripts"
+FIRST_RECORDED = 3  # its entries also cover versions 1 and 2
 # First seed, number of seeds, commands per seed. The seed selects the kind of shop: see generate_sequence().
 ORDINARY = [(3501, 98, 2000)]
 SPECIAL = [(seed, 1, 2000) for seed in (7, 107, 207, 17, 67, 117, 167, 217, 267)]
@@ -36,8 +41,7 @@ def generated(*runs: tuple[int, int, int]) -> bytes:
 
 
 class PreviousRelease(unittest.TestCase):
-    def assert_same_transcript(self, entries: bytes) -> bytes:
-        version = released.LEDGER_VERSION
+    def assert_same_transcript(self, entries: bytes, version: int = released.LEDGER_VERSION) -> bytes:
         expected = output_of(released.transcript(), "apply", version, given=entries)
         actual = output_of(TODAY, "apply", version, given=entries)
         if actual != expected:
@@ -60,6 +64,15 @@ class PreviousRelease(unittest.TestCase):
         versions = collections.Counter(map(int, re.findall(rb"^digest \w+ version (\d+)", transcript, re.MULTILINE)))
         self.assertEqual(set(versions), set(range(1, released.LEDGER_VERSION + 1)))
         self.assertGreater(min(versions.values()), 1000)
+
+    def test_recorded_entries(self) -> None:
+        for version in range(FIRST_RECORDED, released.LEDGER_VERSION + 1):
+            with self.subTest(version=version):
+                entries = lzma.decompress((RECORDED / f"{version}.entries.xz").read_bytes())
+                transcript = output_of(TODAY, "apply", version, given=entries)
+                if hashlib.sha256(transcript).hexdigest() != (RECORDED / f"{version}.sha256").read_text().strip():
+                    self.assert_same_transcript(entries, version)  # shows the first difference
+                    self.fail("the transcript is not the recorded one, in the previous release either")
 
     def test_orders_with_thousands_of_lines(self) -> None:
         self.assert_same_transcript(generated(*WIDE))
