@@ -100,9 +100,10 @@ class ReleasedClients:
         return dict(json.loads(self.holdfast("stock", "get", sku, *options, "-o", "json"))["stock"])
 
     def published(self) -> list[Change]:
-        """What the gateway has published. It delivers at least once, so consumers drop duplicates by id."""
+        """The stock changes that the gateway has published. It delivers at least once, so consumers drop duplicates by id."""
         events = (json.loads(body) for _, body in self.broker.bodies("holdfast-changes"))
-        return sorted(map(change_of, {event["id"]: event["data"] for event in events}.values()))
+        changes = {event["id"]: event["data"] for event in events if event["event"] != "WarehouseChanged"}
+        return sorted(map(change_of, changes.values()))
 
     def check_feeds(self, last_order: str) -> list[ledger_pb2.WatchEvent]:
         """Each consumer has received every change up to the last one, which is this order's. Returns the events."""

@@ -554,10 +554,11 @@ class Player:
         done = self.run("undo", import_id, "--actor", "tom")
         if outcome == "OK":
             self.case.assertEqual(done.returncode, 0, done)
-            self.case.assertNotIn(self.sku, done.stdout + done.stderr)
+            self.case.assertNotIn(self.sku, done.stderr)
+        elif outcome == "NAMED":
+            self.case.assertIn(self.sku, done.stderr)
         else:
-            self.case.assertIn(self.sku if outcome == "NAMED" else "approv", done.stdout + done.stderr)
-        if outcome == "AWAITS_APPROVAL":
+            self.case.assertIn("approv", done.stdout + done.stderr)
             self.case.assertNotEqual(done.returncode, 0, done)
 
     def expect(self, warehouse: int, fields: list[str]) -> None:

@@ -83,7 +83,7 @@ class Commands(harness.TestCase):
 
     def options_in(self, text):
         """Name -> whether a value follows it."""
-        found = re.findall(r"^ *(?:-\w, )?(--[a-z-]+)( \S+)?", text, re.MULTILINE)
+        found = re.findall(r"^ +(?:-\w, )?(--[a-z-]+)( \S+)?", text, re.MULTILINE)
         self.assertTrue(found, text)
         return {name: bool(value) for name, value in found}
 
@@ -96,10 +96,11 @@ class Commands(harness.TestCase):
     def test_verbs_and_their_options(self):
         verbs = re.findall(r"^  ([a-z-]+(?: [a-z-]+){0,2})  ", self.help_of(released.holdfast()), re.MULTILINE)
         self.assertGreater(len(verbs), 20)
-        common = subprocess.run([HOLDFAST, "help", "options"], capture_output=True, text=True, check=True).stdout
+        programs = (released.holdfast(), HOLDFAST)
+        common = {each: subprocess.check_output([each, "help", "options"], text=True) for each in programs}
         for verb in verbs:
             with self.subTest(verb):
-                self.assertOptionsKept(self.help_of(released.holdfast(), *verb.split()), self.help_of(HOLDFAST, *verb.split()) + common)
+                self.assertOptionsKept(*(self.help_of(each, *verb.split()) + common[each] for each in programs))
 
     def test_answers(self):
         """The same commands, by that release's program and by today's, to its nodes and to today's."""
