@@ -1,9 +1,8 @@
 """Helpers for the tests of single failed reads, which RocksDB 7.8 can hide."""
 
 import contextlib
-import pathlib
 
-import harness  # first: it finds grpcio and the stubs
+import harness  # noqa: F401 - first: it finds grpcio and the stubs
 
 # isort: split
 import grpc
@@ -11,7 +10,6 @@ from disk_faults import Disk
 from harness import seconds
 from holdfast.v1 import cluster_pb2
 from recovery import RecoveryCase
-from test_repair import state_of
 
 from cluster import Client, Cluster, Node, deduct, reserve, set_stock, verdict_name
 
@@ -20,15 +18,11 @@ def take_snapshot(node: Node) -> None:
     node.stubs.cluster.TakeSnapshot(cluster_pb2.TakeSnapshotRequest(), timeout=seconds(30))
 
 
-def has_rocksdb_7(node: Node) -> bool:
-    return any("rocksdb_version=7." in path.read_text() for path in state_of(node).glob("OPTIONS-*"))
-
-
 class ReadErrorCase(RecoveryCase):
-    def open_faulty(self, size: int = 3, program: pathlib.Path = harness.HOLDFASTD) -> Cluster:
+    def open_faulty(self, size: int = 3) -> Cluster:
         """Starts a cluster whose disks can fail. The scrubber is off, so that it cannot consume a fault."""
         flags = ("--scrub-interval", 0, "--log-segment-bytes", "64KiB")
-        cluster = self.new_cluster(size, election_timeout_ms=1000, flags=flags, program=program)
+        cluster = self.new_cluster(size, election_timeout_ms=1000, flags=flags)
         self.disks = {node: Disk(node) for node in cluster.nodes}
         cluster.start()
         self.use(cluster)

@@ -1,25 +1,19 @@
 """The data that each release left on disk (tests/fixtures/released) opens whole, and gives that release's answers."""
 
-import datetime
-import fcntl
 import json
 import os
-import pathlib
 import re
 import subprocess
-import tarfile
-import tempfile
-import time
 
 import harness  # first: it finds grpcio and the stubs
 import released
 from archives import Archiver, read_archive, timelines
-from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, WORK, seconds
+from harness import HOLDFAST, HOLDFASTD, HOLDFASTD_NEXT, SOURCES, seconds
+from stored import PORT, StoredCase
 
 from cluster import Stubs, set_stock
 
 FIXTURES = SOURCES / "tests" / "fixtures" / "released"
-PORT = 23000  # the stored playgrounds have their members' addresses in their logs
 
 # Answers that were wrong, and their corrections. CHANGELOG.md has a note for each.
 CORRECTED = {
@@ -37,26 +31,7 @@ def releases_with(name):
     return {path.parent.name for path in FIXTURES.glob(f"*/{name}.tar.xz")}
 
 
-class StoredData(harness.TestCase):
-    def unpack(self, archive):
-        directory = WORK.new("stored")
-        with tarfile.open(archive) as file:
-            file.extractall(directory)
-        return directory
-
-    def clock_of(self, fixture):
-        """Returns the environment that sets a node's clock to a minute after the fixture was written."""
-        written = datetime.datetime.fromisoformat((fixture / "clock").read_text().strip() + "+00:00")
-        clock = WORK.new("clock") / "offset"
-        clock.write_text(str(int((written.timestamp() + 60 - time.time()) * 1000)))
-        return {"HOLDFAST_TEST_CLOCK_FILE": str(clock)}
-
-    def reserve_port(self):
-        """Waits for other tests that use these ports: test_playground.py takes the same lock."""
-        directory = pathlib.Path(tempfile.gettempdir()) / f"holdfast-ports-{os.getuid()}"
-        directory.mkdir(exist_ok=True)
-        fcntl.flock(self.enterContext((directory / str(PORT)).open("w")), fcntl.LOCK_EX)
-
+class StoredData(StoredCase):
     def assert_same_answers(self, fixture, endpoints):
         environment = {**os.environ, "PATH": f"{HOLDFAST.parent}:{os.environ['PATH']}", "HOLDFAST_ENDPOINTS": endpoints}
         command = ["bash", fixture / "answers.sh"]
