@@ -88,10 +88,10 @@ def block_problem(block):
 
 
 def anchors(text):
-    """The anchors that GitHub and GitLab make of the headings, and those that stand in for former headings."""
+    """The anchors that GitHub and GitLab make of the headings."""
     prose = FENCE.sub("", text)
     seen = collections.Counter()
-    found = set(re.findall(r'<a id="([^"]+)"></a>', prose))
+    found = set()
     for heading in re.findall(r"^#+ (.*)", prose, re.MULTILINE):
         slug = re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-")
         found.add(f"{slug}-{seen[slug]}" if seen[slug] else slug)
