@@ -4,6 +4,15 @@ import { fullTimeText } from "./words.js";
 
 /** @template Row @typedef {import('./table.js').Column<Row>} Column */
 
+/** Keeps an import from reading a table as a stock list (cluster/commands/import/guards/own_views.c). @type {Column<any>} */
+export const notForImportColumn = {
+  head: "not_for_import",
+  csvOnly: true,
+  csvLast: true,
+  value: () => "",
+  asShown: [{ head: "not_for_import", value: () => "" }],
+};
+
 /** Numbers stay numbers, and times are local, so that a spreadsheet can calculate with both. @template Row @param {Column<Row>} column @param {Row} row */
 function shownCell({ kind, value, text = value }, row) {
   const content = kind === "number" ? value(row) : text(row);

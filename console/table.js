@@ -20,7 +20,7 @@ import { counted, number, time } from "./words.js";
  * @property {(row: Row) => Child} [show] default: the text
  * @property {(row: Row) => string[]} [skus] the SKUs whose names the cell needs
  * @property {string | null} [csv] its CSV header, if not derived from head; null: not exported. Headers must not change.
- * @property {boolean} [csvOnly] it is exported, but not shown
+ * @property {boolean} [csvOnly] it is exported for programs, and as shown if it has `asShown`, but is not shown
  * @property {boolean} [csvLast] in the CSV it follows the columns that were released before it
  * @property {Column<Row>[]} [asShown] the columns that replace it in the export as shown
  * @property {'number' | 'time' | 'actions'} [kind]
@@ -123,7 +123,7 @@ export class Table {
     const format = (label, hint, onclick) => el("button", { type: "button", onclick }, label, el("small", {}, hint));
     const exports = dropdown("Export CSV", [
       format("As shown", "These headings and names", () =>
-        this.#save(`${file}-as-shown.csv`, (rows) => this.#sheetAsShown(rows)),
+        this.#save(`${file}-as-shown.csv`, (rows) => this.#sheetAsShown(columns, rows)),
       ),
       format("For programs", "Fixed columns and codes", () =>
         this.#save(`${file}.csv`, (rows) => sheetForPrograms(columns, rows)),
@@ -248,12 +248,12 @@ export class Table {
     return loadItems(this.columns.flatMap(({ skus }) => (skus ? rows.flatMap(skus) : [])));
   }
 
-  /** @param {Row[]} rows */
-  async #sheetAsShown(rows) {
+  /** @param {Column<Row>[]} all @param {Row[]} rows */
+  async #sheetAsShown(all, rows) {
     await this.#loadNames(rows);
     // Other pages may fill a column that this one hides.
     const visible = this.columns.filter((column, i) => !this.heads[i].hidden || !isHidden(column, rows));
-    return sheetAsShown(visible, rows);
+    return sheetAsShown([...visible, ...all.filter(({ csvOnly, asShown }) => csvOnly && asShown)], rows);
   }
 
   /** @param {string} file @param {(rows: Row[]) => string | Promise<string>} write */

@@ -45,6 +45,12 @@ export function warehouseName(warehouse) {
   return !name ? `Warehouse ${warehouse}` : shared.has(name) ? `${name} (${warehouse})` : name;
 }
 
+/** The name if an import finds the warehouse by it, or else the number. @param {number} warehouse */
+export function importableName(warehouse) {
+  const name = known.get(warehouse)?.name ?? "";
+  return /\p{L}/u.test(name) && !shared.has(name) ? name : warehouse;
+}
+
 /** A shop with a single, unnamed warehouse does not need to hear of it. @param {number} warehouse */
 export function isImplied(warehouse) {
   return warehouse === 1 && known.size === 0;

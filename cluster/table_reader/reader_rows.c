@@ -54,6 +54,9 @@ static void write_items(struct json *json, const struct item_list *list)
         if (row->name != NULL) {
             json_field_text(json, "name", row->name);
         }
+        if (row->exported_name != NULL) {
+            json_field_text(json, "exportedName", row->exported_name);
+        }
         if (row->barcode != NULL) {
             json_field_text(json, "barcode", row->barcode);
         }
@@ -95,6 +98,7 @@ static void write_lots(struct json *json, const struct lot_rows *rows, uint32_t 
         json_object_begin(json);
         json_field_text(json, "lot", lot.lot);
         json_field_int(json, "quantity", share->quantity);
+        write_if_positive(json, "exported", share->exported);
         if (lot.expires != NULL) {
             json_field_text(json, "expires", lot.expires);
             json_field_time(json, "expiresAt", lot.expires_at_ms);
@@ -123,6 +127,9 @@ static void write_file_lots(struct json *json, const struct lot_rows *rows)
             hf_named_lot lot = lot_rows_name(rows, i);
             begin_row(json, lot_rows_lot(rows, i)->line, lot.sku);
             json_field_text(json, "lot", lot.lot);
+            if (lot_rows_lot(rows, i)->has_unedited_recall) {
+                json_field_bool(json, "isUnedited", true);
+            }
             json_object_end(json);
         }
     }
@@ -142,8 +149,8 @@ static void write_policy(struct json *json, struct import_policy policy)
 }
 
 /* Writes the quantities of a row. `is_feed` means that the stock list gives the time at which its
- * quantities were valid. In that case, an explicit 0 for `damaged` or `inspection` is written.
- * Otherwise those zeros are left out. */
+ * quantities were valid. In that case, or with --marks, an explicit 0 for `damaged` or `inspection`
+ * is written. Otherwise those zeros are left out. */
 static void write_quantities(struct json *json, const struct stock_row *row, bool is_feed)
 {
     json_field_int(json, "onHand", row->on_hand);
@@ -152,10 +159,28 @@ static void write_quantities(struct json *json, const struct stock_row *row, boo
         write_if_stated(json, "damaged", row->damaged);
         write_if_stated(json, "inspection", row->inspection);
     } else {
-        write_if_positive(json, "damaged", row->damaged);
-        write_if_positive(json, "inspection", row->inspection);
+        write_if_stated(json, "damaged",
+                        row->states_damaged || row->damaged > 0 ? row->damaged : -1);
+        write_if_stated(json, "inspection",
+                        row->states_inspection || row->inspection > 0 ? row->inspection : -1);
         write_if_positive(json, "shortfall", row->exported_shortfall);
     }
+}
+
+static void write_exported(struct json *json, const struct exported_level *exported)
+{
+    json_key(json, "exported");
+    json_object_begin(json);
+    json_field_int(json, "onHand", exported->on_hand);
+    write_policy(json, exported->policy);
+    json_field_int(json, "damaged", exported->damaged);
+    json_field_int(json, "inspection", exported->inspection);
+    json_field_bool(json, "retired", exported->retired);
+    json_field_bool(json, "isComplete", exported->listed_units == exported->on_hand);
+    json_field_bool(json, "hasEditedMarks", exported->has_edited_marks);
+    json_field_bool(json, "hasOtherEdits", exported->has_other_edits);
+    json_field_bool(json, "isCopied", exported->is_copied);
+    json_object_end(json);
 }
 
 static void write_level(struct json *json, const struct stock_list *list, size_t number)
@@ -169,6 +194,12 @@ static void write_level(struct json *json, const struct stock_list *list, size_t
     if (!row->lacks_quantity) {
         write_quantities(json, row, list->is_feed);
         write_lots(json, &list->lots, row->lots);
+    }
+    if (row->exported != 0) {
+        write_exported(json, stock_list_exported(list, row));
+    }
+    if (row->states_damaged || row->states_inspection) {
+        json_field_bool(json, "statesMarks", true);
     }
     if (row->retired) {
         json_field_bool(json, "retired", true);

@@ -19,8 +19,8 @@ const MARKS = /** @type {const} */ ([
   ["inspection", "In inspection"],
 ]);
 
-/** As with the holdfast command, marks apply in a feed and to a new stock level. @param {Pair} pair */
-const takesMarks = ({ row, stock }) => hasLedgerVersion(5) && (row.asOf !== undefined || stock === undefined);
+/** As with the holdfast command, marks apply on request and to a new stock level. @param {Pair} pair */
+const takesMarks = ({ row, stock }) => hasLedgerVersion(5) && (row.statesMarks === true || stock === undefined);
 
 /** @param {Pair} pair */
 function hasOmittedValues(pair) {
@@ -49,7 +49,10 @@ function quantityEntry(pair, onHand, common) {
     changes.push([subject(row, text), number(stock?.[part] ?? 0), number(row[part] ?? 0)]);
   }
   const stated = Object.fromEntries(marks.map(([part]) => [part, row[part]]));
-  const lots = row.lots && { byLot: true, lots: row.lots };
+  const lots = row.lots && {
+    byLot: true,
+    lots: row.lots.map(({ lot, quantity, expires, expiresAt }) => ({ lot, quantity, expires, expiresAt })),
+  };
   const request = { sku, warehouse, onHand, ...common, ...guard, ...stated, ...lots };
   return { method: "SetStock", request, sku, warehouse, line, units, changes };
 }
@@ -60,7 +63,10 @@ export function levelEntries(pairs, common) {
   const entries = [];
   for (const pair of pairs) {
     const { sku, warehouse, line, onHand, asOf, policy } = pair.row;
-    if (onHand !== undefined && (onHand !== pair.stock?.onHand || asOf || lotChanges(pair).length > 0)) {
+    const changesMarks =
+      takesMarks(pair) && MARKS.some(([part]) => (pair.row[part] ?? pair.stock?.[part]) !== pair.stock?.[part]);
+    const isNeeded = asOf || pair.row.isEdited || changesMarks || lotChanges(pair).length > 0;
+    if (onHand !== undefined && (onHand !== pair.stock?.onHand || isNeeded)) {
       entries.push(quantityEntry(pair, onHand, common));
     }
     const { fields, changes } = policyDifference(pair.row, pair.stock, policy);
@@ -78,11 +84,19 @@ export function levelEntries(pairs, common) {
   };
 }
 
+/** An export's name counts only if it was edited, or if the item has none. @param {import('./upload.js').ItemRow} row @param {string} [present] */
+const keepsName = ({ exportedName }, present) =>
+  exportedName !== undefined && Boolean(present) && present !== exportedName;
+
 /** @param {import('./upload.js').ItemRow[]} rows @returns {Promise<Entries>} */
 export async function itemEntries(rows) {
   const current = await readItems(rows.map(({ sku }) => sku).filter((sku) => mayStock(sku, 0)));
-  const all = rows.flatMap((row) => {
-    const { sku, line } = row;
+  let outdated = 0;
+  const all = rows.flatMap((stated) => {
+    const { sku, line } = stated;
+    const present = current.get(sku)?.name;
+    const row = keepsName(stated, present) ? { ...stated, name: undefined } : stated;
+    outdated += Number(row !== stated && ![undefined, present, stated.exportedName].includes(stated.name));
     const parts = /** @type {const} */ (["name", "barcode"]).filter(
       (part) => row[part] !== undefined && row[part] !== current.get(sku)?.[part],
     );
@@ -100,8 +114,13 @@ export async function itemEntries(rows) {
   const denied = all.length - entries.length;
   return {
     entries,
-    omission:
+    omission: [
       denied > 0 &&
-      `The names and barcodes of ${counted(denied, "SKU")} are not imported, because that needs the role stock for all warehouses.`,
+        `The names and barcodes of ${counted(denied, "SKU")} are not imported, because that needs the role stock for all warehouses.`,
+      outdated > 0 &&
+        `The edited names of ${counted(outdated, "SKU")} are not imported, because they have changed since the export.`,
+    ]
+      .filter(Boolean)
+      .join(" "),
   };
 }

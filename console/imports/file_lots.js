@@ -31,7 +31,8 @@ export async function loadLots(pairs) {
  */
 export async function refuseNewRecalls({ recalls = [] }, pairs) {
   const skus = new Set(pairs.map(({ row }) => row.sku));
-  for (const { line, sku, lot } of recalls.filter((recall) => skus.has(recall.sku))) {
+  const seeded = new Set(pairs.filter(({ stock }) => !stock).map(({ row }) => row.sku));
+  for (const { line, sku, lot } of recalls.filter((recall) => (recall.isUnedited ? seeded : skus).has(recall.sku))) {
     /** @type {import('../messages.d.ts').ListLotsResponse} */
     const { lots } = await readNow("ListLots", { sku, lot });
     if (!lots[0]?.recalled) {

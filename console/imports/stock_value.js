@@ -2,6 +2,7 @@
 import { CallError } from "../calls.js";
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
+import { notForImportColumn } from "../exports.js";
 import { Slip } from "../forms/fields.js";
 import { primaryAction, section } from "../page.js";
 import { readAll } from "../paging.js";
@@ -43,6 +44,7 @@ const columns = [
   { head: "On hand", kind: "number", value: (row) => row.onHand },
   moneyColumn("Unit cost", "cost"),
   moneyColumn("Value", "value"),
+  notForImportColumn,
 ];
 
 /** @param {import('./upload.js').CostRow[]} costs @returns {Promise<Valued[]>} */

@@ -10,10 +10,24 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
 /** The options of the command line, without their dashes. A flag is `true`. @typedef {Record<string, string | true>} Options */
 /** An option that lets the reading continue. `needs` is what the user must append to the value. @typedef {{option: string, value?: string, needs?: 'column' | 'warehouse'}} Remedy */
 /** @typedef {{text: string, remedies: Remedy[]}} Stop */
-/** @typedef {{line: number, sku: string, name?: string, barcode?: string}} ItemRow */
-/** @typedef {{lot: string, quantity: number, expires?: string, expiresAt?: string}} FileLot */
+/** @typedef {{line: number, sku: string, name?: string, barcode?: string, exportedName?: string}} ItemRow */
+/** @typedef {{lot: string, quantity: number, exported?: number, expires?: string, expiresAt?: string}} FileLot */
 /** `warehouse` is 0 if the row has none. @typedef {{line: number, sku: string, warehouse: number, counted: number, countedAt: string, lots?: FileLot[]}} CountRow */
 /** The cost is an exact decimal number. @typedef {{sku: string, cost: string}} CostRow */
+
+/**
+ * A stock level's values when it was exported.
+ * @typedef {object} Exported
+ * @property {number} onHand
+ * @property {import('../tasks/policies.js').Policy} policy
+ * @property {number} damaged
+ * @property {number} inspection
+ * @property {boolean} retired
+ * @property {boolean} isComplete the file still has the rows of all its lots
+ * @property {boolean} hasEditedMarks
+ * @property {boolean} hasOtherEdits of the shortfall or the policies for lots
+ * @property {boolean} isCopied the row was exported for another stock level, so no value is known
+ */
 
 /**
  * A stock level. Values that the row does not state are omitted.
@@ -31,6 +45,9 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} [retired]
  * @property {FileLot[]} [lots] present if the file is by lot
  * @property {boolean} [hasLotPolicy]
+ * @property {boolean} [statesMarks] damaged and inspection also apply to an existing stock level
+ * @property {Exported} [exported]
+ * @property {boolean} [isEdited] set by mergeEdits if the quantity is to be sent
  */
 
 /**
@@ -44,7 +61,7 @@ import { loadWarehouses, warehouses } from "../warehouse_names.js";
  * @property {boolean} [hasWarehouses] the file says which warehouse its stock levels are in
  * @property {Record<string, boolean>} [net] the fields of SetStock that say what a feed's quantities leave out
  * @property {boolean} [hasUnreadLots] the file has a lot column, but is not read by lot
- * @property {{line: number, sku: string, lot: string}[]} [recalls] the lots that the file marks as recalled
+ * @property {{line: number, sku: string, lot: string, isUnedited?: boolean}[]} [recalls] the lots that the file marks as recalled
  * @property {LevelRow[]} [levels]
  * @property {ItemRow[]} [items]
  * @property {CountRow[]} [counts]

@@ -68,7 +68,8 @@ export const SETTINGS = [
   { option: "unquoted", label: "Read quotes as ordinary characters", isFlag: true },
   { option: "negative-as-zero", label: "Import negative quantities as 0", isFlag: true, stockOnly: true },
   { option: "round-down", label: "Round fractions down", isFlag: true, stockOnly: true },
-  { option: "marks", label: "Read a feed's damaged and inspection units", isFlag: true, stockOnly: true },
+  { option: "restore-skus", label: "Read SKUs as they were exported", isFlag: true, stockOnly: true },
+  { option: "marks", label: "Read damaged and inspection units", isFlag: true, stockOnly: true },
 ];
 
 /** @param {string} entry such as "sku=Article" */

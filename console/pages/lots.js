@@ -1,6 +1,7 @@
 // Lots: those in stock, those that expire soon, the date check, and the lots of one stock level.
 import { itemColumn, warehouseColumn } from "../columns.js";
 import { el, fill } from "../dom.js";
+import { notForImportColumn } from "../exports.js";
 import { choice, filterForm, warehouseChoice } from "../filter.js";
 import { List } from "../list.js";
 import { ledgerNow } from "../live.js";
@@ -77,6 +78,7 @@ const stockColumns = [
         : "",
     show: (row) => action("Write off", "", () => writeOffLot(row)),
   },
+  { ...notForImportColumn, csv: null },
 ];
 
 /** @type {Column<import('../messages.d.ts').UnverifiedStock>[]} */

@@ -4,6 +4,7 @@ import { warehouseColumn } from '../columns.js';
 import { el, fill } from '../dom.js';
 import { choice, filterForm, warehouseChoice } from '../filter.js';
 import { Slip } from '../forms/fields.js';
+import { exportedColumn } from '../imports/exported.js';
 import { itemName } from '../items.js';
 import { List, MAX_ARRANGED_ROWS } from '../list.js';
 import { readNamedStock } from '../named_stock.js';
@@ -16,6 +17,7 @@ import { keyText } from '../tasks/levels.js';
 import { editPolicies } from '../tasks/policies.js';
 import { addSku } from '../tasks/stock.js';
 import { moveStock } from '../tasks/transfers.js';
+import { importableName } from '../warehouse_names.js';
 import { counted, name, number } from '../words.js';
 
 /** @typedef {import('../address.js').Address} Address */
@@ -81,8 +83,15 @@ const columns = [
     show: (stock) => el('a', { href: stockHref(stock.sku, stock.warehouse) }, name(stock.sku)),
   },
   { head: 'Name', csv: null, whole: true, quiet: true, value: (stock) => itemName(stock.sku), show: (stock) => el('bdi', {}, itemName(stock.sku)) },
-  warehouseColumn,
+  {
+    ...warehouseColumn,
+    get usual() {
+      return warehouseColumn.usual;
+    },
+    asShown: [{ head: 'Warehouse', value: (stock) => importableName(stock.warehouse) }],
+  },
   ...stockNumbers,
+  exportedColumn,
 ];
 
 /** SKUs are told apart by their case, and people type them in lower case. @param {string} sku @param {AbortSignal} signal */

@@ -6,6 +6,7 @@ import { field, fieldRow, hint, Slip, timeOf } from "../forms/fields.js";
 import { openTask } from "../forms/task_dialog.js";
 import { warehouseField, warehouseOf } from "../forms/warehouse_field.js";
 import { itemEntries, levelEntries } from "../imports/entries.js";
+import { mergeEdits } from "../imports/exported.js";
 import { loadLots, lotChanges, omittedLots, refuseNewRecalls, unitsIn, UNREAD_LOTS } from "../imports/file_lots.js";
 import { groupBy } from "../imports/groups.js";
 import { hasItems } from "../items.js";
@@ -21,6 +22,12 @@ import { newImportId, rememberImport } from "./undo.js";
 /** A change that was not applied. @typedef {{sku: string, warehouse?: number, line?: number, problem: string}} Leftover */
 
 const MAX_LINES_NAMED = 10;
+
+/** @param {{row: {line: number}}[]} some */
+function linesText(some) {
+  const lines = some.slice(0, MAX_LINES_NAMED).map(({ row }) => row.line);
+  return `${lines.join(", ")}${some.length > MAX_LINES_NAMED ? ", …" : ""}`;
+}
 
 /** @param {Pair} pair */
 const differs = (pair) => pair.row.onHand !== pair.stock?.onHand || lotChanges(pair).length > 0;
@@ -41,14 +48,27 @@ function reasonToSkip(pair) {
   return row.retired && differs(pair) ? "the file marks the stock level as retired" : undefined;
 }
 
+/** Returns what is to be applied, and the rows that are skipped in whole or in part, by reason. @param {Pair[]} all */
+function sortOut(all) {
+  const merged = all.map(mergeEdits).map(({ pair, problems }) => ({ pair, problems, reason: reasonToSkip(pair) }));
+  const listed = merged.flatMap(({ pair, problems, reason }) =>
+    (reason ? [reason] : problems).map((problem) => ({ row: pair.row, problem })),
+  );
+  return {
+    pairs: merged.filter(({ reason }) => !reason).map(({ pair }) => pair),
+    skipped: groupBy(listed, ({ problem }) => problem),
+  };
+}
+
 /** @param {Pair[]} pairs */
 function refuseUnstockedPolicies(pairs) {
-  const lines = pairs
-    .filter(({ row, stock }) => !stock && row.onHand === undefined && Object.values(row.policy).some(Boolean))
-    .map(({ row }) => row.line);
-  if (lines.length > 0) {
-    const named = `${lines.slice(0, MAX_LINES_NAMED).join(", ")}${lines.length > MAX_LINES_NAMED ? ", …" : ""}`;
-    throw new Slip(`A SKU that is not stocked in the warehouse needs a quantity beside its policy. Lines: ${named}.`);
+  const unstocked = pairs.filter(
+    ({ row, stock }) => !stock && row.onHand === undefined && Object.values(row.policy).some(Boolean),
+  );
+  if (unstocked.length > 0) {
+    throw new Slip(
+      `A SKU that is not stocked in the warehouse needs a quantity beside its policy. Lines: ${linesText(unstocked)}.`,
+    );
   }
 }
 
@@ -62,7 +82,7 @@ function levelCautions(pairs) {
   ).length;
   const revived = set.filter(({ row, stock }) => stock?.retired && !row.asOf).length;
   const keeping = pairs.filter((pair) => omittedLots(pair, true).length > 0).length;
-  const [time, otherTime] = new Set(pairs.map(({ row }) => row.asOf));
+  const [time, otherTime] = new Set(pairs.map(({ row }) => row.asOf).filter(Boolean));
   return [
     created > 0 &&
       `${counted(created, "stock level is", "stock levels are")} new. If you did not expect that, check the SKUs and the warehouse.`,
@@ -134,7 +154,11 @@ function unreadAvailable({ headings, columns = [] }) {
 /** Pairs each row with its current stock level. @param {import('../imports/upload.js').Reading} reading @param {FormData} data @returns {Promise<Pair[]>} */
 async function pairsOf({ levels = [], hasWarehouses }, data) {
   const chosen = hasWarehouses || levels.length === 0 ? undefined : await warehouseOf(data, "warehouse");
-  const rows = levels.map((row) => ({ ...row, warehouse: chosen ?? row.warehouse }));
+  const rows = levels.map((row) =>
+    chosen === undefined || chosen === row.warehouse
+      ? row
+      : { ...row, warehouse: chosen, exported: row.exported && { ...row.exported, isCopied: true } },
+  );
   rows.sort((a, b) => a.line - b.line);
   const own = rows.filter(({ sku, warehouse }) => mayStock(sku, warehouse));
   const stocks = new Map((await levelsNow(own)).map((stock, i) => [own[i], stock]));
@@ -157,9 +181,7 @@ async function planImport(form, data, onDone) {
   }
   const all = await pairsOf(reading, data);
   await loadLots(all);
-  const skipped = groupBy(all, reasonToSkip);
-  const pairs = skipped.get(undefined) ?? [];
-  skipped.delete(undefined);
+  const { pairs, skipped } = sortOut(all);
   refuseUnstockedPolicies(pairs);
   await refuseNewRecalls(reading, pairs);
 
@@ -169,7 +191,8 @@ async function planImport(form, data, onDone) {
   const entries = [...ofLevels.entries, ...ofItems.entries];
   const omissions = [
     ...[...skipped].map(
-      ([reason, some]) => `${counted(some.length, "row is", "rows are")} skipped, because ${reason}.`,
+      ([reason, some]) =>
+        `${counted(some.length, "row is", "rows are")} skipped, because ${reason}. Lines: ${linesText(some)}.`,
     ),
     ofLevels.omission,
     ofItems.omission,
@@ -177,7 +200,9 @@ async function planImport(form, data, onDone) {
   ].filter(Boolean);
   if (entries.length === 0) {
     const reasons = [...omissions, unreadAvailable(reading)].filter(Boolean);
-    throw new Slip(`There is nothing to import. ${reasons.join(" ") || "The ledger already matches this file."}`);
+    const isExport = levels.some(({ exported }) => exported);
+    const usual = isExport ? "The file has no edits that the ledger lacks." : "The ledger already matches this file.";
+    throw new Slip(`There is nothing to import. ${reasons.join(" ") || usual}`);
   }
   return {
     steps: entries,

@@ -35,7 +35,7 @@ if 'console' not in not_sanitized
     env: gate_environment,
     depends: [holdfastd, holdfast, integration_stubs],
     timeout: 120)
-  foreach name : ['scanning', 'lists', 'daily', 'allocation', 'lots', 'search', 'chain']
+  foreach name : ['scanning', 'lists', 'daily', 'allocation', 'lots', 'search', 'chain', 'edits']
     test('console-' + name, python,
       args: files('test_' + name + '.py'),
       suite: ['console', 'integration', 'full'],

@@ -140,7 +140,7 @@ class Pages(Console):
         page.click("button", "For programs")
         lines = page.wait("window.saved").removeprefix("\ufeff").splitlines()
         self.assertEqual([line.split(",")[0] for line in lines], ["sku", *skus])
-        self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state,confirmed,damaged,inspection,in_quotas")
+        self.assertEqual(lines[0], "sku,warehouse,available,on_hand,reserved,kept_back,coming,backordered,low_from,state,confirmed,damaged,inspection,in_quotas,exported")
         page.click(".pager a", "Next page")
         page.wait("document.querySelector('main tbody').textContent.includes('long-0100')")
         page.wait_text("CSV", "header.page")

@@ -999,19 +999,20 @@ class Pages(Case):
         command("SetPolicy", sku=self.pot, warehouse=MUNICH, safetyStock=3)
         self.user.visit(f"#/stocks?sku={self.pot}&warehouse={MUNICH}", "Red teapot")
         self.assertEqual(
-            self.exported("As shown"),
+            [line.rpartition(",")[0] for line in self.exported("As shown")],
             [
                 "SKU,Name,Warehouse,Available,On hand,Reserved,Safety stock",
                 f"{self.pot},Red teapot,Munich,1197,1200,0,3",
             ],
         )
         for path in [self.user.export(kind) for kind in ("As shown", "For programs")]:
-            command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1100)
+            path.write_text(path.read_text().replace(",1200,", ",1300,"))
+            command("SetStock", sku=self.pot, warehouse=MUNICH, onHand=1200)
             self.user.visit("#/import", "Choose a file")
             self.user.choose_file("Choose a file", path)
-            self.preview("On hand in Munich 1,100 1,200")
+            self.preview("On hand in Munich 1,200 1,300")
             self.apply("Apply 1 change", "Imported 1 change")
-            self.assertEqual(level(self.pot, warehouse=MUNICH), [1200])
+            self.assertEqual(level(self.pot, warehouse=MUNICH), [1300])
 
     def test_the_history_is_exported_as_shown_and_as_released(self) -> None:
         command("Reserve", orderId=self.tag, lines=lines((self.pot, 2)))

@@ -19,7 +19,8 @@ from harness import WORK
 EXPORTS = ("warehouses", "stock", "items", "transfers", "orders")
 # What says when or by whom something was written, or counts the writes.
 INCIDENTAL = {
-    "created_at", "updated_at", "counted_at", "observed_at", "last_index", "log_index", "version", "actor", "reason"
+    "created_at", "updated_at", "counted_at", "observed_at", "last_index", "log_index", "version", "actor", "reason",
+    "exported",
 }  # fmt: skip
 TRANSFER_KEYS = ("transfer_id", "to_warehouse", "from_outside", "expected_at", "condition", "lines")
 SEEDS = int(os.environ.get("HOLDFAST_ROUND_TRIPS", "2"))

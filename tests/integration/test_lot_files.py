@@ -16,7 +16,7 @@ HEADER = "sku,lot,expires,on_hand\n"
 MILK = HEADER + "MILK,L2,2099-02-20,20\nMUG,,,7\nMILK,,,3\nMILK,L1,2099-01-20,10\n"
 MILK_LOTS = {"L1": 10, "L2": 20, "": 3}
 SWAPPED = HEADER + "MILK,L2,2099-02-20,10\nMUG,,,7\nMILK,,,3\nMILK,L1,2099-01-20,20\n"
-INCIDENTAL = {"created_at", "updated_at", "last_index", "log_index", "version", "actor", "reason"}
+INCIDENTAL = {"exported", "created_at", "updated_at", "last_index", "log_index", "version", "actor", "reason"}
 
 
 class LotCase(FeedCase):
@@ -63,7 +63,7 @@ class Reading(LotCase):
         self.assertRegex(messages, "are not read; .* --by-lot without --net-of")
         self.assert_stops(MILK, "--by-lot without --net-of", *net)
         self.assertNotIn("--by-lot", self.assert_imports(HEADER + "F,L1,soon,4\n", {"F": 4}, "--ignore", "lot"))
-        self.assertTrue(self.holdfast("export", "stock").stdout.splitlines()[0].endswith(",shortfall,in_quotas"))
+        self.assertTrue(self.holdfast("export", "stock").stdout.splitlines()[0].endswith(",in_quotas,exported"))
         self.assertTrue(self.holdfast("export", "transfers").stdout.endswith(",log_index,condition\n"))
 
     def test_dates_without_lots_cause_a_warning(self):
@@ -167,8 +167,10 @@ class OtherSystems(LotCase):
         self.assert_stops(header + "A,,2020-01-20,1\nB,L1,2099-01-20,1\n", 'line 2: expires "2020-01-20" has no lot')
 
     def test_a_blocked_status_is_not_lost(self):
-        self.assert_stops(self.fixture("lots-exported.csv"), '--map recalled="status"')
-        self.load(self.fixture("lots-exported.csv"), "--map", "recalled=status")
+        content = self.fixture("lots-exported.csv")
+        self.assert_stops(content, "this is a list of lots")
+        self.assert_stops(content, '--map recalled="status"', "--ignore", "pinned")
+        self.load(content, "--ignore", "pinned", "--map", "recalled=status")
         self.assertEqual(self.level("MILK")["blocked"], 118)
 
     def test_a_month_means_its_last_day(self):

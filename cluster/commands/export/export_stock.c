@@ -14,6 +14,7 @@
 #include "cli/subcommand.h"
 #include "commands/import/lots/lot_reads.h"
 #include "export.h"
+#include "files/exported_cell.h"
 #include "files/id_table.h"
 
 #define LEVEL_COLUMNS                                                                              \
@@ -21,15 +22,23 @@
         "created_at", "updated_at", "last_index", "log_index", "safety_stock", "backorder_limit",  \
         "backordered", "confirmed", "damaged", "inspection", "retired", "shortfall", "in_quotas"
 
-static const char *const plain_columns[] = {LEVEL_COLUMNS, NULL};
-static const char *const lot_columns[] = {
-    LEVEL_COLUMNS,   "lot",        "expires",        "lot_expires_at",
-    "recalled",      "lot_marked", "min_shelf_life", "shipping_window",
-    "lots_required", NULL};
+static const char *const plain_columns[] = {LEVEL_COLUMNS, "exported", NULL};
+static const char *const lot_columns[] = {LEVEL_COLUMNS,
+                                          "lot",
+                                          "expires",
+                                          "lot_expires_at",
+                                          "recalled",
+                                          "lot_marked",
+                                          "min_shelf_life",
+                                          "shipping_window",
+                                          "lots_required",
+                                          "exported",
+                                          NULL};
 
 struct stock_export {
     bool is_by_lot;
     bool omits_policies;
+    struct buffer cell;
     struct id_table written; /* the lots that have a row */
 };
 
@@ -43,11 +52,26 @@ static void skip_to(struct sheet *sheet, const char *column)
     }
 }
 
-static void end_row(struct export *export)
+/* Returns the exported values that all rows of a stock level have. */
+static struct exported_cell exported_level(const hf_v1_stock *stock, int64_t on_hand, int64_t total)
 {
-    while (export->sheet.column != 0) {
-        sheet_none(&export->sheet);
-    }
+    return (struct exported_cell){.sku = bytes_of_string(stock->sku),
+                                  .warehouse = stock->warehouse,
+                                  .created = stock->created_at_ms,
+                                  .version = (int64_t)stock->version,
+                                  .on_hand = on_hand,
+                                  .other_rows = total - on_hand,
+                                  .retired = stock->retired};
+}
+
+static void end_row(struct export *export, const struct exported_cell *exported)
+{
+    struct stock_export *run = export->user;
+    buffer_clear(&run->cell);
+    exported_cell_append(&run->cell, exported);
+    buffer_append(&run->cell, "", 1);
+    skip_to(&export->sheet, "exported");
+    sheet_text(&export->sheet, (const char *)run->cell.data);
     export->rows++;
 }
 
@@ -70,10 +94,20 @@ static void write_lot_cells(struct sheet *sheet, const hf_v1_lot *lot)
 }
 
 static void write_level(struct export *export, const hf_v1_stock *stock, int64_t on_hand,
-                        uint64_t log_index)
+                        int64_t total, uint64_t log_index)
 {
     const struct stock_export *run = export->user;
     struct sheet *sheet = &export->sheet;
+    struct exported_cell exported = exported_level(stock, on_hand, total);
+    exported.low_stock_threshold = stock->low_stock_threshold;
+    exported.safety_stock = stock->safety_stock;
+    exported.backorder_limit = stock->backorder_limit;
+    exported.damaged = stock->damaged;
+    exported.inspection = stock->inspection;
+    exported.shortfall = stock->shortfall;
+    exported.min_shelf_life = stock->min_shelf_life_ms;
+    exported.shipping_window = stock->shipping_window_ms;
+    exported.lots_required = stock->lots_required;
     sheet_text(sheet, stock->sku);
     sheet_uint(sheet, stock->warehouse);
     sheet_int(sheet, on_hand);
@@ -101,7 +135,7 @@ static void write_level(struct export *export, const hf_v1_stock *stock, int64_t
         write_period(sheet, stock->shipping_window_ms);
         sheet_uint(sheet, stock->lots_required);
     }
-    end_row(export);
+    end_row(export, &exported);
 }
 
 /* Records that the lot has a row. Returns true if it had none before. */
@@ -116,8 +150,11 @@ static bool remember_lot(struct stock_export *run, const char *sku, const char *
 }
 
 static void write_lot(struct export *export, const hf_v1_stock *stock, const hf_v1_lot_stock *lot,
-                      uint64_t log_index)
+                      int64_t total, uint64_t log_index)
 {
+    struct exported_cell exported = exported_level(stock, lot->quantity, total);
+    exported.lot = bytes_of_string(lot->lot);
+    exported.recalled = lot->recalled;
     struct sheet *sheet = &export->sheet;
     remember_lot(export->user, stock->sku, lot->lot);
     sheet_text(sheet, stock->sku);
@@ -134,7 +171,7 @@ static void write_lot(struct export *export, const hf_v1_stock *stock, const hf_
                                         .expires_at_ms = lot->expires_at_ms,
                                         .recalled = lot->recalled});
     sheet_int(sheet, lot->marked);
-    end_row(export);
+    end_row(export, &exported);
 }
 
 /* Writes the row of a stock level, and the rows of its lots. The lots' quantities and the
@@ -150,9 +187,14 @@ static bool write_level_by_lot(struct export *export, const hf_v1_stock *stock, 
     /* The unassigned units, if any, are the last item, which has an empty lot id. */
     bool has_unassigned = page->count > 0 && page->items[page->count - 1]->lot[0] == '\0';
     size_t lot_count = page->count - (has_unassigned ? 1 : 0);
-    write_level(export, stock, has_unassigned ? page->items[lot_count]->quantity : 0, log_index);
+    int64_t total = 0;
+    for (size_t i = 0; i < page->count; i++) {
+        total += page->items[i]->quantity;
+    }
+    write_level(export, stock, has_unassigned ? page->items[lot_count]->quantity : 0, total,
+                log_index);
     for (size_t i = 0; i < lot_count; i++) {
-        write_lot(export, stock, page->items[i], page->log_index);
+        write_lot(export, stock, page->items[i], total, page->log_index);
     }
     hf_free(page);
     return true;
@@ -167,7 +209,7 @@ static bool write_page(struct export *export, const hf_stock_list *page)
     for (size_t i = 0; good && i < page->count; i++) {
         const hf_v1_stock *stock = hf_stock_message_at(page, i);
         if (!stock->has_lots || stock->unassigned == stock->on_hand) {
-            write_level(export, stock, stock->on_hand, page->log_index);
+            write_level(export, stock, stock->on_hand, stock->on_hand, page->log_index);
         } else {
             good = run->is_by_lot ? write_level_by_lot(export, stock, page->log_index)
                                   : export_refuse_new_lots(export->cli);
@@ -202,7 +244,9 @@ static void write_lots_without_rows(struct export *export)
                 skip_to(sheet, "log_index");
                 sheet_uint(sheet, page->log_index);
                 write_lot_cells(sheet, lot);
-                end_row(export);
+                end_row(export, &(struct exported_cell){.sku = bytes_of_string(lot->sku),
+                                                        .lot = bytes_of_string(lot->lot),
+                                                        .recalled = lot->recalled});
             }
         }
     }
@@ -257,6 +301,7 @@ static void run_export(struct cli *cli)
                       "lot yet; to include them, use --by-lot");
     }
     id_table_free(&run.written);
+    buffer_free(&run.cell);
 }
 
 const struct subcommand export_stock_subcommand = {
@@ -268,7 +313,8 @@ const struct subcommand export_stock_subcommand = {
     .details =
         "The CSV can be opened in a spreadsheet and read by import (see Files in holdfast(1)). "
         "The log_index column is the index at which a row was read; it is the same within each "
-        "page of 1,000 rows. FILE is replaced only when the export is complete.\n\n"
+        "page of 1,000 rows. The exported column lets import apply only the cells that you edit. "
+        "FILE is replaced only when the export is complete.\n\n"
         "If the ledger has lots, each lot has a row of its own, and on_hand in the row of a stock "
         "level is only its unassigned units.",
     .examples = "holdfast export stock stock.csv\n",

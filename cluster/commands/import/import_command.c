@@ -67,6 +67,7 @@ static const char *stock_option(const struct import *import)
         {import->as_of_ms != 0, "--as-of"},
         {import->net.confirmed || import->net.unsellable, "--net-of"},
         {import->marks, "--marks"},
+        {import->restore_skus, "--restore-skus"},
         {import->by_lot, "--by-lot"},
         {import->locations->created.is_allowed, "--create-warehouses"},
     };
@@ -146,8 +147,8 @@ const struct subcommand import_subcommand = {
         "warehouse, low_stock_threshold, safety_stock and backorder_limit (see stock policy). "
         "Names and barcodes in the columns name and barcode are imported too. "
         "Each row creates a stock level. An existing stock level is reported if it differs, "
-        "and is changed only with --overwrite. If the file has a version column, as exports "
-        "do, --overwrite skips stock levels that have changed since, so no sales are lost.\n\n"
+        "and is changed only with --overwrite. Of an export, only the edited cells are applied, "
+        "and an edit is listed instead if that value has changed since, so no sales are lost.\n\n"
         "With --as-of or an as_of column, the file is a feed from another system. Each stock level "
         "becomes the file's quantity plus the movements since that time, and --overwrite is not "
         "needed. Rows are skipped if the level has a newer observation. A feed reads the columns "

@@ -46,7 +46,9 @@ const struct table_layout *const item_layouts[] = {&export_layout, &names_layout
 static char *copy_text(struct bytes text)
 {
     char *copy = memory_zalloc(text.len + 1);
-    memcpy(copy, text.data, text.len);
+    if (text.len > 0) {
+        memcpy(copy, text.data, text.len);
+    }
     return copy;
 }
 
@@ -100,6 +102,19 @@ static struct item_row *find_or_add(struct item_list *list, struct bytes sku, ui
     return item_list_row(list, number);
 }
 
+void item_list_expect_name(struct item_list *list, struct bytes sku, const struct table_file *file,
+                           struct bytes exported)
+{
+    struct item_row *row = find_or_add(list, sku, table_file_line(file));
+    if (row->exported_name == NULL) {
+        row->exported_name = copy_text(exported);
+    }
+    if (row->name != NULL && strcmp(row->name, row->exported_name) == 0) {
+        free(row->name);
+        row->name = NULL;
+    }
+}
+
 bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
                     size_t first, struct error *error)
 {
@@ -145,6 +160,7 @@ void item_list_free(struct item_list *list)
     for (uint32_t i = 0; i < list->skus.count; i++) {
         free(item_list_row(list, i)->name);
         free(item_list_row(list, i)->barcode);
+        free(item_list_row(list, i)->exported_name);
     }
     id_table_free(&list->skus);
     buffer_free(&list->rows);

@@ -14,6 +14,7 @@ struct item_row {
     uint64_t line;
     char *name;
     char *barcode;
+    char *exported_name; /* NULL unless the row is from an export */
 };
 
 /* Must be zero-initialized. */
@@ -38,6 +39,11 @@ bool item_list_read(struct item_list *list, const struct import *import, struct 
  * but still stores the other cell if that is valid. */
 bool item_list_take(struct item_list *list, struct bytes sku, const struct table_file *file,
                     size_t first, struct error *error);
+
+/* Records the name that the current row had when it was exported. Call it before item_list_take,
+ * which then replaces an earlier row's name if that was not edited. */
+void item_list_expect_name(struct item_list *list, struct bytes sku, const struct table_file *file,
+                           struct bytes exported);
 
 void item_list_free(struct item_list *list);
 

@@ -90,6 +90,10 @@ void note_refusal(struct noted_level level, const hf_result *result)
     if (result->verdict == HF_IDEMPOTENCY_MISMATCH &&
         stock_list_row(level.list, level.row)->clamped_units > 0) {
         note_used_id(level);
+    } else if (result->verdict == HF_IDEMPOTENCY_MISMATCH &&
+               stock_list_row(level.list, level.row)->is_merged) {
+        NOTE(level, "has changed since an earlier import of this file sent its edit; export it "
+                    "again, and repeat the edit if it is still needed");
     } else {
         NOTE(level, "was refused: %s: %s", hf_verdict_name(result->verdict), result->message);
     }
@@ -101,7 +105,7 @@ void check_omitted_lots(struct noted_level level, const struct lot_prediction *l
         stock_list_row(level.list, level.row)->omits_blocked_lots = true;
     }
     if (lots->misspelled[0] != '\0') {
-        stock_list_row(level.list, level.row)->has_misspelled_lot = true;
+        stock_list_row(level.list, level.row)->is_refused = true;
         NOTE(level,
              "has lot %s, but the file has %s instead; correct the name, which a spreadsheet may "
              "have changed. If they are different lots, create the new one with lot put, and list "

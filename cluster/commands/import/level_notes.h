@@ -44,7 +44,7 @@ void warn_of_removed_marks(const struct import *import, int64_t units, const cha
 
 /* Checks for lots that the stock level has but the file omits. If such a lot is blocked from sale,
  * sets the row's omits_blocked_lots. If the file seems to misspell the lot's name, sets the row's
- * has_misspelled_lot and adds an error message. */
+ * is_refused and adds an error message. */
 void check_omitted_lots(struct noted_level level, const struct lot_prediction *lots);
 /* Warns that the blocked lots that the file omits have kept their units. Call it after the row is
  * applied. Does nothing unless the row's omits_blocked_lots is set. */

@@ -47,6 +47,7 @@ static bool has_expiry_heading(const struct import *import, const struct table_f
     struct column_names names = table_file_names(file);
     for (size_t i = 0; i < names.count; i++) {
         if (!table_file_is_read(file, i) && column_matches(names.each[i], expiry_words) &&
+            !column_is_named(names.each[i], "blocked or expired") && /* the console's quantity */
             !column_is_ignored(&import->form->choices, names.each[i])) {
             return true;
         }

@@ -12,6 +12,7 @@
  */
 #include "lot_rows.h"
 
+#include <assert.h>
 #include <inttypes.h>
 
 #include "files/stock_keys.h"
@@ -80,17 +81,24 @@ struct lot_totals lot_rows_totals(const struct lot_rows *rows, uint32_t group)
 
 /* ---- one row ---- */
 
+static uint32_t find_or_add_lot(struct lot_rows *rows, struct bytes sku, struct bytes lot,
+                                uint64_t line)
+{
+    uint32_t previous_count = rows->ids.count;
+    uint32_t number = stock_keys_add(&rows->ids, lot, id_table_add(&rows->skus, sku) + 1);
+    if (number == previous_count) {
+        const struct file_lot added = {.line = line};
+        buffer_append(&rows->lots, &added, sizeof added);
+    }
+    return number;
+}
+
 /* Finds or adds the row's lot, and stores the lot's number in *number. Fails if an earlier row gave
  * the lot a different expiry date. */
 static bool add_lot(struct lot_rows *rows, const struct table_file *file, struct bytes sku,
                     const struct lot_cells *cells, uint32_t *number, struct error *error)
 {
-    uint32_t previous_count = rows->ids.count;
-    *number = stock_keys_add(&rows->ids, cells->lot, id_table_add(&rows->skus, sku) + 1);
-    if (*number == previous_count) {
-        const struct file_lot added = {.line = table_file_line(file)};
-        buffer_append(&rows->lots, &added, sizeof added);
-    }
+    *number = find_or_add_lot(rows, sku, cells->lot, table_file_line(file));
     struct file_lot *lot = lot_rows_lot(rows, *number);
     lot->is_recalled = lot->is_recalled || cells->is_recalled;
     if (cells->date.ends_at_ms == 0) {
@@ -125,12 +133,11 @@ bool lot_rows_take_record(struct lot_rows *rows, const struct table_file *file, 
                           struct error *error)
 {
     struct lot_cells cells;
-    uint32_t lot;
     if (!lot_cells_read(&rows->columns, file, &cells, error)) {
         return false;
     }
     row->hash = hash_of_cells(&cells);
-    return add_lot(rows, file, row->sku, &cells, &lot, error);
+    return add_lot(rows, file, row->sku, &cells, &row->lot, error);
 }
 
 static bool may_be_totals(const struct lot_rows *rows)
@@ -222,6 +229,7 @@ static bool insert_share(struct lot_rows *rows, uint32_t *link, uint32_t number,
 {
     struct lot_share *share = lot_rows_share(rows, number);
     struct lot_share *present = lot_rows_share(rows, *link);
+    assert(share != NULL);
     while (present != NULL && strcmp(sort_key(rows, present), sort_key(rows, share)) < 0) {
         link = &present->next;
         present = lot_rows_share(rows, *link);
@@ -239,6 +247,7 @@ static bool insert_share(struct lot_rows *rows, uint32_t *link, uint32_t number,
             share->lot != LOT_UNASSIGNED ? "lot" : "unassigned units", present->line);
     }
     present->quantity += share->quantity;
+    present->exported += share->exported;
     present->marked += share->marked;
     return true;
 }
@@ -270,6 +279,18 @@ bool lot_rows_merge(struct lot_rows *rows, uint32_t *group, uint32_t other, bool
            error_set(
                why, "has too many lots in one warehouse; the limit is %d with units, and %d in all",
                LIMIT_LEVEL_LOTS, LIMIT_LISTED_LOTS);
+}
+
+void lot_rows_include(struct lot_rows *rows, uint32_t *group, const char *sku, const char *lot)
+{
+    struct lot_share share = {.lot = LOT_UNASSIGNED};
+    struct error unused;
+    if (lot[0] != '\0') {
+        share.lot = find_or_add_lot(rows, bytes_of_string(sku), bytes_of_string(lot), 0);
+        lot_rows_lot(rows, share.lot)->is_in_group = true;
+    }
+    buffer_append(&rows->shares, &share, sizeof share);
+    insert_share(rows, group, (uint32_t)(rows->shares.len / sizeof share), true, &unused);
 }
 
 /* ---- checks for likely mistakes in the file ---- */

@@ -30,13 +30,15 @@ struct file_lot {
     struct expiry_date date;
     struct known_lot known;
     bool is_recalled;
-    bool is_in_group; /* false if the file describes the lot, but gives it no quantity */
+    bool has_unedited_recall; /* the lot was exported as recalled, and may be unblocked since */
+    bool is_in_group;         /* false if the file describes the lot, but gives it no quantity */
 };
 
 /* The sum of a group's rows for one lot, or of those without a lot. */
 struct lot_share {
     uint64_t line;
     int64_t quantity;
+    int64_t exported;         /* the quantity in the column exported, or 0 */
     int64_t marked;           /* the damaged and inspection units in `quantity` */
     struct lot_policy policy; /* in a group's first share: the policy of the whole group */
     uint32_t lot;             /* the number of the file_lot, or LOT_UNASSIGNED */
@@ -70,6 +72,7 @@ struct lot_row {
     struct bytes sku;
     int64_t quantity;
     int64_t marked;
+    uint32_t lot;        /* the lot's number; set only by lot_rows_take_record */
     uint32_t group;      /* a new group that has only this row */
     struct hash128 hash; /* a hash of the row's lot-related cells */
 };
@@ -119,6 +122,8 @@ hf_named_lot lot_rows_name(const struct lot_rows *rows, uint32_t lot);
 /* Returns the share with this number, or NULL for 0. A group's shares are sorted by lot, so that
  * the request sent to the ledger does not depend on the order of the file's rows. */
 struct lot_share *lot_rows_share(const struct lot_rows *rows, uint32_t number);
+/* Adds a share without units to *group, unless it has that lot. An empty lot means unassigned. */
+void lot_rows_include(struct lot_rows *rows, uint32_t *group, const char *sku, const char *lot);
 /* Appends an hf_named_lot for each lot of the group. */
 void lot_rows_append(const struct lot_rows *rows, uint32_t group, struct buffer *named);
 

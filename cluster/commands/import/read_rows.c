@@ -13,6 +13,7 @@
 #include "base/limits.h"
 #include "column_survey.h"
 #include "commands/import/guards/total_rows.h"
+#include "files/exported_cell.h"
 #include "import.h"
 #include "output/readable.h"
 
@@ -181,6 +182,7 @@ struct reading_state {
     size_t sku_column;
     size_t quantity_column;
     size_t warehouse_column;
+    size_t exported_column;
     bool may_have_totals;
     struct unread_columns unread;
     struct total_rows totals;
@@ -208,6 +210,7 @@ static void begin_reading(struct reading_state *state)
         layout->kind != FILE_WAREHOUSES ? layout_column(layout, "sku") : TABLE_NO_CELL;
     state->quantity_column = quantity_column_of(layout);
     state->warehouse_column = layout_column(layout, "warehouse");
+    state->exported_column = layout_column(layout, "exported");
     state->may_have_totals =
         (layout->kind == FILE_STOCK || layout->kind == FILE_COUNT) && !form->exact_ids;
     state->totals = (struct total_rows){.sku_column = state->sku_column,
@@ -310,6 +313,12 @@ static bool refuse_repeated_header(const struct reading_state *state, struct err
     return table_file_add_location(state->file, error);
 }
 
+static bool is_exported_row(const struct reading_state *state)
+{
+    return state->exported_column != TABLE_NO_CELL &&
+           cell_is_exported(table_file_text(state->file, state->exported_column));
+}
+
 static bool take_row(struct reading_state *state, struct error *error)
 {
     const struct table_file *file = state->file;
@@ -337,7 +346,7 @@ static bool take_row(struct reading_state *state, struct error *error)
      * JSON file has none. A layout has `marks` (identifying column names) if it describes a
      * specific program's export. */
     if (state->may_have_totals && table_file_layout(file)->marks == NULL &&
-        !table_file_is_export(file) && !table_file_is_json(file)) {
+        !table_file_is_export(file) && !table_file_is_json(file) && !is_exported_row(state)) {
         total_rows_add(&state->totals, file);
     }
     return column_survey_add(state->survey, error) || stop_reading(error);

@@ -37,9 +37,10 @@
         __VA_ARGS__,                                                                               \
         [STOCK_LOW_STOCK_THRESHOLD] = {.name = "low_stock_threshold",                              \
                                        .optional = (required) != STOCK_LOW_STOCK_THRESHOLD,        \
-                                       SHOP_COLUMN("alert_threshold")},                            \
+                                       SHOP_COLUMN("alert_threshold", "low_from")},                \
         [STOCK_SAFETY_STOCK] = {.name = "safety_stock",                                            \
-                                .optional = (required) != STOCK_SAFETY_STOCK},                     \
+                                .optional = (required) != STOCK_SAFETY_STOCK,                      \
+                                SHOP_COLUMN("kept_back")},                                         \
         [STOCK_BACKORDER_LIMIT] = {.name = "backorder_limit",                                      \
                                    .optional = (required) != STOCK_BACKORDER_LIMIT},               \
         [STOCK_DAMAGED] = PLAIN("damaged"),                                                        \
@@ -50,6 +51,7 @@
         [STOCK_SHORTFALL] = PLAIN("shortfall"),                                                    \
         [STOCK_ITEM_NAME] = ITEM_NAME(.optional = true, .is_auxiliary = true),                     \
         [STOCK_BARCODE] = ITEM_BARCODE(.optional = true, .is_auxiliary = true),                    \
+        [STOCK_EXPORTED] = {.name = "exported", .optional = true, .is_auxiliary = true},           \
         [STOCK_LOT] = STOCK_LOT_COLUMNS,                                                           \
         {.name = NULL}}
 #define COLUMNS(...)       COLUMNS_WITH(STOCK_SKU, __VA_ARGS__)

@@ -29,6 +29,7 @@ enum stock_column {
     STOCK_SHORTFALL,
     STOCK_ITEM_NAME,
     STOCK_BARCODE,
+    STOCK_EXPORTED,
     STOCK_LOT, /* followed by the rest of enum lot_column */
 };
 

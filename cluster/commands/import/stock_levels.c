@@ -43,6 +43,31 @@ void stock_list_set_quantity(const struct stock_list *list, const struct stock_r
     request_set_lots(request, named);
 }
 
+struct hash128 stock_list_make_set(const struct stock_list *list, size_t number, bool create_only,
+                                   struct buffer *named, hf_request *request)
+{
+    const struct stock_row *row = stock_list_row(list, number);
+    hf_stock_key key = stock_list_key(list, number);
+    bool checks_version = !create_only && row->version >= 0;
+    request->command = (hf_command){
+        .kind = HF_SET_STOCK,
+        .sku = key.sku,
+        .warehouse = key.warehouse,
+        .has_expected_version = create_only || checks_version,
+        .expected_version = checks_version ? (uint64_t)row->version : 0,
+        .reason = IMPORT_REASON,
+    };
+    stock_list_set_quantity(list, row, named, request);
+    /* restore_conditions marks the units of a new stock level. */
+    request->has_damaged = !create_only && row->states_damaged;
+    request->damaged = request->has_damaged ? row->damaged : 0;
+    request->has_inspection = !create_only && row->states_inspection;
+    request->inspection = request->has_inspection ? row->inspection : 0;
+    const uint64_t parts[] = {list->content.low, list->content.high, create_only};
+    return hash128_of_pair(bytes_of(parts, sizeof parts),
+                           bytes_of_string(stock_list_key_text(list, number)));
+}
+
 bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bool *wanted,
                         level_visitor visit, void *user)
 {

@@ -28,6 +28,7 @@ void stock_list_free(struct stock_list *list)
     id_table_free(&list->skipped);
     lot_rows_free(&list->lots);
     item_list_free(&list->items);
+    buffer_free(&list->exported);
     free(list->rows);
     *list = (struct stock_list){.rows = NULL};
 }

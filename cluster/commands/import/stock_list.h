@@ -15,6 +15,21 @@
 #include "lot_rows.h"
 #include "stock_row.h"
 
+/* The values that a stock level had when it was exported (files/exported_cell.h). */
+struct exported_level {
+    int64_t created_at_ms;
+    int64_t version;
+    int64_t on_hand;
+    int64_t listed_units; /* the part of on_hand whose rows are still in the file */
+    struct import_policy policy;
+    int64_t damaged;
+    int64_t inspection;
+    bool retired;
+    bool has_edited_marks;
+    bool has_other_edits; /* of values that an import applies only to a new stock level */
+    bool is_copied;       /* the row was exported for another stock level, so no value is known */
+};
+
 struct stock_list {
     /* The first `spilled_count` rows are on disk, and the others are in `keys` and `rows`. Use
      * stock_list_row and stock_list_key to access either kind. */
@@ -38,6 +53,7 @@ struct stock_list {
     /* The line of the first row whose SKU is unreadable, or 0. */
     uint64_t unidentified_line;
     struct lot_rows lots;
+    struct buffer exported; /* struct exported_level */
     struct item_list items; /* the names and barcodes in the file; empty for a feed */
     uint64_t left_out;      /* the number of skipped rows */
     struct hash128 content; /* a hash of the rows, independent of their order and format */
@@ -48,6 +64,14 @@ static inline size_t stock_list_count(const struct stock_list *list)
     return list->spilled_count + list->keys.count;
 }
 struct stock_row *stock_list_row(const struct stock_list *list, size_t row);
+/* Returns NULL if the row is not from an export. */
+static inline struct exported_level *stock_list_exported(const struct stock_list *list,
+                                                         const struct stock_row *row)
+{
+    return row->exported != 0
+               ? (struct exported_level *)(void *)list->exported.data + (row->exported - 1)
+               : NULL;
+}
 /* Returns the row's SKU and warehouse, encoded as one string that stock_keys_parse decodes. */
 const char *stock_list_key_text(const struct stock_list *list, size_t row);
 static inline hf_stock_key stock_list_key(const struct stock_list *list, size_t row)
@@ -84,6 +108,11 @@ bool stock_list_spill(struct stock_list *list, struct error *error);
 void stock_list_set_quantity(const struct stock_list *list, const struct stock_row *row,
                              struct buffer *named, hf_request *request);
 
+/* Builds the SetStock for a row of a list that is not a feed. Returns the hash from which its
+ * request id is derived. */
+struct hash128 stock_list_make_set(const struct stock_list *list, size_t number, bool create_only,
+                                   struct buffer *named, hf_request *request);
+
 /* Applies the damaged, inspection, retired and shortfall columns, and the policies for lots, to the
  * stock levels that the import created. `can_force` is false below ledger version 5. Returns false
  * after reporting an error. */
@@ -109,7 +138,8 @@ bool stock_list_look_up(const struct stock_list *list, struct cli *cli, const bo
 bool stock_list_read_shortfalls(struct stock_list *list, struct cli *cli, size_t first, size_t end);
 
 /* Applies a feed, which is a stock list with observation times. Reports the outcome and sets the
- * exit code. The rows of missing stock levels are added to the list. */
-void import_feed(const struct import *import, struct stock_list *list);
+ * exit code. The rows of missing stock levels are added to the list. Takes over `refused`, the
+ * messages about rows that are already refused. */
+void import_feed(const struct import *import, struct stock_list *list, struct line_errors *refused);
 
 #endif

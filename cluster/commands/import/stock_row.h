@@ -29,17 +29,36 @@ struct stock_row {
      * on_hand + clamped_units is the sum of its clamped rows. */
     int64_t clamped_units;
     int64_t capped_inspection;
+    uint32_t exported; /* for stock_list_exported; 0 if the row is not from an export */
     bool retired;
     /* True if the row's quantity is skipped, and only its other values are imported. on_hand is
-     * then 0. This happens only if import->edits_catalog is set. */
+     * then meaningless. This happens only if import->edits_catalog is set, or by edits_merge. */
     bool lacks_quantity;
     bool is_created;         /* true if this import, or an earlier run of it, created the level */
     bool has_other_lots : 1; /* the level's lots differed from the row's before the import */
     /* True if the file omits a blocked (for example, recalled) lot that has units in the ledger. */
     bool omits_blocked_lots : 1;
-    bool has_misspelled_lot : 1; /* the row is refused without being sent */
-    bool has_used_id : 1;        /* a probe found its request id in use for other values */
-    uint32_t lots;               /* identifies the row's lots in stock_list.lots */
+    bool is_refused : 1;      /* the row is refused without being sent */
+    bool is_merged : 1;       /* edits_merge has reduced the row to its edits */
+    bool is_observed : 1;     /* the ledger already has an observation with this feed row's time */
+    bool has_listed_edit : 1; /* edits_merge has refused one of them */
+    /* True if --marks applies the value to an existing stock level. */
+    bool states_damaged : 1;
+    bool states_inspection : 1;
+    bool has_used_id : 1; /* a probe found its request id in use for other values */
+    uint32_t lots;        /* identifies the row's lots in stock_list.lots */
 };
+
+/* Returns true if no command is to be sent for the row. */
+static inline bool stock_row_is_settled(const struct stock_row *row)
+{
+    return row->is_refused || (row->lacks_quantity && !import_policy_is_specified(row->policy));
+}
+
+/* An export's edited policy is sent whatever becomes of its quantity. */
+static inline bool stock_row_has_edited_policy(const struct stock_row *row)
+{
+    return row->is_merged && import_policy_is_specified(row->policy);
+}
 
 #endif

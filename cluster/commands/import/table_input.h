@@ -83,10 +83,12 @@ struct table_input {
                 "Apply a stock list as a feed that was observed at this time"),                    \
         NET_FIGURE_OPTIONS((input).net_options),                                                   \
         FLAG_OPTION("marks", &(input).import.marks,                                                \
-                    "Read the columns damaged and inspection in a feed"),                          \
+                    "Apply the columns damaged and inspection in a feed, or with --overwrite"),    \
         FLAG_OPTION("by-lot", &(input).import.by_lot,                                              \
                     "Read the file's lots (default: if it has the columns lot and expires)"),      \
         DATE_AS_LOT_OPTION(input),                                                                 \
+        FLAG_OPTION("restore-skus", &(input).import.restore_skus,                                  \
+                    "Read an export's SKUs as exported if a spreadsheet has changed them"),        \
         FLAG_OPTION("round-down", &(input).import.round_down,                                      \
                     "Round down each row's quantity if it has a fraction, such as 32.9"),          \
         FLAG_OPTION("negative-as-zero", &(input).import.negative_as_zero,                          \

@@ -124,7 +124,7 @@ static bool handle_level_result(struct feed *feed, struct attempt attempt, const
         FEED_NOTE(feed, notes, attempt.item, "has %" PRId64 " on hand, and stays retired",
                   stock->on_hand);
     }
-    return stock->retired ||
+    return (stock->retired && !row->is_merged) ||
            import_policy_is_met(row->policy,
                                 import_policy_of(result->stock, hf_result_details(result)));
 }
@@ -135,6 +135,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     struct feed *feed = user;
     attempt.item += feed->first_unsent;
     enum feed_outcome *outcome = &feed->outcomes[attempt.item];
+    const struct stock_row *row = stock_list_row(feed->list, attempt.item);
+    bool is_policy_next = *outcome == FEED_PENDING && stock_row_has_edited_policy(row);
     if (result->verdict == HF_OK && *outcome == FEED_PENDING) {
         return handle_level_result(feed, attempt, result);
     }
@@ -149,6 +151,8 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         FEED_NOTE(feed, refused, attempt.item, "is pending approval: %s", result->message);
     } else if (is_replayed_refusal(attempt, result)) {
         return false;
+    } else if (result->verdict == HF_IDEMPOTENCY_MISMATCH && row->is_observed) {
+        *outcome = FEED_UNCHANGED; /* an earlier run applied it, with other unedited quantities */
     } else if (result->verdict == HF_COUNT_STALE) {
         *outcome = FEED_STALE;
         FEED_NOTE(feed, notes, attempt.item, "is skipped: COUNT_STALE: %s", result->message);
@@ -156,7 +160,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
         *outcome = FEED_REFUSED;
         note_refusal(FEED_LEVEL(feed, refused, attempt.item), result);
     }
-    return true;
+    return !is_policy_next;
 }
 
 static bool check_lots(void *user, size_t first, const hf_stock_list *levels)
@@ -165,6 +169,9 @@ static bool check_lots(void *user, size_t first, const hf_stock_list *levels)
     for (size_t i = 0; i < levels->count; i++) {
         bool exists = levels->items[i].verdict == HF_OK;
         struct lot_prediction lots;
+        if (feed->outcomes[first + i] != FEED_PENDING) {
+            continue;
+        }
         if (!predict_lots(feed->import, feed->list, first + i,
                           exists ? hf_stock_message_at(levels, i) : NULL, &lots)) {
             return false;
@@ -180,7 +187,7 @@ static bool check_lots(void *user, size_t first, const hf_stock_list *levels)
 static bool is_skipped(void *user, size_t item)
 {
     const struct feed *feed = user;
-    return stock_list_row(feed->list, feed->first_unsent + item)->has_misspelled_lot;
+    return stock_row_is_settled(stock_list_row(feed->list, feed->first_unsent + item));
 }
 
 /* Sends the unsent rows before `end`. */
@@ -214,7 +221,11 @@ static void allocate_outcomes(struct feed *feed)
     size_t count = stock_list_count(feed->list);
     feed->outcomes = memory_realloc(feed->outcomes, (count + 1) * sizeof *feed->outcomes);
     for (size_t item = feed->first_unsent; item < count; item++) {
-        feed->outcomes[item] = FEED_PENDING;
+        const struct stock_row *row = stock_list_row(feed->list, item);
+        feed->outcomes[item] = row->is_refused || (row->lacks_quantity && row->has_listed_edit)
+                                   ? FEED_REFUSED
+                               : row->lacks_quantity ? FEED_UNCHANGED
+                                                     : FEED_PENDING;
     }
 }
 
@@ -345,9 +356,10 @@ static void warn_if_unapplied(const struct feed *feed, size_t file_rows)
     }
 }
 
-void import_feed(const struct import *import, struct stock_list *list)
+void import_feed(const struct import *import, struct stock_list *list, struct line_errors *refused)
 {
-    struct feed feed = {.import = import, .list = list};
+    struct feed feed = {.import = import, .list = list, .refused = *refused};
+    *refused = (struct line_errors){0};
     struct cli *cli = import->cli;
     uint64_t start_ns = clock_now_ns();
     size_t file_rows = stock_list_count(list);
@@ -359,6 +371,7 @@ void import_feed(const struct import *import, struct stock_list *list)
     if (!cli_connect(cli) || !read_rules(&feed) ||
         (zeroes_missing && !missing_levels_add(import, list, &feed.listed_index)) ||
         !import_lot_records(import, list)) {
+        line_errors_free(&feed.refused);
         return;
     }
     allocate_outcomes(&feed);

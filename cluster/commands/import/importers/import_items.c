@@ -18,8 +18,16 @@
 #define ITEMS_VERSION 4
 
 /* How a row compares with the ledger, from the smallest difference to the largest.
- * ITEM_INCOMPLETE means that the item exists, but lacks a name or barcode that the row has. */
-enum comparison { ITEM_SAME, ITEM_NEW, ITEM_INCOMPLETE, ITEM_DIFFERENT, ITEM_COMPARISONS };
+ * ITEM_INCOMPLETE means that the item exists, but lacks a name or barcode that the row has.
+ * ITEM_OUTDATED means that an export's name was edited, but has also changed in the ledger. */
+enum comparison {
+    ITEM_SAME,
+    ITEM_NEW,
+    ITEM_INCOMPLETE,
+    ITEM_DIFFERENT,
+    ITEM_OUTDATED,
+    ITEM_COMPARISONS
+};
 
 struct items_import {
     const struct import *import;
@@ -46,8 +54,17 @@ static void compare_item(struct items_import *run, const hf_v1_item *item)
 {
     uint32_t number;
     if (id_table_find(&run->list->skus, bytes_of_string(item->sku), &number)) {
-        const struct item_row *row = item_list_row(run->list, number);
+        struct item_row *row = item_list_row(run->list, number);
         enum comparison name = compare_text(row->name, item->name);
+        if (name == ITEM_DIFFERENT && row->exported_name != NULL) {
+            if (strcmp(row->name, row->exported_name) == 0) {
+                free(row->name);
+                row->name = NULL;
+                name = ITEM_SAME;
+            } else if (strcmp(item->name, row->exported_name) != 0) {
+                name = ITEM_OUTDATED;
+            }
+        }
         enum comparison barcode = compare_text(row->barcode, item->barcode);
         /* The larger of the two differences applies to the row. */
         run->found[number] = name > barcode ? name : barcode;
@@ -123,7 +140,11 @@ static bool send_differences(struct items_import *run)
 {
     const struct import *import = run->import;
     for (uint32_t i = 0; i < run->list->skus.count; i++) {
-        if (run->found[i] == ITEM_DIFFERENT && !import->overwrite) {
+        if (run->found[i] == ITEM_OUTDATED) {
+            import_add_error(import, &run->refused, item_list_row(run->list, i)->line,
+                             "the item's name has changed since the export; export it again, and "
+                             "repeat the edit");
+        } else if (run->found[i] == ITEM_DIFFERENT && !import->overwrite) {
             import_add_error(import, &run->refused, item_list_row(run->list, i)->line,
                              "the item already exists with another name or barcode; to change it, "
                              "use --overwrite");

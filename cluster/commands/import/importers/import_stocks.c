@@ -20,6 +20,8 @@
 
 #include "base/limits.h"
 #include "cli/checks/new_levels.h"
+#include "commands/import/edits/compare_ledger.h"
+#include "commands/import/edits/edits.h"
 #include "commands/import/import_id.h"
 #include "commands/import/import_send.h"
 #include "commands/import/level_notes.h"
@@ -32,7 +34,8 @@ enum __attribute__((packed)) outcome {
     OUTCOME_PENDING,
     OUTCOME_CREATED,
     OUTCOME_CHANGED,
-    OUTCOME_UNCHANGED
+    OUTCOME_UNCHANGED,
+    OUTCOME_REFUSED /* only for an export's row, whose edited policy is still sent */
 };
 
 struct stocks_import {
@@ -105,6 +108,8 @@ static void refuse_version_mismatch(struct stocks_import *run, size_t row, const
         NOTE(run, &run->refused, row,
              "has a version, but no such stock level exists; check that a spreadsheet has not "
              "changed the SKU. To create it, leave its version empty or use --ignore version");
+    } else if (stock_list_row(&run->list, row)->is_merged) {
+        edits_note_changed_quantity(LEVEL(run, &run->refused, row), stock->on_hand);
     } else {
         NOTE(run, &run->refused, row,
              "has changed since the export and now has %" PRId64 " on hand; to set it to %" PRId64
@@ -197,29 +202,15 @@ static struct hash128 make_row_command(void *user, struct attempt attempt, hf_re
     if (run->outcomes[attempt.item] != OUTCOME_PENDING) {
         return make_policy(run, attempt, request);
     }
-    const struct stock_row *row = stock_list_row(&run->list, attempt.item);
-    hf_stock_key key = stock_list_key(&run->list, attempt.item);
-    bool create_only = is_create_only(run, attempt);
-    bool checks_version = !create_only && row->version >= 0;
-    request->command = (hf_command){
-        .kind = HF_SET_STOCK,
-        .sku = key.sku,
-        .warehouse = key.warehouse,
-        .has_expected_version = create_only || checks_version,
-        .expected_version = checks_version ? (uint64_t)row->version : 0,
-        .reason = IMPORT_REASON,
-    };
-    stock_list_set_quantity(&run->list, row, attempt.lots, request);
-    const uint64_t list[] = {run->list.content.low, run->list.content.high, create_only};
-    const char *text = stock_list_key_text(&run->list, attempt.item);
-    return hash128_of_pair(bytes_of(list, sizeof list), bytes_of_string(text));
+    return stock_list_make_set(&run->list, attempt.item, is_create_only(run, attempt), attempt.lots,
+                               request);
 }
 
 static bool is_skipped(void *user, size_t item)
 {
     const struct stocks_import *run = user;
     const struct stock_row *row = stock_list_row(&run->list, item);
-    return row->has_misspelled_lot || row->has_used_id;
+    return stock_row_is_settled(row) || row->has_used_id;
 }
 
 static enum outcome outcome_of(const hf_result *result)
@@ -245,6 +236,9 @@ static enum outcome outcome_of(const hf_result *result)
 
 static void count_outcome(struct stocks_import *run, size_t item, enum outcome outcome)
 {
+    if (stock_list_row(&run->list, item)->has_listed_edit) {
+        return; /* it counts as refused */
+    }
     if (outcome == OUTCOME_CREATED) {
         run->created++;
         new_levels_add(&run->new_levels, stock_list_key(&run->list, item).warehouse);
@@ -332,6 +326,13 @@ static bool has_row_quantities(const struct stock_row *row, const hf_stock *stoc
     return stock != NULL && stock->on_hand == row->on_hand && !row->has_other_lots;
 }
 
+/* Handles a row whose SetStock was not applied. Returns false if its policy must be sent next. */
+static bool finish_unapplied(struct stocks_import *run, size_t item)
+{
+    run->outcomes[item] = OUTCOME_REFUSED;
+    return !stock_row_has_edited_policy(stock_list_row(&run->list, item));
+}
+
 /* Returns true if the row is finished, or false if another command must be sent for it. */
 static bool handle_result(void *user, struct attempt attempt, const hf_result *result)
 {
@@ -347,7 +348,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     if (result->verdict == HF_AWAITS_APPROVAL) { /* a retry would request approval again */
         run->awaiting_approval++;
         NOTE(run, &run->refused, attempt.item, "is pending approval: %s", result->message);
-        return true;
+        return finish_unapplied(run, attempt.item);
     }
     if (result->verdict == HF_ALREADY_EXISTS && overwrites(run, attempt.item) && attempt.try == 1) {
         /* Overwrite even if the quantity is equal, so that the ledger records the row as
@@ -374,7 +375,7 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     } else {
         note_refusal(LEVEL(run, &run->refused, attempt.item), result);
     }
-    return true;
+    return finish_unapplied(run, attempt.item);
 }
 
 /* ---- dry run ---- */
@@ -385,11 +386,11 @@ static void predict_change(struct stocks_import *run, size_t item, const hf_v1_s
     const struct import_policy present = {stock->low_stock_threshold, stock->safety_stock,
                                           stock->backorder_limit};
     bool is_met = import_policy_is_met(stock_list_row(&run->list, item)->policy, present);
+    bool revives = stock->retired && !stock_list_row(&run->list, item)->lacks_quantity;
     count_outcome(run, item,
-                  level->changes || stock->retired || !is_met ? OUTCOME_CHANGED
-                                                              : OUTCOME_UNCHANGED);
+                  level->changes || revives || !is_met ? OUTCOME_CHANGED : OUTCOME_UNCHANGED);
     add_removed_marks(&run->removed_marks, level->removed_marks);
-    if (stock->retired) {
+    if (revives) {
         NOTE(run, &run->changes, item, "is retired, and would be reactivated");
     }
     if (level->changes) {
@@ -404,10 +405,12 @@ static struct level_prediction predict_set_stock(const struct stocks_import *run
                                                  const hf_v1_stock *stock,
                                                  const struct lot_prediction *lots)
 {
-    const struct observed_level observed = {.quantity = stock_list_row(&run->list, item)->on_hand,
-                                            .damaged = MARK_NOT_STATED,
-                                            .inspection = MARK_NOT_STATED,
-                                            .lots = lots};
+    const struct stock_row *row = stock_list_row(&run->list, item);
+    const struct observed_level observed = {
+        .quantity = row->on_hand,
+        .damaged = row->states_damaged ? row->damaged : MARK_NOT_STATED,
+        .inspection = row->states_inspection ? row->inspection : MARK_NOT_STATED,
+        .lots = lots};
     return predict_level(&run->rules, stock, &observed);
 }
 
@@ -439,7 +442,9 @@ static void predict_row(struct stocks_import *run, size_t item, const hf_stock_l
     struct level_prediction level = predict_set_stock(run, item, message, lots);
     bool equal = has_row_quantities(row, stock);
     bool has_other_version = row->version >= 0 && stock->version != (uint64_t)row->version;
-    if (equal && !overwrites(run, item)) {
+    if (row->lacks_quantity) {
+        predict_change(run, item, message, &(struct level_prediction){.changes = false});
+    } else if (equal && !overwrites(run, item)) {
         check_existing(run, item, stock, hf_stock_list_details(levels, at));
     } else if (!overwrites(run, item)) {
         refuse_existing(run, item, stock);
@@ -531,6 +536,7 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
         const hf_stock *stock = &levels->items[i].stock;
         const hf_stock_details *details = hf_stock_list_details(levels, i);
         if (levels->items[i].verdict == HF_OK && !is_skipped(run, first + i) &&
+            !row->lacks_quantity &&
             (!has_row_quantities(row, stock) || details->retired || row->clamped_units > 0 ||
              hf_stock_message_at(levels, i)->shortfall > 0 ||
              !import_policy_is_met(row->policy, import_policy_of(stock, details)))) {
@@ -548,8 +554,12 @@ static bool probe_differences(struct stocks_import *run, size_t first, const hf_
 static struct lot_prediction *compare_lots(struct stocks_import *run, size_t first,
                                            const hf_stock_list *levels)
 {
-    struct lot_prediction *lots = memory_alloc(levels->count * sizeof *lots);
+    struct lot_prediction *lots = memory_zalloc(levels->count * sizeof *lots);
     for (size_t i = 0; i < levels->count; i++) {
+        const struct stock_row *row = stock_list_row(&run->list, first + i);
+        if (row->lacks_quantity || row->is_refused) {
+            continue;
+        }
         bool exists = levels->items[i].verdict == HF_OK;
         if (!predict_lots(run->import, &run->list, first + i,
                           exists ? hf_stock_message_at(levels, i) : NULL, &lots[i])) {
@@ -610,6 +620,10 @@ static bool check_ledger_version(struct stocks_import *run)
     /* Version 0 means that no node reported one. The ledger is then assumed to be up to date. */
     run->id = version == 0 || version >= IMPORT_ID_VERSION ? run->id_text : NULL;
     run->supports_policies = version == 0 || version >= IMPORT_POLICY_VERSION;
+    if (run->import->marks &&
+        !ledger_rules_require(&run->rules, run->import->cli, IMPORT_SIGNED_VERSION, "--marks")) {
+        return false;
+    }
     return run->supports_policies || first_with_policy == NULL ||
            cli_fail(run->import->cli, EXIT_CODE_REFUSED,
                     "%s: line %" PRIu64
@@ -635,6 +649,19 @@ static bool detect_empty_ledger(struct stocks_import *run)
     }
     hf_free(page);
     return is_answered;
+}
+
+/* Settles the quantity of each row of an export in which it was not edited, or is refused. */
+static void skip_unedited_quantities(struct stocks_import *run)
+{
+    for (size_t i = 0; run->list.exported.len > 0 && i < stock_list_count(&run->list); i++) {
+        const struct stock_row *row = stock_list_row(&run->list, i);
+        if (row->lacks_quantity && stock_row_is_settled(row)) {
+            count_outcome(run, i, OUTCOME_UNCHANGED);
+        } else if (row->lacks_quantity) {
+            run->outcomes[i] = OUTCOME_UNCHANGED;
+        }
+    }
 }
 
 static bool inspect_ledger(struct stocks_import *run)
@@ -704,18 +731,21 @@ void import_stocks(const struct import *import, struct table_file *file)
         line_errors_free(&bad);
         return;
     }
-    if (!new_warehouses_create(&import->locations->created, import->cli, import->dry_run)) {
+    if (!compare_ledger(import, &run.list, &run.refused) ||
+        !new_warehouses_create(&import->locations->created, import->cli, import->dry_run)) {
+        line_errors_free(&run.refused);
         stock_list_free(&run.list);
         return;
     }
     if (run.list.is_feed) {
-        import_feed(import, &run.list);
+        import_feed(import, &run.list, &run.refused);
         stock_list_free(&run.list);
         return;
     }
     run.was_applied = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.was_applied);
     uint64_t start_ns = clock_now_ns();
     run.outcomes = memory_zalloc((stock_list_count(&run.list) + 1) * sizeof *run.outcomes);
+    skip_unedited_quantities(&run);
     if (cli_connect(import->cli) && inspect_ledger(&run) && import_lot_records(import, &run.list) &&
         (import->dry_run ? stock_list_look_up(&run.list, import->cli, NULL, predict_batch, &run)
                          : send_rows(&run))) {

@@ -107,7 +107,7 @@ static bool plan_lot(uint32_t number, struct pass *put, struct pass *block,
     } else if (name.expires != NULL && strcmp(name.expires, known->expires) != 0) {
         noted_rows_add_line(date_conflicts, lot->line);
     }
-    if (lot->is_recalled && !known->is_recalled) {
+    if (lot->is_recalled && !known->is_recalled && !(known->exists && lot->has_unedited_recall)) {
         buffer_append(&block->lots, &number, sizeof number);
     }
     return true;

@@ -92,7 +92,7 @@ static enum feed_outcome predict_row(struct prediction *run, size_t item, const 
     }
     const struct import_policy policy = {stock->low_stock_threshold, stock->safety_stock,
                                          stock->backorder_limit};
-    if (!stock->retired && !import_policy_is_met(row->policy, policy)) {
+    if ((!stock->retired || row->is_merged) && !import_policy_is_met(row->policy, policy)) {
         FEED_NOTE(feed, notes, item, "would get another policy");
         return FEED_CHANGED;
     }
@@ -106,10 +106,19 @@ static bool predict_batch(void *user, size_t first, const hf_stock_list *levels)
         bool exists = levels->items[i].verdict == HF_OK;
         const hf_v1_stock *stock = exists ? hf_stock_message_at(levels, i) : NULL;
         struct lot_prediction lots;
+        enum feed_outcome *outcome = &run->feed->outcomes[first + i];
+        if (*outcome == FEED_UNCHANGED &&
+            stock_row_has_edited_policy(stock_list_row(run->feed->list, first + i))) {
+            FEED_NOTE(run->feed, notes, first + i, "would get another policy");
+            *outcome = FEED_CHANGED;
+        }
+        if (*outcome != FEED_PENDING) {
+            continue;
+        }
         if (!predict_lots(run->feed->import, run->feed->list, first + i, stock, &lots)) {
             return false;
         }
-        run->feed->outcomes[first + i] = predict_row(run, first + i, stock, &lots);
+        *outcome = predict_row(run, first + i, stock, &lots);
     }
     return true;
 }

@@ -175,6 +175,17 @@ static bool handle_result(void *user, struct attempt attempt, const hf_result *r
     return true;
 }
 
+/* Returns false if the value is an export's unedited one, or is applied or listed elsewhere. */
+static bool is_left_unapplied(const struct import *import, const struct stock_list *list,
+                              size_t number, enum step step)
+{
+    const struct stock_row *row = stock_list_row(list, number);
+    if (step == STEP_SHORTFALL || step == STEP_LOT_POLICY) {
+        return !row->is_merged || stock_list_exported(list, row)->has_other_edits;
+    }
+    return !row->is_merged && !import->marks;
+}
+
 static void report_unapplied(const struct import *import, const bool has_unapplied[STEP_COUNT],
                              bool can_force)
 {
@@ -182,7 +193,7 @@ static void report_unapplied(const struct import *import, const bool has_unappli
         has_unapplied[STEP_TOTALS]) {
         cli_note(import->cli,
                  "%s: damaged and inspection were not applied to stock levels that already "
-                 "existed; to change them, use holdfast stock mark",
+                 "existed; to change them, use --overwrite --marks, or holdfast stock mark",
                  import->name);
     }
     if (has_unapplied[STEP_SHORTFALL]) {
@@ -213,7 +224,7 @@ bool restore_conditions(const struct import *import, const struct stock_list *li
             bool has_amount = amount_of(list, stock_list_row(list, row), pass.step) > 0;
             if (has_amount && stock_list_row(list, row)->is_created && is_supported) {
                 buffer_append(&pass.rows, &row, sizeof row);
-            } else if (has_amount) {
+            } else if (has_amount && is_left_unapplied(import, list, row, pass.step)) {
                 has_unapplied[pass.step] = true;
             }
         }

@@ -22,6 +22,7 @@
 
 #include "base/event_time.h"
 #include "base/limits.h"
+#include "commands/import/edits/exported_rows.h"
 #include "commands/import/held_units.h"
 #include "commands/import/rules/predict_level.h"
 #include "commands/import/sorted_rows.h"
@@ -212,6 +213,10 @@ static bool take_conditions(const struct stock_reader *reader, struct stock_row 
                             struct error *error)
 {
     const struct table_file *file = reader->file;
+    if (reader->import->marks) {
+        row->states_damaged = table_file_text(file, STOCK_DAMAGED).len > 0;
+        row->states_inspection = table_file_text(file, inspection_column(reader)).len > 0;
+    }
     if (reader->list->is_feed) {
         return take_stated_marks(reader, row, error);
     }
@@ -300,6 +305,10 @@ static bool add_level(struct stock_reader *reader, struct bytes sku, uint32_t wa
         return table_file_refuse(reader->file, STOCK_SKU, error, "%s", why.text);
     }
     struct hash128 hash = hash_of_row(row, bytes_of_string(id_table_text(&list->keys, number)));
+    if (reader->is_exported_row) { /* the same edit of a later export is a new import */
+        hash = hash128_of_pair(bytes_of(&hash, sizeof hash),
+                               table_file_text(reader->file, STOCK_EXPORTED));
+    }
     list->content =
         hash128_add(list->content, reader->import->marks ? hash_with_marks(row, hash) : hash);
     return spill_if_full(reader, error);
@@ -329,6 +338,10 @@ static bool take_policy(const struct table_file *file, struct import_policy *pol
 static void take_item(struct stock_reader *reader, struct bytes sku)
 {
     struct error error;
+    if (reader->is_exported_row && bytes_equal(sku, reader->exported.sku) &&
+        !table_file_lacks_id(reader->file, STOCK_ITEM_NAME)) {
+        item_list_expect_name(&reader->list->items, sku, reader->file, reader->exported.name);
+    }
     if (item_list_take(&reader->list->items, sku, reader->file, STOCK_ITEM_NAME, &error)) {
         return;
     }
@@ -375,10 +388,11 @@ static bool is_lot_record(const struct stock_reader *reader)
 static bool take_lot_record(struct stock_reader *reader, struct error *error)
 {
     struct lot_row lot = {.quantity = 0};
-    if (!table_file_id(reader->file, STOCK_SKU, &lot.sku, error) ||
+    if (!exported_rows_read_sku(reader, &lot.sku, error) ||
         !lot_rows_take_record(&reader->list->lots, reader->file, &lot, error)) {
         return false;
     }
+    exported_rows_take_recall(reader, lot.lot);
     hash_lot(reader->list, &lot, 0);
     return true;
 }
@@ -393,7 +407,7 @@ static bool take_level(struct stock_reader *reader, const struct location_column
         .line = table_file_line(file), .version = -1, .policy = IMPORT_POLICY_NONE};
     struct bytes sku;
     uint32_t warehouse;
-    if (!table_file_id(file, STOCK_SKU, &sku, error) ||
+    if (!exported_rows_read_sku(reader, &sku, error) ||
         !take_warehouse(reader, location, &warehouse, error) ||
         !take_on_hand(reader, sku, warehouse, &row, error) ||
         !take_conditions(reader, &row, error) || !take_as_of(reader, &row.as_of_ms, error) ||
@@ -402,6 +416,7 @@ static bool take_level(struct stock_reader *reader, const struct location_column
         (reader->list->lots.columns.is_by_lot && !take_lot(reader, sku, warehouse, &row, error))) {
         return false;
     }
+    exported_rows_take(reader, sku, warehouse, &row);
     take_item(reader, sku);
     return add_level(reader, sku, warehouse, &row, error);
 }
@@ -430,13 +445,14 @@ static bool take_catalog_row(struct stock_reader *reader, struct error *error)
                             .lacks_quantity = true};
     struct bytes sku;
     uint32_t warehouse;
-    if (!table_file_id(file, STOCK_SKU, &sku, error) ||
+    if (!exported_rows_read_sku(reader, &sku, error) ||
         !lot_rows_skip(&reader->list->lots, reader->import, file, error) ||
         !take_warehouse(reader, NULL, &warehouse, error) ||
         !take_optional(file, STOCK_VERSION, INT64_MAX, &row.version, error) ||
         !take_policy(file, &row.policy, error)) {
         return false;
     }
+    exported_rows_take(reader, sku, warehouse, &row);
     take_item(reader, sku);
     return add_level(reader, sku, warehouse, &row, error);
 }
@@ -691,6 +707,7 @@ bool stock_list_read(struct stock_list *list, const struct import *import, struc
         stock_list_sort(list);
     }
     held_units_free(&held);
+    buffer_free(&reader.exported_texts);
     free(reader.locations);
     return line_errors->count == 0;
 }

@@ -4,6 +4,7 @@
  */
 #include "stock_header.h"
 
+#include "commands/import/guards/own_views.h"
 #include "output/readable.h"
 
 /* A quantity column with one of these names already includes the held units. */
@@ -77,6 +78,18 @@ static void choose_mark_columns(struct stock_reader *reader)
     }
 }
 
+/* Without the column exported, a policy in the console's export may be older than the ledger's. */
+static void drop_console_policies(struct table_file *file)
+{
+    static const enum stock_column columns[] = {STOCK_LOW_STOCK_THRESHOLD, STOCK_SAFETY_STOCK};
+    for (size_t i = 0; i < sizeof columns / sizeof *columns; i++) {
+        const char *name = table_file_column_name(file, columns[i]);
+        if (name != NULL && (strcmp(name, "low_from") == 0 || strcmp(name, "kept_back") == 0)) {
+            table_file_move(file, columns[i], TABLE_NO_CELL);
+        }
+    }
+}
+
 /* Moving a column to TABLE_NO_CELL turns it off. */
 void stock_header_choose_columns(struct stock_reader *reader)
 {
@@ -84,8 +97,14 @@ void stock_header_choose_columns(struct stock_reader *reader)
     const struct column_choices *choices = &reader->import->form->choices;
     reader->list->is_feed =
         reader->import->as_of_ms != 0 || table_file_column_name(reader->file, STOCK_AS_OF) != NULL;
-    if (reader->list->is_feed) {
+    if (table_file_column_name(reader->file, STOCK_EXPORTED) == NULL &&
+        !reader->layout->is_policy_list) {
+        drop_console_policies(reader->file);
+    }
+    if (reader->list->is_feed || reader->import->marks) {
         choose_mark_columns(reader);
+    }
+    if (reader->list->is_feed) {
         table_file_move(reader->file, STOCK_RETIRED, TABLE_NO_CELL);
         for (size_t i = LOT_COLUMN_MARKED; i < LOT_COLUMNS; i++) {
             table_file_move(reader->file, STOCK_LOT + i, TABLE_NO_CELL);
@@ -182,8 +201,11 @@ bool stock_header_check(const struct stock_reader *reader, struct line_errors *l
     const struct import *import = reader->import;
     const struct table_file *file = reader->file;
     uint64_t line = table_file_line(file) > 0 ? table_file_line(file) : 1;
+    struct error error;
     if (reader->layout->refusal != NULL) {
         import_add_error(import, line_errors, line, "%s", reader->layout->refusal);
+    } else if (!own_views_check(file, &import->form->choices, &error)) {
+        import_add_error(import, line_errors, line, "%s", error.text);
     } else if (table_file_position(file, STOCK_QUANTITY) == TABLE_NO_CELL &&
                !reader->layout->is_policy_list) {
         remedies_add_blank(table_file_remedies(file), "map", BYTES_LITERAL("on_hand"),
@@ -193,8 +215,10 @@ bool stock_header_check(const struct stock_reader *reader, struct line_errors *l
                          reader->layout->table.name);
     } else if ((import->net.confirmed || import->net.unsellable) && !reader->list->is_feed) {
         import_add_error(import, line_errors, 0, "--net-of needs --as-of or an as_of column");
-    } else if (import->marks && !reader->list->is_feed) {
-        import_add_error(import, line_errors, 0, "--marks needs --as-of or an as_of column");
+    } else if (import->marks && !reader->list->is_feed && !import->overwrite &&
+               !import->edits_catalog) {
+        import_add_error(import, line_errors, 0,
+                         "--marks needs --as-of, an as_of column or --overwrite");
     } else if (import->marks && !reader->list->states_damaged && !reader->list->states_inspection) {
         import_add_error(import, line_errors, line,
                          "--marks needs a column damaged or inspection; name one with --map "

@@ -8,6 +8,7 @@
 #include "commands/import/rules/ledger_rules.h"
 #include "commands/import/stock_layouts.h"
 #include "commands/import/stock_list.h"
+#include "files/exported_cell.h"
 
 struct stock_reader {
     struct stock_list *list;
@@ -22,6 +23,9 @@ struct stock_reader {
     /* True if the file has observation times and damaged or inspection columns, but --marks is not
      * given. */
     bool ignores_mark_columns;
+    bool is_exported_row; /* true if `exported` describes the current row */
+    struct exported_cell exported;
+    struct buffer exported_texts;
     bool has_rules;
     /* Fetched from the cluster only if a quantity is negative with --net-of. */
     struct ledger_rules rules;

@@ -11,6 +11,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "commands/import/edits/exported_rows.h"
 #include "commands/import/rules/predict_level.h"
 #include "output/readable.h"
 
@@ -87,6 +88,8 @@ static bool add_to_row(struct stock_row *sum, const struct stock_row *row, struc
     sum->capped_inspection =
         smaller(sum->capped_inspection + row->capped_inspection, LIMIT_QUANTITY);
     sum->lacks_quantity = sum->lacks_quantity && row->lacks_quantity;
+    sum->states_damaged = sum->states_damaged || row->states_damaged;
+    sum->states_inspection = sum->states_inspection || row->states_inspection;
     add_marks(&sum->damaged, row->damaged);
     add_marks(&sum->inspection, row->inspection);
     return true;
@@ -115,6 +118,7 @@ static bool add_lots_to_row(struct stock_reader *reader, struct stock_row *sum,
 bool stock_totals_add(struct stock_reader *reader, struct stock_row *first,
                       const struct stock_row *duplicate, struct error *why)
 {
+    exported_rows_merge(reader->list, first, duplicate);
     if (reader->list->lots.columns.is_by_lot) {
         return add_lots_to_row(reader, first, *duplicate, why);
     }

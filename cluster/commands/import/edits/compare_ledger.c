@@ -1,0 +1,132 @@
+/* compare_ledger.c - see compare_ledger.h. */
+#include "compare_ledger.h"
+
+#include <stdlib.h>
+
+#include "commands/import/import_id.h"
+#include "commands/import/import_send.h"
+#include "edits.h"
+
+struct comparison {
+    const struct import *import;
+    struct stock_list *list;
+    struct line_errors *refused;
+    size_t probed[LIMIT_QUERY_ITEMS]; /* the rows that find_seeded_levels asks about */
+    bool has_merged_rows;
+    struct noted_rows foreign; /* unedited quantities that differ from another ledger's */
+};
+
+/* ---- an export that seeds another ledger ---- */
+
+static bool is_from_other_ledger(const struct exported_level *exported, const hf_v1_stock *stock)
+{
+    return exported != NULL && !exported->is_copied &&
+           exported->created_at_ms != stock->created_at_ms;
+}
+
+static struct hash128 make_probe(void *user, struct attempt attempt, hf_request *request)
+{
+    const struct comparison *run = user;
+    return stock_list_make_set(run->list, run->probed[attempt.item], true, attempt.lots, request);
+}
+
+static bool handle_probe_result(void *user, struct attempt attempt, const hf_result *result)
+{
+    const struct comparison *run = user;
+    stock_list_row(run->list, run->probed[attempt.item])->is_created =
+        result->verdict == HF_OK && result->replayed;
+    return !is_replayed_refusal(attempt, result);
+}
+
+/* Sets is_created for the stock levels that an earlier run of this import created. That run may
+ * have been interrupted before it marked or retired them, so their unedited cells still apply. */
+static bool find_seeded_levels(struct comparison *run, size_t first, const hf_stock_list *levels)
+{
+    char id[IMPORT_ID_BYTES];
+    struct ledger_rules rules = {0};
+    struct sending sending = {.cli = run->import->cli,
+                              .what = "stock levels to check",
+                              .is_probe = true,
+                              .is_optional = true,
+                              .user = run,
+                              .make = make_probe,
+                              .handle_result = handle_probe_result};
+    for (size_t i = 0; i < levels->count && !run->list->is_feed; i++) {
+        const struct stock_row *row = stock_list_row(run->list, first + i);
+        if (levels->items[i].verdict == HF_OK &&
+            is_from_other_ledger(stock_list_exported(run->list, row),
+                                 hf_stock_message_at(levels, i))) {
+            run->probed[sending.count++] = first + i;
+        }
+    }
+    if (sending.count == 0) {
+        return true;
+    }
+    ledger_rules_read_version(&rules, sending.cli);
+    import_id_make(run->import, run->list->content, id);
+    sending.import_id = ledger_rules_have(&rules, IMPORT_ID_VERSION) ? id : NULL;
+    return sending_run(&sending);
+}
+
+/* Makes the import recall these lots, although their recall was not edited. */
+static void keep_recalls(const struct lot_rows *lots, uint32_t group)
+{
+    for (const struct lot_share *share = lot_rows_share(lots, group); share != NULL;
+         share = lot_rows_share(lots, share->next)) {
+        if (share->lot != LOT_UNASSIGNED) {
+            lot_rows_lot(lots, share->lot)->has_unedited_recall = false;
+        }
+    }
+}
+
+/* ---- all rows ---- */
+
+/* `stock` is NULL if the stock level does not exist. */
+static bool compare_row(struct comparison *run, size_t number, const hf_v1_stock *stock)
+{
+    const struct noted_level level = {run->import, run->list, number, run->refused};
+    const struct stock_row *row = stock_list_row(run->list, number);
+    const struct exported_level *exported = stock_list_exported(run->list, row);
+    if (exported == NULL) {
+        return true;
+    }
+    if (stock == NULL || row->is_created) {
+        keep_recalls(&run->list->lots, row->lots);
+        return true;
+    }
+    run->has_merged_rows = true;
+    if (is_from_other_ledger(exported, stock) && row->on_hand == exported->on_hand &&
+        row->on_hand != stock->on_hand) {
+        noted_rows_add_line(&run->foreign, row->line);
+    }
+    return edits_merge(level, stock);
+}
+
+static bool compare_batch(void *user, size_t first, const hf_stock_list *levels)
+{
+    bool good = find_seeded_levels(user, first, levels);
+    for (size_t i = 0; good && i < levels->count; i++) {
+        bool exists = levels->items[i].verdict == HF_OK;
+        good = compare_row(user, first + i, exists ? hf_stock_message_at(levels, i) : NULL);
+    }
+    return good;
+}
+
+bool compare_ledger(const struct import *import, struct stock_list *list,
+                    struct line_errors *refused)
+{
+    struct comparison run = {.import = import, .list = list, .refused = refused};
+    if (list->exported.len > 0 &&
+        !(cli_connect(import->cli) &&
+          stock_list_look_up(list, import->cli, NULL, compare_batch, &run))) {
+        return false;
+    }
+    for (uint32_t i = 0; !run.has_merged_rows && i < lot_rows_count(&list->lots); i++) {
+        lot_rows_lot(&list->lots, i)->has_unedited_recall = false;
+    }
+    noted_rows_report(
+        &run.foreign, import,
+        "warning: the quantity is from another ledger's export, and is not applied "
+        "because it was not edited; to apply all cells, use --ignore exported,version");
+    return true;
+}

@@ -1,0 +1,255 @@
+/* edits.c - see edits.h. */
+#include "edits.h"
+
+#include <inttypes.h>
+
+#include "commands/import/lots/lot_reads.h"
+
+#define EXPORT_AGAIN "export it again, and repeat the edit"
+
+/* The stock level that is being merged. */
+struct merge {
+    struct noted_level level;
+    struct stock_row *row;
+    const struct exported_level *exported;
+    const hf_v1_stock *stock;
+    const struct lot_rows *lots;
+    const hf_v1_list_lot_stock_response *ledger_lots; /* NULL if the stock level has none */
+};
+
+#define LIST_EDIT(merge, ...)                                                                      \
+    ((merge)->row->has_listed_edit = true,                                                         \
+     stock_list_add_error((merge)->level.list, (merge)->level.import, (merge)->level.notes,        \
+                          (merge)->level.row, __VA_ARGS__))
+
+static bool is_feed(const struct merge *merge)
+{
+    return merge->level.list->is_feed;
+}
+
+/* ---- policies ---- */
+
+static void merge_policy(const struct merge *merge, const char *name, int64_t *value,
+                         int64_t exported, int64_t present)
+{
+    if (*value < 0 || *value == exported || *value == present) {
+        *value = -1;
+    } else if (!is_feed(merge) && present != exported) {
+        LIST_EDIT(merge,
+                  "has changed since the export and now has %s %" PRId64 "; to set it to %" PRId64
+                  ", " EXPORT_AGAIN,
+                  name, present, *value);
+        *value = -1;
+    } else if (!is_feed(merge) && !merge->level.import->overwrite) {
+        LIST_EDIT(merge, "already has %s %" PRId64 "; to set it to %" PRId64 ", use --overwrite",
+                  name, present, *value);
+        *value = -1;
+    }
+}
+
+/* ---- lots ---- */
+
+static const char *lot_of(const struct merge *merge, const struct lot_share *share)
+{
+    return share->lot != LOT_UNASSIGNED ? lot_rows_name(merge->lots, share->lot).lot : "";
+}
+
+static int64_t present_units(const struct merge *merge, const char *lot)
+{
+    if (merge->ledger_lots == NULL) {
+        return lot[0] == '\0' ? merge->stock->on_hand : 0;
+    }
+    for (size_t i = 0; i < merge->ledger_lots->count; i++) {
+        if (strcmp(merge->ledger_lots->items[i]->lot, lot) == 0) {
+            return merge->ledger_lots->items[i]->quantity;
+        }
+    }
+    return 0;
+}
+
+/* Gives every lot that was not edited its present quantity, including those that are new. */
+static void keep_unedited_lots(const struct merge *merge)
+{
+    struct lot_rows *lots = (struct lot_rows *)merge->lots;
+    struct stock_row *row = merge->row;
+    for (size_t i = 0; merge->ledger_lots != NULL && i < merge->ledger_lots->count; i++) {
+        lot_rows_include(lots, &row->lots, merge->stock->sku, merge->ledger_lots->items[i]->lot);
+    }
+    lot_rows_include(lots, &row->lots, merge->stock->sku, "");
+    row->on_hand = 0;
+    for (struct lot_share *share = lot_rows_share(lots, row->lots); share != NULL;
+         share = lot_rows_share(lots, share->next)) {
+        if (share->quantity == share->exported) {
+            share->quantity = present_units(merge, lot_of(merge, share));
+        }
+        row->on_hand += share->quantity;
+    }
+}
+
+/* ---- quantities ---- */
+
+/* How the edits of a stock level's quantities relate to the ledger, in rising precedence. */
+enum edit { EDIT_NONE, EDIT_PRESENT, EDIT_APPLICABLE, EDIT_OUTDATED };
+
+static void compare(enum edit *edit, int64_t value, int64_t exported, int64_t present)
+{
+    enum edit found = value == exported     ? EDIT_NONE
+                      : value == present    ? EDIT_PRESENT
+                      : present == exported ? EDIT_APPLICABLE
+                                            : EDIT_OUTDATED;
+    *edit = found > *edit ? found : *edit;
+}
+
+static enum edit compare_quantities(const struct merge *merge)
+{
+    const struct stock_row *row = merge->row;
+    const struct exported_level *exported = merge->exported;
+    enum edit edit = EDIT_NONE;
+    if (!merge->lots->columns.is_by_lot) {
+        compare(&edit, row->on_hand, exported->on_hand, merge->stock->on_hand);
+    }
+    for (const struct lot_share *share = lot_rows_share(merge->lots, row->lots); share != NULL;
+         share = lot_rows_share(merge->lots, share->next)) {
+        compare(&edit, share->quantity, share->exported,
+                present_units(merge, lot_of(merge, share)));
+    }
+    if (row->states_damaged) {
+        compare(&edit, row->damaged, exported->damaged, merge->stock->damaged);
+    }
+    if (row->states_inspection) {
+        compare(&edit, row->inspection, exported->inspection, merge->stock->inspection);
+    }
+    if (!is_feed(merge)) {
+        compare(&edit, row->retired, exported->retired, merge->stock->retired);
+    }
+    return edit;
+}
+
+void edits_note_changed_quantity(struct noted_level level, int64_t on_hand)
+{
+    stock_list_add_error(level.list, level.import, level.notes, level.row,
+                         "has changed since the export and now has %" PRId64
+                         " on hand; " EXPORT_AGAIN
+                         ", or give the time of the quantity with --as-of",
+                         on_hand);
+}
+
+/* Fills in the present value of each quantity that was not edited, because a SetStock states all of
+ * them. If a feed is older than the latest movement, the exported values are the closer ones. */
+static void keep_unedited_quantities(const struct merge *merge)
+{
+    struct stock_row *row = merge->row;
+    if (is_feed(merge) && merge->stock->updated_at_ms > row->as_of_ms) {
+        return;
+    }
+    if (merge->lots->columns.is_by_lot) {
+        keep_unedited_lots(merge);
+    } else if (row->on_hand == merge->exported->on_hand) {
+        row->on_hand = merge->stock->on_hand;
+    }
+}
+
+/* Returns true if the row's SetStock is to be sent. */
+static bool merge_quantities(const struct merge *merge)
+{
+    struct stock_row *row = merge->row;
+    const struct exported_level *exported = merge->exported;
+    const hf_v1_stock *stock = merge->stock;
+    enum edit edit = compare_quantities(merge);
+    if (exported->listed_units != exported->on_hand) {
+        LIST_EDIT(merge, "lacks some of its exported rows, or repeats one; keep one row for each "
+                         "lot, with 0 units if it is gone");
+    } else if (edit == EDIT_NONE || (edit == EDIT_PRESENT && !is_feed(merge))) {
+        return false;
+    } else if (is_feed(merge)) {
+        keep_unedited_quantities(merge);
+        return true;
+    } else if (row->retired && !stock->retired && !exported->retired) {
+        LIST_EDIT(merge,
+                  "is retired in the file, but not in the ledger; use holdfast stock retire");
+    } else if (stock->retired && (row->retired || !exported->retired)) {
+        LIST_EDIT(merge, "is retired, and a new quantity would put it on sale; to do that, use "
+                         "holdfast stock set");
+    } else if (edit == EDIT_APPLICABLE) {
+        keep_unedited_quantities(merge);
+        row->version = (int64_t)stock->version;
+        return true;
+    } else if (exported->version > 0 && (uint64_t)exported->version < stock->version) {
+        /* The ledger refuses this version, or replays the result if an earlier run applied it. */
+        row->version = exported->version;
+        return true;
+    } else {
+        row->has_listed_edit = true;
+        edits_note_changed_quantity(merge->level, stock->on_hand);
+    }
+    return false;
+}
+
+/* ---- the row ---- */
+
+static void drop_unedited_marks(const struct merge *merge)
+{
+    struct stock_row *row = merge->row;
+    const struct exported_level *exported = merge->exported;
+    int64_t unstated = is_feed(merge) ? MARK_NOT_STATED : 0;
+    if (exported->has_edited_marks && !merge->level.import->marks) {
+        LIST_EDIT(merge, "has edited damaged or inspection units; to apply them, use --marks");
+    }
+    row->states_damaged = row->states_damaged && row->damaged != exported->damaged;
+    row->states_inspection = row->states_inspection && row->inspection != exported->inspection;
+    row->damaged = row->states_damaged ? row->damaged : unstated;
+    row->inspection = row->states_inspection ? row->inspection : unstated;
+}
+
+/* A copied row has no exported values to compare, so only a time makes it safe to apply. */
+static void merge_copied_row(const struct merge *merge)
+{
+    if (!is_feed(merge)) {
+        LIST_EDIT(merge, "exists, but its row was exported for another stock level or lot; to "
+                         "overwrite it, empty its cells in the columns exported and version");
+        merge->row->is_refused = true;
+    }
+    merge->row->exported = 0;
+}
+
+static bool has_edited_lot(const struct merge *merge)
+{
+    const struct lot_share *share = lot_rows_share(merge->lots, merge->row->lots);
+    while (share != NULL && share->quantity == share->exported) {
+        share = lot_rows_share(merge->lots, share->next);
+    }
+    return share != NULL;
+}
+
+bool edits_merge(struct noted_level level, const hf_v1_stock *stock)
+{
+    struct stock_row *row = stock_list_row(level.list, level.row);
+    const struct exported_level *exported = stock_list_exported(level.list, row);
+    struct merge merge = {level, row, exported, stock, &level.list->lots, NULL};
+    if (exported->is_copied) {
+        merge_copied_row(&merge);
+        return true;
+    }
+    row->is_merged = true;
+    row->is_observed = stock->observed_at_ms == row->as_of_ms;
+    drop_unedited_marks(&merge);
+    hf_v1_list_lot_stock_response *ledger_lots = NULL;
+    if (merge.lots->columns.is_by_lot && stock->has_lots &&
+        (has_edited_lot(&merge) || exported->has_edited_marks ||
+         row->retired != exported->retired)) {
+        merge.ledger_lots = ledger_lots = read_level_lots(level.import->cli, stock, NULL);
+        if (ledger_lots == NULL) {
+            return false;
+        }
+    }
+    row->lacks_quantity = !merge_quantities(&merge);
+    row->retired = false;
+    hf_free(ledger_lots);
+#define MERGE_POLICY(name)                                                                         \
+    merge_policy(&merge, #name, &row->policy.name, exported->policy.name, stock->name)
+    MERGE_POLICY(low_stock_threshold);
+    MERGE_POLICY(safety_stock);
+    MERGE_POLICY(backorder_limit);
+#undef MERGE_POLICY
+    return true;
+}

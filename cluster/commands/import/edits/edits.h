@@ -1,0 +1,22 @@
+/*
+ * edits.h - reduces the rows of an export to the cells that were edited, by a three-way merge of
+ * the exported values, the file and the ledger. console/imports/exported.js has the same rules.
+ *
+ * For a stock level that exists:
+ * - An unedited cell is dropped.
+ * - An edited cell is kept if the ledger still has the exported value, or if the file is a feed.
+ * - Any other edit is dropped and listed, unless the ledger already has the new value.
+ */
+#ifndef CLUSTER_EDITS_H
+#define CLUSTER_EDITS_H
+
+#include "commands/import/level_notes.h"
+
+/* Reduces a row with exported values. `level.notes` receives the edits that are not applied.
+ * Returns false after reporting a failed call. */
+bool edits_merge(struct noted_level level, const hf_v1_stock *stock);
+
+/* Lists an edited quantity that the ledger has refused, because it has changed meanwhile. */
+void edits_note_changed_quantity(struct noted_level level, int64_t on_hand);
+
+#endif

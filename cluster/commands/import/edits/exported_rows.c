@@ -1,0 +1,193 @@
+/* exported_rows.c - see exported_rows.h. */
+#include "exported_rows.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#define SHOWN_SKU_BYTES 60
+/* A spreadsheet may show as few as three digits of a number with an exponent. */
+#define EXPONENT_ERROR 0.01
+
+/* ---- the SKU ---- */
+
+static struct bytes without_padding(struct bytes sku)
+{
+    sku = bytes_trim(sku);
+    while (sku.len > 1 && sku.data[0] == '0') {
+        sku = bytes_of(sku.data + 1, sku.len - 1);
+    }
+    return sku;
+}
+
+/* Returns false unless the whole text is a decimal number. */
+static bool parse_as_number(struct bytes sku, double *number, bool *has_exponent)
+{
+    char text[LIMIT_ID_BYTES + 1];
+    char *end;
+    snprintf(text, sizeof text, "%.*s", (int)sku.len, (const char *)sku.data);
+    char *comma = strchr(text, ',');
+    if (comma != NULL) {
+        *comma = '.';
+    }
+    *number = strtod(text, &end);
+    *has_exponent = strpbrk(text, "eE") != NULL;
+    return end > text && *end == '\0' && text[strspn(text, "0123456789.+-eE")] == '\0';
+}
+
+/* Returns true if a spreadsheet can turn `exported` into `sku`. */
+static bool is_altered_form(struct bytes sku, struct bytes exported)
+{
+    sku = without_padding(sku);
+    exported = without_padding(exported);
+    if (sku.len == exported.len &&
+        strncasecmp((const char *)sku.data, (const char *)exported.data, sku.len) == 0) {
+        return true;
+    }
+    double number;
+    double original;
+    bool has_exponent;
+    bool had_exponent;
+    return parse_as_number(sku, &number, &has_exponent) &&
+           parse_as_number(exported, &original, &had_exponent) && (has_exponent || had_exponent) &&
+           fabs(number - original) <= (has_exponent ? EXPONENT_ERROR * fabs(original) : 0);
+}
+
+bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, struct error *error)
+{
+    const struct table_file *file = reader->file;
+    struct bytes text = table_file_text(file, STOCK_EXPORTED);
+    bool is_valid = table_file_id(file, STOCK_SKU, sku, error);
+    reader->is_exported_row = cell_is_exported(text);
+    if (!reader->is_exported_row) {
+        return is_valid;
+    }
+    if (!exported_cell_parse(text, &reader->exported_texts, &reader->exported) ||
+        reader->exported.sku.len > LIMIT_ID_BYTES) {
+        return table_file_refuse(file, STOCK_EXPORTED, error,
+                                 "is damaged; copy the cell from the original export");
+    }
+    struct bytes original = reader->exported.sku;
+    struct bytes cell = is_valid ? *sku : table_file_free_text(file, STOCK_SKU);
+    if (cell.len == 0 || bytes_equal(cell, original) || !is_altered_form(cell, original)) {
+        return is_valid;
+    }
+    remedies_free(table_file_remedies(file));
+    if (reader->import->restore_skus) {
+        *sku = original;
+        return true;
+    }
+    remedies_add(table_file_remedies(file), "restore-skus", NULL);
+    return table_file_refuse(file, STOCK_SKU, error,
+                             "was exported as \"%.*s\", and a spreadsheet may have changed it; to "
+                             "read the exported SKU, use --restore-skus; if it is a new SKU, empty "
+                             "its cell in the column exported",
+                             bytes_shown_len(original, SHOWN_SKU_BYTES),
+                             (const char *)original.data);
+}
+
+/* ---- the other cells ---- */
+
+static bool is_edited(const struct stock_reader *reader, enum stock_column column, int64_t value,
+                      int64_t exported)
+{
+    return value != exported && table_file_text(reader->file, column).len > 0;
+}
+
+void exported_rows_take_recall(const struct stock_reader *reader, uint32_t lot)
+{
+    const struct lot_rows *lots = &reader->list->lots;
+    if (reader->is_exported_row && reader->exported.recalled != 0 &&
+        bytes_equal(reader->exported.lot, bytes_of_string(lot_rows_name(lots, lot).lot))) {
+        lot_rows_lot(lots, lot)->has_unedited_recall = true;
+    }
+}
+
+/* Returns false if the row was copied from that of another lot. */
+static bool take_lot(const struct stock_reader *reader, const struct stock_row *row,
+                     struct exported_level *level)
+{
+    const struct exported_cell *cell = &reader->exported;
+    const struct lot_rows *lots = &reader->list->lots;
+    struct lot_share *share = lot_rows_share(lots, row->lots);
+    if (share == NULL) {
+        return true;
+    }
+    bool has_lot = share->lot != LOT_UNASSIGNED;
+    if (!bytes_equal(bytes_of_string(has_lot ? lot_rows_name(lots, share->lot).lot : ""),
+                     cell->lot)) {
+        return false;
+    }
+    share->exported = cell->on_hand;
+    if (has_lot) {
+        exported_rows_take_recall(reader, share->lot);
+    }
+    level->has_other_edits = level->has_other_edits ||
+                             share->policy.min_shelf_life_ms != cell->min_shelf_life ||
+                             share->policy.shipping_window_ms != cell->shipping_window ||
+                             share->policy.lots_required != cell->lots_required;
+    return true;
+}
+
+void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
+                        struct stock_row *row)
+{
+    const struct exported_cell *cell = &reader->exported;
+    struct stock_list *list = reader->list;
+    if (!reader->is_exported_row) {
+        return;
+    }
+    struct exported_level level = {
+        .created_at_ms = cell->created,
+        .version = cell->version,
+        .on_hand = cell->on_hand + cell->other_rows,
+        .listed_units = cell->on_hand,
+        .policy = {cell->low_stock_threshold, cell->safety_stock, cell->backorder_limit},
+        .damaged = cell->damaged,
+        .inspection = cell->inspection,
+        .retired = cell->retired != 0,
+        .has_edited_marks = is_edited(reader, STOCK_DAMAGED, row->damaged, cell->damaged) ||
+                            is_edited(reader, STOCK_INSPECTION, row->inspection, cell->inspection),
+        .has_other_edits = is_edited(reader, STOCK_SHORTFALL, row->exported_shortfall,
+                                     row->on_hand == 0 ? cell->shortfall : 0),
+    };
+    if (!bytes_equal(sku, cell->sku) || (warehouse != 0 ? warehouse : 1) != cell->warehouse ||
+        !take_lot(reader, row, &level)) {
+        level = (struct exported_level){.is_copied = true};
+    } else if (!list->is_feed && table_file_text(reader->file, STOCK_RETIRED).len == 0) {
+        row->retired = level.retired; /* the console's exports have no such column */
+    }
+    buffer_append(&list->exported, &level, sizeof level);
+    row->exported = (uint32_t)(list->exported.len / sizeof level);
+}
+
+/* Only one row of a stock level has a value other than 0. */
+static void keep_stated(int64_t *merged, int64_t value)
+{
+    *merged = value != 0 ? value : *merged;
+}
+
+void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
+                         const struct stock_row *row)
+{
+    struct exported_level *merged = stock_list_exported(list, sum);
+    const struct exported_level *added = stock_list_exported(list, row);
+    if (added == NULL || (added->is_copied && merged != NULL)) {
+        return;
+    }
+    if (merged == NULL || merged->is_copied) {
+        sum->exported = row->exported;
+        return;
+    }
+    if (__builtin_add_overflow(merged->listed_units, added->listed_units, &merged->listed_units)) {
+        merged->is_copied = true;
+    }
+    keep_stated(&merged->policy.low_stock_threshold, added->policy.low_stock_threshold);
+    keep_stated(&merged->policy.safety_stock, added->policy.safety_stock);
+    keep_stated(&merged->policy.backorder_limit, added->policy.backorder_limit);
+    keep_stated(&merged->damaged, added->damaged);
+    keep_stated(&merged->inspection, added->inspection);
+    merged->has_edited_marks = merged->has_edited_marks || added->has_edited_marks;
+    merged->has_other_edits = merged->has_other_edits || added->has_other_edits;
+}

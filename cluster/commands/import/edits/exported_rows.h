@@ -1,0 +1,25 @@
+/*
+ * exported_rows.h - reads the column `exported` of a stock list, and records which of a stock
+ * level's cells were edited since the export. edits.h compares the edits with the ledger.
+ */
+#ifndef CLUSTER_EXPORTED_ROWS_H
+#define CLUSTER_EXPORTED_ROWS_H
+
+#include "commands/import/stock_file/stock_reader.h"
+
+/* Reads the current row's SKU, and its exported values into reader->exported. Refuses a SKU that a
+ * spreadsheet has changed, unless --restore-skus replaces it. */
+bool exported_rows_read_sku(struct stock_reader *reader, struct bytes *sku, struct error *error);
+
+/* Sets row->exported. Call it after the row's other cells are read. */
+void exported_rows_take(struct stock_reader *reader, struct bytes sku, uint32_t warehouse,
+                        struct stock_row *row);
+
+/* Notes whether the current row's lot, which has this number, was exported as recalled. */
+void exported_rows_take_recall(const struct stock_reader *reader, uint32_t lot);
+
+/* Adds the exported values of another row of the same stock level. */
+void exported_rows_merge(const struct stock_list *list, struct stock_row *sum,
+                         const struct stock_row *row);
+
+#endif

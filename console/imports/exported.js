@@ -1,0 +1,151 @@
+// The column `exported` of an export of the inventory, and the merge that reduces such a file to its edited cells.
+// cluster/files/exported_cell.h describes the cell, and cluster/commands/import/edits/edits.h the rules.
+import { itemName } from "../items.js";
+import { unitsIn } from "./file_lots.js";
+
+/** @typedef {import('../messages.d.ts').Stock} Stock */
+/** @typedef {import('./entries.js').Pair} Pair */
+/** @typedef {import('./upload.js').LevelRow} LevelRow */
+/** @typedef {import('./upload.js').Exported} Exported */
+/** A row of an export whose stock level exists. @typedef {Pair & {stock: Stock, exported: Exported}} Merge */
+
+const POLICIES = /** @type {const} */ (["lowStockThreshold", "safetyStock", "backorderLimit"]);
+const MARKS = /** @type {const} */ (["damaged", "inspection"]);
+const OUTDATED = "the edited value has changed since the export";
+
+/** @param {Stock} stock @param {string} [name] */
+function exportedCell(stock, name = "") {
+  const values = {
+    sku: stock.sku,
+    name,
+    warehouse: stock.warehouse,
+    created: Date.parse(stock.createdAt ?? ""),
+    version: Number(stock.version),
+    on_hand: stock.onHand,
+    low_stock_threshold: stock.lowStockThreshold,
+    safety_stock: stock.safetyStock,
+    backorder_limit: stock.backorderLimit,
+    damaged: stock.damaged,
+    inspection: stock.inspection,
+    retired: Number(stock.retired),
+  };
+  return Object.entries(values)
+    .filter(([, value]) => value)
+    .map(([key, value]) => `${key}=${encodeURIComponent(value)}`)
+    .join("&");
+}
+
+/** @type {import('../table.js').Column<Stock>} */
+export const exportedColumn = {
+  head: "exported",
+  csvOnly: true,
+  csvLast: true,
+  value: (stock) => exportedCell(stock),
+  asShown: [{ head: "exported", value: (stock) => exportedCell(stock, itemName(stock.sku)) }],
+};
+
+/** Each quantity of a row, as its value in the file, in the export and in the ledger. @param {Merge} merge */
+function quantitiesOf({ row, exported, stock, lots: present = [] }) {
+  const { lots = [], onHand = exported.onHand } = row;
+  const exportedInLots = lots.reduce((sum, lot) => sum + (lot.exported ?? 0), 0);
+  const named = new Set(lots.map(({ lot }) => lot));
+  const unlisted = present.filter(({ lot }) => !named.has(lot)).map(({ lot }) => ({ lot, quantity: 0 }));
+  return {
+    rest: {
+      value: onHand - unitsIn(lots),
+      exported: exported.onHand - exportedInLots,
+      present: stock.onHand - unitsIn(present),
+    },
+    lots: [...lots, ...unlisted].map((/** @type {import('./upload.js').FileLot} */ stated) => ({
+      stated,
+      value: stated.quantity,
+      exported: stated.exported ?? 0,
+      present: present.find(({ lot }) => lot === stated.lot)?.quantity ?? 0,
+    })),
+    marks: MARKS.map((part) => ({
+      part,
+      value: (row.statesMarks ? row[part] : undefined) ?? exported[part],
+      exported: exported[part],
+      present: stock[part],
+    })),
+  };
+}
+
+/** Returns the quantities to set, or why the edit is not applied. @param {Merge} merge @returns {Partial<LevelRow> | string} */
+function mergeQuantities(merge) {
+  const { row, exported, stock } = merge;
+  const { rest, lots, marks } = quantitiesOf(merge);
+  const retirement = {
+    value: Number(row.retired ?? false),
+    exported: Number(exported.retired),
+    present: Number(stock.retired),
+  };
+  const edits = [rest, ...lots, ...marks, ...(row.asOf ? [] : [retirement])].filter(
+    (each) => each.value !== each.exported && (row.asOf || each.value !== each.present),
+  );
+  if (!exported.isComplete) {
+    return "some exported rows of the stock level are missing or repeated";
+  }
+  if (edits.length === 0) {
+    return {};
+  }
+  if (!row.asOf && (stock.retired ? row.retired || !exported.retired : row.retired && !exported.retired)) {
+    return stock.retired ? "the stock level is retired" : "the file marks the stock level as retired";
+  }
+  if (!row.asOf && edits.some((each) => each.present !== each.exported)) {
+    return OUTDATED;
+  }
+  // If a feed is older than the latest movement, the exported values are the closer ones.
+  const keepsPresent = !row.asOf || Date.parse(stock.updatedAt ?? "") <= Date.parse(row.asOf);
+  const merged = (/** @type {typeof rest} */ each) =>
+    keepsPresent && each.value === each.exported ? each.present : each.value;
+  const mergedLots = lots.map((each) => ({ ...each.stated, quantity: merged(each) }));
+  const editedMarks = marks.filter((each) => edits.includes(each));
+  return {
+    onHand: merged(rest) + unitsIn(mergedLots),
+    asOf: row.asOf,
+    lots: row.lots && mergedLots.filter((_, i) => keepsPresent || i < (row.lots?.length ?? 0)),
+    statesMarks: row.statesMarks,
+    isEdited: true,
+    ...Object.fromEntries(editedMarks.map(({ part, value }) => [part, value])),
+  };
+}
+
+/** Returns the pair with only the edits to apply, and why others are not applied. @param {Pair} pair @returns {{pair: Pair, problems: string[]}} */
+export function mergeEdits(pair) {
+  const { row, stock } = pair;
+  const { line, sku, warehouse, exported } = row;
+  if (!exported || !stock || (exported.isCopied && row.asOf)) {
+    return { pair, problems: [] };
+  }
+  /** @type {LevelRow} */
+  const edits = { line, sku, warehouse, policy: {} };
+  if (exported.isCopied) {
+    return { pair: { row: edits, stock }, problems: ["the row was exported for another stock level or lot"] };
+  }
+  const problems = new Set();
+  const quantities = mergeQuantities({ ...pair, stock, exported });
+  if (typeof quantities === "string") {
+    problems.add(quantities);
+  } else {
+    Object.assign(edits, quantities);
+  }
+  for (const part of POLICIES) {
+    const value = row.policy[part];
+    if (value === undefined || value === exported.policy[part] || value === stock[part]) {
+      continue;
+    }
+    if (row.asOf || stock[part] === exported.policy[part]) {
+      edits.policy[part] = value;
+    } else {
+      problems.add(OUTDATED);
+    }
+  }
+  if (exported.hasEditedMarks && !row.statesMarks) {
+    problems.add("damaged and inspection units are applied only with “Read damaged and inspection units”");
+  }
+  if (exported.hasOtherEdits) {
+    problems.add("a shortfall or a policy for lots cannot be imported");
+  }
+  return { pair: { row: edits, stock, lots: edits.lots && pair.lots }, problems: [...problems] };
+}

@@ -1,0 +1,147 @@
+#!/usr/bin/python3
+"""Export, edit and import while the shop trades. The console and the command line read each other's exports."""
+
+import csv
+import io
+import re
+
+import test_files  # first: it finds the harness
+from test_files import NewNode, Uploading
+
+import harness  # isort: skip
+from edited_exports import Shop  # isort: skip
+
+setUpModule = test_files.setUpModule  # noqa: N816
+LOTS = b"sku,lot,expires,on_hand\nMILK,L1,2020-01-31,10\nMILK,L2,2099-02-27,5\n"
+
+
+class Exporting(Uploading):
+    def export(self, kind, address="#/stocks", text="MUG"):
+        if kind == "command line":
+            return self.holdfast("export", "stock")
+        self.user.visit(address, text)
+        return self.user.export(kind).read_text(encoding="utf-8-sig")
+
+    def start_import(self, content):
+        self.user.visit("#/import", "Choose a file")
+        self.upload(content if isinstance(content, bytes) else content.encode())
+
+    def run_import(self, content, *options):
+        path = harness.WORK.new("file") / "edited"
+        path.write_bytes(content if isinstance(content, bytes) else content.encode())
+        return harness.holdfast("import", path, *options, endpoints=self.cluster.endpoints)
+
+
+class Random(Exporting):
+    def saved(self, content):
+        """The file as the user's editor saves it."""
+        return content
+
+    def import_in_console(self, content, has_time):
+        self.start_import(content)
+        if has_time:
+            self.enter_now("asOf")
+        self.preview()
+        self.assertNotIn("not applied", self.apply())
+        rows = "[...document.querySelectorAll('[aria-label=\"Changes not applied\"] [data-head=Row]')]"
+        return self.page.settled(f"{rows}.map((cell) => cell.textContent)")
+
+    def import_on_command_line(self, content, has_time):
+        run = self.run_import(content, *(("--as-of", "now") if has_time else ("--overwrite",)))
+        self.assertEqual(run.returncode, 0 if has_time else 1, run.stderr)
+        return re.findall(r"line (\d+): .*(?:changed since|is retired)", run.stderr)
+
+    def check(self, kind, importer, seed, has_lots=False):
+        for has_time in (False, True):
+            self.cluster = self.open_cluster(1)
+            shop = Shop(self.cluster.endpoints, seed, has_lots)
+            self.open_console()
+            edit = shop.edit(lambda: self.export(kind), has_time)
+            listed = importer(self.saved(edit.content), has_time)
+            self.assertEqual(shop.ledger(), edit.ledger)
+            rows = list(csv.reader(io.StringIO(edit.content)))
+            self.assertEqual(
+                *(
+                    {tuple(rows[int(line) - 1][: 3 if kind == "As shown" else 2]) for line in lines}
+                    for lines in (listed, edit.listed)
+                )
+            )
+            self.doCleanups()
+
+    def test_as_shown_in_the_console(self):
+        self.check("As shown", self.import_in_console, 1)
+
+    def test_for_programs_in_the_console(self):
+        self.check("For programs", self.import_in_console, 2)
+
+    def test_the_command_lines_export_in_the_console(self):
+        self.check("command line", self.import_in_console, 3)
+
+    def test_lots_in_the_console(self):
+        self.check("command line", self.import_in_console, 4, has_lots=True)
+
+    def test_as_shown_on_the_command_line(self):
+        self.check("As shown", self.import_on_command_line, 5)
+
+    def test_for_programs_on_the_command_line(self):
+        self.check("For programs", self.import_on_command_line, 6)
+
+
+class Edits(NewNode, Exporting):
+    def setUp(self):
+        super().setUp()
+        self.holdfast("import", "-", stdin=b"sku,name,on_hand\n00417,Bolt,36\nMUG,Mug,40\nPOT,Pot,30\n")
+        self.open_console()
+
+    def test_one_edit_with_a_time_is_one_change(self):
+        content = self.export("As shown").replace(",30,30,", ",30,35,")
+        self.holdfast("order", "sell", "o", "MUG=4")
+        self.start_import(content)
+        self.enter_now("asOf")
+        self.preview("Apply 1 change")
+        self.apply()
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 36, "POT": 35})
+
+    def test_a_changed_sku_is_a_question(self):
+        self.start_import(self.export("For programs").replace("\n00417,1,36,36,", "\n417,1,36,37,"))
+        self.answer(["--restore-skus"])
+        self.preview()
+        self.apply()
+        self.assertEqual(self.levels(), {"00417": 37, "MUG": 40, "POT": 30})
+
+    def test_only_edited_names_change(self):
+        content = self.export("As shown").replace(",Pot,", ",Teapot,").replace(",Bolt,", ",Screw,")
+        for importer in ("console", "command line"):
+            for sku, name in (("MUG", "Cup"), ("POT", "Pot"), ("00417", "Nut")):
+                self.holdfast("item", "put", sku, "--name", name)
+            if importer == "console":
+                self.start_import(content)
+                self.preview("The edited names of 1 SKU are not imported")
+                self.apply()
+            else:
+                self.assertIn("name has changed since the export", self.run_import(content, "--overwrite").stderr)
+            self.assertEqual([name for name, _ in self.items().values()], ["Nut", "Cup", "Teapot"])
+
+    def test_blocked_units_cause_no_warning_about_dates(self):
+        self.holdfast("import", "-", stdin=LOTS)
+        content = self.export("As shown")
+        self.assertIn("Blocked or expired", content)
+        run = self.run_import(content)
+        self.assertEqual((run.returncode, "warning" in run.stderr), (0, False), run.stderr)
+
+    def test_lots_and_reports_are_no_stock_lists(self):
+        self.holdfast("import", "-", stdin=LOTS)
+        self.holdfast("order", "sell", "o", "MILK=1")
+        views = ("lots", "lots?show=expiring", "reports/turnover", "reports/abc", "reports/reorder")
+        for view in views:
+            for kind in ("As shown", "For programs"):
+                with self.subTest(view=view, kind=kind):
+                    content = self.export(kind, f"#/{view}", "MILK")
+                    run = self.run_import(content, "--overwrite")
+                    self.assertEqual((run.returncode, "is not a stock list" in run.stderr), (2, True), run.stderr)
+        self.start_import(content)
+        self.user.sees("is not a stock list", ".file-form")
+
+
+if __name__ == "__main__":
+    harness.main()

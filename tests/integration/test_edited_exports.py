@@ -1,0 +1,204 @@
+#!/usr/bin/python3
+"""Export, edit and import on the command line, while the shop trades."""
+
+import csv
+import io
+import re
+
+import harness
+from edited_exports import Shop
+from import_case import DONE, REFUSED, FeedCase
+from test_mode import FULL
+
+MILK = "sku,lot,expires,on_hand\nMILK,L1,2099-01-31,10\nMILK,L2,2099-02-27,5\n"
+
+
+def edited(export, where, **cells):
+    """Changes cells in the rows that have the values of `where`."""
+    rows = list(csv.DictReader(io.StringIO(export)))
+    out = io.StringIO()
+    writer = csv.DictWriter(out, rows[0].keys(), lineterminator="\n")
+    writer.writeheader()
+    writer.writerows(row | cells if where.items() <= row.items() else row for row in rows)
+    return out.getvalue()
+
+
+class Random(FeedCase):
+    def check(self, has_lots, has_time):
+        for seed in range(8 if FULL else 1):
+            with self.subTest(seed=seed):
+                self.endpoints = self.open_cluster(1).endpoints if seed else self.endpoints
+                shop = Shop(self.endpoints, seed, has_lots)
+                edit = shop.edit(lambda shop=shop: shop.run("export", "stock"), has_time)
+                options = ("--as-of", self.moment()) if has_time else ("--overwrite",)
+                for more in (["--dry-run"], [], []):
+                    messages = self.load(edit.content, *options, *more, status=REFUSED if edit.listed else DONE)
+                    listed = re.findall(r"line (\d+): .*(?:changed since|is retired)", messages)
+                    self.assertEqual(self.levels_in(edit, map(int, listed)), self.levels_in(edit, edit.listed))
+                self.assertEqual(shop.ledger(), edit.ledger)
+
+    @staticmethod
+    def levels_in(edit, lines):
+        rows = list(csv.reader(io.StringIO(edit.content)))
+        return {tuple(rows[line - 1][:2]) for line in lines}
+
+    def test_totals(self):
+        self.check(has_lots=False, has_time=False)
+
+    def test_lots(self):
+        self.check(has_lots=True, has_time=False)
+
+    def test_totals_with_a_time(self):
+        self.check(has_lots=False, has_time=True)
+
+    def test_lots_with_a_time(self):
+        self.check(has_lots=True, has_time=True)
+
+
+class Edits(FeedCase):
+    def setUp(self):
+        super().setUp()
+        self.load("sku,on_hand\n00417,36\nMUG,40\nPOT,30\n")
+
+    def export(self):
+        return self.holdfast("export", "stock").stdout
+
+    def test_an_unedited_export_changes_nothing(self):
+        self.stock("mark", "POT", 3, "--as", "damaged")
+        export = self.export()
+        self.holdfast("order", "sell", "o", "MUG=4")
+        self.stock("policy", "00417", "--safety-stock", 4)
+        self.stock("retire", "POT")
+        before = self.json_lines("stock", "history")
+        for options in ([], ["--overwrite"], ["--as-of", "now"], ["--as-of", "now", "--marks", "--complete"]):
+            self.assertEqual(self.agreed(export, *options), {"unchanged": 3})
+        self.assertEqual(self.json_lines("stock", "history"), before)
+        self.assertEqual(self.level("POT")["damaged"], 3)
+
+    def test_an_unedited_row_is_no_observation(self):
+        export, sold_at = self.export(), self.moment()
+        self.assertEqual(self.apply(edited(export, {"sku": "POT"}, on_hand=35)), {"changed": 1, "unchanged": 2})
+        self.holdfast("order", "sell", "till", "MUG=4", "--occurred-at", sold_at)
+        self.assertEqual(self.levels(), {"00417": 36, "MUG": 36, "POT": 35})
+
+    def test_an_edit_needs_overwrite(self):
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=45, safety_stock=2)
+        self.assertEqual(self.load(content, status=REFUSED).count("use --overwrite"), 2)
+        self.assertEqual(self.levels("available")["MUG"], 40)
+        self.assertEqual(self.agreed(content, "--overwrite"), {"changed": 1, "unchanged": 2})
+        self.assertEqual(self.levels("available")["MUG"], 43)
+
+    def test_a_repeated_import_does_not_undo_a_sale(self):
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=45)
+        self.load(content, "--overwrite")
+        self.holdfast("order", "sell", "a", "MUG=2")
+        self.assertIn("was applied earlier", self.load(content, "--overwrite"))
+        self.holdfast("order", "sell", "b", "MUG=3")
+        self.assertIn("an earlier import of this file", self.load(content, "--overwrite", status=REFUSED))
+        self.assertEqual(self.levels()["MUG"], 40)
+
+    def test_an_edit_applies_if_the_quantity_has_moved_back(self):
+        content = edited(self.export(), {"sku": "MUG"}, on_hand=45)
+        self.holdfast("order", "sell", "a", "MUG=2")
+        self.stock("adjust", "MUG", "+2", "--reason", "RECEIVE")
+        self.load(content, "--overwrite")
+        self.assertEqual(self.levels()["MUG"], 45)
+
+    def test_an_edit_revives_only_if_it_clears_retired(self):
+        self.stock("retire", "MUG")
+        export = self.export()
+        self.assertIn("is retired", self.load(edited(export, {"sku": "MUG"}, on_hand=9), "--overwrite", status=REFUSED))
+        self.load(edited(export, {"sku": "MUG"}, retired=0), "--overwrite")
+        self.assertEqual(self.levels("available")["MUG"], 40)
+
+    def test_edited_marks_need_the_option(self):
+        self.stock("mark", "MUG", 3, "--as", "damaged")
+        content = edited(self.export(), {"sku": "MUG"}, damaged=1)
+        self.holdfast("order", "sell", "a", "MUG=2")
+        self.assertIn("use --marks", self.load(content, "--overwrite", status=REFUSED))
+        self.assertEqual(self.agreed(content, "--overwrite", "--marks"), {"changed": 1, "unchanged": 2})
+        self.assertEqual((self.levels()["MUG"], self.levels("damaged")["MUG"]), (38, 1))
+
+    def test_a_copied_row_creates_but_does_not_overwrite(self):
+        export = edited(self.export(), {"sku": "MUG"}, version="")
+        self.assert_imports(edited(export, {"sku": "MUG"}, sku="JUG"), {"JUG": 40}, "--overwrite")
+        self.holdfast("order", "sell", "a", "JUG=2")
+        messages = self.load(edited(export, {"sku": "MUG"}, sku="JUG", on_hand=41), "--overwrite", status=REFUSED)
+        self.assertIn("was exported for another stock level", messages)
+        self.assertEqual(self.levels()["JUG"], 38)
+
+    def test_a_sku_that_a_spreadsheet_has_changed(self):
+        pairs = [("00417", "417"), ("MUG", "Mug"), ("12E3", "12000"), ("4006381333931", "4,00638E+12"), (" PAD", "PAD")]
+        for sku, altered in pairs:
+            with self.subTest(sku):
+                self.stock("set", sku, 7)
+                rows = list(csv.DictReader(io.StringIO(self.export())))
+                (cell,) = [row["sku"] for row in rows if row["sku"].removeprefix("'") == sku]
+                content = edited(self.export(), {"sku": cell}, sku=altered, on_hand=8)
+                self.assert_stops(content, "--restore-skus", "--overwrite")
+                self.assert_imports(content, {sku: 8}, "--overwrite", "--restore-skus")
+
+    def test_a_neighbouring_number_is_a_new_sku(self):
+        self.stock("set", "4006381333931", 7)
+        self.assert_imports(edited(self.export(), {"on_hand": "7"}, sku="4006381333932"), {"4006381333932": 7})
+
+    def test_other_columns_named_exported(self):
+        self.assert_imports("sku,on_hand,exported\nMUG,7,yes\n", {"MUG": 7}, "--overwrite")
+        self.assert_stops("sku,on_hand,exported\nMUG,8,sku=MUG&on_hand=x\n", "is damaged", "--overwrite")
+
+    def test_policies_of_an_earlier_console_are_not_read(self):
+        self.stock("policy", "MUG", "--safety-stock", 4)
+        self.load("sku,on_hand,kept_back,low_from\nMUG,41,0,0\n", "--overwrite")
+        self.assertEqual(self.levels("available")["MUG"], 37)
+
+    def test_an_export_of_another_ledger_is_pointed_out(self):
+        export = self.export()
+        self.endpoints = self.open_cluster(1).endpoints
+        self.stock("set", "MUG", 5)
+        self.assertIn("--ignore exported,version", self.assert_imports(export, {"00417": 36, "POT": 30}))
+        self.assert_imports(export, {"MUG": 40}, "--overwrite", "--ignore", "exported,version")
+
+    def test_a_seeding_import_is_resumed(self):
+        self.stock("mark", "MUG", 30, "--as", "damaged")
+        export = self.export()
+        self.endpoints = self.open_cluster(1).endpoints
+        # Without that column, the import ends where an interrupted one does: before it marks the units.
+        self.load(export, "--ignore", "damaged")
+        self.assertEqual(self.levels("available")["MUG"], 40)
+        self.load(export)
+        self.assertEqual(self.levels("available")["MUG"], 10)
+
+    def test_an_unedited_recall_is_not_repeated(self):
+        self.load(MILK)
+        self.holdfast("lot", "block", "MILK", "L1")
+        export = self.export()
+        self.holdfast("lot", "unblock", "MILK", "L1")
+        self.load(export, "--overwrite")
+        self.assertEqual(self.levels("available")["MILK"], 15)
+        self.load(edited(export, {"lot": "L2"}, recalled=1), "--overwrite")
+        self.assertEqual(self.levels("available")["MILK"], 10)
+
+    def test_a_deleted_lot_row_is_listed(self):
+        self.load(MILK)
+        content = "".join(line for line in self.export().splitlines(keepends=True) if ",L2," not in line)
+        self.assertIn("with 0 units if it is gone", self.load(content, "--overwrite", status=REFUSED))
+        self.assertEqual(self.levels()["MILK"], 15)
+
+    def test_reports_are_no_stock_lists(self):
+        self.load(MILK.replace("2099-01-31", "2020-01-31"))
+        self.holdfast("order", "sell", "a", "MUG=2")
+        costs = self.directory / "costs.csv"
+        costs.write_text("sku,unit_cost\nMUG,2\n")
+        for report in (["best-sellers"], ["turnover"], ["abc"], ["reorder"], ["expiring"], ["value", "--costs", costs]):
+            with self.subTest(report[0]):
+                self.holdfast("report", *report, self.directory / "report.csv")
+                self.assert_stops((self.directory / "report.csv").read_bytes(), "this is a report", "--overwrite")
+
+    def test_similar_lists_of_other_systems_are_imported(self):
+        self.assert_imports("sku,warehouse,on_hand,unit_cost,value\nA,1,2,3,6\n", {"A": 2})
+        self.assert_imports("sku,lot,expires,days_left,on_hand\nB,L1,2099-01-31,99,4\n", {"B": 4})
+        self.assert_imports("sku,on_hand,net_sold,class\nC,2,3,toys\n", {"C": 2}, "--ignore", "net_sold")
+
+
+if __name__ == "__main__":
+    harness.main()
