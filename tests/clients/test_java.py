@@ -131,7 +131,7 @@ class Program(harness.TestCase):
         """The example and the README's program of the previous release, unchanged, with today's package."""
         old = released.sources() / "client" / "java"
         classes = WORK.new("released")
-        (code,) = re.findall(r"^```java\n(import .*?)^```", (old / "README.md").read_text(), re.DOTALL | re.MULTILINE)
+        (code,) = re.findall(r"^```java\n(import holdfast.*?)^```", (old / "README.md").read_text(), re.DOTALL | re.MULTILINE)
         (classes / "First.java").write_text(code)
         sources = [classes / "First.java", *old.glob("examples/checkout/src/main/java/*.java")]
         classpath = (self.project / "target" / "classpath").read_text()
