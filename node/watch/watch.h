@@ -40,8 +40,11 @@ struct watch {
     struct ledger_position next; /* position of the next change to examine */
     /* True if the change at `next` was sent, but its SOLD_OUT or BACK_IN_STOCK event was not. */
     bool change_sent;
-    int64_t expiring_lead_ms;  /* lead time of EXPIRING events; 0 if none are wanted */
-    char *expiring;            /* encoded cursor after the last hold examined; "" at first */
+    int64_t expiring_lead_ms; /* lead time of EXPIRING events; 0 if none are wanted */
+    /* Encoded cursors after the last hold that was sent, and the last that was examined; "" at
+     * first. Positions carry only the former, because a cursor contains the order's id. */
+    char *expiring;
+    char *examined;
     uint64_t holds_checked_ms; /* time of the last complete check for expiring holds */
     uint64_t sent_ms;          /* time at which the last event was sent; 0 if none was */
 };

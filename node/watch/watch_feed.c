@@ -140,10 +140,10 @@ struct hold_scan {
     bool is_full;
 };
 
-static void set_hold_cursor(struct watch *watch, const char *cursor)
+static void set_cursor(char **cursor, const char *text)
 {
-    free(watch->expiring);
-    watch->expiring = memory_strdup(cursor);
+    free(*cursor);
+    *cursor = memory_strdup(text);
 }
 
 static bool visit_hold(void *context, struct bytes order_id, const struct order_record *order,
@@ -163,8 +163,9 @@ static bool visit_hold(void *context, struct bytes order_id, const struct order_
         if (hold_scan->is_full) {
             return false;
         }
+        set_cursor(&watch->expiring, text);
     }
-    set_hold_cursor(watch, text);
+    set_cursor(&watch->examined, text);
     hold_scan->holds++;
     hold_scan->is_paused =
         hold_scan->holds == MAX_HOLDS_PER_CALL || is_turn_over(hold_scan->began_ns);
@@ -182,7 +183,7 @@ static enum watch_feed_result feed_holds(struct watch *watch, struct error *erro
     };
     arena_reset(&requests->arena);
     bool listed = ledger_list_orders(requests->core->applier.ledger, &filter,
-                                     page_token_decode(&requests->arena, watch->expiring),
+                                     page_token_decode(&requests->arena, watch->examined),
                                      visit_hold, &hold_scan, &resume_cursor, error);
     bool has_more = resume_cursor.len > 0 || hold_scan.is_paused;
     buffer_free(&resume_cursor);

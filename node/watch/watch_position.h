@@ -10,7 +10,7 @@
  * The cluster id is included because a cluster that was restored or recovered may lack changes that
  * the client has already seen. The string is opaque to clients.
  *
- * The cursor (`expiring`) records how far the watch has scanned the holds that expire soon. It is a
+ * The cursor (`expiring`) follows the last expiring hold that the watch has sent. It is a
  * cursor of ledger_list_orders in hexadecimal. After watch_position_read, it points into the parsed
  * string.
  */
@@ -23,7 +23,7 @@
 struct watch_position {
     uint64_t cluster_id;
     struct ledger_position next;
-    const char *expiring; /* "" if no hold has been examined yet */
+    const char *expiring; /* "" if no hold has been sent yet */
     /* The "+" in the string: the change at `next` was sent, but its follow-up event was not. */
     bool change_sent;
 };

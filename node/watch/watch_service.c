@@ -121,6 +121,7 @@ static bool set_start_position(struct watch *watch, const struct ledger_position
     if (request->position[0] == '\0') {
         watch->next = request->from_oldest ? *oldest : end;
         watch->expiring = memory_strdup("");
+        watch->examined = memory_strdup("");
         return true;
     }
     if (!watch_position_read(request->position, &from, &error)) {
@@ -143,6 +144,7 @@ static bool set_start_position(struct watch *watch, const struct ledger_position
     watch->next = from.next;
     watch->change_sent = from.change_sent;
     watch->expiring = memory_strdup(from.expiring);
+    watch->examined = memory_strdup(from.expiring);
     return true;
 }
 

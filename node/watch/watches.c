@@ -42,5 +42,6 @@ void watch_free(struct watch *watch)
     }
     holdfast__v1__watch_request__free_unpacked(watch->request, NULL);
     free(watch->expiring);
+    free(watch->examined);
     free(watch);
 }

@@ -339,6 +339,18 @@ class Requests(harness.TestCase):
         (again,), _ = take(watch(self.node, position=second.position, **request), 1)
         self.assertEqual(again.expiring.order_id, "soon-1")
 
+    def test_a_position_names_no_hold_outside_the_filter(self):
+        ledger = self.node.stubs.ledger
+        for sku, ttl in (("shown", 100), ("unseen", 200)):
+            ledger.SetStock(set_stock(sku, 10))
+            ledger.Reserve(reserve(f"{sku}-order", (sku, 1), ttl=duration(ttl)))
+        stream = watch(self.node, skus=["shown"], ops=[Row.EXPIRING, Row.SET], expiring_ahead=duration(3600))
+        self.addCleanup(stream.cancel)
+        next(event for event in stream if event.HasField("expiring"))
+        ledger.SetStock(set_stock("shown", 11))
+        later = next(event for event in stream if event.HasField("change"))
+        self.assertIn(b"shown-order".hex(), later.position)
+
     def test_a_reader_that_is_slow(self):
         """It holds up nobody, and is given up."""
         ledger = self.node.stubs.ledger
