@@ -44,6 +44,8 @@ static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
 {
     struct peers *peers = context;
     refusals_remove(&peers->refusals, peer_id);
+    page_keys_peer_connected(&peers->page_keys, peer_id,
+                             transport_page_key(peers->transport, peer_id));
     log_info("peer-connected", LOG_NUMBER("peer", peer_id), LOG_TEXT("client", client_address));
     if (!peers->core->is_abandoned) {
         core_peer_connected(peers->core, peer_id, incarnation);
@@ -53,7 +55,8 @@ static void on_connected(void *context, uint64_t peer_id, uint64_t incarnation,
 
 static void on_disconnected(void *context, uint64_t peer_id, const char *reason)
 {
-    (void)context;
+    struct peers *peers = context;
+    page_keys_peer_disconnected(&peers->page_keys, peer_id);
     log_warning("peer-disconnected", LOG_NUMBER("peer", peer_id), LOG_TEXT("reason", reason));
 }
 
@@ -210,7 +213,8 @@ bool peers_lift_fence(struct peers *peers)
 bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
 {
     if (!fence_open(&peers->fence, peers->core->directory, error) ||
-        !peer_marks_open(&peers->marks, peers->core, error)) {
+        !peer_marks_open(&peers->marks, peers->core, error) ||
+        !page_keys_open(&peers->page_keys, peers->core->directory, peers->options->access, error)) {
         return false;
     }
     const char *peer_address = peers->options->advertise_peer != NULL
@@ -228,6 +232,7 @@ bool peers_start(struct peers *peers, uv_loop_t *loop, struct error *error)
                                                                : peers->core->address,
         .client_address = peers->options->advertise_client,
         .peer_address = peer_address,
+        .page_key = peers->page_keys.own,
         .send_bytes = peers->options->memory.peer_queue,
         .tls = peers->certificates->peers,
         .node_hosts = peers->options->node_hosts,

@@ -7,6 +7,7 @@
 #ifndef NODE_PEERS_H
 #define NODE_PEERS_H
 
+#include "access/page_keys.h"
 #include "config/certificates.h"
 #include "config/options.h"
 #include "core/core.h"
@@ -25,6 +26,7 @@ struct peers {
     struct forwarder *forwarder;
     struct fence fence;
     struct recovery_advice advice;
+    struct page_keys page_keys;
 
     /* The remaining members are private. */
     struct refusals refusals;

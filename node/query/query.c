@@ -15,6 +15,7 @@
 #include "query_parts.h"
 #include "requests/message_check.h"
 #include "requests/proto_time.h"
+#include "sealed_token.h"
 
 struct query {
     const ProtobufCMessageDescriptor *request;
@@ -135,6 +136,21 @@ static int64_t later(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
+/* Replaces a sealed page_token in the decoded request with the token inside it. */
+static bool unseal_page_token(const struct query *query, struct query_run *run, void *decoded)
+{
+    const ProtobufCFieldDescriptor *field =
+        protobuf_c_message_descriptor_get_field_by_name(query->request, "page_token");
+    if (field == NULL) {
+        return true;
+    }
+    char **token = (char **)(void *)((char *)decoded + field->offset);
+    if (sealed_token_has_format(*token)) {
+        *token = sealed_token_open(run->arena, run->page_keys, *token, run->error);
+    }
+    return *token != NULL;
+}
+
 enum query_outcome query_run(const struct query *query, struct arena *arena, struct arena *replies,
                              const struct query_state *state, struct bytes request,
                              struct buffer *response, struct error *error)
@@ -150,13 +166,14 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
         .age = state->age_ms != NULL ? proto_duration_to(&age, *state->age_ms) : NULL,
         .breaks = state->breaks,
         .scoped_caller = state->scoped_caller,
+        .page_keys = state->page_keys,
         .report = state->report,
         .lookups = state->lookups,
         .hot_reads = state->hot_reads,
         .response = response,
         .error = error,
     };
-    const void *decoded = decode(query, arena, request);
+    void *decoded = decode(query, arena, request);
     assert(decoded != NULL);
     unsigned since = query_fields_since(decoded, query->fields);
     if (since < query->since) {
@@ -170,7 +187,7 @@ enum query_outcome query_run(const struct query *query, struct arena *arena, str
                      query->request->short_name, since, ledger_version(state->ledger));
         return QUERY_REFUSED;
     }
-    if (query->run(&run, decoded)) {
+    if (unseal_page_token(query, &run, decoded) && query->run(&run, decoded)) {
         return QUERY_DONE;
     }
     return error->kind == ERROR_ARGUMENT ? QUERY_REFUSED : QUERY_FAILED;

@@ -13,6 +13,7 @@
 #include <protobuf-c/protobuf-c.h>
 
 #include "access/caller.h"
+#include "access/page_keys.h"
 #include "base/bytes.h"
 #include "base/error.h"
 #include "core/reads.h"
@@ -58,7 +59,8 @@ struct query_state {
     /* Restricts the results of list methods to what this caller may read. NULL for no
      * restriction. */
     const struct caller *scoped_caller;
-    struct report_source *report; /* for GetReport (query_report.h); may be NULL */
+    const struct page_keys *page_keys; /* for sealed page tokens; may be NULL */
+    struct report_source *report;      /* for GetReport (query_report.h); may be NULL */
     uint32_t *lookups; /* set by a read whose lookups count against rate limits; may be NULL */
     struct hot_skus *hot_reads; /* counts the existing SKUs that are read by key; may be NULL */
 };

@@ -10,6 +10,7 @@
 #include "page_token.h"
 #include "query_parts.h"
 #include "requests/proto_time.h"
+#include "sealed_token.h"
 
 static bool check_id(const char *field, const char *id, struct error *error)
 {
@@ -31,7 +32,7 @@ static bool check_field(const ProtobufCFieldDescriptor *field, const void *value
             return true;
         }
         if (strcmp(field->name, "page_token") == 0) {
-            return page_token_check(text, error);
+            return sealed_token_has_format(text) || page_token_check(text, error);
         }
         return check_id(field->name, text, error);
     }

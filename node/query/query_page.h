@@ -9,6 +9,7 @@
 #include "page_token.h"
 #include "query_parts.h"
 #include "requests/reply.h"
+#include "sealed_token.h"
 
 struct page {
     struct query_run *run;
@@ -90,6 +91,10 @@ static inline void page_answer(const struct page *page, struct buffer *resume_cu
         *next_page_token = page_token_encode(run->arena, buffer_bytes(resume_cursor));
     } else if (page->has_more) {
         *next_page_token = page->next_token;
+    }
+    if (run->scoped_caller != NULL && run->page_keys != NULL && (*next_page_token)[0] != '\0' &&
+        page_keys_are_shared(run->page_keys)) {
+        *next_page_token = sealed_token_make(run->arena, run->page_keys, *next_page_token);
     }
     if (resume_cursor != NULL) {
         buffer_free(resume_cursor);

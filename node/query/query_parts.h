@@ -22,6 +22,7 @@ struct query_run {
     Google__Protobuf__Duration *age;        /* age of the state to report; NULL to omit it */
     const struct ledger_yield_hook *breaks; /* throttles a slow read; NULL for other reads */
     const struct caller *scoped_caller;     /* limits the rows; NULL if all are visible */
+    const struct page_keys *page_keys;      /* may be NULL */
     struct report_source *report;           /* may be NULL */
     uint32_t *lookups;                      /* see struct query_state */
     struct hot_skus *hot_reads;             /* see struct query_state */

@@ -22,6 +22,7 @@ struct view_query {
     const struct query *query;
     struct caller *scoped_caller; /* if set, limits the reply to what this caller may read */
     struct report_use report;     /* the query's handle on the report cache */
+    struct page_keys page_keys;   /* a copy, because the loop changes the original */
     struct buffer request;
     struct buffer reply;
     struct arena arena;   /* for the decoded request */
@@ -58,6 +59,7 @@ static bool run(struct view_read *read, struct ledger *ledger)
         .breaks = read->kind == VIEW_LONG_READ ? &throttle.breaks : NULL,
         .lookups = &running->lookups,
         .scoped_caller = running->scoped_caller,
+        .page_keys = &running->page_keys,
         .report = &running->report.source,
     };
     running->outcome =
@@ -116,6 +118,7 @@ void view_query_start(struct requests *requests, struct rpc_call *call, const st
     running->query = query;
     running->report = *report;
     running->scoped_caller = scoped_caller != NULL ? caller_retain(scoped_caller) : NULL;
+    running->page_keys = requests->peers->page_keys;
     running->request = *request;
     running->ledger_now_ms = core_ledger_now_ms(core);
     running->is_stale = age_ms != NULL;

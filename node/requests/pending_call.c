@@ -347,6 +347,7 @@ static enum query_outcome run_on_loop(struct pending_read *pending, const uint64
         .now_ms = core_ledger_now_ms(requests->core),
         .age_ms = age_ms,
         .scoped_caller = scoped_caller,
+        .page_keys = &requests->peers->page_keys,
         .report = report,
         .lookups = &pending->lookups,
         .hot_reads = hot_skus_sample(requests->hot_reads) ? requests->hot_reads : NULL,

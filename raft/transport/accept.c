@@ -170,6 +170,7 @@ static struct frame *build_answer(const struct connection *connection, const str
     }
     if (refusal[0] == '\0') {
         ours.seen_mark = marks_recall(connection->transport, theirs->node_id);
+        ours.page_key = connection->transport->page_key;
     }
     /* frame_of_removal builds an ordinary answer if removed_index is 0. */
     return frame_of_removal(&ours, refusal, removed_index);

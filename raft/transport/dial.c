@@ -307,6 +307,7 @@ static bool dialled_on_frame(struct connection *connection, struct frame_content
     peer->connected_ms = now_ms(peer);
     peer->last_reason[0] = '\0';
     node_hosts_announce(peer); /* cannot fail: the queue holds at most the hello */
+    peer->page_key = content->hello.page_key;
     marks_announce(peer);
     transport_store_hello(peer, &content->hello);
     transport->events.connected(transport->events.context, peer->id, content->hello.incarnation,

@@ -108,6 +108,10 @@ static bool decode_hello(const Hello *proto, struct hello *hello, struct error *
         .succeeds_caller = proto->succeeds_caller,
         .seen_mark = decode_mark(proto->seen_mark),
     };
+    hello->page_key.is_set = proto->page_key.len == sizeof hello->page_key.bytes;
+    if (hello->page_key.is_set) {
+        memcpy(hello->page_key.bytes, proto->page_key.data, proto->page_key.len);
+    }
     copy_text(hello->client_address, sizeof hello->client_address, proto->client_address);
     copy_text(hello->peer_address, sizeof hello->peer_address, proto->peer_address);
     return true;

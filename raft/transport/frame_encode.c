@@ -86,6 +86,10 @@ static Hello hello_to_proto(const struct hello *hello, Holdfast__Peer__V1__Mark 
     proto.succeeds_caller = hello->succeeds_caller;
     proto.checks_hosts = proto.keeps_marks = proto.compares_logs = proto.reports_fitness =
         !hello->is_outdated;
+    if (hello->page_key.is_set) {
+        proto.page_key.data = (uint8_t *)(uintptr_t)hello->page_key.bytes;
+        proto.page_key.len = sizeof hello->page_key.bytes;
+    }
     *seen_mark = mark_to_proto(&hello->seen_mark);
     proto.seen_mark = seen_mark->sequence != 0 ? seen_mark : NULL;
     return proto;

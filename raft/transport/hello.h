@@ -11,6 +11,7 @@
 
 #include "base/error.h"
 #include "base/limits.h"
+#include "raft/page_key.h"
 #include "raft/peer_mark.h"
 
 /* The purpose of a connection. A hello with any other value is refused. */
@@ -45,6 +46,7 @@ struct hello {
     /* The receiver's own mark, as the sender last saw it. If the receiver's data directory is
      * behind this mark, the directory has been replaced by an older copy. */
     struct peer_mark seen_mark;
+    struct peer_page_key page_key; /* set only in an answer that accepts the connection */
 };
 
 #define MEMBER_HOSTS_BYTES ((size_t)LIMIT_NODES * (LIMIT_HOST_BYTES + 1))

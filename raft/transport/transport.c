@@ -156,6 +156,7 @@ static bool copy_identity(struct transport *transport, const struct transport_co
         .node_id = config->node_id,
         .incarnation = config->incarnation,
     };
+    transport->page_key = config->page_key;
     struct address address;
     if (config->client_address[0] != '\0' &&
         !address_parse(config->client_address, ADDRESS_TO_CONNECT, &address, error)) {
@@ -299,6 +300,12 @@ uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_
 {
     const struct peer *peer = transport_find_peer(transport, peer_id);
     return peer != NULL ? peer->incarnation : 0;
+}
+
+struct peer_page_key transport_page_key(const struct transport *transport, uint64_t peer_id)
+{
+    const struct peer *peer = transport_find_peer(transport, peer_id);
+    return peer != NULL ? peer->page_key : (struct peer_page_key){0};
 }
 
 bool transport_replaces_predecessor(const struct transport *transport)

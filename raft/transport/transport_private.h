@@ -110,6 +110,7 @@ struct peer {
     uint64_t incarnation;
     /* The cluster from which the peer's cluster was recovered, or 0. Also from the last hello. */
     uint64_t predecessor_id;
+    struct peer_page_key page_key; /* from the peer's last answer */
 };
 
 TAILQ_HEAD(connection_list, connection);
@@ -123,9 +124,10 @@ struct report {
 struct transport {
     uv_loop_t *loop;
     struct transport_events events;
-    struct hello self;     /* this node's hello, without the per-connection fields */
-    struct peer_mark mark; /* this node's last announced mark */
-    size_t send_bytes;     /* maximum size of one connection's send queue */
+    struct hello self;             /* this node's hello, without the per-connection fields */
+    struct peer_page_key page_key; /* not in `self`, which refused peers see too */
+    struct peer_mark mark;         /* this node's last announced mark */
+    size_t send_bytes;             /* maximum size of one connection's send queue */
 
     uv_tcp_t listeners[LIMIT_LISTEN_ADDRESSES];
     size_t listener_count;

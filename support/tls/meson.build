@@ -6,8 +6,8 @@ tls_lib = static_library('tls', tls_sources,
 tls_dep = declare_dependency(link_with: tls_lib, include_directories: 'include', dependencies: [base_dep, openssl, threads])
 tls_private = include_directories('.') # for tests that include private headers
 
-# Identities: user tokens and certificate subjects.
-tls_token_lib = static_library('tls_token', 'secret.c', 'subject.c', 'token.c', include_directories: 'include', dependencies: [base_dep, openssl])
+# Secrets and identities: sealed messages, user tokens and certificate subjects.
+tls_token_lib = static_library('tls_token', 'seal.c', 'secret.c', 'subject.c', 'token.c', include_directories: 'include', dependencies: [base_dep, openssl])
 tls_token_dep = declare_dependency(link_with: tls_token_lib, include_directories: 'include', dependencies: [base_dep, openssl])
 
 # Issues certificates, for `holdfast cert` and the tests.

@@ -47,6 +47,7 @@
 #include "base/error.h"
 #include "raft/log_report.h"
 #include "raft/message.h"
+#include "raft/page_key.h"
 #include "raft/peer_mark.h"
 #include "raft/replica.h"
 
@@ -83,6 +84,7 @@ struct transport_config {
     /* The address that is advertised to peers whose configuration omits this node or has an
      * outdated address for it. If it is NULL, those peers cannot dial this node. */
     const char *peer_address;
+    struct peer_page_key page_key; /* sent only to peers that this node has admitted */
     struct transport_tls tls;
     /* Host lists in the format of tls/hosts.h, or NULL. Certificates for these hosts are accepted
      * as node certificates, in addition to those for the members' hosts. join_hosts applies only
@@ -211,6 +213,8 @@ bool transport_has_incoming_from_host(const struct transport *transport, const c
 const char *transport_client_address(const struct transport *transport, uint64_t peer_id);
 /* Returns the incarnation from the peer's last hello, or 0 if none has been received. */
 uint64_t transport_incarnation(const struct transport *transport, uint64_t peer_id);
+/* Returns the key from the peer's last answer. It is not set if there was none. */
+struct peer_page_key transport_page_key(const struct transport *transport, uint64_t peer_id);
 /* Returns the id of the predecessor cluster, or 0 if none is known. If no predecessor is
  * configured, adopts the id that an admitted peer has reported, and includes that id in this node's
  * hellos from then on. */

@@ -55,6 +55,25 @@ static void another_protocol_is_refused(void **state)
     both_are_told(fixture, "node 2 uses peer protocol 4, but node 1 uses 3");
 }
 
+static void only_an_accepted_peer_gets_the_page_key(void **state)
+{
+    struct fixture *fixture = *state;
+    members(fixture, 2);
+    struct transport_config config = node_config(fixture, 1);
+    config.page_key = (struct peer_page_key){.is_set = true, .bytes = {7}};
+    node_open_with(fixture, 1, &config);
+    for (int is_member = 0; is_member <= 1; is_member++) {
+        struct hello hello = hello_of(2, 1);
+        struct frame_content answer;
+        int fd = raw_connect(fixture, 1);
+        hello.cluster_id = is_member ? TEST_CLUSTER : 0xbad;
+        raw_send_frame(fixture, fd, frame_of_hello(&hello));
+        raw_read_frame(fixture, fd, &answer);
+        assert_int_equal(answer.hello.page_key.is_set, is_member);
+        assert_int_equal(answer.hello.page_key.bytes[0], is_member ? 7 : 0);
+    }
+}
+
 static void an_outdated_release_is_refused(void **state)
 {
     struct fixture *fixture = *state;
@@ -490,6 +509,7 @@ int main(void)
         together(another_cluster_is_refused),
         together(another_protocol_is_refused),
         together(an_outdated_release_is_refused),
+        together(only_an_accepted_peer_gets_the_page_key),
         together(an_incarnation_that_is_not_admitted_is_refused),
         together(its_own_id_is_refused),
         together(crossed_addresses_are_retried),
