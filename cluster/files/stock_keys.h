@@ -7,7 +7,7 @@
 
 #include <holdfast/holdfast.h>
 
-#include "id_table.h"
+#include "base/id_table.h"
 
 /* Returns the number assigned to a stock level, after adding the stock level if it is new. If
  * `warehouse` is 0, the default warehouse, 1, is used. */

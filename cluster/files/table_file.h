@@ -32,8 +32,8 @@
 #ifndef CLUSTER_TABLE_FILE_H
 #define CLUSTER_TABLE_FILE_H
 
+#include "base/id_table.h"
 #include "cell.h"
-#include "id_table.h"
 #include "remedies.h"
 #include "table_header.h"
 

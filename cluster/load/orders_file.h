@@ -10,7 +10,7 @@
 #ifndef CLUSTER_ORDERS_FILE_H
 #define CLUSTER_ORDERS_FILE_H
 
-#include "files/id_table.h"
+#include "base/id_table.h"
 #include "files/table_file.h"
 
 struct order_row {

@@ -305,10 +305,10 @@ static void write_faults(struct timeline *timeline)
                       i, timeline->row_of[fault->event] * ROW_HEIGHT, NEMESIS_WIDTH - 6,
                       ROW_HEIGHT - 1, (double)fault->time_ns / 1e9);
         if (fault->value != NAME_NONE) {
-            plot_escape(timeline->out, names_text(&history->texts, fault->value));
+            plot_escape(timeline->out, id_table_bytes(&history->texts, fault->value));
         }
         buffer_printf(timeline->out, "\">");
-        plot_escape(timeline->out, names_text(&history->texts, fault->fault));
+        plot_escape(timeline->out, id_table_bytes(&history->texts, fault->fault));
         buffer_printf(timeline->out, "</div>\n");
     }
 }

@@ -249,7 +249,7 @@ static void report_violation(struct counts *counts, uint32_t first, uint32_t at,
 {
     const struct submission *submission = &counts->submissions[first];
     struct bytes sku = history_sku(counts->history, submission->stock);
-    struct bytes count_id = names_text(&counts->history->texts, submission->count);
+    struct bytes count_id = id_table_bytes(&counts->history->texts, submission->count);
     check_invalid(counts->check, CHECK_NAMES(submission->request_span->first, at, counts->reading),
                   "%.*s, counted by %.*s: %s", (int)sku.len, (const char *)sku.data,
                   (int)count_id.len, (const char *)count_id.data, what);

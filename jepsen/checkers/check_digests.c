@@ -29,9 +29,10 @@ static void look_for_unsound(struct check *check, const struct history *history)
 {
     for (uint32_t i = 0; i < history->faults.count; i++) {
         const struct fault_event *event = &history->faults.items[i];
-        if (bytes_equal(names_text(&history->texts, event->fault), BYTES_LITERAL("not-sound"))) {
+        if (bytes_equal(id_table_bytes(&history->texts, event->fault),
+                        BYTES_LITERAL("not-sound"))) {
             struct bytes value = event->value != NAME_NONE
-                                     ? names_text(&history->texts, event->value)
+                                     ? id_table_bytes(&history->texts, event->value)
                                      : bytes_of_string("");
             check_mark_examined(check);
             check_invalid(check, CHECK_NAMES_NONE,

@@ -27,7 +27,7 @@ static struct cuts count_cuts(const struct history *history)
     for (uint32_t i = 0; i < history->faults.count; i++) {
         const struct fault_event *event = &history->faults.items[i];
         if (event->value == NAME_NONE ||
-            !edn_parse(&edn, names_text(&history->texts, event->value), &unused)) {
+            !edn_parse(&edn, id_table_bytes(&history->texts, event->value), &unused)) {
             continue;
         }
         uint32_t packets = edn_get(&edn, 0, "packets");
@@ -36,7 +36,7 @@ static struct cuts count_cuts(const struct history *history)
         }
         if (edn_at(&edn, packets)->number == 0) {
             cuts.ineffective++;
-        } else if (bytes_begin_with(names_text(&history->texts, event->fault),
+        } else if (bytes_begin_with(id_table_bytes(&history->texts, event->fault),
                                     BYTES_LITERAL("stop-partition"))) {
             cuts.partitions++;
         }

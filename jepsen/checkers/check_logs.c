@@ -78,7 +78,7 @@ static bool has_flips(const struct history *history)
 {
     static const char prefix[] = "start-flip-";
     for (uint32_t i = 0; i < history->faults.count; i++) {
-        struct bytes fault_name = names_text(&history->texts, history->faults.items[i].fault);
+        struct bytes fault_name = id_table_bytes(&history->texts, history->faults.items[i].fault);
         if (fault_name.len >= sizeof prefix - 1 &&
             memcmp(fault_name.data, prefix, sizeof prefix - 1) == 0) {
             return true;

@@ -215,7 +215,7 @@ static void report_violation(struct record *record, const struct history_row *ro
     const uint32_t orders[2] = {row->order, other};
     for (int i = 0; i < 2; i++) {
         if (orders[i] != NAME_NONE) {
-            names[i] = names_text(&record->history->texts, orders[i]);
+            names[i] = id_table_bytes(&record->history->texts, orders[i]);
         }
     }
     check_invalid(record->check, CHECK_NAMES(record->reading),

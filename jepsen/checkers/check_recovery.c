@@ -243,7 +243,7 @@ static void check_cleanups(struct recovery *recovery)
     const struct history *history = recovery->history;
     for (uint32_t i = 0; i < history->faults.count; i++) {
         const struct fault_event *event = &history->faults.items[i];
-        struct bytes keyword = names_text(&history->texts, event->fault);
+        struct bytes keyword = id_table_bytes(&history->texts, event->fault);
         int64_t took_ns;
         if (keyword.len > prefix.len && memcmp(keyword.data, prefix.data, prefix.len) == 0) {
             (void)measure(recovery, event->time_ns, keyword, "was on", &took_ns);

@@ -163,7 +163,7 @@ static void check_grant(struct sale *sale, const struct history_row *row, int64_
 {
     const struct level *level = &sale->levels[row->stock];
     const struct order *order = &sale->orders[row->order];
-    struct bytes id = names_text(&sale->history->texts, row->order);
+    struct bytes id = id_table_bytes(&sale->history->texts, row->order);
     uint32_t operation = order->terms != NULL ? order->terms->operation : NAME_NONE;
     if (order->kept + units > order->asked) {
         report(sale, RULE_AGREEMENT, operation,
@@ -176,7 +176,7 @@ static void check_grant(struct sale *sale, const struct history_row *row, int64_
         report(sale, RULE_LIMIT, operation,
                "%.*s exceeds the purchase limit of %" PRId64 " with %" PRId64
                " units at log index %" PRIu64,
-               TEXT_ARGUMENTS(names_text(&sale->history->texts, key)), order->terms->limit,
+               TEXT_ARGUMENTS(id_table_bytes(&sale->history->texts, key)), order->terms->limit,
                sale->purchases[key] + units, row->log_index);
     }
     if (takes_protected_units(level, channel_of(order), units)) {
@@ -205,7 +205,7 @@ static void replay_order_row(struct sale *sale, const struct history_row *row)
     if (order->kept < 0) {
         report(sale, RULE_AGREEMENT, NAME_NONE,
                "order %.*s gives back more than it has at log index %" PRIu64,
-               TEXT_ARGUMENTS(names_text(&sale->history->texts, row->order)), row->log_index);
+               TEXT_ARGUMENTS(id_table_bytes(&sale->history->texts, row->order)), row->log_index);
     }
     if (row->on_hand_change < 0) {
         order->sold -= row->on_hand_change;

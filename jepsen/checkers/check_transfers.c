@@ -40,7 +40,7 @@ struct transfers {
     const struct history *history;
     struct order_facts *orders;
     uint32_t *reads; /* order -> its last linearizable read */
-    struct names names;
+    struct id_table names;
     uint32_t *sku_of; /* stock level -> its SKU */
     bool *set;        /* stock level -> whether a SetStock has been seen */
     struct sku *skus;
@@ -87,7 +87,7 @@ static void find_skus(struct transfers *transfers)
     uint32_t stocks = history_stock_count(history);
     transfers->skus = memory_zalloc((stocks + 1u) * sizeof *transfers->skus);
     for (uint32_t i = 0; i < stocks; i++) {
-        transfers->sku_of[i] = names_add(&transfers->names, history_sku(history, i));
+        transfers->sku_of[i] = id_table_add(&transfers->names, history_sku(history, i));
         transfers->skus[transfers->sku_of[i]].stocks++;
     }
     for (uint32_t i = 0; i < history->operations.count; i++) {
@@ -406,7 +406,7 @@ void check_transfers(struct check *check, const struct history *history,
     accumulate_steps(&transfers);
     compare_all(&transfers);
     check_add_fact(check, "sums", transfers.compared);
-    names_free(&transfers.names);
+    id_table_free(&transfers.names);
     free(transfers.orders);
     free(transfers.reads);
     free(transfers.sku_of);

@@ -30,9 +30,10 @@ struct fault_window *fault_windows(const struct history *history, uint32_t *coun
     *count = 0;
     for (uint32_t i = 0; i < history->faults.count; i++) {
         const struct fault_event *event = &history->faults.items[i];
-        struct bytes keyword = names_text(&history->texts, event->fault);
-        struct bytes value = event->value != NAME_NONE ? names_text(&history->texts, event->value)
-                                                       : bytes_of(NULL, 0);
+        struct bytes keyword = id_table_bytes(&history->texts, event->fault);
+        struct bytes value = event->value != NAME_NONE
+                                 ? id_table_bytes(&history->texts, event->value)
+                                 : bytes_of(NULL, 0);
         bool start = begins_with(keyword, "start-");
         bool finish = begins_with(keyword, "finish-"); /* cleanup that follows the stop */
         bool stop = begins_with(keyword, "stop-") || finish;

@@ -56,9 +56,9 @@ void history_free(struct history *history)
     free(history->terms.items);
     free(history->running.items);
     free(history->event_operations.items);
-    names_free(&history->texts);
-    names_free(&history->stock_names);
-    names_free(&history->processes);
+    id_table_free(&history->texts);
+    id_table_free(&history->stock_names);
+    id_table_free(&history->processes);
     free(history);
 }
 
@@ -66,7 +66,7 @@ void history_free(struct history *history)
 
 static uint32_t intern_text(struct history *history, struct bytes text)
 {
-    return text.len != 0 ? names_add(&history->texts, text) : NAME_NONE;
+    return text.len != 0 ? id_table_add(&history->texts, text) : NAME_NONE;
 }
 
 /* Returns the index of a stock level in history.stock_names, and adds the level if it is new. The
@@ -78,26 +78,26 @@ static uint32_t intern_stock(struct history *history, struct bytes sku, uint32_t
     size_t len = sku.len < UINT8_MAX ? sku.len : UINT8_MAX; /* the API's limit on SKU length */
     memcpy(key, &warehouse_number, sizeof warehouse_number);
     memcpy(key + sizeof warehouse_number, sku.data, len);
-    return names_add(&history->stock_names, bytes_of(key, sizeof warehouse_number + len));
+    return id_table_add(&history->stock_names, bytes_of(key, sizeof warehouse_number + len));
 }
 
 struct bytes history_sku(const struct history *history, uint32_t stock)
 {
-    struct bytes key = names_text(&history->stock_names, stock);
+    struct bytes key = id_table_bytes(&history->stock_names, stock);
     return bytes_of(key.data + sizeof(uint32_t), key.len - sizeof(uint32_t));
 }
 
 uint32_t history_warehouse(const struct history *history, uint32_t stock)
 {
     uint32_t warehouse;
-    memcpy(&warehouse, names_text(&history->stock_names, stock).data, sizeof warehouse);
+    memcpy(&warehouse, id_table_bytes(&history->stock_names, stock).data, sizeof warehouse);
     return warehouse;
 }
 
 /* Returns the process's entry in history.running. The pointer is valid until the next call. */
 static uint32_t *running_of(struct history *history, uint32_t process)
 {
-    uint32_t at = names_add(&history->processes, bytes_of(&process, sizeof process));
+    uint32_t at = id_table_add(&history->processes, bytes_of(&process, sizeof process));
     if (at == history->running.count) {
         LIST_ADD(&history->running, PROCESS_IDLE);
     }
@@ -413,7 +413,7 @@ static bool add_event(struct history *history, const struct event *event, struct
     }
     if (event->function == FUNCTION_FAULT) {
         LIST_ADD(&history->faults, (struct fault_event){event->time_ns, history->events,
-                                                        names_add(&history->texts, event->fault),
+                                                        id_table_add(&history->texts, event->fault),
                                                         intern_text(history, event->fault_value)});
         LIST_ADD(&history->event_operations, NAME_NONE);
     } else if (event->type == EVENT_INVOKE) {

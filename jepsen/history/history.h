@@ -18,7 +18,18 @@
 #define JEPSEN_HISTORY_H
 
 #include "event.h"
-#include "names.h"
+
+#include "base/id_table.h"
+
+/* In place of the number of a text or an operation, if there is none. */
+#define NAME_NONE UINT32_MAX
+
+/* Returns the number of the text, or NAME_NONE if the table lacks it. */
+static inline uint32_t names_find(const struct id_table *names, struct bytes text)
+{
+    uint32_t number;
+    return id_table_find(names, text, &number) ? number : NAME_NONE;
+}
 
 #define HISTORY_NEVER      UINT32_MAX /* event number of an event that never occurred */
 #define HISTORY_NEVER_NS   INT64_MAX
@@ -203,9 +214,9 @@ struct history {
      * PROCESS_ENDED (see history.c). */
     HISTORY_LIST(uint32_t) running;
     HISTORY_LIST(uint32_t) event_operations; /* event -> operation; NAME_NONE for a fault */
-    struct names texts;
-    struct names stock_names; /* stock levels; each name is the warehouse followed by the SKU */
-    struct names processes;
+    struct id_table texts;
+    struct id_table stock_names; /* stock levels; each name is the warehouse followed by the SKU */
+    struct id_table processes;
     uint32_t events;
     int64_t end_ns; /* time of the last event */
     bool torn; /* the file ended in mid-line because the run died; all complete lines were loaded */

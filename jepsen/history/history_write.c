@@ -8,7 +8,7 @@
 
 static struct bytes text_of(const struct history *history, uint32_t name)
 {
-    return name != NAME_NONE ? names_text(&history->texts, name) : bytes_of(NULL, 0);
+    return name != NAME_NONE ? id_table_bytes(&history->texts, name) : bytes_of(NULL, 0);
 }
 
 /* Copies operation->number, whose meaning depends on the function, to the matching field of the
@@ -333,7 +333,7 @@ static void write_fault(struct buffer *out, const struct history *history,
         .process = EVENT_NEMESIS,
         .time_ns = fault->time_ns,
         .index = fault->event,
-        .fault = names_text(&history->texts, fault->fault),
+        .fault = id_table_bytes(&history->texts, fault->fault),
         .fault_value = text_of(history, fault->value),
     };
     event_write(out, &event);

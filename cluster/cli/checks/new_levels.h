@@ -7,8 +7,8 @@
 #ifndef CLUSTER_NEW_LEVELS_H
 #define CLUSTER_NEW_LEVELS_H
 
+#include "base/id_table.h"
 #include "cli/cli.h"
-#include "files/id_table.h"
 
 struct new_levels {
     bool are_registered; /* true if the command registers their warehouses, or would in a dry run */

@@ -8,8 +8,8 @@
 #ifndef CLUSTER_RECENT_COUNTS_H
 #define CLUSTER_RECENT_COUNTS_H
 
+#include "base/id_table.h"
 #include "cli/cli.h"
-#include "files/id_table.h"
 
 struct counted_level {
     /* When the level was last counted, or 0 if no count is known. Only count lines that were posted

@@ -11,11 +11,11 @@
  * one stock level look like duplicates. This keeps that release from selling recalled units.
  */
 #include "base/amount.h"
+#include "base/id_table.h"
 #include "cli/subcommand.h"
 #include "commands/import/lots/lot_reads.h"
 #include "export.h"
 #include "files/exported_cell.h"
-#include "files/id_table.h"
 
 #define LEVEL_COLUMNS                                                                              \
     "sku", "warehouse", "on_hand", "reserved", "available", "version", "low_stock_threshold",      \

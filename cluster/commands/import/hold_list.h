@@ -7,7 +7,7 @@
 #ifndef CLUSTER_HOLD_LIST_H
 #define CLUSTER_HOLD_LIST_H
 
-#include "files/id_table.h"
+#include "base/id_table.h"
 #include "import.h"
 #include "order_statuses.h"
 

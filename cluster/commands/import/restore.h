@@ -12,8 +12,8 @@
 #ifndef CLUSTER_RESTORE_H
 #define CLUSTER_RESTORE_H
 
+#include "base/id_table.h"
 #include "cli/cli.h"
-#include "files/id_table.h"
 
 /* A batch under construction. Must be zero-initialized. */
 struct restoration {

@@ -5,8 +5,8 @@
 #ifndef CLUSTER_IN_TRANSIT_H
 #define CLUSTER_IN_TRANSIT_H
 
+#include "base/id_table.h"
 #include "cli/cli.h"
-#include "files/id_table.h"
 
 struct transit_filter {
     int64_t at_ms; /* inclusive; 0 for now */

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 
 #include "abc_by_value.h"
+#include "base/id_table.h"
 #include "cli/change.h"
-#include "files/id_table.h"
 #include "output/readable.h"
 #include "report_pages.h"
 

@@ -348,7 +348,7 @@ static uint64_t search_part(struct check *check, const struct partition *partiti
     uint32_t stocks = history_stock_count(partition->history);
     struct bytes sku = part_index < stocks
                            ? history_sku(partition->history, part_index)
-                           : names_text(&partition->history->texts, part_index - stocks);
+                           : id_table_bytes(&partition->history->texts, part_index - stocks);
     search_refine(partition->history, part->items, part->count);
     enum search_outcome outcome =
         search_run(partition->history, part->items, part->count, deadline_ns, &report);

@@ -192,7 +192,7 @@ static void test_recorder(void **state)
     struct history *early = history_load(path, &error); /* as if the run had died here */
     assert_non_null(early);
     assert_int_equal(early->operations.count, THREADS * ROUNDS);
-    assert_true(bytes_equal(names_text(&early->texts, early->operations.items[0].order),
+    assert_true(bytes_equal(id_table_bytes(&early->texts, early->operations.items[0].order),
                             BYTES_LITERAL("o\"\\\n\xc3\xa4")));
     history_free(early);
     assert_true(recorder_close(recorder, &error));

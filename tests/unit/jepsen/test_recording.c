@@ -128,7 +128,7 @@ static enum client_outcome reserve(struct fixture *fixture)
 static void expect_text(const struct fixture *fixture, uint32_t name, const char *text)
 {
     assert_int_not_equal(name, NAME_NONE);
-    assert_true(bytes_equal(names_text(&fixture->history->texts, name), bytes_of_string(text)));
+    assert_true(bytes_equal(id_table_bytes(&fixture->history->texts, name), bytes_of_string(text)));
 }
 
 /* ---- commands ---- */

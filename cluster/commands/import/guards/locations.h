@@ -6,9 +6,9 @@
 #ifndef CLUSTER_LOCATIONS_H
 #define CLUSTER_LOCATIONS_H
 
+#include "base/id_table.h"
 #include "cli/cli.h"
 #include "commands/import/guards/new_warehouses.h"
-#include "files/id_table.h"
 #include "files/line_errors.h"
 #include "files/table_file.h"
 

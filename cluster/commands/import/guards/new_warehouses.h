@@ -5,8 +5,8 @@
 #ifndef CLUSTER_NEW_WAREHOUSES_H
 #define CLUSTER_NEW_WAREHOUSES_H
 
+#include "base/id_table.h"
 #include "cli/cli.h"
-#include "files/id_table.h"
 
 struct new_warehouses {
     bool is_offered;       /* the subcommand has the option */

@@ -9,7 +9,7 @@
 #ifndef CLUSTER_UNREAD_COLUMNS_H
 #define CLUSTER_UNREAD_COLUMNS_H
 
-#include "files/id_table.h"
+#include "base/id_table.h"
 #include "files/table_file.h"
 
 /* What a file lists. The file's layout (the description of its columns) stores this as `kind`. */

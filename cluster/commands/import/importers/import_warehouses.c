@@ -13,10 +13,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/id_table.h"
 #include "base/limits.h"
 #include "commands/import/import.h"
 #include "files/cell.h"
-#include "files/id_table.h"
 #include "output/summary.h"
 
 enum column {

@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "files/id_table.h"
+#include "base/id_table.h"
 #include "output/json.h"
 #include "output/readable.h"
 #include "output/table.h"

@@ -1,17 +1,29 @@
 /* id_table.c - a hash table with linear probing. It is at most half full, and never shrinks. */
-#include "id_table.h"
+#include "base/id_table.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 #include "base/hash.h"
 
-const char *id_table_text(const struct id_table *table, uint32_t number)
+static size_t offset_of(const struct id_table *table, uint32_t number)
 {
-    assert(number < table->count);
     size_t where;
     memcpy(&where, table->where.data + number * sizeof where, sizeof where);
-    return (const char *)table->text.data + where;
+    return where;
+}
+
+struct bytes id_table_bytes(const struct id_table *table, uint32_t number)
+{
+    assert(number < table->count);
+    size_t start = offset_of(table, number);
+    size_t end = number + 1 < table->count ? offset_of(table, number + 1) : table->text.len;
+    return bytes_of(table->text.data + start, end - start - 1);
+}
+
+const char *id_table_text(const struct id_table *table, uint32_t number)
+{
+    return (const char *)id_table_bytes(table, number).data;
 }
 
 /* Returns the slot that holds the id, or else the empty slot in which to insert it. */
@@ -20,7 +32,7 @@ static uint32_t *slot_of(const struct id_table *table, struct bytes id)
     uint32_t mask = table->slot_count - 1;
     for (uint32_t at = (uint32_t)hash128_of(id).low & mask;; at = (at + 1) & mask) {
         uint32_t *slot = &table->slots[at];
-        if (*slot == 0 || bytes_equal(bytes_of_string(id_table_text(table, *slot - 1)), id)) {
+        if (*slot == 0 || bytes_equal(id_table_bytes(table, *slot - 1), id)) {
             return slot;
         }
     }
@@ -32,7 +44,7 @@ static void grow(struct id_table *table)
     free(table->slots);
     table->slots = memory_zalloc(table->slot_count * sizeof *table->slots);
     for (uint32_t i = 0; i < table->count; i++) {
-        *slot_of(table, bytes_of_string(id_table_text(table, i))) = i + 1;
+        *slot_of(table, id_table_bytes(table, i)) = i + 1;
     }
 }
 

@@ -1,11 +1,11 @@
 /*
  * id_table.h - assigns the numbers 0, 1, 2, ... to distinct ids, in order of first appearance. The
- * table keeps a NUL-terminated copy of each id.
+ * table keeps a NUL-terminated copy of each id. An id may contain any bytes.
  *
  * The numbers have 32 bits. Callers must keep the number of ids far below 2^32.
  */
-#ifndef CLUSTER_ID_TABLE_H
-#define CLUSTER_ID_TABLE_H
+#ifndef BASE_ID_TABLE_H
+#define BASE_ID_TABLE_H
 
 #include "base/bytes.h"
 
@@ -22,7 +22,8 @@ struct id_table {
  * `count` had before the call. */
 uint32_t id_table_add(struct id_table *table, struct bytes id);
 bool id_table_find(const struct id_table *table, struct bytes id, uint32_t *number);
-/* Returns the id with this number. The string is valid until the next id_table_add. */
+/* These return the id with this number. It is valid until the next id_table_add. */
+struct bytes id_table_bytes(const struct id_table *table, uint32_t number);
 const char *id_table_text(const struct id_table *table, uint32_t number);
 void id_table_free(struct id_table *table);
 
