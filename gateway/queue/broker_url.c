@@ -4,24 +4,10 @@
 #include <stdlib.h>
 
 #include "base/address.h"
+#include "base/hex.h"
 #include "broker_protocol.h"
 
 /* ---- parts of a URL ---- */
-
-/* Returns -1 if the character is not a hexadecimal digit. */
-static int hex_digit_value(char character)
-{
-    if (character >= '0' && character <= '9') {
-        return character - '0';
-    }
-    if (character >= 'a' && character <= 'f') {
-        return character - 'a' + 10;
-    }
-    if (character >= 'A' && character <= 'F') {
-        return character - 'A' + 10;
-    }
-    return -1;
-}
 
 char *broker_url_decode(struct bytes text)
 {
@@ -33,8 +19,8 @@ char *broker_url_decode(struct bytes text)
         if (character == '%') {
             /* A % must be followed by two hexadecimal digits. `low` is -1 if either digit is
              * missing or invalid. */
-            int high = i + 2 < text.len ? hex_digit_value((char)text.data[i + 1]) : -1;
-            int low = high >= 0 ? hex_digit_value((char)text.data[i + 2]) : -1;
+            int high = i + 2 < text.len ? hex_digit_value(text.data[i + 1]) : -1;
+            int low = high >= 0 ? hex_digit_value(text.data[i + 2]) : -1;
             bool is_nul = high == 0 && low == 0;
             ok = low >= 0 && !is_nul;
             character = (char)(high * 16 + low);

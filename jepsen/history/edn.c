@@ -9,6 +9,8 @@
 
 #include <stdlib.h>
 
+#include "base/hex.h"
+
 #define NUMBER_TEXT_BYTES 48
 
 struct parser {
@@ -90,15 +92,6 @@ static bool skip(struct parser *parser, unsigned depth)
 
 /* ---- strings ---- */
 
-static int hex_digit(uint8_t byte)
-{
-    if (byte >= '0' && byte <= '9') {
-        return byte - '0';
-    }
-    byte |= 0x20; /* converts an ASCII letter to lower case */
-    return byte >= 'a' && byte <= 'f' ? byte - 'a' + 10 : -1;
-}
-
 static void append_utf8(struct buffer *out, uint32_t code_point)
 {
     uint8_t bytes[3];
@@ -150,7 +143,7 @@ static bool read_escape(struct parser *parser)
     }
     uint32_t code_point = 0;
     for (int i = 0; i < 4; i++) {
-        int digit = hex_digit(parser->data[parser->at++]);
+        int digit = hex_digit_value(parser->data[parser->at++]);
         if (digit < 0) {
             return parse_error(parser, "\\u requires four hexadecimal digits");
         }

@@ -4,27 +4,14 @@
 #include <assert.h>
 #include <string.h>
 
+#include "base/hex.h"
 #include "base/limits.h"
-
-/* Returns the digit's value, or -1 if `c` is not a lower-case hexadecimal digit. */
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    if (c >= 'a' && c <= 'f') {
-        return c - 'a' + 10;
-    }
-    return -1;
-}
 
 bool page_token_check(const char *token, struct error *error)
 {
     size_t len = strlen(token);
-    bool is_valid = len <= LIMIT_PAGE_TOKEN_BYTES && len % 2 == 0;
-    for (size_t i = 0; is_valid && i < len; i++) {
-        is_valid = hex_digit(token[i]) >= 0;
-    }
+    bool is_valid =
+        len <= LIMIT_PAGE_TOKEN_BYTES && len % 2 == 0 && strspn(token, "0123456789abcdef") == len;
     return is_valid ||
            error_set(error,
                      "page_token is invalid. Use the next_page_token of the previous response");
@@ -36,7 +23,8 @@ struct bytes page_token_decode(struct arena *arena, const char *token)
     uint8_t *bytes = arena_alloc(arena, len);
     assert(bytes != NULL || len == 0);
     for (size_t i = 0; i < len; i++) {
-        bytes[i] = (uint8_t)(hex_digit(token[2 * i]) * 16 + hex_digit(token[2 * i + 1]));
+        bytes[i] =
+            (uint8_t)(hex_digit_value(token[2 * i]) * 16 + hex_digit_value(token[2 * i + 1]));
     }
     return bytes_of(bytes, len);
 }

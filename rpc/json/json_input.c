@@ -4,6 +4,7 @@
  */
 #include "json_input.h"
 
+#include "base/hex.h"
 #include "base/limits.h"
 
 static void skip(struct json_input *input, size_t len)
@@ -56,20 +57,6 @@ void json_input_close(struct json_input *input)
 
 /* ---- strings ---- */
 
-static int hex_digit(uint8_t c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    if (c >= 'a' && c <= 'f') {
-        return c - 'a' + 10;
-    }
-    if (c >= 'A' && c <= 'F') {
-        return c - 'A' + 10;
-    }
-    return -1;
-}
-
 /* Consumes an escape such as "\u00e9", and returns its UTF-16 code unit, or -1 if it is invalid. */
 static int32_t take_code_unit(struct json_input *input)
 {
@@ -78,7 +65,7 @@ static int32_t take_code_unit(struct json_input *input)
         return -1;
     }
     for (int i = 2; i < 6; i++) {
-        int digit = hex_digit(input->left.data[i]);
+        int digit = hex_digit_value(input->left.data[i]);
         if (digit < 0) {
             return -1;
         }

@@ -12,6 +12,8 @@
 #include <stdio.h>
 #include <strings.h>
 
+#include "base/hex.h"
+
 /* The maximum memory reserved for a message before its data arrives. A peer could announce a large
  * message and never send it. */
 #define FIRST_RESERVE_BYTES (16u << 10)
@@ -162,27 +164,13 @@ void grpc_percent_encode(struct buffer *out, struct bytes text)
     }
 }
 
-static int hex_digit(uint8_t byte)
-{
-    if (byte >= '0' && byte <= '9') {
-        return byte - '0';
-    }
-    if (byte >= 'A' && byte <= 'F') {
-        return byte - 'A' + 10;
-    }
-    if (byte >= 'a' && byte <= 'f') {
-        return byte - 'a' + 10;
-    }
-    return -1;
-}
-
 void grpc_percent_decode(struct buffer *out, struct bytes text)
 {
     uint8_t *at = buffer_reserve(out, text.len);
     for (size_t i = 0; i < text.len; i++) {
         if (text.data[i] == '%' && text.len - i > 2) {
-            int high = hex_digit(text.data[i + 1]);
-            int low = hex_digit(text.data[i + 2]);
+            int high = hex_digit_value(text.data[i + 1]);
+            int low = hex_digit_value(text.data[i + 2]);
             if (high >= 0 && low >= 0) {
                 *at++ = (uint8_t)(high << 4 | low);
                 out->len += 1;

@@ -5,11 +5,7 @@
 #include <string.h>
 #include <strings.h>
 
-static int hex_value(char digit)
-{
-    int lower = tolower((unsigned char)digit);
-    return lower > '9' ? lower - 'a' + 10 : lower - '0';
-}
+#include "base/hex.h"
 
 /* Consumes and returns the next character of a value. A backslash escapes one character, or
  * introduces two hexadecimal digits. */
@@ -20,8 +16,8 @@ static char take_character(const char **at)
     }
     (*at)++;
     if (isxdigit((unsigned char)(*at)[0]) && isxdigit((unsigned char)(*at)[1])) {
-        int high = hex_value((*at)[0]);
-        int low = hex_value((*at)[1]);
+        int high = hex_digit_value((*at)[0]);
+        int low = hex_digit_value((*at)[1]);
         *at += 2;
         return (char)(high << 4 | low);
     }

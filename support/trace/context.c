@@ -4,27 +4,18 @@
  */
 #include "trace/context.h"
 
+#include <ctype.h>
 #include <string.h>
 
-/* Returns the value of a lowercase hexadecimal digit, or -1 for any other character. */
-static int digit_of(uint8_t c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    if (c >= 'a' && c <= 'f') {
-        return c - 'a' + 10;
-    }
-    return -1;
-}
+#include "base/hex.h"
 
 /* Decodes `count` bytes. Returns false unless all digits are lowercase hexadecimal. */
 static bool read_hex(const uint8_t *text, uint8_t *out, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        int high = digit_of(text[2 * i]);
-        int low = digit_of(text[2 * i + 1]);
-        if (high < 0 || low < 0) {
+        int high = hex_digit_value(text[2 * i]);
+        int low = hex_digit_value(text[2 * i + 1]);
+        if (high < 0 || low < 0 || isupper(text[2 * i]) || isupper(text[2 * i + 1])) {
             return false;
         }
         out[i] = (uint8_t)(high << 4 | low);
