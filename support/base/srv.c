@@ -1,6 +1,5 @@
 /*
- * srv.c - SRV lookups. The libc resolver sends the query and decompresses names. This file parses
- * the records (RFC 1035, section 4.1), and treats the response as untrusted.
+ * srv.c - SRV lookups. libresolv sends the query and parses the response, which is untrusted.
  */
 #include "base/srv.h"
 
@@ -22,21 +21,6 @@
 
 /* ---- the response ---- */
 
-/* An iterator over the records of a DNS message. */
-struct walk {
-    struct bytes message;
-    size_t at;
-    unsigned left; /* number of records remaining */
-    bool failed;
-};
-
-struct record {
-    char name[NS_MAXDNAME];
-    unsigned type;
-    size_t at; /* offset of the record's data in the message */
-    size_t len;
-};
-
 struct node {
     unsigned priority;
     struct address address;
@@ -47,78 +31,25 @@ struct nodes {
     size_t count;
 };
 
-static unsigned u16_at(struct bytes message, size_t at)
-{
-    return (unsigned)message.data[at] << 8 | message.data[at + 1];
-}
-
-/* Decompresses the name at offset `at`. Returns its encoded length, or 0 if it is invalid. */
-static size_t name_at(struct bytes message, size_t at, char name[NS_MAXDNAME])
-{
-    int len =
-        dn_expand(message.data, message.data + message.len, message.data + at, name, NS_MAXDNAME);
-    return len > 0 ? (size_t)len : 0;
-}
-
-/* Reads a name, and skips the fixed_len bytes after it. */
-static bool read_name_and_skip(struct walk *walk, char name[NS_MAXDNAME], size_t fixed_len)
-{
-    size_t len = name_at(walk->message, walk->at, name);
-    walk->failed = len == 0 || walk->message.len - walk->at < len + fixed_len;
-    walk->at += len + fixed_len;
-    return !walk->failed;
-}
-
-/* Returns an iterator at the first record. It covers the answer, authority and additional
- * sections. */
-static struct walk walk_begin(struct bytes message)
-{
-    char name[NS_MAXDNAME];
-    struct walk walk = {.message = message, .at = NS_HFIXEDSZ, .failed = message.len < NS_HFIXEDSZ};
-    if (walk.failed) {
-        return walk;
-    }
-    /* The header has the number of questions at offset 4, and the numbers of answer, authority and
-     * additional records at offsets 6, 8 and 10. */
-    walk.left = u16_at(message, 6) + u16_at(message, 8) + u16_at(message, 10);
-    for (unsigned questions = u16_at(message, 4); questions > 0 && !walk.failed; questions--) {
-        (void)read_name_and_skip(&walk, name, NS_QFIXEDSZ);
-    }
-    return walk;
-}
-
-static bool walk_next(struct walk *walk, struct record *record)
-{
-    if (walk->failed || walk->left == 0 || !read_name_and_skip(walk, record->name, NS_RRFIXEDSZ)) {
-        return false;
-    }
-    walk->left--;
-    /* The fixed part that was just skipped starts with the type, and ends with the two-byte length
-     * of the data. */
-    record->type = u16_at(walk->message, walk->at - NS_RRFIXEDSZ);
-    record->len = u16_at(walk->message, walk->at - 2);
-    record->at = walk->at;
-    walk->failed = walk->message.len - walk->at < record->len;
-    walk->at += record->len;
-    return !walk->failed;
-}
-
 /* Parses an SRV record. Returns false for other records, for an unusable address, and for the
  * target ".", which means that the service is unavailable. */
-static bool read_node(struct bytes message, const struct record *record, struct node *node)
+static bool read_node(const ns_msg *message, const ns_rr *record, struct node *node)
 {
-    const size_t numbers_len = 6; /* priority, weight, port */
+    const int numbers_len = 3 * NS_INT16SZ; /* priority, weight, port */
+    const uint8_t *data = ns_rr_rdata(*record);
+    int host_len = ns_rr_rdlen(*record) - numbers_len;
     char host[NS_MAXDNAME];
     char text[NS_MAXDNAME + sizeof ":65535"];
     struct error ignored;
     /* The record's data is the three numbers and then a host name, which must fill the rest
      * exactly. */
-    if (record->type != ns_t_srv || record->len <= numbers_len ||
-        name_at(message, record->at + numbers_len, host) != record->len - numbers_len) {
+    if (ns_rr_type(*record) != ns_t_srv || host_len <= 0 ||
+        dn_expand(ns_msg_base(*message), ns_msg_end(*message), data + numbers_len, host,
+                  sizeof host) != host_len) {
         return false;
     }
-    node->priority = u16_at(message, record->at);
-    unsigned port = u16_at(message, record->at + 4);
+    node->priority = ns_get16(data);
+    unsigned port = ns_get16(data + numbers_len - NS_INT16SZ);
     snprintf(text, sizeof text, "%s:%u", host, port);
     return address_parse(text, ADDRESS_TO_CONNECT, &node->address, &ignored);
 }
@@ -141,16 +72,16 @@ static void add_node(struct nodes *nodes, const struct node *node)
     nodes->items[place] = *node;
 }
 
-static void substitute_ip_address(struct bytes message, struct address *address)
+/* Replaces the host name by its address from the additional section, if that has one. */
+static void substitute_ip_address(ns_msg *message, struct address *address)
 {
-    struct walk walk = walk_begin(message);
-    struct record record;
-    while (walk_next(&walk, &record)) {
-        bool is_ipv4 = record.type == ns_t_a && record.len == NS_INADDRSZ;
-        bool is_ipv6 = record.type == ns_t_aaaa && record.len == NS_IN6ADDRSZ;
-        if ((is_ipv4 || is_ipv6) && strcasecmp(record.name, address->host) == 0) {
+    ns_rr record;
+    for (int i = 0; ns_parserr(message, ns_s_ar, i, &record) == 0; i++) {
+        bool is_ipv4 = ns_rr_type(record) == ns_t_a && ns_rr_rdlen(record) == NS_INADDRSZ;
+        bool is_ipv6 = ns_rr_type(record) == ns_t_aaaa && ns_rr_rdlen(record) == NS_IN6ADDRSZ;
+        if ((is_ipv4 || is_ipv6) && strcasecmp(ns_rr_name(record), address->host) == 0) {
             address->kind = is_ipv4 ? ADDRESS_IPV4 : ADDRESS_IPV6;
-            (void)inet_ntop(is_ipv4 ? AF_INET : AF_INET6, message.data + record.at, address->host,
+            (void)inet_ntop(is_ipv4 ? AF_INET : AF_INET6, ns_rr_rdata(record), address->host,
                             sizeof address->host); /* large enough for any address */
             return;
         }
@@ -160,18 +91,21 @@ static void substitute_ip_address(struct bytes message, struct address *address)
 bool srv_read_answer(struct bytes answer, bool use_ip_addresses, struct srv_endpoints *found,
                      struct error *error)
 {
-    struct walk walk = walk_begin(answer);
     struct nodes nodes = {.count = 0};
-    struct record record;
-    struct node node;
-    while (walk_next(&walk, &record)) {
-        if (read_node(answer, &record, &node)) {
+    ns_msg message;
+    bool is_valid =
+        answer.len <= NS_MAXMSG && ns_initparse(answer.data, (int)answer.len, &message) == 0;
+    for (int i = 0; is_valid && i < ns_msg_count(message, ns_s_an); i++) {
+        ns_rr record;
+        struct node node;
+        is_valid = ns_parserr(&message, ns_s_an, i, &record) == 0;
+        if (is_valid && read_node(&message, &record, &node)) {
             add_node(&nodes, &node);
         }
     }
-    if (walk.failed || nodes.count == 0) {
+    if (!is_valid || nodes.count == 0) {
         return error_set(error,
-                         walk.failed ? "invalid DNS response" : "the DNS response lists no nodes");
+                         is_valid ? "the DNS response lists no nodes" : "invalid DNS response");
     }
     char *end = found->text;
     for (size_t i = 0; i < nodes.count; i++) {
@@ -179,7 +113,7 @@ bool srv_read_answer(struct bytes answer, bool use_ip_addresses, struct srv_endp
             *end++ = ',';
         }
         if (use_ip_addresses) {
-            substitute_ip_address(answer, &nodes.items[i].address);
+            substitute_ip_address(&message, &nodes.items[i].address);
         }
         address_format(&nodes.items[i].address, end);
         end += strlen(end);

@@ -6,7 +6,7 @@
 
 link_checks = []
 foreach each : [
-    ['base', base_lib, [xxhash, isal]],
+    ['base', base_lib, [xxhash, isal, resolv]],
     ['daemon', daemon_lib, [base_dep, tls_dep, uv]],
     ['tls', tls_lib, [base_dep, openssl, threads]],
     ['tls-issue', tls_issue_lib, [base_dep, openssl]],
