@@ -1,6 +1,7 @@
 /*
  * well_known.c - formats and parses Timestamps and Durations. It uses the Gregorian calendar
  * without leap seconds. Internally a year starts in March, so that the leap day is its last day.
+ * timegm and gmtime_r are not used, because they cost more than bench/instructions allows.
  */
 #include "well_known.h"
 
