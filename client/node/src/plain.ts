@@ -5,6 +5,7 @@
  *
  * Unknown fields and values of the wrong type are copied too, so that the later checks report them.
  */
+import { types } from "node:util";
 import { isContainer } from "./numbers";
 import type { Field, Shape } from "./shape";
 
@@ -67,7 +68,22 @@ function checkDuration(name: string, value: Fields, copy: Fields): void {
   }
 }
 
+/** Refuses a number or bytes whose text has lost information, because two ids could then become one. */
+function checkText(name: string, value: unknown): void {
+  if (typeof value === "number" && !Number.isSafeInteger(value)) {
+    throw new TypeError(`${name} must be a string; the number ${value} is not a safe integer`);
+  }
+  if (types.isUint8Array(value) && !Buffer.from(value.toString()).equals(value)) {
+    throw new TypeError(
+      `${name} must be a string, or a Buffer of UTF-8; convert other bytes with Buffer.from(bytes).toString("hex")`,
+    );
+  }
+}
+
 function copyValue(name: string, value: unknown, type: Field["type"]): unknown {
+  if (type === "text") {
+    checkText(name, value);
+  }
   if (type === "int64" && typeof value === "number" && !Number.isSafeInteger(value)) {
     throw new TypeError(`${name} is ${value}; it must be an integer between -(2^53-1) and 2^53-1, or a BigInt`);
   }

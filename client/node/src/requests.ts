@@ -69,18 +69,10 @@ function isWholeMessage(method: string, request: Fields): boolean {
   return Object.keys(METHODS[method as MethodName].requestType.fromPartial({})).every((name) => name in request);
 }
 
-/** The encoder would read a blank string or `false` as 0, and `true` as 1. */
-function refuseBlank(value: unknown, subject: string): void {
-  if (typeof value === "boolean" || (typeof value === "string" && value.trim() === "")) {
-    throw new TypeError(`${subject} must be an integer, not ${typeof value === "string" ? "a blank string" : String(value)}`);
-  }
-}
-
 function requireQuantity(value: unknown, requirement: string): void {
   if (value === undefined || value === null) {
     throw new TypeError(requirement);
   }
-  refuseBlank(value, `${requirement}; it`);
 }
 
 function checkAbsence(method: string, request: Fields): void {
@@ -90,10 +82,6 @@ function checkAbsence(method: string, request: Fields): void {
     for (const holder of holders) {
       requireQuantity(holder[quantity.field], `${quantity.field} is required`);
     }
-  }
-  // A mark may be omitted, but 0 puts the marked units back on sale.
-  for (const mark of method === "setStock" ? ["damaged", "inspection"] : []) {
-    refuseBlank(request[mark], mark);
   }
   const statesLots = method === "setStock" || method === "submitCount";
   for (const lot of statesLots ? elements(request["lots"]) : []) {
@@ -141,6 +129,13 @@ function refuseFailure(name: string, given: object, text: string): void {
   }
 }
 
+/** The encoder would read a blank string or `false` as 0, and `true` as 1. */
+function refuseBlank(name: string, given: unknown): void {
+  if (typeof given === "boolean" || (typeof given === "string" && given.trim() === "")) {
+    throw new TypeError(`${name} must be a number, not ${typeof given === "string" ? "a blank string" : String(given)}; to omit it, pass undefined`);
+  }
+}
+
 /** The encoder drops unknown fields and coerces values: a misspelt `lines` would be the whole order, and `ttl: 900` would be 0. */
 function checkValue(name: string, given: unknown, sent: unknown): void {
   if (given === undefined || given === null || (typeof sent === "object" && !isContainer(sent))) {
@@ -164,6 +159,8 @@ function checkValue(name: string, given: unknown, sent: unknown): void {
     throw new TypeError(`${name} must be a ${typeof sent}`);
   } else if (typeof given === "object" && typeof sent === "string" && !FREE_TEXT.has(name)) {
     refuseFailure(name, given, sent);
+  } else if (typeof sent === "number" || typeof sent === "bigint") {
+    refuseBlank(name, given);
   }
 }
 
@@ -266,9 +263,10 @@ function identifyAll(request: Fields): Fields {
     throw new TypeError("commands must be an array");
   }
   const commands = (given as unknown[]).map((command) => {
-    const [kind, fields] = kindOf(isFields(command) ? command : {});
+    const element = isFields(command) ? command : {};
+    const [kind, fields] = kindOf(element);
     checkAbsence(kind, fields);
-    return request["atomic"] === true ? command : { [kind]: identify(fields) };
+    return request["atomic"] === true ? element : { ...element, [kind]: identify(fields) };
   });
   return request["atomic"] === true ? identify(request) : { ...request, commands };
 }

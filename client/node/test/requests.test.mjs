@@ -16,7 +16,7 @@ test("a number of which 0 destroys something must be given", () => {
 
 test("a blank or a boolean is refused wherever a quantity is required", () => {
   const requestsWith = (quantity) => [
-    ["setStock", { sku: "A", warehouse: "", onHand: quantity }],
+    ["setStock", { sku: "A", onHand: quantity }],
     ["setStock", { sku: "A", onHand: 7, lots: [{ lot: "L1", quantity }] }],
     ["putQuota", { sku: "A", channel: "app", quantity }],
     ["submitCount", { countId: "c", lines: [{ sku: "A", quantity }] }],
@@ -32,15 +32,52 @@ test("a blank or a boolean is refused wherever a quantity is required", () => {
   for (const quantity of [0, "0", 7, "7", " 7 "]) {
     assert.deepEqual(requestsWith(quantity).map(encoded), requestsWith(BigInt(quantity)).map(encoded));
   }
-  assert.deepEqual(encoded(["setPolicy", { safetyStock: "" }]), encoded(["setPolicy", { safetyStock: 0n }]));
+});
+
+test("no number may be blank or a boolean", () => {
+  let numbers = 0;
+  const required = { setStock: { onHand: 1n }, putQuota: { quantity: 1n } };
+  for (const [method, { requestType }] of Object.entries(LedgerDefinition.methods)) {
+    for (const field of Object.keys(requestType.fromPartial({}))) {
+      const sample = requestType.fromJSON({ [field]: 1 })[field];
+      for (const value of sample === 1 || sample === 1n ? ["", " ", false, true] : []) {
+        refused(method, { ...required[method], [field]: value }, new RegExp(`${field} must be a number|${field}: invalid u?int32`));
+        numbers++;
+      }
+    }
+  }
+  assert.ok(numbers > 300, `${numbers} values were tried`);
+  refused("reserve", { orderId: "o", lines: [{ sku: "A", quantity: 1, warehouse: "" }] }, /warehouse must be a number, not a blank/);
+  refused("reserve", { orderId: "o", ttl: { seconds: "" } }, /seconds must be a number/);
+  refused("reserve", { orderId: "o", sources: [2, ""] }, /sources\[1\] must be a number/);
+  makeCall("setPolicy", { sku: "A", warehouse: "2", safetyStock: undefined, remark: "" });
+});
+
+test("two ids never become one", () => {
+  for (const id of [Number("1745123456789012345"), 2 ** 53, NaN, Infinity, 1.5, Buffer.from([0xff, 1]), new Uint8Array([65])]) {
+    refused("reserve", { orderId: id }, /^reserve: orderId must be a string/);
+    refused("sumStock", { skus: ["A", id] }, /skus\[1\] must be a string/);
+    refused("execute", { commands: [{ deduct: { orderId: "o", requestId: id } }] }, /requestId must be a string/);
+  }
+  const sent = (orderId) => DeductRequest.decode(makeCall("deduct", { orderId }).bytes).orderId;
+  assert.deepEqual([2 ** 53 - 1, 1745123456789012345n, Buffer.from("ö-1")].map(sent), ["9007199254740991", "1745123456789012345", "ö-1"]);
+});
+
+test("a key beside a command is not dropped", () => {
+  const adjustStock = { sku: "A", change: 1, reason: "RECEIVE" };
+  for (const atomic of [false, true]) {
+    refused("execute", { atomic, commands: [{ requestId: "d-1", adjustStock }] }, /unknown field requestId$/);
+    refused("execute", { atomic, commands: [{ adjustStock, deduct: "o" }] }, /deduct must be an object/);
+    makeCall("execute", { atomic, commands: [{ adjustStock, deduct: undefined }] });
+  }
 });
 
 test("a blank or a boolean does not clear a mark", () => {
   for (const mark of ["damaged", "inspection"]) {
     const request = (value) => ({ sku: "A", onHand: 7, [mark]: value });
     for (const value of ["", " ", false, true]) {
-      refused("setStock", request(value), new RegExp(`${mark} must be an integer`));
-      refused("execute", { commands: [{ setStock: request(value) }] }, /must be an integer/);
+      refused("setStock", request(value), new RegExp(`${mark} must be a number`));
+      refused("execute", { commands: [{ setStock: request(value) }] }, /must be a number/);
     }
     const sent = (value) => SetStockRequest.decode(makeCall("setStock", request(value)).bytes)[mark];
     assert.deepEqual([undefined, null, 0, "2"].map(sent), [undefined, undefined, 0n, 2n]);
