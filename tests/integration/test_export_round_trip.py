@@ -233,6 +233,16 @@ class RoundTrip(CommandCase):
         (again,) = target.read("import", source.export()["transfers"])
         self.assertEqual((again["unchanged"], target.read("transfer", "list")), (1, []))
 
+    def test_an_exported_transfer_is_not_shipped_again_after_its_receipt(self) -> None:
+        ledger = Ledger(self)
+        ledger.do("stock set A 5", "transfer ship t A=2 --to 2")
+        path = ledger.export("--json")["transfers"]
+        ledger.do("transfer receive t")
+        (again,) = ledger.read("import", path)
+        self.assertEqual((again["unchanged"], ledger.read("transfer", "list")), (1, []))
+        path.write_text(json.dumps(json.loads(path.read_text()) | {"created_at": "2020-11-20T07:35:00Z"}))
+        self.assertEqual(ledger.read("import", path)[0]["created"], 1)
+
     def test_a_transfer_that_left_long_ago_is_not_deducted_again(self) -> None:
         source = Ledger(self)
         source.do("stock set A 5", "transfer ship t A=4 --to 2")

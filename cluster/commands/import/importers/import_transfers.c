@@ -6,7 +6,8 @@
  * ledger sees that the shipment is older than those quantities, and does not take the units from
  * the source again.
  *
- * A transfer is not sent if its id is open in the ledger, or if an earlier import created it.
+ * A transfer is not sent if its id is open in the ledger, if an earlier import created it, or if
+ * it has been closed since it was exported.
  */
 #include <holdfast/messages.h>
 #include <inttypes.h>
@@ -184,12 +185,11 @@ static bool take_row(void *user, const struct table_file *file, struct error *er
 
 /* Looks up the id among the closed transfers if `closed` is true, and otherwise among the open
  * ones. Returns:
- * - HF_OK if an import created the transfer.
+ * - HF_OK if an import created the transfer, or if it is closed and was shipped at `shipped_ms`.
  * - HF_ALREADY_EXISTS if an open transfer has the id, but no import created it.
- * - HF_TRANSFER_STATE if the id is free: no transfer was found, or only a closed one that no
- *   import created.
+ * - HF_TRANSFER_STATE if the id is free: no transfer was found, or only another closed one.
  * - A negative verdict for an error that has already been reported. */
-static hf_verdict look_up_transfer(struct cli *cli, const char *id, bool closed)
+static hf_verdict look_up_transfer(struct cli *cli, const char *id, int64_t shipped_ms, bool closed)
 {
     const hf_v1_get_transfer_request get = {
         .size = sizeof get, .transfer_id = id, .closed = closed};
@@ -198,7 +198,9 @@ static hf_verdict look_up_transfer(struct cli *cli, const char *id, bool closed)
     if (verdict < 0) {
         cli_fail_call(cli, verdict, reply->message, NULL);
     } else if (verdict == HF_OK && strcmp(reply->transfer->reason, IMPORT_REASON) != 0) {
-        verdict = closed ? HF_TRANSFER_STATE : HF_ALREADY_EXISTS;
+        /* A spreadsheet may have dropped the milliseconds. */
+        bool is_same = llabs(reply->transfer->created_at_ms - shipped_ms) < 1000;
+        verdict = !closed ? HF_ALREADY_EXISTS : is_same ? HF_OK : HF_TRANSFER_STATE;
     }
     hf_free(reply);
     return verdict;
@@ -297,9 +299,10 @@ static bool import_one(struct transfers_import *run, uint32_t number)
     const char *id = id_table_text(&run->ids, number);
     struct error why;
     error_set(&why, "another transfer with this id is in transit");
-    hf_verdict verdict = look_up_transfer(cli, id, false);
+    int64_t shipped_ms = transfer_at(run, number)->shipped_ms;
+    hf_verdict verdict = look_up_transfer(cli, id, shipped_ms, false);
     if (verdict == HF_TRANSFER_STATE) { /* not among the open transfers, so try the closed ones */
-        verdict = look_up_transfer(cli, id, true);
+        verdict = look_up_transfer(cli, id, shipped_ms, true);
     }
     if (verdict == HF_OK) {
         run->unchanged++;
