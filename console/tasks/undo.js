@@ -104,7 +104,32 @@ async function reversals(importId, ops) {
   return rows.flatMap((row, i) => (levels[i] ? reversal(row, levels[i]) : []));
 }
 
-/** The stock levels that need attention come first. @param {string} importId @returns {Promise<Pick<Plan, 'changes' | 'cautions'>>} */
+/**
+ * Counts the stock levels that the import created among those that its undo empties. They are the newest ones, so a
+ * binary search finds the first of them.
+ * @param {string} importId @param {Stock[]} emptied
+ */
+async function countCreated(importId, emptied) {
+  const createdAt = (/** @type {Stock} */ stock) => Date.parse(stock.createdAt ?? "");
+  const sorted = [...emptied].sort((a, b) => createdAt(a) - createdAt(b));
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    const { sku, warehouse } = sorted[middle];
+    /** @type {import('../messages.d.ts').ListHistoryResponse} */
+    const { rows } = await readNow("ListHistory", { sku, warehouse, pageSize: 1 });
+    const isImported = rows[0]?.importId === importId && Date.parse(rows[0].time ?? "") === createdAt(sorted[middle]);
+    [low, high] = isImported ? [low, middle] : [middle + 1, high];
+  }
+  return sorted.length - low;
+}
+
+/** @param {number} created */
+const remainingText = (created) =>
+  created > 0 &&
+  `${counted(created, "stock level that the import created remains", "stock levels that the import created remain")}, with 0 units.`;
+
+/** The stock levels that need attention come first. @param {string} importId @returns {Promise<Pick<Plan, 'changes' | 'cautions'> & {created?: number}>} */
 export async function previewUndo(importId) {
   if (!hasLedgerVersion(5)) {
     const changes = await reversals(importId, ["SET", "POLICY"]);
@@ -115,7 +140,10 @@ export async function previewUndo(importId) {
   const corrected = pages.flatMap(({ correctedLines }) => correctedLines);
   const attention = pages.flatMap(({ failedLines }) => failedLines);
   const levels = await levelsNow(corrected);
+  const emptied = levels.flatMap((stock, i) => (stock && stock.onHand + corrected[i].quantity <= 0 ? [stock] : []));
+  const created = await countCreated(importId, emptied);
   return {
+    created,
     changes: [
       ...attention.map((line) => /** @type {Change} */ ([subject(line, "Needs attention"), "", warningText(line)])),
       ...corrected.map((line, i) => shift(subject(line, "On hand"), levels[i]?.onHand ?? 0, line.quantity)),
@@ -123,6 +151,7 @@ export async function previewUndo(importId) {
     ],
     cautions: [
       attention.length > 0 && `${counted(attention.length, "stock level")} will need attention after the undo.`,
+      remainingText(created),
       corrected.length === 0 && "The undo changes no quantity on hand.",
       !pages.at(-1)?.undo?.done && "This preview covers only a part of the import. The undo covers all of it.",
       ...new Set(pages.map(noteOf)),
@@ -131,20 +160,25 @@ export async function previewUndo(importId) {
   };
 }
 
-/** Returns the notification. @param {string} importId @param {CommandResult} result */
-export function markUndone(importId, { undo }) {
+/** Returns the notification. @param {string} importId @param {CommandResult} result @param {number} [created] from the preview */
+export function markUndone(importId, { undo }, created = 0) {
   store(rememberedImports().map((each) => (each.importId === importId ? { ...each, undone: true } : each)));
   const skipped = Number(undo?.skipped) > 0 && ` ${number(undo?.skipped ?? 0)} could not be restored.`;
-  return [`The import was undone: ${counted(undo?.restored ?? 0, "stock level")} restored.`, skipped];
+  return [
+    `The import was undone: ${counted(undo?.restored ?? 0, "stock level")} restored.`,
+    skipped,
+    created > 0 && ` ${remainingText(created)}`,
+  ];
 }
 
 /** @param {string} importId @returns {Promise<Plan>} */
 async function planUndo(importId) {
+  const { created, ...preview } = await previewUndo(importId);
   return {
     steps: [{ method: "UndoImport", request: { importId } }],
     words: "Undo import",
-    ...(await previewUndo(importId)),
-    done: (outcome) => markUndone(importId, outcome),
+    ...preview,
+    done: (outcome) => markUndone(importId, outcome, created),
     refused: ({ verdict }) => verdict === "IMPORT_NOT_FOUND" && NOT_FOUND,
   };
 }

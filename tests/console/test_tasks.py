@@ -357,8 +357,8 @@ class Desktop(Case):
         command("DeductNow", orderId=self.tag, lines=lines((self.pot, 3)))
         user.sees(f"{self.tag}.csv")
         user.press("Undo", "main tbody tr:first-child")
-        self.preview("On hand in Hamburg 32 17", "threshold in Hamburg 4 0")
-        self.apply("Undo import", "2 stock levels restored")
+        self.preview("On hand in Hamburg 32 17", "threshold in Hamburg 4 0", "import created remains, with 0 units")
+        self.apply("Undo import", "2 stock levels restored. 1 stock level that the import created remains")
         self.assertEqual(level(self.pot, "onHand", "lowStockThreshold") + level(new, warehouse=MUNICH), [17, 0, 0])
 
     def test_many_policies_are_edited_at_once(self) -> None:
@@ -556,7 +556,7 @@ class Guards(Case):
         exported = harness.holdfast("export", "stock", path, "--sku-prefix", f"{self.tag}-", endpoints=Shared.address)
         self.assertEqual(exported.returncode, 0, exported.stderr)
         command("DeductNow", orderId=self.tag, lines=lines((self.mug, 1)))
-        self.start_import(path.read_text().replace(",1,20,", ",1,25,"))
+        self.start_import(path.read_text().replace(",1,20,", ",1,25,").replace(",1,50,", ",1,55,"))
         self.preview("1 row is skipped")
         self.apply("Apply 2 changes", "Imported 2 changes")
         self.assertEqual(level(self.pot) + level(formula) + level(self.mug), [25, 25, 49])

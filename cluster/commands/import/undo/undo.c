@@ -11,6 +11,7 @@
 
 #include "cli/subcommand.h"
 #include "commands/import/rules/ledger_rules.h"
+#include "created_levels.h"
 #include "output/readable.h"
 #include "undo_report.h"
 
@@ -67,6 +68,7 @@ static void accept_page(struct undo *undo, const hf_v1_command_result *page)
         return;
     }
     undo_report_page(&undo->report, page);
+    created_levels_count(&undo->report, page);
     if (page->undo != NULL && dry_run) {
         totals->restored += page->undo->restored;
         totals->skipped += page->undo->skipped;

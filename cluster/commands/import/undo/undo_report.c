@@ -12,6 +12,7 @@
 #include <stdio.h>
 
 #include "files/stock_keys.h"
+#include "output/readable.h"
 #include "output/summary.h"
 
 static const char *const list_keys[UNDO_LISTS] = {"corrections", "lots", "overcommitted",
@@ -204,6 +205,9 @@ static void render_json(struct json *json, const struct undo_report *report)
     json_field_uint(json, "restored", report->totals.restored);
     json_field_uint(json, "skipped", report->totals.skipped);
     json_field_text(json, "import_id", report->import_id);
+    if (report->emptied > 0) {
+        json_field_uint(json, "created_remaining", report->emptied);
+    }
     if (report->adjustment != 0) {
         json_field_uint(json, "adjustment", report->adjustment);
     }
@@ -248,6 +252,16 @@ void undo_report_end(struct undo_report *report)
         print_totals(report);
     }
     stdout_flush();
+    if (report->emptied > 0) {
+        char count[READABLE_BYTES];
+        cli_note(report->cli,
+                 "%s %s that the import created %s, with 0 units; if a SKU should not exist, use "
+                 "holdfast stock retire",
+                 readable_number((int64_t)report->emptied, count),
+                 readable_plural(report->emptied, "stock level", "stock levels"),
+                 report->is_dry_run ? "would remain"
+                                    : readable_plural(report->emptied, "remains", "remain"));
+    }
     for (size_t i = 0; i < withdrawn_count(report); i++) {
         cli_note(report->cli, "pending adjustment %" PRIu64 " of the import %s withdrawn",
                  withdrawn_at(report, i), report->is_dry_run ? "would be" : "was");

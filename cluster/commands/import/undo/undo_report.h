@@ -24,6 +24,7 @@ struct undo_report {
      * as stale because the import's quantity was newer. */
     bool has_displaced_reports;
     hf_v1_undo_totals totals;
+    uint64_t emptied; /* the stock levels that the import created, which are left without units */
     /* If the undo itself awaits approval, the id of its pending adjustment. Otherwise 0. */
     uint64_t adjustment;
     /* The ids (uint64_t) of the import's pending adjustments, which the undo withdraws. */
