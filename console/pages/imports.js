@@ -123,7 +123,7 @@ export function importsPage() {
     el(
       "p",
       {},
-      "Use a CSV file or an Excel workbook (.xlsx) of up to 10,000 rows. You check the columns, and see a preview first.",
+      "Use a CSV file or an Excel workbook (.xlsx) of up to 10,000 rows and 10,000 changes. A row's quantity, policy and name are one change each. You check the columns, and see a preview first.",
     ),
     purposes,
     primaryAction("Choose a file", "n", () => picker.click()),
