@@ -111,6 +111,10 @@ class MovingIn(harness.TestCase):
         service.SetInventory(inventory.SetInventoryRequest(product_id=423, stock=7))
         self.assertEqual(self.stocks(), {"421": (8, 4), "422": (3, 0), "423": (7, 0)})
 
+        for lot, units in (("L1", 10), ("L2", 5)):
+            self.sh(f"holdfast stock adjust 423 +{units} --reason RECEIVE --lot {lot} --expires 2099-01-31")
+        self.sh("holdfast lot put 424 L3 --expires 2099-01-31")  # is exported without a stock level
+
         # What the old tables say then is what the ledger says.
         self.sh(commands("Roll back")[0])
         self.sh(back)
