@@ -175,5 +175,25 @@ class AbcByValue(Shop):
         self.assertIn("no cost for 2 sold SKUs", run.stderr)
 
 
+class Feeds(Shop):
+    def test_levels_that_a_feed_may_have_postponed_are_counted(self):
+        clock = Clock()
+        clock.set(-400 * DAY)
+        self.cluster = self.new_cluster(1)
+        (node,) = self.cluster.nodes
+        node.environment = clock.env
+        self.cluster.start()
+        self.holdfast("import", "-", input="sku,on_hand\nFED,5\nSTILL,5\n", environment=clock.env)
+        self.cluster.stop()
+        clock.set(0)
+        self.cluster.start()
+        self.holdfast("import", "-", "--as-of", "now", input="sku,on_hand\nFED,6\nNEW,5\n")
+        due = self.holdfast("count", "due", "-")
+        self.assertEqual([line.split(",")[0] for line in due.stdout.splitlines()[1:]], ["STILL"])
+        self.assertRegex(due.stderr, "cannot tell a count from a feed for 1 stock level of class C.*--every-c 90d")
+        due = self.holdfast("count", "due", "-", "--every-c", "90d")
+        self.assertEqual((len(due.stdout.splitlines()), "cannot tell" in due.stderr), (4, False))
+
+
 if __name__ == "__main__":
     harness.main()

@@ -29,6 +29,7 @@ struct level {
     char *sku;
     uint32_t warehouse;
     int64_t on_hand;
+    int64_t created_at_ms;
     /* The time of the last count or SetStock. If there was none, the time of the level's
      * creation. */
     int64_t set_at_ms;
@@ -75,6 +76,7 @@ static bool read_levels(struct plan *plan)
             const struct level level = {.sku = memory_strdup(stock->sku),
                                         .warehouse = stock->warehouse,
                                         .on_hand = stock->on_hand,
+                                        .created_at_ms = stock->created_at_ms,
                                         .set_at_ms = stock->counted_at_ms != 0
                                                          ? stock->counted_at_ms
                                                          : stock->created_at_ms};
@@ -149,6 +151,29 @@ static int64_t due_time_ms(const struct level *level)
     return interval <= COUNT_RETENTION_MS ? 0 : level->set_at_ms + interval;
 }
 
+/* Returns true if only set_at_ms keeps the stock level from being due. A feed sets that time too.
+ */
+static bool may_be_due(const struct level *level, int64_t now_ms)
+{
+    return level->counted_at_ms == 0 && level->due_at_ms > now_ms &&
+           level->created_at_ms + interval_ms[level->abc_class] <= now_ms;
+}
+
+static void report_doubtful(const struct plan *plan, uint32_t warehouse,
+                            const size_t doubtful[ABC_CLASSES])
+{
+    for (int i = 0; i < ABC_CLASSES; i++) {
+        if (doubtful[i] > 0) {
+            cli_note(plan->cli,
+                     "warehouse %" PRIu32 ": cannot tell a count from a feed for %zu %s of class "
+                     "%s; to list all without a count in the last 90 days, use --every-%c 90d",
+                     warehouse, doubtful[i],
+                     readable_plural(doubtful[i], "stock level", "stock levels"),
+                     abc_class_names[i], 'a' + i);
+        }
+    }
+}
+
 /* Sorts the warehouse's stock levels, most overdue first. Then reduces warehouse->count so that it
  * covers only the levels that are due, and no more than --limit. */
 static void select_due(const struct plan *plan, struct warehouse_plan *warehouse)
@@ -156,6 +181,7 @@ static void select_due(const struct plan *plan, struct warehouse_plan *warehouse
     uint32_t number = warehouse->levels[0].warehouse;
     size_t due = 0;
     size_t in_open_counts = 0;
+    size_t doubtful[ABC_CLASSES] = {0};
     for (size_t i = 0; i < warehouse->count; i++) {
         struct level *level = &warehouse->levels[i];
         struct counted_level counted = recent_counts_of(&plan->counts, level->sku, number);
@@ -167,9 +193,11 @@ static void select_due(const struct plan *plan, struct warehouse_plan *warehouse
             in_open_counts++;
         }
         due += level->due_at_ms <= plan->now_ms;
+        doubtful[level->abc_class] += !counted.is_in_open_count && may_be_due(level, plan->now_ms);
     }
     qsort(warehouse->levels, warehouse->count, sizeof(struct level), compare_by_urgency);
     warehouse->count = due < (size_t)limit ? due : (size_t)limit;
+    report_doubtful(plan, number, doubtful);
     if (in_open_counts > 0) {
         cli_note(plan->cli, "warehouse %" PRIu32 ": skipped %zu due %s already in an open count",
                  number, in_open_counts, readable_plural(in_open_counts, "SKU", "SKUs"));
