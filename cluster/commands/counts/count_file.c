@@ -1,7 +1,7 @@
 /*
  * count_file.c - submits the counted quantities in a file. See count_file.h.
  *
- * Rows that were counted at the same time are sent in one command. The command's request id is
+ * Rows that were counted at the same time are sent together, in parts. A part's request id is
  * derived from the rows, so submitting the same file again changes nothing. Every row needs a time
  * of counting. Without it, a recount with the same quantities would get the same request id, and
  * look like a retry.
@@ -24,6 +24,10 @@
 #include "output/readable.h"
 #include "output/summary.h"
 #include "output/table.h"
+
+/* A command may load only so many lots, even if its lines are totals. Small parts also let sales
+ * pass between them. */
+#define PART_LINES (LIMIT_LOADED_LOTS / LIMIT_LEVEL_LOTS)
 
 /* The rows of one command. They start at index `first` and have the same time. */
 struct part {
@@ -117,7 +121,7 @@ static int compare_by_time(const void *left, const void *right)
 static bool fits_last_part(const struct run *run, size_t row, size_t lots)
 {
     const struct part *last = &run->parts[run->part_count - 1];
-    return last->count < LIMIT_LINES && last->lots + lots <= LIMIT_COMMAND_LOTS &&
+    return last->count < PART_LINES && last->lots + lots <= LIMIT_COMMAND_LOTS &&
            run->list.rows[last->first].counted_at_ms == run->list.rows[row].counted_at_ms;
 }
 
@@ -232,7 +236,7 @@ static void drop_failed(struct run *run, struct part *part, const hf_result *res
 static bool drop_ambiguous_lines(struct run *run)
 {
     size_t kept = 0;
-    bool *moved = memory_alloc(LIMIT_LINES * sizeof *moved);
+    bool *moved = memory_alloc(PART_LINES * sizeof *moved);
     bool answered = true;
     for (size_t i = 0; answered && i < run->part_count; i++) {
         struct part *part = &run->parts[i];
