@@ -8,9 +8,16 @@
 #include "import_policy.h"
 
 #include <inttypes.h>
+#include <time.h>
+
+#include "base/limits.h"
 
 /* A short timeout, so that an unresponsive node does not prevent querying the others. */
 #define STATUS_TIMEOUT_MS 2000
+/* The ledger version of a new cluster, until its leader raises it. */
+#define INITIAL_VERSION 1
+#define RAISE_WAIT_MS   (BOOTSTRAP_WAIT_MS + 1000)
+#define RAISE_POLL_MS   20
 
 struct import_policy import_policy_of(const hf_stock *stock, const hf_stock_details *details)
 {
@@ -69,7 +76,7 @@ void import_policy_fill(struct import_policy policy, hf_request *request)
     request->backorder_limit = request->has_backorder_limit ? policy.backorder_limit : 0;
 }
 
-unsigned import_ledger_version(struct cli *cli, unsigned enough)
+static unsigned reported_version(struct cli *cli, unsigned enough)
 {
     struct endpoints endpoints;
     unsigned version = 0;
@@ -86,5 +93,34 @@ unsigned import_ledger_version(struct cli *cli, unsigned enough)
         hf_free(status);
     }
     endpoints_free(&endpoints);
+    return version;
+}
+
+/* Waits until the cluster has a leader. Returns false if it does not answer in time. */
+static bool await_leader(struct cli *cli)
+{
+    hf_settings *settings;
+    hf_verdict verdict = CLI_CALL(cli, hf_get_settings(cli->client, NULL, &settings));
+    hf_free(settings);
+    return verdict >= 0 || verdict == HF_DENIED;
+}
+
+unsigned import_ledger_version(struct cli *cli, unsigned enough)
+{
+    static bool has_waited; /* a cluster that stays at the initial version delays only one call */
+    const struct timespec pause = {.tv_nsec = RAISE_POLL_MS * 1000000L};
+    unsigned version = reported_version(cli, enough);
+    if (version != INITIAL_VERSION || has_waited) {
+        return version;
+    }
+    if (!await_leader(cli)) {
+        return 0;
+    }
+    uint64_t until_ns = clock_now_ns() + RAISE_WAIT_MS * UINT64_C(1000000);
+    while (version == INITIAL_VERSION && clock_now_ns() < until_ns) {
+        nanosleep(&pause, NULL);
+        version = reported_version(cli, enough);
+    }
+    has_waited = version == INITIAL_VERSION;
     return version;
 }

@@ -41,7 +41,8 @@ void import_policy_fill(struct import_policy policy, hf_request *request);
  *
  * import_ledger_version returns the highest ledger version that any endpoint reports, because a
  * lagging node may report an old one. The function asks no further endpoints once one reports
- * version `enough` or higher, and returns 0 if no endpoint answers.
+ * version `enough` or higher, and returns 0 if no endpoint answers. It waits for a new cluster
+ * to raise its version.
  */
 #define IMPORT_POLICY_VERSION 2
 unsigned import_ledger_version(struct cli *cli, unsigned enough);
